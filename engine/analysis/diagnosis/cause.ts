@@ -1,27 +1,27 @@
-// Decides whether a violation involves the broken link.
-import type { Finding, Rule } from '../checks/recording/rules.ts';
+// Selects the earliest violation that involves the broken link.
+import type { Finding } from '../checks/recording/rules.ts';
 import type { LinkResult } from './diagnosis.ts';
+import type { Call, Run } from './run.ts';
 import type { Scene } from './scene.ts';
 
-/** The violations that let a committed entry be replaced, if they concern its index. */
-const UNSAFE_COMMITS: readonly Rule[] = [
-  'commitWithoutMajority',
-  'committedEntryLost',
-  'acknowledgedEntryLost',
-  'voteForOlderLog',
-];
-
+/** The violation that the link itself shows is the symptom, and is never returned. */
 export function causeOf(scene: Scene, broken: LinkResult, findings: readonly Finding[]): Finding | null {
-  return findings.find((finding) => isInvolved(scene, broken, finding)) ?? null;
+  const related = findings.filter(
+    (finding) => !isShownBy(broken, finding) && isInvolved(scene, broken, finding),
+  );
+  return related.sort((left, right) => (left.at ?? broken.at) - (right.at ?? broken.at))[0] ?? null;
+}
+
+function citedCalls({ calls }: Run, { witnesses }: Finding): Call[] {
+  return calls.filter(({ sent, answer }) =>
+    witnesses.some((line) => line === sent.line || line === answer?.line),
+  );
 }
 
 function isInvolved({ run, changed }: Scene, broken: LinkResult, finding: Finding): boolean {
   const { evidence } = broken;
   const { rule, node, index, at = -1 } = finding;
-  const cited = () =>
-    run.calls.filter(({ sent, answer }) =>
-      finding.witnesses.some((line) => line === sent.line || line === answer?.line),
-    );
+  const cited = () => citedCalls(run, finding);
   switch (evidence.kind) {
     case 'twoLeaders':
       return (
@@ -40,16 +40,66 @@ function isInvolved({ run, changed }: Scene, broken: LinkResult, finding: Findin
         cited().some(({ to }) => to === evidence.follower)
       );
     case 'applyViolation':
-      if (isShownBy(broken, finding)) return true;
-      if (evidence.rule !== 'appliesDiffer' || index !== evidence.index || at > evidence.at) return false;
-      // An entry that was not saved is lost only in a restart.
-      if (rule === 'entriesNotSaved') return run.stops.some((stop) => stop.node === node && stop.t > at);
+      return (
+        evidence.rule === 'appliesDiffer' &&
+        at <= evidence.at &&
+        explainsConflict(run, broken, evidence.index, finding)
+      );
+    default:
+      return false;
+  }
+}
+
+/** Returns whether the violation let two commands be applied at `conflict`, a log index. */
+function explainsConflict(run: Run, broken: LinkResult, conflict: number, finding: Finding): boolean {
+  const { rule, node, index = -1, at = -1, witnesses } = finding;
+  const cited = citedCalls(run, finding);
+  const request = cited.at(-1);
+  const applies = run.applies.filter(
+    ({ line, index }) => index === conflict && broken.witnesses.includes(line),
+  );
+  const starts = run.starts.filter((start) => start.isLeader && start.index === conflict);
+  const startsInTerm = starts.filter(({ term }) => term === request?.term);
+  const isAfterApply = applies.some(({ t }) => t < at);
+  // A commit index also commits the entries before it.
+  const isCommitted = index === conflict || (index > conflict && !isAfterApply);
+  const lacksEntry =
+    cited.some(
+      (call) => call.type === 'RequestVote' && call === request && (call.index ?? conflict) < conflict,
+    ) || run.saves.some(({ line, last = conflict }) => line === witnesses.at(-1) && last < conflict);
+  switch (rule) {
+    case 'commitWithoutMajority':
+      return isCommitted;
+    case 'commitOfEarlierTerm':
       // If Start shows that the entry is of the leader's own term, only the term in the requests is wrong.
-      if (rule === 'commitOfEarlierTerm') {
-        const term = cited().at(-1)?.term;
-        return !run.starts.some((start) => start.isLeader && start.index === index && start.term === term);
-      }
-      return UNSAFE_COMMITS.includes(rule);
+      return isCommitted && startsInTerm.length === 0;
+    case 'committedEntryLost':
+    case 'leaderLogChanged':
+      return index === conflict;
+    case 'acknowledgedEntryLost':
+    case 'voteForOlderLog':
+      return index === conflict || (index > conflict && lacksEntry);
+    case 'termGoesBack':
+      return isAfterApply && lacksEntry;
+    case 'entriesNotSaved':
+      // An entry that was not saved is lost only in a restart.
+      return (
+        index >= conflict &&
+        (request?.index ?? index - 1) < conflict &&
+        run.stops.some((stop) => stop.node === node && stop.t > at)
+      );
+    case 'acceptedWithoutPreviousEntry': {
+      const { end = index, commit = 0 } = request ?? {};
+      const isCovered = conflict <= end && (conflict >= index || conflict <= commit);
+      return isCovered && applies.some((apply) => apply.node === node && apply.t >= (request?.sent.t ?? at));
+    }
+    case 'oneVoteATerm':
+    case 'oneLeaderATerm':
+      return new Set(startsInTerm.map((start) => start.node)).size > 1;
+    case 'leaderWithoutMajority':
+      return startsInTerm.some(
+        (start) => start.node === node && applies.some(({ command }) => command === start.command),
+      );
     default:
       return false;
   }

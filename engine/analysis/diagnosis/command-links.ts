@@ -106,7 +106,8 @@ function replicationLink({ scene, tenure, entry, followers, needed }: Attempt): 
   for (const { node: follower, calls } of behind) {
     const recent = calls.filter(({ sent }) => sent.t >= Math.max(scene.changed.t, tenure.first.t));
     const rejected = recent.filter(
-      ({ answer, end = 0 }) => answer?.isYes === false && (answer.term ?? 0) <= tenure.term && end > 0,
+      ({ answer, index: previous = 0, end = previous }) =>
+        answer?.isYes === false && (answer.term ?? 0) <= tenure.term && end > 0,
     );
     const [first, last] = [rejected[0], rejected.at(-1)];
     if (

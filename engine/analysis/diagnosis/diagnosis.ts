@@ -50,7 +50,7 @@ export interface Diagnosis {
   links: readonly LinkResult[];
   /** The last of `links` if it broke; null if the evidence does not decide. */
   broken: LinkResult | null;
-  /** The violation that involves the broken link. It is one of the findings that were passed in. */
+  /** The earliest violation that involves the broken link. It is one of the findings that were passed in. */
   cause: Finding | null;
   /** The findings that are neither the cause nor the evidence of the broken link. */
   others: readonly Finding[];

@@ -1,7 +1,7 @@
 // Explains a period without a leader: whether nodes campaigned, and why no candidate won.
 import { pendingCall } from './cluster-links.ts';
 import type { LinkResult } from './diagnosis.ts';
-import type { Rejection, RejectionReason } from './evidence.ts';
+import type { Rejection, RejectionReason, WrongLastTerm } from './evidence.ts';
 import type { Call, Moment } from './run.ts';
 import { ELECTION_MS, result, type Scene, type Tenure, timeOnly } from './scene.ts';
 
@@ -77,18 +77,20 @@ export function leaderlessLinks(scene: Scene, from: number): LinkResult[] {
     group.some((node) => node !== candidate && !calls.some((call) => call.to === node)),
   );
   const [stalled] = incomplete;
+  const wrong = findWrongLastTerm(scene, rejected);
   const evidence = {
     kind: 'noWinner',
     terms: new Set(requests.map(({ term }) => term)).size,
     rejections,
     ...(example !== undefined && { example: describeRejection(scene, example) }),
+    ...(wrong !== null && { wrongLastTerm: wrong.evidence }),
     lateVotes: ended.flatMap(({ calls, end }) =>
       calls.filter((call) => call.answer?.isYes && !isInTime(call, end)),
     ).length,
     incomplete: incomplete.length,
     ...(stalled !== undefined && pendingCall(stalled.calls, stalled.end, stalled.end - REACTION_MS)),
   } as const;
-  const shown = example ?? rejected[0] ?? requests[0];
+  const shown = wrong?.request ?? example ?? rejected[0] ?? requests[0];
   const isReadable = requests.every(({ answer }) => answer === undefined || answer.isYes !== undefined);
   return [
     campaigned,
@@ -97,9 +99,39 @@ export function leaderlessLinks(scene: Scene, from: number): LinkResult[] {
       isReadable ? status : 'undecided',
       evidence,
       [shown?.sent, shown?.answer],
-      example?.to,
+      wrong?.request.from ?? example?.to,
     ),
   ];
+}
+
+function findWrongLastTerm(
+  { run, group }: Scene,
+  rejected: readonly Call[],
+): { request: Call; evidence: WrongLastTerm } | null {
+  for (const candidate of group) {
+    const request = rejected.findLast(({ from }) => from === candidate);
+    if (request?.index === undefined) continue;
+    const { index, sent } = request;
+    const sentTerm = request.indexTerm ?? negativeLastTerm(request);
+    const reached = run.calls.filter(
+      ({ type, to, arrived }) => type !== 'RequestVote' && to === candidate && arrived,
+    );
+    const accepted = reached.findLast(
+      (call) => call.answer?.isYes && call.answer.t < sent.t && call.end === index && call.index !== index,
+    );
+    if (sentTerm === undefined || accepted?.endTerm === undefined || accepted.endTerm === sentTerm) continue;
+    // A later leader may have replaced the entry, and a restart may have lost it.
+    if (request.term <= accepted.term || reached.some(({ term }) => term > accepted.term)) continue;
+    if (run.stops.some(({ node, t }) => node === candidate && t > accepted.sent.t && t < sent.t)) continue;
+    return { request, evidence: { candidate, at: sent.t, index, sentTerm, entryTerm: accepted.endTerm } };
+  }
+  return null;
+}
+
+/** The body of a request omits a negative term, so only the program's own fields have it. */
+function negativeLastTerm({ fields = {} }: Call): number | undefined {
+  const value = Object.entries(fields).find(([name]) => /last_?(?:log_?)?term/i.test(name))?.[1];
+  return typeof value === 'number' && value < 0 ? value : undefined;
 }
 
 function candidaciesOf({ run, to }: Scene, requests: readonly Call[]): Candidacy[] {

@@ -74,7 +74,7 @@ const TEXTS: { readonly [Kind in Evidence['kind']]: (evidence: Of<Kind>) => stri
     `${nameOf(leader)}, the leader of term ${term}, sent no request between ${seconds(since)} and ${seconds(to)}.${waiting(pending)}`,
   outdatedLeader: ({ leader, term, laterTerm, since, to }) =>
     `${nameOf(leader)} received a reply with term ${laterTerm} at ${seconds(since)}, but still sent requests as the leader of term ${term} at ${seconds(to)}. No node led a later term then.`,
-  deposed,
+  deposed: (evidence) => deposed(evidence) + describeIntervals(evidence),
 
   appended: ({ leader, index, command }) =>
     `${nameOf(leader)} appended ${command ?? 'an entry'} at index ${index}.`,
@@ -133,8 +133,20 @@ const TEXTS: { readonly [Kind in Evidence['kind']]: (evidence: Of<Kind>) => stri
   applyViolation: ({ message, at }) => `At ${seconds(at)}, ${message}.`,
 };
 
-function noWinner({ terms, rejections, example, lateVotes, incomplete, pending }: Of<'noWinner'>): string {
+function noWinner({
+  terms,
+  rejections,
+  example,
+  wrongLastTerm,
+  lateVotes,
+  incomplete,
+  pending,
+}: Of<'noWinner'>): string {
   const sentences = [`No candidate won in ${counted(terms, 'term')}.`];
+  if (wrongLastTerm !== undefined) {
+    const { candidate, at, index, sentTerm, entryTerm } = wrongLastTerm;
+    return `${sentences[0]} At ${seconds(at)}, ${nameOf(candidate)} asked for votes with last log term ${sentTerm} and was rejected. It had acknowledged its last entry, entry ${index}, with term ${entryTerm}.`;
+  }
   if (example !== undefined) {
     const { voter, candidate, term, at, savedVote } = example;
     sentences.push(
@@ -183,6 +195,13 @@ function deposed({ leader, term, node, at, count, how }: Of<'deposed'>): string 
     case 'otherTerm':
       return `${total}${old}, was replaced at ${seconds(at)}, when ${name} showed a later term.`;
   }
+}
+
+function describeIntervals({ intervals }: Of<'deposed'>): string {
+  if (intervals === undefined) return '';
+  const { heartbeatMs, timeoutMs } = intervals;
+  const effect = timeoutMs < 2 * heartbeatMs ? ', so one lost heartbeat can start an election' : '';
+  return ` Heartbeats were about ${heartbeatMs} ms apart, and a follower campaigned after ${timeoutMs} ms without a request${effect}.`;
 }
 
 export function describeEvidence(evidence: Evidence): string {

@@ -26,6 +26,21 @@ export interface Rejection {
   savedVote?: string;
 }
 
+/** A rejected RequestVote whose last log term is not that of the entry which the candidate had acknowledged. */
+export interface WrongLastTerm {
+  candidate: string;
+  at: number;
+  index: number;
+  sentTerm: number;
+  entryTerm: number;
+}
+
+/** The median time between heartbeats, and the shortest time without a request after which a follower campaigned. */
+export interface Intervals {
+  heartbeatMs: number;
+  timeoutMs: number;
+}
+
 /** A call of the node that had not returned. */
 export interface PendingCall {
   to: string;
@@ -55,6 +70,7 @@ export type ElectionEvidence =
       rejections: Readonly<Record<RejectionReason, number>>;
       /** The first rejection that Figure 2 did not require. */
       example?: Rejection;
+      wrongLastTerm?: WrongLastTerm;
       /** Granted votes that never reached the candidate, or only when it was about to leave that term. */
       lateVotes: number;
       /** Candidacies that sent no request to some connected node, and the call that one of them had pending. */
@@ -75,6 +91,7 @@ export type LeadershipEvidence =
       at: number;
       /** The number of tenures that ended during the wait. */
       count: number;
+      intervals?: Intervals;
       how:
         | {
             by: 'heardLeader';

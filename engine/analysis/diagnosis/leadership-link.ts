@@ -2,6 +2,7 @@
 import { pendingCall } from './cluster-links.ts';
 import type { LinkResult } from './diagnosis.ts';
 import type { LeadershipEvidence } from './evidence.ts';
+import { measureIntervals, TOO_LATE_MS } from './intervals.ts';
 import { result, type Scene, STEP_MS, type Tenure, timeOnly } from './scene.ts';
 
 /** The lower end of the paper's election timeouts. A node that campaigns sooner did not time out. */
@@ -62,7 +63,18 @@ export function deposedLink(
   const { node, t: at } = ending.tenure.successor;
   // A correct leader is also replaced after lost messages, or when a node returns with a later term.
   const status = how.by === 'lostRequests' || how.by === 'otherTerm' ? 'undecided' : 'broken';
-  const evidence = { kind: 'deposed', leader, term, node, at, count: endings.length, how } as const;
+  const timedOut = endings.filter((other) => other.how.by === 'lostRequests').map((other) => other.tenure);
+  const intervals = how.by === 'lostRequests' && measureIntervals(scene.run, timedOut);
+  const evidence = {
+    kind: 'deposed',
+    leader,
+    term,
+    node,
+    at,
+    count: endings.length,
+    how,
+    ...intervals,
+  } as const;
   const moments = [tenure.first, tenure.successor ?? timeOnly(at)];
   return { tenure, link: result('leadership', status, evidence, moments, how.by === 'gap' ? leader : node) };
 }
@@ -72,8 +84,7 @@ function endingOf({ changed }: Scene, { leader, calls, first, successor }: Tenur
   const { node, t } = successor;
   if (node === leader) return { by: 'leader' };
   const toNode = calls.filter((call) => call.to === node && call.sent.t <= t);
-  // A request that arrives as the timer fires is too late to prevent the election.
-  const heard = toNode.findLast(({ answer }) => answer !== undefined && answer.t <= t - 10);
+  const heard = toNode.findLast(({ answer }) => answer !== undefined && answer.t <= t - TOO_LATE_MS);
   const since = heard?.answer?.t ?? first.t;
   if (since < changed.t || (heard === undefined && t - since < TIMEOUT_MS_MIN)) return { by: 'otherTerm' };
   const ms = t - since;

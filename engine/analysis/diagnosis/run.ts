@@ -28,6 +28,8 @@ export interface Call {
   end: number | undefined;
   endTerm: number | undefined;
   commit: number | undefined;
+  /** The request as the program spells it. */
+  fields: TapeLine['fields'];
   commands: NonNullable<TapeLine['commands']>;
   sent: Moment;
   arrived?: Moment;
@@ -122,7 +124,10 @@ export function readRun(
   return run;
 }
 
-function callIn({ n: from, to, type: name = '', body, commands = [] }: TapeLine, sent: Moment): Call | null {
+function callIn(
+  { n: from, to, type: name = '', body, fields, commands = [] }: TapeLine,
+  sent: Moment,
+): Call | null {
   const term = integerIn(body, 'term');
   if (!Object.hasOwn(INDEX_FIELDS, name) || term === undefined || from === undefined || to === undefined)
     return null;
@@ -134,7 +139,7 @@ function callIn({ n: from, to, type: name = '', body, commands = [] }: TapeLine,
   const lastTerm: unknown = Array.isArray(runs) ? runs.at(-1)?.[1] : undefined;
   const endTerm = count === 0 ? indexTerm : typeof lastTerm === 'number' ? lastTerm : undefined;
   const commit = type === 'InstallSnapshot' ? index : integerIn(body, 'leaderCommit');
-  return { type, from, to, term, index, indexTerm, end, endTerm, commit, commands, sent };
+  return { type, from, to, term, index, indexTerm, end, endTerm, commit, fields, commands, sent };
 }
 
 function advance(call: Call, line: TapeLine, at: Moment): void {

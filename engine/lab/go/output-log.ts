@@ -1,6 +1,8 @@
-// Keeps the beginning and the end of a command's output.
+// Keeps the beginning and the end of a command's output, and the stacks of its goroutines.
 
 const PART_LENGTH_MAX = 4 * 1024 * 1024;
+/** The beginning grows up to this length to include stacks. */
+const WITH_STACKS_LENGTH_MAX = 12 * PART_LENGTH_MAX;
 
 export class OutputLog {
   readonly #head: string[] = [];
@@ -10,11 +12,20 @@ export class OutputLog {
   #omittedLength = 0;
 
   /** Returns false if the text is past the beginning, which is always kept. */
-  add(text: string): boolean {
+  add(text: string, hasStacks = false): boolean {
     if (this.#headLength < PART_LENGTH_MAX) {
       this.#head.push(text);
       this.#headLength += text.length;
       return true;
+    }
+    if (hasStacks && this.#headLength < WITH_STACKS_LENGTH_MAX) {
+      const kept = this.#end + text;
+      this.#head.push(kept);
+      this.#headLength += kept.length;
+      this.#tail = [];
+      this.#tailLength = 0;
+      this.#omittedLength = 0;
+      return false;
     }
     this.#tail.push(text);
     this.#tailLength += text.length;
@@ -27,7 +38,11 @@ export class OutputLog {
   }
 
   get text(): string {
+    return this.#head.join('') + this.#end;
+  }
+
+  get #end(): string {
     const gap = this.#omittedLength > 0 ? `[${this.#omittedLength} characters omitted]\n` : '';
-    return this.#head.join('') + gap + this.#tail.join('');
+    return gap + this.#tail.join('');
   }
 }

@@ -58,7 +58,7 @@ export async function runCommand(options: CommandOptions): Promise<CommandResult
       if (lines.length === 0) return;
       outputSize += lines.length;
       const kinds = lines.map((line) => state.output.read(line));
-      if (!state.log.add(`${lines.join('\n')}\n`)) state.isFlooded = true;
+      if (!state.log.add(`${lines.join('\n')}\n`, kinds.includes('stack'))) state.isFlooded = true;
       const shown = lines.filter((_, index) =>
         state.isFlooded ? kinds[index] === 'boundary' : kinds[index] !== 'stack' || options.showsStacks,
       );

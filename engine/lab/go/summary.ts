@@ -60,6 +60,14 @@ export interface ExplanationGroup {
   test: string;
   tests: number;
   examples: ExplainedExample[];
+  /** Absent if no checked run of this test passed. */
+  passing?: PassingRuns;
+}
+
+export interface PassingRuns {
+  runs: number;
+  /** The number of those runs that have each violation or hint. */
+  findings: Partial<Record<Rule | HintId, number>>;
 }
 
 /** Each completes the sentence "A test was not checked because". */
@@ -111,6 +119,7 @@ export class Summary {
   readonly #hints = new Map<string, FindingGroup>();
   readonly #failures = new Map<string, FailureGroup>();
   readonly #explanations = new Map<string, ExplanationGroup>();
+  readonly #passing = new Map<string, PassingRuns>();
   readonly #unchecked = new Map<UncheckedReason, Set<string>>();
   readonly #notices = new Set<string>();
   readonly #problems = new Set<string>();
@@ -170,6 +179,7 @@ export class Summary {
     this.#tests[result] += 1;
     if (isChecked && verdict !== null) {
       this.#tests.checked += 1;
+      if (result === 'passed') this.#addPassing(test, verdict);
       this.#notSeen = (this.#notSeen ?? verdict.notSeen).filter((rule) => verdict.notSeen.includes(rule));
     }
     const example: Example = { test, run, result, recording: null };
@@ -196,6 +206,19 @@ export class Summary {
     ];
   }
 
+  #addPassing(test: string, { findings, hints }: TapeVerdict): void {
+    const passing = this.#passing.get(test) ?? { runs: 0, findings: {} };
+    this.#passing.set(test, passing);
+    passing.runs += 1;
+    for (const { rule } of [...findings, ...hints])
+      passing.findings[rule] = (passing.findings[rule] ?? 0) + 1;
+  }
+
+  #withPassing(group: ExplanationGroup): ExplanationGroup {
+    const passing = this.#passing.get(group.test);
+    return passing === undefined ? group : { ...group, passing };
+  }
+
   report(isInterrupted: boolean): LabReport {
     const { runs, calls, recordings, hasApplies } = this;
     const tests = { ...this.#tests };
@@ -219,7 +242,9 @@ export class Summary {
       findings: [...this.#findings.values()],
       hints: [...this.#hints.values()],
       failures: [...this.#failures.values()],
-      explanations: [...this.#explanations.values()].sort((a, b) => b.tests - a.tests),
+      explanations: [...this.#explanations.values()]
+        .map((group) => this.#withPassing(group))
+        .sort((a, b) => b.tests - a.tests),
       hasApplies,
       notSeen: [...(this.#notSeen ?? [])],
       readAs: this.#interpretation?.raftCalls ? this.#interpretation.summary : null,
@@ -239,7 +264,9 @@ function describeUnchecked(reason: UncheckedReason, tests: ReadonlySet<string>):
 /** Returns what failures of one test must share to be grouped. Nodes, indexes and times differ between runs. */
 function reasonOf({ diagnosis, stacks, alsoFound }: Explanation, message = ''): unknown[] {
   if (stacks?.kind === 'panic') return [stacks.frames[0] ?? stacks.origin];
-  const rule = (diagnosis?.cause ?? alsoFound[0])?.rule;
+  const evidence = diagnosis?.broken?.evidence;
+  const symptom = evidence?.kind === 'applyViolation' ? evidence : undefined;
+  const rule = (diagnosis?.cause ?? symptom ?? alsoFound[0])?.rule;
   if (diagnosis?.broken) return [diagnosis.broken.link, diagnosis.broken.evidence.kind, rule];
   // The words before the first number identify the tester's check.
   return [/^[^\d[{]*/.exec(message)?.[0], rule];

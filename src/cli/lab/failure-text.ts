@@ -5,7 +5,7 @@ import {
   describeUndecided,
   describeWait,
 } from '../../../engine/analysis/diagnosis/diagnosis-text.ts';
-import type { ExplainedExample, ExplanationGroup } from '../../../engine/lab/go/summary.ts';
+import type { ExplainedExample, ExplanationGroup, PassingRuns } from '../../../engine/lab/go/summary.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { findingHeading, openCommands } from './report-text.ts';
 import { describeStacks } from './stacks-text.ts';
@@ -14,15 +14,15 @@ const ALSO_FOUND_MAX = 3;
 
 export const RESULTS = { passed: 'passed', failed: 'failed', unfinished: 'did not finish' } as const;
 
-export function describeFailedTest({ test, tests, examples }: ExplanationGroup): string[] {
+export function describeFailedTest({ test, tests, examples, passing }: ExplanationGroup): string[] {
   const [first, ...rest] = examples;
   if (first === undefined) return [];
   const { result, message, diagnosis, stacks, output } = first;
   const wait = diagnosis?.wait.isRecorded ? ` (${describeWait(diagnosis)})` : '';
   const lines = [
-    ...describeChain(first),
+    ...describeChain(first, passing),
     ...describeStacks(first),
-    ...describeOthers(first),
+    ...describeOthers(first, passing),
     ...(stacks === null || output === null ? [] : [`The full stacks are in ${output}.`]),
     ...openCommands([first]),
     ...(tests > 1
@@ -36,7 +36,7 @@ export function describeFailedTest({ test, tests, examples }: ExplanationGroup):
   ];
 }
 
-function describeChain({ diagnosis, stacks, isChecked }: ExplainedExample): string[] {
+function describeChain({ diagnosis, stacks, isChecked }: ExplainedExample, passing?: PassingRuns): string[] {
   if (diagnosis === null)
     return isChecked || stacks !== null
       ? []
@@ -50,16 +50,16 @@ function describeChain({ diagnosis, stacks, isChecked }: ExplainedExample): stri
     ...(diagnosis.cause === null
       ? []
       : [
-          ...describeFinding('Cause: ', diagnosis.cause),
+          ...describeFinding('Cause: ', diagnosis.cause, passing),
           ...(diagnosis.cause.details ?? []).map((line) => `  ${line}`),
         ]),
   ];
 }
 
-function describeOthers({ alsoFound, hints }: ExplainedExample): string[] {
+function describeOthers({ alsoFound, hints }: ExplainedExample, passing?: PassingRuns): string[] {
   const found = [
-    ...alsoFound.map((finding) => describeFinding('Also found: ', finding)),
-    ...hints.map((hint) => describeFinding('Hint, not a violation: ', hint)),
+    ...alsoFound.map((finding) => describeFinding('Also found: ', finding, passing)),
+    ...hints.map((hint) => describeFinding('Hint, not a violation: ', hint, passing)),
   ];
   const omitted = found.length - ALSO_FOUND_MAX;
   return [
@@ -68,7 +68,20 @@ function describeOthers({ alsoFound, hints }: ExplainedExample): string[] {
   ];
 }
 
-function describeFinding(label: string, { rule, at, message }: Finding | Hint): string[] {
+function describeFinding(
+  label: string,
+  { rule, at, message }: Finding | Hint,
+  passing?: PassingRuns,
+): string[] {
   const when = at === undefined ? '' : `, at ${(at / 1000).toFixed(3)} s`;
-  return [`${label}${findingHeading(RULE_TEXTS[rule], false)}${when}`, `  ${message}.`];
+  return [
+    `${label}${findingHeading(RULE_TEXTS[rule], false)}${when}${describePassing(rule, passing)}`,
+    `  ${message}.`,
+  ];
+}
+
+function describePassing(rule: (Finding | Hint)['rule'], passing?: PassingRuns): string {
+  if (passing === undefined) return '';
+  const count = passing.findings[rule] ?? 0;
+  return `; ${count > 0 ? 'also ' : ''}in ${count} of ${counted(passing.runs, 'passing run')}`;
 }

@@ -6,7 +6,14 @@ import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { pc } from '../common/colours.ts';
 import { describeFailedTest, RESULTS } from './failure-text.ts';
-import { findingHeading, findingSentences, joinSections, openCommands, section } from './report-text.ts';
+import {
+  describeUnseen,
+  findingHeading,
+  findingSentences,
+  joinSections,
+  openCommands,
+  section,
+} from './report-text.ts';
 
 /** A Go lab never has the data for these rules. */
 const NEVER_SEEN: readonly Rule[] = ['statesDiffer', 'linearizable'];
@@ -71,7 +78,7 @@ function describeScope(report: LabReport, out: string): string[] {
   return [
     ...(isInterrupted ? ['The tests were interrupted, so this report is incomplete.'] : []),
     ...(tests.checked > 0 && !hasApplies ? ['Not checked: what was applied to the state machine.'] : []),
-    ...(unseen.length > 0 ? [`Not checked for lack of data: ${unseen.join(', ')}.`] : []),
+    ...describeUnseen(unseen),
     ...(recordings > 0 ? [printable(`Kept ${counted(recordings, 'recording')} in ${out}.`)] : []),
   ];
 }

@@ -4,7 +4,14 @@ import { counted } from '../../shared/console/counted.ts';
 import { pc } from '../common/colours.ts';
 import { describeDiagnosis } from '../recordings/describe-diagnosis.ts';
 import type { MaelstromReport } from './maelstrom-verdict.ts';
-import { findingHeading, findingSentences, joinSections, openCommand, section } from './report-text.ts';
+import {
+  describeUnseen,
+  findingHeading,
+  findingSentences,
+  joinSections,
+  openCommand,
+  section,
+} from './report-text.ts';
 
 /** Maelstrom nodes show neither their saves nor their state machines. */
 const NEVER_SEEN: readonly Rule[] = ['statesDiffer', 'voteNotSaved', 'entriesNotSaved'];
@@ -61,7 +68,7 @@ function describeScope({
   return [
     ...(isInterrupted ? ['The run was interrupted, so this report is incomplete.'] : []),
     ...(calls > 0 ? ['Not checked: what was saved to disk.'] : []),
-    ...(unseen.length > 0 ? [`Not checked for lack of data: ${unseen.join(', ')}.`] : []),
+    ...describeUnseen(unseen),
     `The recording and the logs of the nodes are in ${logs}.`,
     ...(calls > 0 || diagnosis !== null ? [`  ${openCommand(recording)}`] : []),
   ];

@@ -1,9 +1,41 @@
 // The parts that the reports for Go labs and for Maelstrom nodes share.
-import type { Finding } from '../../../engine/analysis/checks/recording/rules.ts';
+import type { Finding, Rule } from '../../../engine/analysis/checks/recording/rules.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { counted } from '../../shared/console/counted.ts';
 
 export const EXIT_CODES = { ok: 0, violation: 1, failed: 1, undecided: 2 } as const;
+
+/** What each rule checks, as an item of a list. Related rules share an item. */
+const SUBJECTS: Readonly<Record<Rule, string>> = {
+  oneLeaderATerm: 'one leader per term',
+  oneVoteATerm: 'one vote per term',
+  termGoesBack: 'decreasing terms',
+  commitGoesBack: 'decreasing commit indexes',
+  logsMatch: 'log matching',
+  committedEntryLost: 'loss of committed entries',
+  statesDiffer: 'state machine contents',
+  linearizable: 'linearizability',
+  violationTold: 'reported violations',
+  voteForOlderLog: 'the election restriction',
+  leaderWithoutMajority: 'election majorities',
+  commitOfEarlierTerm: 'commits of earlier terms',
+  commitWithoutMajority: 'commit majorities',
+  acknowledgedEntryLost: 'loss of acknowledged entries',
+  voteNotSaved: 'saved votes',
+  entriesNotSaved: 'saved entries',
+  oldTermAccepted: 'requests of earlier terms',
+  noProgress: 'repeated rejections',
+  acceptedWithoutPreviousEntry: 'the log consistency check',
+  leaderLogChanged: "changes to a leader's log",
+  applyOutOfOrder: 'the order of applies',
+  applyRepeated: 'repeated applies',
+  appliesDiffer: 'applied commands',
+};
+
+export function describeUnseen(rules: readonly Rule[]): string[] {
+  const subjects = [...new Set(rules.map((rule) => SUBJECTS[rule]))];
+  return subjects.length === 0 ? [] : [`Not checked for lack of data: ${subjects.join(', ')}.`];
+}
 
 /** Escapes control characters, and colors the first line. */
 export function section(lines: readonly string[], color = (text: string) => text): string[] {

@@ -11,6 +11,7 @@ import {
 import { counted } from '../../shared/console/counted.ts';
 
 const GROUPS_SHOWN_MAX = 7;
+const APPLIER_CALL = /^(?:CondInstall)?Snapshot$/;
 const FIELDS_LENGTH_MAX = 110;
 
 const VERBS: Readonly<Record<Activity, readonly [one: string, several: string]>> = {
@@ -40,17 +41,25 @@ function total(groups: readonly StackGroup[]): number {
 }
 
 /**
- * Takes the largest group of each activity first, because a single goroutine often blocks all the others. Of the rest,
- * nested calls come first: a goroutine that locks a mutex twice waits in one.
+ * Puts the goroutines that can block the others first: channel sends, the calls of the tester's applier, which receives
+ * nothing meanwhile, and nested calls, which may lock a mutex twice. One group of each activity follows.
  */
 function selectGroups(groups: readonly StackGroup[]): StackGroup[] {
-  const largest = ACTIVITIES.flatMap((name) => groups.find(({ activity }) => activity === name) ?? []);
-  const isBlocked = ({ activity }: StackGroup) =>
-    ACTIVITIES.indexOf(activity) < ACTIVITIES.indexOf('condition');
-  const nested = groups.filter((group) => isBlocked(group) && group.frames.length > 1).reverse();
-  const ranked = new Set([...largest.filter(isBlocked), ...nested.slice(0, 2), ...largest, ...groups]);
-  const selected = [...ranked].slice(0, GROUPS_SHOWN_MAX);
-  return groups.filter((group) => selected.includes(group));
+  const smallestFirst = groups.toSorted((left, right) => left.count - right.count);
+  const doing = (name: Activity) => smallestFirst.filter(({ activity }) => activity === name);
+  const suspects = new Set([
+    ...doing('send').slice(0, GROUPS_SHOWN_MAX),
+    ...smallestFirst.filter(({ frames }) => APPLIER_CALL.test(frames.at(-1)?.function ?? '')).slice(0, 2),
+    ...doing('mutex')
+      .filter(({ frames }) => frames.length > 1)
+      .slice(0, 2),
+  ]);
+  // The largest group at a mutex shows the extent of the hang.
+  const samples = ACTIVITIES.flatMap((name) => doing(name).at(name === 'mutex' ? -1 : 0) ?? []);
+  return [...new Set([...suspects, ...samples, ...groups])].slice(
+    0,
+    Math.max(GROUPS_SHOWN_MAX, suspects.size + 1),
+  );
 }
 
 function describeHang({ groups, test, isPartial }: HangStacks): string[] {

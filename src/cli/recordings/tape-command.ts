@@ -15,6 +15,7 @@ import {
   RULE_TEXTS,
   RULES,
 } from '../../../engine/analysis/checks/recording/rules.ts';
+import { isShownBy } from '../../../engine/analysis/diagnosis/cause.ts';
 import { diagnose } from '../../../engine/analysis/diagnosis/diagnose.ts';
 import type { Diagnosis } from '../../../engine/analysis/diagnosis/diagnosis.ts';
 import type { TestOutcome } from '../../../engine/analysis/model/recording-line.ts';
@@ -148,8 +149,10 @@ function describe(verdict: TapeVerdict, tape: Tape, diagnosis: Diagnosis | null)
   const texts = new Map(shown.map(({ number, line }) => [number, line]));
   if (diagnosis !== null) lines.push('', ...describeDiagnosis(diagnosis, outcomeOf(tape)));
   const cause = findings.find(({ rule }) => rule === diagnosis?.cause?.rule);
-  const others = findings.filter((finding) => finding !== cause);
+  const symptom = findings.find((finding) => diagnosis?.broken && isShownBy(diagnosis.broken, finding));
+  const others = findings.filter((finding) => finding !== cause && finding !== symptom);
   if (cause !== undefined) lines.push('', 'Cause:', ...describeFinding(cause, texts));
+  if (symptom !== undefined) lines.push('', 'Symptom:', ...describeFinding(symptom, texts));
   if (diagnosis?.broken && others.length > 0) lines.push('', 'Also found:');
   for (const finding of others) lines.push('', ...describeFinding(finding, texts));
   if (hints.length > 0) lines.push('', 'hints (not proven; a correct program can also cause them):');

@@ -13,6 +13,7 @@ const BUGS = [
   ['DeadlocksOnEntries', { link: 'handlers', node: 'S2' }, { for: 'agreement', command: '101', servers: 3 }],
   ['StopsTimer', { link: 'campaign' }, { for: 'leader' }],
   ['KeepsVoteInNewTerm', { link: 'election' }, { for: 'leader' }],
+  ['SendsWrongLastTerm', { evidence: { wrongLastTerm: { sentTerm: -1, entryTerm: 1 } } }, { for: 'leader' }],
   ['IgnoresHeartbeats', { link: 'leadership' }, { for: 'agreement', command: '101' }],
   ['DropsCommand', { link: 'append', node: 'S0' }, { for: 'agreement', command: '101' }],
   ['NeverBacksUp', { link: 'replication' }, { for: 'agreement', command: '102' }],

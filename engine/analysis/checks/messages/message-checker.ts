@@ -20,6 +20,7 @@ import { FollowerRules } from './follower-rules.ts';
 import { Gaps } from './gaps.ts';
 import { LeaderLogRules } from './leader-log-rules.ts';
 import { ProgressRules } from './progress-rules.ts';
+import { RestartRules } from './restart-rules.ts';
 import { SaveRules } from './save-rules.ts';
 import { TimerHint } from './timer-hint.ts';
 
@@ -69,7 +70,15 @@ export class MessageChecker {
     this.#facts = facts;
     this.#wasComplete = isComplete;
     // A line that breaks several rules is reported under the cause first.
-    const groups = [ElectionRules, LeaderLogRules, CommitRules, FollowerRules, SaveRules, ProgressRules];
+    const groups = [
+      RestartRules,
+      ElectionRules,
+      LeaderLogRules,
+      CommitRules,
+      FollowerRules,
+      SaveRules,
+      ProgressRules,
+    ];
     this.#rules = [...groups.map((Group) => new Group(facts)), this.#timer];
   }
 

@@ -83,6 +83,44 @@ it('does not blame a follower whose requests were lost', () => {
   expect(explain(script.add(FAILED))).toMatchObject({ last: 'replication undecided', broken: null });
 });
 
+const CONFLICT = { result: 'failed', message: 'apply error: commit index=1 server=2 y != server=0 x' };
+const OTHER_APPLY = { n: 'C', apply: { index: 1, command: 'y' } };
+
+it.each([
+  ['C', 'acceptedWithoutPreviousEntry'],
+  ['B', undefined],
+])('relates a skipped log check on %s to a wrong apply only on that node', (node, rule) => {
+  const script = started();
+  script.finish(script.append('A', node === 'C' ? 'B' : 'C', 1, [0, 0], [1])).add(...applied('A'));
+  script.finish(script.append('A', node, 1, [1, 1], [], 1)).add(OTHER_APPLY);
+  expect(explain(script, CONFLICT)?.cause?.rule).toBe(rule);
+});
+
+it.each([
+  ['dead', 'termGoesBack'],
+  ['wiped', undefined],
+])('names a restart without saved state as the cause unless the disk was lost: %s', (life, rule) => {
+  const script = replicate(started(), 2, 1).add(...applied('A'));
+  script.restart('B', life).restart('C', life).elect('C', 'B', 1).add(OTHER_APPLY);
+  expect(explain(script, CONFLICT)?.cause?.rule).toBe(rule);
+});
+
+it.each([
+  [200, true],
+  [100, false],
+])('compares heartbeats every %i ms with the election timeout', (ms, isOneEnough) => {
+  const script = new Script().add({ wait: { id: 1, for: 'agreement', command: 'x', servers: 3 } });
+  for (let term = 1; term < 8; term += 2) {
+    script.elect('A', 'B', term);
+    for (let round = 0; round < 3; round++) script.finish(script.append('A', 'B', term)).wait(ms - 4);
+    script.add({ lost: script.append('A', 'B', term).id }).wait(350 - ms);
+    script.finish(script.ask('B', 'A', term + 1), false);
+  }
+  const text = explain(script.add(FAILED))?.text;
+  expect(text).toContain(`about ${ms} ms apart, and a follower campaigned after 350 ms`);
+  expect(text?.includes('one lost heartbeat')).toBe(isOneEnough);
+});
+
 it('keeps an unrelated violation apart from the cause', () => {
   const script = replicate(started(), 20, 1).add(...applied('AAB'), FAILED);
   expect(explain(script)).toMatchObject({
@@ -98,7 +136,8 @@ it('explains an apply error by the apply that the tester rejected', () => {
     explain(script, { result: 'failed', message: 'apply error: server 1 apply out of order 2' }),
   ).toMatchObject({
     last: 'apply broken',
-    cause: { rule: 'applyOutOfOrder' },
+    broken: { evidence: { rule: 'applyOutOfOrder' } },
+    cause: null,
   });
 });
 

@@ -42,8 +42,8 @@ describe('a hang', () => {
   ];
   const expected = [
     expect.stringContaining('The test was at test_test.go:30.'),
-    '  118 goroutines wait for a mutex in AppendEntries (raft.go:212)',
     '  1 goroutine is blocked sending on a channel in apply (raft.go:340)',
+    '  118 goroutines wait for a mutex in AppendEntries (raft.go:212)',
   ];
 
   it('omits the wrapper that Go 1.19 generates for a go statement', () => {
@@ -78,10 +78,21 @@ describe('a hang', () => {
     const { outcome } = read(['=== RUN   TestA', 'SIGQUIT: quit', ...waiting.flat(), ...twice]);
     const text = describeStacks(explainTest(null, outcome));
     expect(text).toHaveLength(9);
-    expect(text.slice(-2)).toEqual([
+    expect([text[1], text.at(-1)]).toEqual([
       '  1 goroutine waits for a mutex in lastIndex (raft.go:50), called from ticker (raft.go:60)',
       '  28 goroutines are elsewhere',
     ]);
+  });
+
+  it('shows every blocked send and Snapshot before larger groups', () => {
+    const waiting = Array.from({ length: 40 }, (_, at) =>
+      goroutine('semacquire', lock, own('Start', at % 10)),
+    );
+    const sends = ['notify', 'notify', 'apply'].flatMap((name) => goroutine('chan send', own(name, 1)));
+    const snapshot = goroutine('semacquire', lock, own('Snapshot', 2));
+    const { outcome } = read(['=== RUN   TestA', 'SIGQUIT: quit', ...waiting.flat(), ...sends, ...snapshot]);
+    const names = describeStacks(explainTest(null, outcome)).map((row) => / in (\w+) \(/.exec(row)?.[1]);
+    expect(names.slice(1, 5)).toEqual(['apply', 'notify', 'Snapshot', 'Start']);
   });
 
   it('drops a goroutine into which other output was mixed', () => {

@@ -60,6 +60,13 @@ describe('output of go test', () => {
     ]);
     expect(text.length).toBeLessThan(14 << 20);
   });
+
+  it('keeps stacks in the middle of heavy logging', () => {
+    const log = new OutputLog();
+    const flood = Array(20).fill('x'.repeat(1 << 20));
+    for (const text of [...flood, 'panic ', 'stacks', ...flood]) log.add(text, text === 'stacks');
+    expect(log.text.includes('panic stacks')).toBe(true);
+  });
 });
 
 describe('diagnosis of a run', () => {

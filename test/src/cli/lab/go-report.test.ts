@@ -94,6 +94,24 @@ it('lists a rule as not checked only if no test had the data', () => {
   summary.addTest('TestA', 1, passed, { ...ok, notSeen: ['voteNotSaved', 'noProgress'] });
   summary.addTest('TestB', 1, passed, { ...ok, notSeen: ['voteNotSaved'] });
   expect(summary.report(false).notSeen).toEqual(['voteNotSaved']);
+  expect(textOf(summary)).toContain('Not checked for lack of data: saved votes.');
+});
+
+it('counts the passing runs of the same test that have each finding of a failure', () => {
+  const summary = new Summary();
+  const outcome = { result: 'failed' } as const;
+  summary.addExplanation('TestA', 1, outcome, {
+    ...explainTest(null, outcome),
+    alsoFound: violation.findings,
+    isChecked: true,
+  });
+  summary.addTest('TestA', 1, outcome, violation);
+  summary.addTest('TestB', 1, passed, violation);
+  summary.addTest('TestA', 2, passed, { ...violation, findings: violation.findings.slice(1) });
+  summary.addTest('TestA', 3, passed, ok);
+  expect(textOf(summary)).toMatch(
+    /; in 0 of 2 passing runs\n +S1 granted.*\n.*; also in 1 of 2 passing runs\n +S1 voted/,
+  );
 });
 
 it("does not let a program's text control the terminal", () => {

@@ -22,6 +22,7 @@ const (
 	// These bugs prevent progress.
 	DeadlocksOnEntries
 	StopsTimer
+	SendsWrongLastTerm
 	KeepsVoteInNewTerm
 	IgnoresHeartbeats
 	DropsCommand

@@ -24,6 +24,9 @@ func (rf *Raft) requestVoteFrom(peer int) {
 		return
 	}
 	args, reply := RequestVoteArgs{rf.term, rf.me, rf.last(), rf.termAt(rf.last())}, RequestVoteReply{}
+	if rf.bug == SendsWrongLastTerm && rf.last() == 1 {
+		args.LastLogTerm = -1
+	}
 	if !rf.peers[peer].Call("Raft.RequestVote", &args, &reply) {
 		return
 	}

@@ -52,6 +52,13 @@ func TestProgressKeepsVoteInNewTerm(t *testing.T) {
 	cfg.checkOneLeader()
 }
 
+func TestProgressSendsWrongLastTerm(t *testing.T) {
+	cfg := elected(t, NoBug, SendsWrongLastTerm, SendsWrongLastTerm)
+	cfg.one(101, 3, false)
+	cfg.setConnected(0, false)
+	cfg.checkOneLeader()
+}
+
 func TestProgressIgnoresHeartbeats(t *testing.T) {
 	cfg := elected(t, IgnoresHeartbeats, IgnoresHeartbeats, IgnoresHeartbeats)
 	// The command arrives one tick before server 1 times out.
