@@ -18,6 +18,7 @@ const HAS_GO = isInstalled('go', 'version');
 const BUGS = [
   ['TestBugVotesTwice', 'oneVoteATerm', 'S2'],
   ['TestBugForgetsVote', 'oneVoteATerm', 'S1'],
+  ['TestBugIgnoresSavedState', 'termGoesBack', 'S0'],
   ['TestBugIgnoresCandidateLog', 'voteForOlderLog', 'S1'],
   ['TestBugCountsStaleVotes', 'leaderWithoutMajority', 'S2'],
   ['TestBugCommitsEarlierTerm', 'commitOfEarlierTerm', 'S1'],

@@ -7,6 +7,7 @@ const (
 	NoBug Bug = iota
 	VotesTwice
 	ForgetsVote
+	IgnoresSavedState
 	IgnoresCandidateLog
 	CountsStaleVotes
 	CommitsEarlierTerm

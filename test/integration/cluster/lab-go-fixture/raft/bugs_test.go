@@ -32,6 +32,15 @@ func heartbeatAfterVote(t *testing.T, bug Bug) {
 func TestBugForgetsVote(t *testing.T)            { heartbeatAfterVote(t, ForgetsVote) }
 func TestCorrectHeartbeatAfterVote(t *testing.T) { heartbeatAfterVote(t, NoBug) }
 
+func TestBugIgnoresSavedState(t *testing.T) {
+	c := newCluster(t, IgnoresSavedState, NoBug, NoBug)
+	defer c.close()
+	c.elect(0, 1, 2)
+	c.agree("a", 0, 1)
+	c.restart(0)
+	c.campaign(0, 1)
+}
+
 // Server 2 campaigns without an entry that server 1 has acknowledged.
 func outdatedCandidate(t *testing.T, bug Bug) {
 	c := newCluster(t, NoBug, bug, NoBug)

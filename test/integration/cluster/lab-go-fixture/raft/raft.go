@@ -50,7 +50,7 @@ type Raft struct {
 
 func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg, bug Bug) *Raft {
 	rf := &Raft{peers: peers, persister: persister, me: me, applyCh: applyCh, bug: bug, votedFor: nobody, log: []Entry{{}}}
-	if state := persister.ReadRaftState(); len(state) > 0 {
+	if state := persister.ReadRaftState(); len(state) > 0 && bug != IgnoresSavedState {
 		decoder := labgob.NewDecoder(bytes.NewReader(state))
 		for _, field := range []interface{}{&rf.votedFor, &rf.base, &rf.term, &rf.log} {
 			must(decoder.Decode(field))
