@@ -13,6 +13,7 @@ import { leaderLinks } from './leader-links.ts';
 import { deposedLink, ledLink, silenceLink } from './leadership-link.ts';
 import { readRun } from './run.ts';
 import { result, type Scene, sceneOf, undecided } from './scene.ts';
+import { stallLink } from './stall-link.ts';
 
 /**
  * Returns null unless the `outcome` is a failed or unfinished test, or client operations stopped completing.
@@ -29,6 +30,15 @@ export function diagnose(
   const scene = sceneOf(readRun(header, lines, wait.to), wait);
   const rejected = failedCheckLink(scene, failure.check, lines, header.continues !== true);
   const links = rejected === null ? chainOf(scene, failure) : [rejected];
+  const stall = rejected === null && failure.check === null ? stallLink(scene, links.at(-1), lines) : null;
+  if (stall !== null)
+    return {
+      wait,
+      links: [stall],
+      broken: stall.status === 'broken' ? stall : null,
+      cause: null,
+      others: findings,
+    };
   const broken = links.find(({ status }) => status === 'broken') ?? null;
   const cause = broken && causeOf(scene, broken, findings);
   const others = findings.filter((finding) => finding !== cause && !(broken && isShownBy(broken, finding)));

@@ -51,6 +51,10 @@ const TEXTS: { readonly [Kind in Evidence['kind']]: (evidence: Of<Kind>) => stri
           : `${nameOf(node)} never answered ${count} calls that it received, starting with ${type} at ${seconds(since)}.${waiting(pending)}`,
       )
       .join(' '),
+  processStalled: ({ ms, count, from, to }) =>
+    `The whole test process did not run for ${seconds(ms)} between ${seconds(from)} and ${seconds(to)} (${counted(count, 'pause')}). A correct program can fail this way. Repeat the test on a less busy machine.`,
+  recordingSilent: ({ from, to }) =>
+    `Nothing was recorded between ${seconds(from)} and ${seconds(to)}, and then a leader and a follower resumed together. The whole process may not have run.`,
   notUnderstood: ({ count }) =>
     `The later steps were not checked, because ${counted(count, 'message')} in this period could not be read.`,
   notRecorded: ({ what }) => NOT_RECORDED[what],

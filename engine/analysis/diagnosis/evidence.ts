@@ -11,6 +11,8 @@ export type ClusterEvidence =
       kind: 'handlersStuck';
       nodes: readonly { node: string; count: number; type: CallType; since: number; pending?: PendingCall }[];
     }
+  | { kind: 'processStalled'; ms: number; count: number; from: number; to: number }
+  | { kind: 'recordingSilent'; from: number; to: number }
   | { kind: 'notUnderstood'; count: number }
   | { kind: 'notRecorded'; what: 'answers' | 'entries' | 'commitIndex' | 'applies' };
 

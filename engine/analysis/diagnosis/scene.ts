@@ -68,14 +68,16 @@ function tenuresOf(run: Run, group: readonly string[], from: number, to: number)
   for (const call of run.calls) {
     const { from: leader, term, sent } = call;
     if (call.type === 'RequestVote' || !group.includes(leader) || sent.t > to) continue;
-    let tenure = tenures.get(`${term} ${leader}`);
+    // A node that does not save its term can lead the same term again after a restart.
+    const stop = run.stops.find(({ node, line }) => node === leader && line > sent.line);
+    const key = `${term} ${stop?.line} ${leader}`;
+    let tenure = tenures.get(key);
     if (tenure === undefined) {
       const later = terms.find((shown) => shown.term > term && shown.t <= to);
-      const stop = run.stops.find(({ node, line }) => node === leader && line > sent.line);
       const end = Math.min(to, later?.t ?? to, stop?.t ?? to);
       const successor = later?.t === end ? later : undefined;
       tenure = { leader, term, first: sent, from: Math.max(from, sent.t), to: end, calls: [], successor };
-      tenures.set(`${term} ${leader}`, tenure);
+      tenures.set(key, tenure);
     }
     tenure.calls.push(call);
   }

@@ -144,7 +144,8 @@ function isPlausible(meaning: Meaning, path: string): boolean {
 function suits(meaning: Meaning, path: string, value: unknown): boolean {
   if (meaning !== 'entries')
     return FLAGS.includes(meaning) ? typeof value !== 'object' : typeof value === 'number';
-  if (value === null) return /entr|log/i.test(path);
+  // A nil field inside an entry, such as `Entry.Command`, is not an empty list.
+  if (value === null) return /(entr|log)[^.]*$/i.test(path);
   const isNamed = /entr(y|ies)$|logs?$/i.test(path);
   // The elements of the list may be encoded, or of a type that the recorder cannot describe.
   if (typeof value === 'string') return isNamed;

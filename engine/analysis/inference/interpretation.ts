@@ -68,11 +68,15 @@ export function fieldNotices(reader: MessageReader): string[] {
 
 /** Lists the fields that the user must name before the check is complete. */
 export function fieldProblems(reader: MessageReader): string[] {
-  const { fields, opaqueEntries } = reader;
+  const { fields, opaqueEntries, ambiguousEntry } = reader;
   const problems = missingFields(reader, true);
   if (opaqueEntries !== undefined)
     problems.push(
       `The field ${shortText(opaqueEntries.path)} of AppendEntries holds ${opaqueEntries.isEncoded ? 'encoded data' : 'values that are not declared as structures'}, so the terms of entries could not be read and the rules that need them were not checked. Send the entries as a list of structures that each have a term, such as []LogEntry in Go.`,
+    );
+  if (ambiguousEntry !== undefined)
+    problems.push(
+      `The field ${shortText(ambiguousEntry.path)} of AppendEntries held an entry of term ${ambiguousEntry.term}${ambiguousEntry.term > 0 ? ' without a command' : ''}, which may be a placeholder, so the entries of such requests were not checked. Send a list that is empty in a heartbeat and whose entries have terms from 1.`,
     );
   if (fields.unknownVoteFlag === undefined) return problems;
   const name = shortText(fields.unknownVoteFlag);
@@ -117,16 +121,14 @@ export function saveProblems({ count, hasGrants, layout }: SavesSeen): string[] 
   ];
 }
 
-export function saveNotices({ count, layout, unreadableLogs }: SavesSeen): string[] {
-  if (count === 0 || layout === undefined) return [];
-  const notices: string[] = [];
-  if (layout.log === undefined)
-    notices.push(
-      'No saved value matches the log in the messages, so logs were inferred from messages alone.',
-    );
-  else if (unreadableLogs > 0)
-    notices.push(
-      `In ${unreadableLogs === 1 ? '1 test' : `${unreadableLogs} tests`}, the saved log did not match the messages, so logs were inferred from messages alone.`,
-    );
-  return notices;
+/** A program that has replicated no entries has no log to save. */
+export function savedLogProblems({ layout, unreadableLogs }: SavesSeen, { hasLog }: MessageReader): string[] {
+  if (layout === undefined || !hasLog || unreadableLogs === 0) return [];
+  const mismatch =
+    layout.log === undefined
+      ? 'No saved value matches the log in the messages'
+      : `In ${unreadableLogs === 1 ? '1 test' : `${unreadableLogs} tests`}, the saved log did not match the messages`;
+  return [
+    `${mismatch}, so saved entries were not checked. Either the nodes do not save their log when it changes, or they do not save it as a list of entries, with the index of any snapshot.`,
+  ];
 }

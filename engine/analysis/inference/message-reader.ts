@@ -5,6 +5,7 @@ import { CallKinds } from './call-kinds.ts';
 import type { CallKind } from './field-names.ts';
 import type { FieldOverride } from './field-overrides.ts';
 import { FieldReader, type Paths } from './field-reader.ts';
+import { hasCommand, withEntryList } from './single-entry.ts';
 import {
   asInteger,
   isList,
@@ -48,6 +49,8 @@ export class MessageReader {
   hasLog = false;
   /** The field whose entries could not be read, because they are encoded or are not structures. */
   opaqueEntries: { path: string; isEncoded: boolean } | undefined;
+  /** The first entry that could be either a placeholder or part of the log. */
+  ambiguousEntry: { path: string; term: number } | undefined;
   /** The index that the program gives an empty log. It can differ between the two kinds of request. */
   #emptyInVotes: number | undefined;
   #emptyInAppends: number | undefined;
@@ -67,11 +70,13 @@ export class MessageReader {
   readRequest(method: string, leaves: Leaves): (Request & { entries?: List | undefined }) | undefined {
     const kind = this.kinds.of(method, leaves);
     if (kind === undefined || kind === 'ignore') return undefined;
-    const paths = this.fields.requestPaths(kind, leaves);
+    const folded = kind === 'AppendEntries' ? withEntryList(leaves) : undefined;
+    const paths = this.fields.requestPaths(kind, folded ?? leaves);
     if (kind === 'RequestVote' && this.fields.unknownVoteFlag !== undefined) return undefined;
     const term = integerAt(leaves, paths.term);
     if (term === undefined || term < 0) return { kind, body: {} };
-    if (kind === 'AppendEntries') return this.#readAppend(term, paths, leaves);
+    if (kind === 'AppendEntries')
+      return this.#readAppend(term, paths, folded ?? leaves, folded !== undefined);
     if (kind === 'InstallSnapshot') {
       const index = integerAt(leaves, paths.lastIncludedIndex);
       const lastIncludedIndex = index === undefined ? undefined : Math.max(0, index - this.#emptyIndex);
@@ -103,8 +108,13 @@ export class MessageReader {
     return this.#emptyInAppends ?? Math.max(0, this.#emptyInVotes ?? 0);
   }
 
-  #readAppend(term: number, paths: Paths, leaves: Leaves): Request & { entries: List | undefined } {
-    const list = paths.entries === undefined ? undefined : this.#entriesAt(paths.entries, leaves);
+  #readAppend(
+    term: number,
+    paths: Paths,
+    leaves: Leaves,
+    isLone: boolean,
+  ): Request & { entries: List | undefined } {
+    const list = paths.entries === undefined ? undefined : this.#logEntriesAt(paths.entries, leaves, isLone);
     const entries = list && lengthOf(list);
     const index = integerAt(leaves, paths.prevLogIndex);
     const prevTerm = integerAt(leaves, paths.prevLogTerm);
@@ -123,6 +133,19 @@ export class MessageReader {
     const entryTerms = list && prevLogIndex !== undefined ? this.#termsOf(list, prevLogIndex + 1) : undefined;
     const body = withoutUnknown({ term, prevLogIndex, prevLogTerm, entries, entryTerms, leaderCommit });
     return { kind: 'AppendEntries', body, entries: list };
+  }
+
+  /** Omits a heartbeat's placeholder. `isLone`: the request has one structure, so it cannot send an empty list. */
+  #logEntriesAt(path: string, leaves: Leaves, isLone: boolean): List | undefined {
+    const list = this.#entriesAt(path, leaves);
+    if (list === undefined || lengthOf(list) === 0) return list;
+    const entry = tailOf(list).at(-1);
+    const field = this.fields.entryTermField(list);
+    const term = field !== undefined && isRecord(entry) ? asInteger(entry[field]) : undefined;
+    if (term === undefined || (term > 0 && (!isLone || hasCommand(entry)))) return list;
+    if (lengthOf(list) === 1 && (term < 0 || (term === 0 && !hasCommand(entry)))) return [];
+    this.ambiguousEntry ??= { path, term };
+    return undefined;
   }
 
   /** The Go recorder describes a list of other values than structures as "3 items" or "12 bytes". */

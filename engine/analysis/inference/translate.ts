@@ -5,7 +5,7 @@ import {
   fieldNotices,
   fieldProblems,
   type SavesSeen,
-  saveNotices,
+  savedLogProblems,
   saveProblems,
   summarize,
 } from './interpretation.ts';
@@ -67,8 +67,13 @@ export function translateRun(
     raftCalls += writer.raftCalls;
     return lines;
   });
-  const notices = [...fieldNotices(reader), ...saveNotices(seen)];
-  const problems = [...unknown.problems, ...fieldProblems(reader), ...saveProblems(seen)];
+  const notices = fieldNotices(reader);
+  const problems = [
+    ...unknown.problems,
+    ...fieldProblems(reader),
+    ...saveProblems(seen),
+    ...savedLogProblems(seen, reader),
+  ];
   return {
     tests: translated,
     interpretation: { raftCalls, summary: summarize(reader, seen), notices, problems },

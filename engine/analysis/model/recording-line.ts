@@ -181,6 +181,8 @@ export interface TapeLine extends NodeState {
   action?: string;
   /** Lines that were thrown away because they came too fast. */
   dropped?: number;
+  /** The test process did not run for this many milliseconds before `t`. */
+  stalledMs?: number;
 }
 
 /** Two levels deep: whole members of NodeStatus, or members of those that are objects. */

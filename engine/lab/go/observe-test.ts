@@ -155,6 +155,7 @@ class Observer {
     else if (event.k === 'save') this.#save(event);
     else if (event.k === 'apply' || event.k === 'submit') this.#applyOrSubmit(event);
     else if (event.k === 'wait' || event.k === 'waited') this.#wait(event);
+    else if (event.k === 'stall') this.#line({ stalledMs: Math.min(event.ms, Math.floor(this.t)) });
     else if ('id' in event) this.#continueCall(event);
     else if (event.k === 'enable') {
       if (event.isOn) this.#enabled.add(event.end);

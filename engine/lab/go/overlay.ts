@@ -7,6 +7,7 @@ import type { Harness } from './harness.ts';
 import { LabError } from './lab-error.ts';
 import describeSource from './recorder/labgob/describe.go?raw';
 import savesSource from './recorder/labgob/saves.go?raw';
+import stallsSource from './recorder/labgob/stalls.go?raw';
 import traceSource from './recorder/labgob/trace.go?raw';
 import callsSource from './recorder/labrpc/calls.go?raw';
 import networkSource from './recorder/labrpc/network.go?raw';
@@ -74,6 +75,7 @@ export function overlayFiles(harness: Harness): OverlayFile[] {
     added(harness.labrpc, 'tester', testerSource),
     ...labgob.changes,
     added(harness.labgob, 'trace', traceSource),
+    added(harness.labgob, 'stalls', stallsSource),
     added(harness.labgob, 'describe', describeSource),
     added(harness.labgob, 'saves', savesSource),
     ...[...packages.values()].flatMap(({ changes }) => changes),

@@ -7,6 +7,8 @@ export type TraceEvent = { t: number } & (
   | { k: 'end'; net: string }
   /** The size limit was reached. Nothing more is written until the next test begins. */
   | { k: 'full' }
+  /** The process whose IDs begin with `process` did not run for `ms` milliseconds. */
+  | { k: 'stall'; process: string; ms: number }
   /** The client end `end` leads to `server`. */
   | { k: 'connect'; net: string; end: string; server: string }
   | { k: 'enable'; net: string; end: string; isOn: boolean }
@@ -64,6 +66,11 @@ export class TraceReader {
     const event = parseEvent(line);
     // What follows a damaged line could be misread, because an event is missing.
     if (event === null || event.k === 'full' || this.#openBytes > OPEN_BYTES_MAX) return this.#closeAll(true);
+    if (event.k === 'stall') {
+      for (const { net, events } of this.#open.values())
+        if (net.startsWith(event.process)) events.push(event);
+      return [];
+    }
     const closed: TestTrace[] = [];
     if (event.k === 'begin') {
       const previous = this.#open.get(event.net);
@@ -84,7 +91,7 @@ export class TraceReader {
     return this.#closeAll(false);
   }
 
-  #route(event: Exclude<TraceEvent, { k: 'full' }>): OpenTest | undefined {
+  #route(event: Exclude<TraceEvent, { k: 'full' | 'stall' }>): OpenTest | undefined {
     switch (event.k) {
       case 'connect':
         return this.#bind(`end ${event.end}`, this.#open.get(event.net));

@@ -48,6 +48,33 @@ it('names the node that never applied a committed entry', () => {
   expect(explain(script)).toMatchObject({ last: 'apply broken', broken: { node: 'C' }, cause: null });
 });
 
+it.each([
+  [150, 'commitStayed'],
+  [1500, 'processStalled'],
+])('after a process pause of %i ms, reports %s', (stalledMs, kind) => {
+  const script = replicate(started().wait(stalledMs).add({ stalledMs }), 20, 0);
+  expect(explain(script.add(FAILED))?.broken?.evidence.kind).toBe(kind);
+});
+
+it.each([
+  ['a recorded pause', (script: Script) => script.add({ stalledMs: 450 }), 'processStalled'],
+  ['a silence of all nodes', (script: Script) => script.append('A', 'C', 1), 'recordingSilent'],
+  ['a silence of the leader', () => {}, 'deposed'],
+])('explains an election that follows %s', (_name, resume, kind) => {
+  const script = replicate(started(), 1, 0).wait(400);
+  resume(script);
+  script.elect('B', 'C', 2).wait(1800);
+  script.finish(script.append('B', 'C', 2));
+  expect(explain(script.add(FAILED))?.links.at(-1)?.evidence.kind).toBe(kind);
+});
+
+it('recognizes a leader that wins the same term again after a restart', () => {
+  const script = replicate(new Script().elect('A', 'B', 1), 1, 0);
+  for (const n of 'ABC') script.add({ n, life: 'dead' }, { n, life: 'up' });
+  replicate(script.wait(200).elect('A', 'B', 1), 3, 0);
+  expect(explain(script)?.last).toBe('leadership held');
+});
+
 it('does not blame applies that the recorder could not see', () => {
   const script = replicate(started(), 20, 1).add(FAILED);
   expect(explain(script, { result: 'failed' }, ['starts', 'waits'])).toMatchObject({

@@ -50,7 +50,7 @@ test.each(Object.entries(SAVING))('a program that saves %s is read exactly', (_n
   const runs = SEEDS.map((seed) => runRaft(seed, STEPS, dialect));
   const { tests, interpretation } = translateRun(runs.map(({ seen }) => seen));
   expect(interpretation.summary).toBe('Read as: the field names of the Raft paper; saved: term, vote, log');
-  expect(interpretation.notices).toEqual([]);
+  expect([interpretation.notices, interpretation.problems]).toEqual([[], []]);
   for (const [at, lines] of tests.entries()) {
     expectNoAccusation(lines, SEEDS[at]);
     for (const { id, term, vote, log } of runs[at]?.servers ?? []) {
@@ -66,7 +66,7 @@ test.each([
 ])('a log with %s and no saved offset is inferred from messages', (_name, logOf) => {
   const save = (s: Server) => [s.term, s.vote, logOf(s)];
   const { tests, interpretation } = translateRun(SEEDS.map((seed) => runRaft(seed, STEPS, { save }).seen));
-  expect(interpretation.notices).toEqual([expect.stringContaining('inferred from messages alone')]);
+  expect(interpretation.problems).toEqual([expect.stringContaining('saved entries were not checked')]);
   for (const [at, lines] of tests.entries()) expectNoAccusation(lines, SEEDS[at]);
 });
 

@@ -60,6 +60,24 @@ function translate(script: (Observation | Observation[])[], ...overrides: string
   return { ...interpretation, lines, bodies, rules, verdict, reason };
 }
 
+test.each([
+  [{ Entries: [{ Term: -1, Command: null }] }, 0],
+  [{ Entries: [{ Term: 1, Command: null }] }, 1],
+  [{ Entries: [{ Term: 0, Command: 7 }] }, undefined],
+  [{ Entry: { Term: 0, Command: null } }, 0],
+  [{ Entry: { Term: 1, Command: 0 } }, 1],
+  [{ Entry: { Term: 1, Command: 7 }, IsHeartbeat: true }, 0],
+  [{ Entry: { Term: 1, Command: null } }, undefined],
+])('the number of entries in %j is %s', (fields, count) => {
+  const args = { Term: 1, PrevLogIndex: 0, PrevLogTerm: 0, LeaderCommit: 0, ...fields };
+  const { bodies, problems } = translate([
+    grant('S0', 'S1', 1),
+    call('S0', 'S1', 'Raft.AppendEntries', args, { Term: 1, Success: true }),
+  ]);
+  expect((bodies[2] as { entries?: number }).entries).toBe(count);
+  expect(problems).toEqual(count === undefined ? [expect.stringContaining('placeholder')] : []);
+});
+
 describe('names', () => {
   test.each([
     ['Raft.HandleRequestVote', 'RequestVote'],

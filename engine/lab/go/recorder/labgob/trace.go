@@ -87,6 +87,7 @@ func QuorumlabBeginTest(network string, name string) {
 	if quorumlabFile == nil {
 		return
 	}
+	quorumlabWatchStalls()
 	size := quorumlabSize()
 	limit := size + quorumlabTestBytesMax
 	atomic.StoreInt64(&quorumlabLimit, limit)
@@ -134,6 +135,7 @@ func (line QuorumlabLine) Write() {
 	if !QuorumlabIsRecording() {
 		return
 	}
+	quorumlabMarkActive()
 	line.append()
 	length := int64(len(line))
 	written := atomic.AddInt64(&quorumlabWritten, length)
