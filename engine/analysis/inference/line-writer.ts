@@ -64,8 +64,10 @@ export class LineWriter {
         return { t, n: seen.node, saved: save.state, ...this.#node(seen.node).save(save) };
       }
       case 'apply': {
-        const { node: n, index, command, isSnapshot } = seen;
-        const apply = isSnapshot ? { index, isSnapshot } : { index, command: commandText(command) };
+        const { node: n, index, command, isSnapshot, bytes } = seen;
+        const apply = isSnapshot
+          ? { index, isSnapshot, ...(bytes !== undefined && { bytes }) }
+          : { index, command: commandText(command) };
         return { t, n, apply, applied: index };
       }
       case 'submit': {

@@ -20,9 +20,17 @@ export type Observation =
   /** The request or its reply was lost. This ends the call, except that a running handler may still `answer`. */
   | { kind: 'lose'; t: number; id: CallId }
   /** The node persisted these values, in the order in which it encoded them. */
-  | { kind: 'save'; t: number; node: string; values: readonly unknown[] }
+  | { kind: 'save'; t: number; node: string; values: readonly unknown[]; snapshotBytes?: number | undefined }
   /** The tester received a command or a snapshot from the node's apply channel. */
-  | { kind: 'apply'; t: number; node: string; index: number; command: unknown; isSnapshot: boolean }
+  | {
+      kind: 'apply';
+      t: number;
+      node: string;
+      index: number;
+      command: unknown;
+      isSnapshot: boolean;
+      bytes?: number | undefined;
+    }
   /** The node's Start returned these results for the command. */
   | {
       kind: 'submit';

@@ -33,7 +33,7 @@ export function readSaves(
     const saved = samples.saves[position++]?.saved;
     const term = asInteger(saved?.get(layout.term));
     if (saved === undefined || term === undefined) continue;
-    const state: Save['state'] = { term };
+    const state: Save['state'] = { term, ...snapshotOf(saved, seen.snapshotBytes) };
     const vote = voteOf(saved, layout, names);
     if (vote !== undefined) state.vote = vote;
     const log = hasLogs ? logOf(saved, layout, fields) : undefined;
@@ -47,6 +47,13 @@ export function readSaves(
     latest.set(seen.node, { seen, state, clearsVote });
   }
   return { saves, hasLogs };
+}
+
+/** An empty snapshot proves nothing if the state itself contains bytes, which may be a copy of the snapshot. */
+function snapshotOf(saved: Leaves, snapshotBytes: number | undefined): { snapshotBytes?: number } {
+  const isBytes = (value: unknown): boolean => typeof value === 'string' && /^[1-9]\d* bytes$/.test(value);
+  if (snapshotBytes === undefined || (snapshotBytes === 0 && [...saved.values()].some(isBytes))) return {};
+  return { snapshotBytes };
 }
 
 function voteOf(

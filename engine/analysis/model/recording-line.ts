@@ -83,6 +83,8 @@ export interface SavedState {
   vote?: string | null;
   /** The index of the last entry, counting the entries in a snapshot. */
   last?: number;
+  /** The size of the saved snapshot. */
+  snapshotBytes?: number;
 }
 
 /** The result of the test that a recording covers. */
@@ -98,6 +100,8 @@ export interface AppliedEntry {
   /** The same short text as in `commands`. */
   command?: string;
   isSnapshot?: boolean;
+  /** The size of a snapshot. */
+  bytes?: number;
 }
 
 /** The command that the tester passed to `Start`, and what the call returned. */

@@ -28,12 +28,13 @@ function isPairs(
 
 function readSaved(value: unknown): Fields | undefined {
   if (!isRecord(value)) return undefined;
-  const { term, last } = value;
+  const { term, last, snapshotBytes } = value;
   const vote = asName(value.vote);
   return {
     ...(Number.isSafeInteger(term) && { term }),
     ...((vote === null || isText(vote)) && { vote: vote === '' || vote === '-1' ? null : vote }),
     ...(Number.isSafeInteger(last) && { last }),
+    ...(Number.isSafeInteger(snapshotBytes) && { snapshotBytes }),
   };
 }
 
@@ -62,7 +63,12 @@ function commandIn({ command }: Fields): Fields {
 
 function readApply(value: unknown): Fields | undefined {
   if (!isRecord(value) || !Number.isSafeInteger(value.index)) return undefined;
-  return { index: value.index, ...commandIn(value), ...(value.isSnapshot === true && { isSnapshot: true }) };
+  return {
+    index: value.index,
+    ...commandIn(value),
+    ...(value.isSnapshot === true && { isSnapshot: true }),
+    ...(Number.isSafeInteger(value.bytes) && { bytes: value.bytes }),
+  };
 }
 
 function readStart(value: unknown): Fields | undefined {

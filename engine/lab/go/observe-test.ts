@@ -20,6 +20,8 @@ export interface ObservedTest {
   hasUnreadableSaves: boolean;
 }
 
+type SaveEvent = Extract<TraceEvent, { disk: string; digest: string }>;
+
 interface Call {
   /** Null if the sender had crashed. */
   id: number | null;
@@ -99,7 +101,7 @@ class Observer {
   readonly #running = new Map<string, Incarnation>();
   readonly #calls = new Map<string, Call>();
   readonly #waits = new Map<string, number>();
-  readonly #savedDigests = new Map<string, string>();
+  readonly #lastSaves = new Map<string, SaveEvent>();
   readonly #enabled = new Set<string>();
   readonly #faults = new Set<string>();
   /** No link counts as cut until the tester first connects the servers. */
@@ -212,7 +214,7 @@ class Observer {
     const common = { t: this.t, node: owner.node, index, command };
     this.observations.push(
       event.k === 'apply'
-        ? { kind: 'apply', ...common, isSnapshot: event.isSnapshot === true }
+        ? { kind: 'apply', ...common, isSnapshot: event.isSnapshot === true, bytes: event.bytes }
         : { kind: 'submit', ...common, term: event.term, isLeader: event.isLeader },
     );
   }
@@ -231,16 +233,20 @@ class Observer {
     this.#line({ n: node, dropped: 1, action: `${node} ${what}` });
   }
 
-  #save({ disk, digest, values }: Extract<TraceEvent, { disk: string; digest: string }>): void {
+  #save(event: SaveEvent): void {
+    const { disk, digest, snapshotBytes } = event;
     const owner = this.#owners.get(disk);
     if (owner === undefined) return;
     const { node } = owner;
     if (this.#position !== owner.lastSave && !this.#isRunning(owner)) return;
-    const previous = this.#savedDigests.get(node);
-    if (digest === previous || (previous === undefined && digest.startsWith('0-'))) return;
-    this.#savedDigests.set(node, digest);
+    const previous = this.#lastSaves.get(node);
+    if (previous === undefined && digest.startsWith('0-')) return;
+    const isSameState = digest === previous?.digest;
+    if (isSameState && snapshotBytes === previous.snapshotBytes) return;
+    const values = isSameState ? previous.values : event.values;
+    this.#lastSaves.set(node, { ...event, ...(values && { values }) });
     if (values === undefined) this.hasUnreadableSaves = true;
-    else this.observations.push({ kind: 'save', t: this.t, node, values });
+    else this.observations.push({ kind: 'save', t: this.t, node, values, snapshotBytes });
   }
 
   #line(line: Omit<TapeLine, 't'>): void {

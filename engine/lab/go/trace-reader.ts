@@ -21,12 +21,19 @@ export type TraceEvent = { t: number } & (
   | { k: 'answer'; id: string; reply: unknown }
   | { k: 'deliver' | 'lose'; id: string }
   /** `digest` identifies the bytes. `values` is absent if no labgob encoder of this process produced them. */
-  | { k: 'save' | 'load'; disk: string; digest: string; values?: readonly unknown[] }
+  | {
+      k: 'save' | 'load';
+      disk: string;
+      digest: string;
+      values?: readonly unknown[];
+      /** Absent until this disk has held a snapshot. */
+      snapshotBytes?: number;
+    }
   /** Make was called for the incarnation that owns `end`. `hooks` lists what its package records. */
   | { k: 'make'; end: string; hooks: readonly ('starts' | 'waits')[] }
   /** The tester began to read the apply channel of that incarnation in a loop that is recorded. */
   | { k: 'listen'; end: string }
-  | { k: 'apply'; end: string; index: number; command?: unknown; isSnapshot?: true }
+  | { k: 'apply'; end: string; index: number; command?: unknown; isSnapshot?: true; bytes?: number }
   /** Start returned. */
   | { k: 'submit'; end: string; command: unknown; index: number; term: number; isLeader: boolean }
   | ({ k: 'wait'; net: string; wait: string } & WaitGoal)

@@ -40,7 +40,7 @@ export function addTape(program: Command): void {
     .description('check, play and export recordings of a Raft cluster');
   const rules = Object.entries(RULES).map(([rule, what]) => `  ${rule.padEnd(20)}${what}`);
   const messageRules = Object.entries(MESSAGE_RULES).map(([rule, what]) => `  ${rule.padEnd(30)}${what}`);
-  const applyRules = Object.entries(APPLY_RULES).map(([rule, what]) => `  ${rule.padEnd(20)}${what}`);
+  const applyRules = Object.entries(APPLY_RULES).map(([rule, what]) => `  ${rule.padEnd(22)}${what}`);
   tape
     .command('check')
     .alias('judge')

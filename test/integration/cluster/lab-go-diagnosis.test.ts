@@ -22,6 +22,19 @@ const BUGS = [
   ['SkipsLastApply', { link: 'apply', node: 'S2' }, { for: 'commit', index: 2, servers: 3 }],
 ] as const;
 
+/** The Go test, which passes, the rule that it violates, and the start of the message. */
+const SNAPSHOT_BUGS = [
+  ['SnapshotGoesBack', 'snapshotGoesBack', 'S2 delivered a snapshot up to index 3 after index 4'],
+  [
+    'SnapshotDiffers',
+    'snapshotDiffers',
+    'S2 received a snapshot up to index 3 with 8 bytes and delivered it with 0',
+  ],
+  ['SnapshotNotDelivered', 'snapshotNotDelivered', 'S2 received a snapshot up to index 3 and had not'],
+  ['SnapshotErased', 'snapshotErased', 'S1 erased its snapshot'],
+  ['SnapshotRepeated', 'snapshotRepeated', 'S0 sent the snapshot up to index 3 to S2 again'],
+] as const;
+
 describe.skipIf(!isInstalled('go', 'version'))('a Go test that fails to make progress', () => {
   let out: string;
   let report: LabReport;
@@ -59,9 +72,17 @@ describe.skipIf(!isInstalled('go', 'version'))('a Go test that fails to make pro
   });
 
   test('only the bug that violates a rule is accused of it', () => {
-    expect(report.tests).toMatchObject({ passed: 1, failed: BUGS.length });
-    expect(report.findings).toMatchObject([
+    expect(report.tests).toMatchObject({ passed: 1 + SNAPSHOT_BUGS.length, failed: BUGS.length });
+    expect(report.findings.filter(({ rule }) => !rule.startsWith('snapshot'))).toMatchObject([
       { rule: 'noProgress', examples: [{ test: 'TestProgressNeverBacksUp' }] },
+    ]);
+  });
+
+  test.for(SNAPSHOT_BUGS)('%s is reported although the test passes', ([name, rule, message]) => {
+    expect(
+      [...report.findings, ...report.hints].find((found) => found.rule === rule)?.examples,
+    ).toMatchObject([
+      { test: `TestProgress${name}`, result: 'passed', message: expect.stringContaining(message) },
     ]);
   });
 
@@ -69,7 +90,7 @@ describe.skipIf(!isInstalled('go', 'version'))('a Go test that fails to make pro
     const [header, ...lines] = await recordingOf('WithSnapshot');
     expect(header.observed).toEqual(['applies', 'starts', 'waits']);
     expect(lines.filter(({ n, apply }) => n === 'S2' && apply).map(({ apply }) => apply)).toEqual([
-      { index: 1, isSnapshot: true },
+      { index: 1, isSnapshot: true, bytes: 8 },
       { index: 2, command: 'last' },
     ]);
     expect(lines.filter(({ start }) => start)).toMatchObject([

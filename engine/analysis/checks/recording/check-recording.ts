@@ -18,6 +18,8 @@ import { CommitGoesBack, CommittedEntryLost, LogsMatch, StatesDiffer } from './l
 import { checkNodeNames } from './node-names.ts';
 import { NodeStates } from './node-states.ts';
 import { type Finding, type Hint, type Judge, MESSAGE_RULES, RULES, type Rule } from './rules.ts';
+import { SnapshotRepeats } from './snapshot-repeats.ts';
+import { SnapshotRules } from './snapshots.ts';
 
 export interface TapeVerdict {
   verdict: 'ok' | 'violation' | 'undecided';
@@ -78,6 +80,8 @@ export class NodeJudges {
   #breaches: Breach[] = [];
   #messages: MessageChecker;
   #applies: ApplyRules;
+  #snapshots = new SnapshotRules();
+  #repeats = new SnapshotRepeats();
   readonly #gaps = new Gaps();
   readonly #voters: readonly string[];
   #hasAnswers = false;
@@ -115,8 +119,7 @@ export class NodeJudges {
       found =
         this.#found({ rule: 'violationTold', witnesses: [number], message: line.violation }, line.t) ?? found;
     const state = this.#checkState(numbered);
-    const breach = this.#applies.check(numbered);
-    const apply = breach && this.#findings.addCounted(breach);
+    const apply = this.#checkApplies(numbered);
     return cause ?? state ?? apply ?? found;
   }
 
@@ -176,6 +179,16 @@ export class NodeJudges {
     return found.find(Boolean) ?? null;
   }
 
+  #checkApplies(numbered: NumberedLine): Finding | null {
+    const repeat = this.#hasAnswers ? this.#repeats.check(numbered) : null;
+    if (repeat !== null) this.#findings.addHint('snapshotRepeated', repeat);
+    const apply = this.#applies.check(numbered);
+    const snapshot = this.#snapshots.check(numbered, apply?.rule === 'applyOutOfOrder');
+    const cause = snapshot && this.#findings.addCounted(snapshot);
+    const symptom = apply && this.#findings.addCounted(apply);
+    return cause ?? symptom;
+  }
+
   #checkState(numbered: NumberedLine): Finding | null {
     const report = this.#states.read(numbered);
     if (report === null) return null;
@@ -227,6 +240,8 @@ export class NodeJudges {
   #beginAnew(isNewCluster: boolean): void {
     this.#messages = this.#newMessageChecker(isNewCluster);
     this.#applies = new ApplyRules(isNewCluster);
+    this.#snapshots = new SnapshotRules();
+    this.#repeats = new SnapshotRepeats();
     for (const { hasSeen, rule } of this.#judges) if (hasSeen) this.#seen.add(rule);
     this.#states = new NodeStates();
     this.#votes = new OneVoteATerm();

@@ -27,11 +27,15 @@ export const MESSAGE_RULES = {
   leaderLogChanged: 'a leader never overwrites its own entries (Leader Append-Only)',
 } as const;
 
-/** The rules that apply only to a recording with `apply` lines. */
+/** The rules that apply only to a recording with `apply` lines or the sizes of saved snapshots. */
 export const APPLY_RULES = {
   applyOutOfOrder: 'a node applies entries in order of index, without gaps',
   applyRepeated: 'a node applies an entry only once between restarts',
   appliesDiffer: 'all nodes apply the same command at an index (State Machine Safety)',
+  snapshotGoesBack: 'a snapshot never moves the state machine backward',
+  snapshotDiffers: 'a node delivers a snapshot as it received it',
+  snapshotNotDelivered: 'a node delivers an installed snapshot before later entries',
+  snapshotErased: 'a save keeps the saved snapshot or replaces it with another',
 } as const;
 
 /** `violationTold`: not by our judges, but by whoever wrote the tape. */
@@ -41,7 +45,12 @@ export type Rule =
   | keyof typeof APPLY_RULES
   | 'violationTold';
 
-const HINT_IDS = ['electionTimerDelayed', 'leaderAfterHigherTerm', 'inferredStateConflict'] as const;
+const HINT_IDS = [
+  'electionTimerDelayed',
+  'leaderAfterHigherTerm',
+  'snapshotRepeated',
+  'inferredStateConflict',
+] as const;
 /** Behavior that suggests a bug but that a correct program can also show. */
 export type HintId = (typeof HINT_IDS)[number];
 
@@ -89,6 +98,14 @@ export const RULE_TEXTS: Readonly<Record<Rule | HintId, { title: string; section
   applyOutOfOrder: { title: 'A node applied entries out of order', section: '§5.3' },
   applyRepeated: { title: 'A node applied an entry twice', section: 'Figure 2' },
   appliesDiffer: { title: 'Two different commands were applied at one index', section: '§5.4.3' },
+  snapshotGoesBack: { title: 'A snapshot moved a state machine backward', section: '§7' },
+  snapshotDiffers: { title: 'A delivered snapshot differs from the one received', section: 'Figure 13' },
+  snapshotNotDelivered: {
+    title: 'A node did not deliver a snapshot that it had received',
+    section: 'Figure 13',
+  },
+  snapshotErased: { title: 'A save erased the saved snapshot', section: '§7' },
+  snapshotRepeated: { title: 'A leader kept sending the same snapshot', section: '§7' },
   electionTimerDelayed: {
     title: 'A node waited unusually long for an election while it rejected votes',
     section: '§5.2',

@@ -82,6 +82,9 @@ type QuorumlabDisk struct {
 	id      string
 	isKnown bool
 	digest  quorumlabDigest
+
+	snapshotBytes int
+	hadSnapshot   bool
 }
 
 // ID identifies the Persister in the trace.
@@ -98,8 +101,8 @@ func (disk *QuorumlabDisk) lockedID() string {
 	return disk.id
 }
 
-// Record writes a "save" event if the state has changed, or a "load" event for the first read.
-func (disk *QuorumlabDisk) Record(kind string, read func() []byte) {
+// Record writes a "save" event if the state or the snapshot's size has changed, or a "load" event for the first read.
+func (disk *QuorumlabDisk) Record(kind string, read func() []byte, persister interface{}) {
 	if !QuorumlabIsRecording() {
 		return
 	}
@@ -110,12 +113,20 @@ func (disk *QuorumlabDisk) Record(kind string, read func() []byte) {
 	}
 	state := read()
 	digest := quorumlabDigest{len(state), crc32.ChecksumIEEE(state)}
-	if disk.isKnown && digest == disk.digest {
+	snapshotBytes := 0
+	if sized, ok := persister.(interface{ SnapshotSize() int }); ok {
+		snapshotBytes = sized.SnapshotSize()
+	}
+	if disk.isKnown && digest == disk.digest && snapshotBytes == disk.snapshotBytes {
 		return
 	}
-	disk.isKnown, disk.digest = true, digest
+	disk.isKnown, disk.digest, disk.snapshotBytes = true, digest, snapshotBytes
 	line := QuorumlabEvent(kind).Text("disk", disk.lockedID())
 	line = line.Text("digest", strconv.Itoa(digest.length)+"-"+strconv.FormatUint(uint64(digest.checksum), 36))
+	// A tester may restart a server without its snapshot. The server's next save then erases nothing.
+	if disk.hadSnapshot = disk.hadSnapshot || snapshotBytes > 0; disk.hadSnapshot {
+		line = line.JSON("snapshotBytes", strconv.Itoa(snapshotBytes))
+	}
 	all := &quorumlabEncodings
 	all.Lock()
 	values, ok := all.recent[digest]

@@ -90,6 +90,9 @@ func QuorumlabApply(applyCh interface{}, received interface{}) {
 	message := reflect.ValueOf(received)
 	line := labgob.QuorumlabEvent("apply").Text("end", end)
 	if index, isSet, _ := quorumlabApplyIndex(message, "SnapshotValid", "SnapshotIndex"); isSet {
+		if data := quorumlabFieldOf(message, "Snapshot", reflect.Slice); data.IsValid() {
+			line = line.JSON("bytes", strconv.Itoa(data.Len()))
+		}
 		line.JSON("index", index).JSON("isSnapshot", "true").Write()
 	} else if index, isSet, _ := quorumlabApplyIndex(message, "CommandValid", "CommandIndex"); isSet {
 		line.JSON("index", index).Value("command", quorumlabFieldOf(message, "Command", reflect.Interface), 1).Write()

@@ -12,11 +12,11 @@ func (persister *Persister) QuorumlabDiskID() string {
 
 // ReadRaftState records the state with which a server starts.
 func (persister *Persister) ReadRaftState() []byte {
-	persister.quorumlab.Record("load", persister.quorumlabReadRaftState)
+	persister.quorumlab.Record("load", persister.quorumlabReadRaftState, persister)
 	return persister.quorumlabReadRaftState()
 }
 
 // quorumlabSaved is deferred by every method that saves.
 func (persister *Persister) quorumlabSaved() {
-	persister.quorumlab.Record("save", persister.quorumlabReadRaftState)
+	persister.quorumlab.Record("save", persister.quorumlabReadRaftState, persister)
 }

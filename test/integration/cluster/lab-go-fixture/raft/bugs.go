@@ -20,6 +20,13 @@ const (
 	SkipsConsistencyCheck
 	OverwritesOwnEntry
 
+	// These bugs concern snapshots.
+	RedeliversSnapshot
+	DeliversEmptySnapshot
+	SkipsSnapshotDelivery
+	IgnoresSnapshotReply
+	SkipsReadingSnapshot
+
 	// These bugs prevent progress.
 	DeadlocksOnEntries
 	StopsTimer

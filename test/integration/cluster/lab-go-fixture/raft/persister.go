@@ -10,6 +10,10 @@ func (ps *Persister) ReadRaftState() []byte {
 	return ps.state
 }
 
+func (ps *Persister) SnapshotSize() int {
+	return len(ps.snapshot)
+}
+
 func (ps *Persister) Save(raftstate []byte, snapshot []byte) {
 	ps.state, ps.snapshot = raftstate, snapshot
 }

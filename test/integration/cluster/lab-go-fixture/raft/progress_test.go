@@ -7,11 +7,15 @@ import (
 	"testing"
 )
 
-// elected returns three servers, of which server 0 is the leader.
-func elected(t *testing.T, bug0 Bug, bug1 Bug, bug2 Bug) *config {
+func requireProgress(t *testing.T) {
 	if os.Getenv("RAFTLAB_PROGRESS") == "" {
 		t.Skip("RAFTLAB_PROGRESS is not set")
 	}
+}
+
+// elected returns three servers, of which server 0 is the leader.
+func elected(t *testing.T, bug0 Bug, bug1 Bug, bug2 Bug) *config {
+	requireProgress(t)
 	t.Parallel()
 	cfg := makeConfig(t, bug0, bug1, bug2)
 	t.Cleanup(cfg.cleanup)

@@ -56,6 +56,9 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan 
 			must(decoder.Decode(field))
 		}
 		rf.snapshot, rf.commit = persister.snapshot, rf.base
+		if bug == SkipsReadingSnapshot {
+			rf.snapshot = nil
+		}
 	}
 	return rf
 }

@@ -25,13 +25,23 @@ func (rf *Raft) startLogAt(index int, term int, snapshot []byte) {
 	rf.persist()
 }
 
+func (rf *Raft) deliverSnapshot() {
+	message := ApplyMsg{SnapshotValid: true, Snapshot: rf.snapshot, SnapshotIndex: rf.base}
+	if rf.bug == DeliversEmptySnapshot {
+		message.Snapshot = nil
+	}
+	if rf.bug != SkipsSnapshotDelivery {
+		rf.applyCh <- message
+	}
+}
+
 func (rf *Raft) sendSnapshotTo(peer int) {
 	args, reply := InstallSnapshotArgs{rf.term, rf.base, rf.termAt(rf.base), rf.snapshot}, InstallSnapshotReply{}
 	if !rf.peers[peer].Call("Raft.InstallSnapshot", &args, &reply) {
 		return
 	}
 	rf.observe(reply.Term)
-	if args.LeaderTerm == rf.term {
+	if args.LeaderTerm == rf.term && rf.bug != IgnoresSnapshotReply {
 		rf.acknowledge(peer, args.LastIncludedIndex)
 	}
 }

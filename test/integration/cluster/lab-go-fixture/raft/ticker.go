@@ -7,6 +7,7 @@ type ApplyMsg struct {
 	CommandIndex int
 
 	SnapshotValid bool
+	Snapshot      []byte
 	SnapshotIndex int
 }
 
@@ -57,9 +58,9 @@ func (rf *Raft) deadlock() {
 }
 
 func (rf *Raft) applyCommitted() {
-	if rf.applied < rf.base {
+	if rf.applied < rf.base || (rf.bug == RedeliversSnapshot && rf.base > 0) {
 		rf.applied = rf.base
-		rf.applyCh <- ApplyMsg{SnapshotValid: true, SnapshotIndex: rf.base}
+		rf.deliverSnapshot()
 	}
 	last := rf.commit
 	if rf.bug == SkipsLastApply {
