@@ -98,6 +98,25 @@ function isRunning(pid: number): boolean {
 describe('with Go', () => {
   beforeEach(({ skip }) => skip(!HAS_GO, 'Go is not installed (Debian: apt install golang-go)'));
 
+  describe('variants', () => {
+    const run = (name: string) => labJson(compiled(`TestVariant${name}`), { env: { RAFTLAB_VARIANT: '1' } });
+
+    test("a heartbeat's placeholder is not an entry", async () => {
+      expect(await run('Placeholder')).toMatchObject({ code: 0, report: { findings: [], problems: [] } });
+    });
+
+    test('an unsaved entry is found in a request without a list', async () => {
+      const { report } = await run('SingleEntry');
+      expect(violationsOf(report)).toMatchObject([{ rule: 'entriesNotSaved', node: 'S1' }]);
+    });
+
+    test.skipIf(process.platform === 'win32')('a process pause is not attributed to a node', async () => {
+      const { report } = await run('Pause');
+      const links = report.explanations[0]?.examples[0]?.diagnosis?.links;
+      expect(links).toMatchObject([{ evidence: { kind: 'processStalled' } }]);
+    });
+  });
+
   describe('one run of go test', () => {
     test.for(BUGS)('%s passes, but first violates %s at %s', ([name, rule, node]) => {
       const found = violationsOf(first.report).filter(({ test }) => test === name);
