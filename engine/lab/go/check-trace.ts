@@ -7,6 +7,7 @@ import { type Interpretation, translateRun } from '../../analysis/inference/tran
 import type { TapeHeader, TapeLine } from '../../analysis/model/recording-line.ts';
 import { LineSplitter } from './lines.ts';
 import { type ObservedTest, observeTest } from './observe-test.ts';
+import type { GoOutcome } from './test-output.ts';
 import { type TestTrace, TraceReader } from './trace-reader.ts';
 
 const LINE_LENGTH_MAX = 16 * 1024 * 1024;
@@ -15,6 +16,7 @@ const BATCH_BYTES_MAX = 32 * 1024 * 1024;
 
 export interface CheckedTest extends Omit<ObservedTest, 'observations'> {
   name: string;
+  outcome: GoOutcome;
   isTruncated: boolean;
   header: TapeHeader;
   lines: readonly TapeLine[];
@@ -32,11 +34,12 @@ async function* readTests(path: string): AsyncGenerator<TestTrace> {
   yield* reader.end();
 }
 
-type PendingTest = ObservedTest & Pick<TestTrace, 'name' | 'isTruncated'>;
+type PendingTest = ObservedTest & Pick<CheckedTest, 'name' | 'outcome' | 'isTruncated'>;
 
 export async function* checkTrace(
   path: string,
   fields: readonly FieldOverride[],
+  takeOutcome: (test: string) => GoOutcome,
 ): AsyncGenerator<CheckedTest> {
   let batch: PendingTest[] = [];
   let bytes = 0;
@@ -46,7 +49,7 @@ export async function* checkTrace(
       batch = [];
       bytes = 0;
     }
-    batch.push({ name, isTruncated, ...observeTest(events) });
+    batch.push({ name, outcome: takeOutcome(name), isTruncated, ...observeTest(events) });
     bytes += size;
   }
   if (batch.length > 0) yield* checkBatch(batch, fields);
@@ -71,9 +74,11 @@ async function* checkBatch(
       startedAt: test.startedAt,
       observed: test.observed,
     };
+    // The tester's error can confirm a violation.
+    const ending: TapeLine[] = test.isTruncated ? [] : [{ t: test.durationMs, outcome: test.outcome }];
     const verdict =
       test.calls > 0 && interpretation.raftCalls > 0
-        ? judgeTape({ header, lines: lines.map((line, at) => ({ number: at + 2, line })) })
+        ? judgeTape({ header, lines: [...lines, ...ending].map((line, at) => ({ number: at + 2, line })) })
         : null;
     yield { ...test, header, lines, verdict, interpretation };
   }

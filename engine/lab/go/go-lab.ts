@@ -175,9 +175,9 @@ class GoLab {
       explained.push(...examples);
       return examples;
     };
-    for await (const test of checkTrace(trace, this.#options.fields)) {
+    for await (const test of checkTrace(trace, this.#options.fields, (name) => outcomes.take(name))) {
       if (skipped.has(test.name) && !results.some(({ name }) => name === test.name)) continue;
-      const outcome = outcomes.take(test.name);
+      const outcome = test.outcome;
       count(outcome);
       counts.recorded += 1;
       counts.withServers += Number(test.nodes.length > 0);

@@ -30,6 +30,10 @@ const SUBJECTS: Readonly<Record<Rule, string>> = {
   applyOutOfOrder: 'the order of applies',
   applyRepeated: 'repeated applies',
   appliesDiffer: 'applied commands',
+  snapshotGoesBack: 'snapshots',
+  snapshotDiffers: 'snapshots',
+  snapshotNotDelivered: 'snapshots',
+  snapshotErased: 'snapshots',
 };
 
 export function describeUnseen(rules: readonly Rule[]): string[] {

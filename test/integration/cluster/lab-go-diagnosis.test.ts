@@ -72,7 +72,7 @@ describe.skipIf(!isInstalled('go', 'version'))('a Go test that fails to make pro
   });
 
   test('only the bug that violates a rule is accused of it', () => {
-    expect(report.tests).toMatchObject({ passed: 1 + SNAPSHOT_BUGS.length, failed: BUGS.length });
+    expect(report.tests).toMatchObject({ passed: 1 + SNAPSHOT_BUGS.length, failed: BUGS.length + 1 });
     expect(report.findings.filter(({ rule }) => !rule.startsWith('snapshot'))).toMatchObject([
       { rule: 'noProgress', examples: [{ test: 'TestProgressNeverBacksUp' }] },
     ]);
@@ -80,10 +80,17 @@ describe.skipIf(!isInstalled('go', 'version'))('a Go test that fails to make pro
 
   test.for(SNAPSHOT_BUGS)('%s is reported although the test passes', ([name, rule, message]) => {
     expect(
-      [...report.findings, ...report.hints].find((found) => found.rule === rule)?.examples,
+      [...report.findings, ...report.hints]
+        .find((found) => found.rule === rule)
+        ?.examples.filter(({ result }) => result === 'passed'),
     ).toMatchObject([
       { test: `TestProgress${name}`, result: 'passed', message: expect.stringContaining(message) },
     ]);
+  });
+
+  test("the tester's error confirms a snapshot that went back", () => {
+    const examples = report.findings.find(({ rule }) => rule === 'snapshotGoesBack')?.examples ?? [];
+    expect(examples.map(({ test }) => test)).toContain('TestProgressStaleSnapshot');
   });
 
   test('the recording has the applies, the results of Start and the waits', async () => {

@@ -1,4 +1,4 @@
-// One test for each check of snapshots. All of them pass. They are skipped unless RAFTLAB_PROGRESS is set.
+// One test for each check of snapshots. They are skipped unless RAFTLAB_PROGRESS is set.
 
 package raft
 
@@ -20,6 +20,16 @@ func TestProgressSnapshotGoesBack(t *testing.T) {
 	catchUp(cfg)
 	cfg.one(104, 3, false)
 	cfg.tick()
+}
+
+// Only the tester's error shows that the stale snapshot was installed.
+func TestProgressStaleSnapshot(t *testing.T) {
+	cfg := elected(t, NoBug, NoBug, NoBug)
+	catchUp(cfg)
+	cfg.one(104, 3, false)
+	cfg.rafts[2].deliverSnapshot()
+	cfg.one(105, 3, false)
+	t.Fatal("apply error: server 2 apply out of order, expected index 4, got 5")
 }
 
 func TestProgressSnapshotDiffers(t *testing.T) {
