@@ -1,14 +1,15 @@
 // Explains a failed test by the first broken link between an election and an apply.
+
 import type { Finding } from '../checks/recording/rules.ts';
 import type { TapeHeader } from '../model/recording-line.ts';
 import type { NumberedLine } from '../recording/reader.ts';
 import { causeOf, isShownBy } from './cause.ts';
 import { handlersLink, majorityLink } from './cluster-links.ts';
-
 import type { Diagnosis, LinkResult } from './diagnosis.ts';
 import { electedLinks, leaderlessLinks, twoLeadersLinks } from './election-links.ts';
 import { failedCheckLink } from './failed-check.ts';
 import { type Failure, findFailure } from './failed-wait.ts';
+import { failureHistories } from './failure-histories.ts';
 import { leaderLinks } from './leader-links.ts';
 import { deposedLink, ledLink, silenceLink } from './leadership-link.ts';
 import { readRun } from './run.ts';
@@ -28,7 +29,7 @@ export function diagnose(
   if (failure === null || header.nodes.length === 0) return null;
   const { wait } = failure;
   const scene = sceneOf(readRun(header, lines, wait.to), wait);
-  const rejected = failedCheckLink(scene, failure.check, lines, header.continues !== true);
+  const rejected = failedCheckLink(scene, failure, lines, header.continues !== true);
   const links = rejected === null ? chainOf(scene, failure) : [rejected];
   const stall = rejected === null && failure.check === null ? stallLink(scene, links.at(-1), lines) : null;
   if (stall !== null)
@@ -42,7 +43,7 @@ export function diagnose(
   const broken = links.find(({ status }) => status === 'broken') ?? null;
   const cause = broken && causeOf(scene, broken, findings);
   const others = findings.filter((finding) => finding !== cause && !(broken && isShownBy(broken, finding)));
-  return { wait, links, broken, cause, others };
+  return { wait, links, broken, cause, others, histories: failureHistories(scene.run, lines, failure) };
 }
 
 function chainOf(scene: Scene, { isUnfinished }: Failure): LinkResult[] {

@@ -1,6 +1,8 @@
 // The explanation of a failed test: the links between an election and an apply, and the first one that broke.
+
 import type { Finding } from '../checks/recording/rules.ts';
 import type { Evidence } from './evidence.ts';
+import type { IndexHistory } from './index-history.ts';
 
 /** The steps that a command needs, in order. */
 export type Link =
@@ -54,4 +56,6 @@ export interface Diagnosis {
   cause: Finding | null;
   /** The findings that are neither the cause nor the evidence of the broken link. */
   others: readonly Finding[];
+  /** What the nodes did before a rejected apply or a panic. */
+  histories?: readonly IndexHistory[];
 }

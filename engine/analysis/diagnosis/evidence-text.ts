@@ -132,6 +132,8 @@ const TEXTS: { readonly [Kind in Evidence['kind']]: (evidence: Of<Kind>) => stri
         : `${nodes.length === 1 ? 'Its last apply' : `The last apply from ${subject}`} was index ${last.index}, at ${seconds(last.at)}.`;
     return `${names(nodes)} never applied index ${index}. ${before}`;
   },
+  snapshotRejected: ({ node, index, at }) =>
+    `${nameOf(node)} delivered snapshot ${index} at ${seconds(at)}, and the tester found another index in its data.`,
   appliedOther: ({ node, index, command, expected }) =>
     `${nameOf(node)} applied ${command} at index ${index}, where the leader had appended ${expected}.`,
   applyViolation: ({ message, at }) => `At ${seconds(at)}, ${message}.`,

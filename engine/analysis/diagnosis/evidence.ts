@@ -149,6 +149,7 @@ export type CommandEvidence =
     }
   | { kind: 'applied'; nodes: readonly string[]; index: number; at: number }
   | { kind: 'neverApplied'; nodes: readonly string[]; index: number; last?: { index: number; at: number } }
+  | { kind: 'snapshotRejected'; node: string; index: number; at: number }
   | { kind: 'appliedOther'; node: string; index: number; command: string; expected: string }
   /** `message` is that of the rule about applies. */
   | { kind: 'applyViolation'; rule: Rule; message: string; index: number; at: number };

@@ -1,8 +1,13 @@
 // Explains a test that failed one of the tester's own checks, and not by waiting in vain.
+import { secondsOf } from '../checks/messages/sentences.ts';
 import { type ApplyBreach, ApplyRules } from '../checks/recording/applies.ts';
+import { nameOf } from '../checks/recording/rules.ts';
 import type { NumberedLine } from '../recording/reader.ts';
 import type { LinkResult } from './diagnosis.ts';
-import type { FailedCheck } from './failed-wait.ts';
+import type { Failure } from './failed-wait.ts';
+import { describeEvent } from './history-text.ts';
+import { saveOfEntry } from './index-history.ts';
+import { type Apply, findRejectedApply } from './rejected-apply.ts';
 import { result, type Scene } from './scene.ts';
 
 /** Votes and replies may still be in flight this long after the network changes. */
@@ -11,7 +16,7 @@ const IN_FLIGHT_MS = 100;
 /** Returns null unless the recording shows the event that the tester rejected. */
 export function failedCheckLink(
   scene: Scene,
-  check: FailedCheck | null,
+  { check, outcome }: Failure,
   lines: readonly NumberedLine[],
   isComplete: boolean,
 ): LinkResult | null {
@@ -19,14 +24,36 @@ export function failedCheckLink(
   if (check === 'noLeader') return leaderInMinority(scene);
   if (check === 'index') return reusedIndex(scene);
   if (check === null || check === 'panic') return null;
+  const rejected = findRejectedApply(scene.run, outcome?.message ?? '');
+  if (rejected?.kind === 'snapshot') {
+    const { node, index, t: at } = rejected.apply;
+    return result('apply', 'broken', { kind: 'snapshotRejected', node, index, at }, [rejected.apply], node);
+  }
+  if (check === 'snapshot') return null;
   const rules = new ApplyRules(isComplete);
-  const breaches = lines.flatMap((line): ApplyBreach | [] => rules.check(line) ?? []);
-  const first = (wanted: ApplyBreach['rule']) => breaches.find(({ rule }) => rule === wanted);
+  const breaches = lines
+    .flatMap((line): ApplyBreach | [] => rules.check(line) ?? [])
+    .filter(({ rule }) => (rule === 'appliesDiffer') === (check === 'applyConflict'));
   // Only some tests reject a repeated apply.
   const breach =
-    check === 'applyConflict' ? first('appliesDiffer') : (first('applyOutOfOrder') ?? first('applyRepeated'));
-  if (breach === undefined) return null;
-  const { rule, message, index, at, node, witnesses } = breach;
+    rejected === null
+      ? (breaches.find(({ rule }) => rule !== 'applyRepeated') ?? breaches[0])
+      : breaches.find(({ index, witnesses }) =>
+          rejected.kind === 'conflict'
+            ? index === rejected.apply.index
+            : witnesses.at(-1) === rejected.apply.line,
+        );
+  if (breach === undefined)
+    return rejected?.kind === 'order' ? unexpectedApply(rejected.apply, rejected.expected) : null;
+  const { rule, index, at, node, witnesses } = breach;
+  const applies = rejected?.kind === 'conflict' ? [rejected.apply, rejected.other] : [];
+  const overruns = applies.flatMap((apply) => {
+    const save = saveOfEntry(scene.run, lines, { node: apply.node, index, until: apply });
+    return save?.requestEnd === undefined
+      ? []
+      : `At ${secondsOf(save)}, ${nameOf(apply.node)} ${describeEvent(save)}`;
+  });
+  const message = [breach.message, ...overruns].join('. ');
   return {
     link: 'apply',
     status: 'broken',
@@ -35,6 +62,20 @@ export function failedCheckLink(
     node,
     witnesses,
   };
+}
+
+/** The rules allow several indexes after a restart or a snapshot, but the tester expects exactly one. */
+function unexpectedApply(apply: Apply, expected: number | undefined): LinkResult {
+  const { node, index, t: at } = apply;
+  const reason = expected === undefined ? 'rejected it as out of order' : `expected index ${expected}`;
+  const message = `${nameOf(node)} applied index ${index}, but the tester ${reason}`;
+  return result(
+    'apply',
+    'broken',
+    { kind: 'applyViolation', rule: 'applyOutOfOrder', message, index, at },
+    [apply],
+    node,
+  );
 }
 
 function commitInMinority({ run, group, changed }: Scene): LinkResult | null {

@@ -1,10 +1,17 @@
 // Finds what a failed test, or the clients of a run, were waiting for.
-import type { TapeLine, WaitBegin } from '../model/recording-line.ts';
+import type { TapeLine, TestOutcome, WaitBegin } from '../model/recording-line.ts';
 import type { NumberedLine } from '../recording/reader.ts';
 import type { FailedWait } from './diagnosis.ts';
 
 /** What the tester rejected: an apply, a commit or a leader without a majority, or the index of a command. */
-export type FailedCheck = 'applyConflict' | 'applyOrder' | 'noCommit' | 'noLeader' | 'index' | 'panic';
+export type FailedCheck =
+  | 'applyConflict'
+  | 'applyOrder'
+  | 'snapshot'
+  | 'noCommit'
+  | 'noLeader'
+  | 'index'
+  | 'panic';
 
 export interface Failure {
   wait: FailedWait;
@@ -12,6 +19,7 @@ export interface Failure {
   isUnfinished: boolean;
   /** Null if the tester's message names none of these. */
   check: FailedCheck | null;
+  outcome?: TestOutcome;
 }
 
 /** The course's tester waits this long for an agreement, and half as long for a leader. */
@@ -24,6 +32,10 @@ const HANG = /test timed out|all goroutines are asleep/;
 /** The messages of the course's testers, from 2020 on. */
 const CHECKS: readonly (readonly [FailedCheck, RegExp])[] = [
   ['applyConflict', /commit index=|committed values .*do not match/],
+  [
+    'snapshot',
+    /snapshot doesn't match|^(?!panic).*(?:nil snapshot|snapshot decode(?:\(\))? error)|^decode error/i,
+  ],
   ['applyOrder', /apply error|apply out of order/],
   ['panic', /^(?:panic|fatal error):/],
   ['noCommit', /committed but no majority|commit incorrectly|unexpected agreement/],
@@ -45,7 +57,7 @@ export function findFailure(lines: readonly NumberedLine[]): Failure | null {
   const check = checks.find(([, pattern]) => pattern.test(message.slice(0, 1000)))?.[0] ?? null;
   // These failures end the test whatever it is waiting for.
   const wait = check === null ? recordedWait(lines, last.t, named.for !== 'unknown') : null;
-  return { wait: wait ?? named, isUnfinished, check };
+  return { wait: wait ?? named, isUnfinished, check, outcome: last.outcome };
 }
 
 /** `hasExpired`: the tester's message reports a wait that ran out of time. */

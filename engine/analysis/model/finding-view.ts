@@ -34,15 +34,25 @@ export interface LinkView extends FindingView {
   status: 'held' | 'broken' | 'notObserved' | 'undecided';
 }
 
+/** What one node did with the index of a failure. */
+export interface HistoryView {
+  heading: string;
+  events: readonly { line: number; at: number; text: string }[];
+  sentences: readonly string[];
+}
+
 export interface DiagnosisView {
   /** A phrase such as "waited from 3.1 s to 13.1 s". */
   wait: string;
   /** In order, up to the first broken link. */
   links: readonly LinkView[];
+  histories: readonly HistoryView[];
   /** A sentence if no link is known to have broken. */
   undecided: string | null;
   /** The rule of the violation that involves the broken link. */
   causeRule: string | null;
+  /** The rules of the violations that are neither the cause nor the broken link itself. */
+  otherRules: readonly string[];
 }
 
 export function brokenLinkOf(diagnosis: DiagnosisView | null | undefined): LinkView | undefined {

@@ -91,6 +91,8 @@ export interface SavedState {
 export interface TestOutcome {
   result: 'passed' | 'failed' | 'unfinished';
   message?: string;
+  /** The node that panicked, if that is known. */
+  panicked?: string;
 }
 
 /** A message that the tester received on a node's apply channel. */

@@ -1,7 +1,9 @@
 // Prepares the explanation of a failed test for the window: each link becomes a finding with its witnesses.
+
 import { NodeJudges } from '../checks/recording/check-recording.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { describeLinks, describeUndecided, describeWait } from '../diagnosis/diagnosis-text.ts';
+import { describeEvent, describeRestart, historyHeading } from '../diagnosis/history-text.ts';
 import type { DiagnosisView, LinkView } from '../model/finding-view.ts';
 import type { TapeHeader, TestOutcome } from '../model/recording-line.ts';
 import { type NumberedLine, TapeReader } from '../recording/reader.ts';
@@ -59,7 +61,17 @@ export function viewDiagnosis(header: TapeHeader, lines: readonly NumberedLine[]
   return {
     wait: describeWait(diagnosis),
     links,
+    histories: (diagnosis.histories ?? []).map((history) => ({
+      heading: historyHeading(history),
+      events: history.events.map((event) => ({
+        line: event.line,
+        at: reader.timeOf({ t: event.t }),
+        text: describeEvent(event),
+      })),
+      sentences: describeRestart(history),
+    })),
     undecided: describeUndecided(diagnosis),
+    otherRules: diagnosis.others.map(({ rule }) => rule),
     causeRule: diagnosis.cause?.rule ?? null,
   };
 }

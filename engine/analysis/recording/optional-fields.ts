@@ -54,7 +54,11 @@ function readFields(value: unknown): Fields | undefined {
 
 function readOutcome(value: unknown): Fields | undefined {
   if (!isRecord(value) || !RESULTS.includes(value.result)) return undefined;
-  return { result: value.result, ...(isText(value.message) && { message: value.message }) };
+  return {
+    result: value.result,
+    ...(isText(value.message) && { message: value.message }),
+    ...(isText(value.panicked) && { panicked: value.panicked }),
+  };
 }
 
 function commandIn({ command }: Fields): Fields {

@@ -1,7 +1,9 @@
 // Collects what is known about why one test did not pass.
+
 import type { Finding, Hint } from '../../analysis/checks/recording/rules.ts';
 import { diagnose } from '../../analysis/diagnosis/diagnose.ts';
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts';
+import type { IndexHistory } from '../../analysis/diagnosis/index-history.ts';
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
 import type { CheckedTest } from './check-trace.ts';
 import type { PanicStacks, Stacks } from './goroutine-dump.ts';
@@ -24,6 +26,8 @@ export interface Explanation {
   stacks: Stacks | null;
   /** The node that panicked, if that is known. */
   panicked: { node: string; lastMessages: NodeMessage[] } | null;
+  /** What the nodes did before a panic. Other failures have their histories in `diagnosis`. */
+  histories?: readonly IndexHistory[];
   /** The violations that are not known to have caused the failure. */
   alsoFound: readonly Finding[];
   hints: readonly Hint[];
@@ -45,15 +49,25 @@ export function explainTest(
   // A panic cuts the tester's wait short, so a step that had not happened yet is not at fault.
   if (stacks?.kind === 'panic') {
     const node = findPanickedNode(test, stacks);
-    return node === null ? known : { ...known, panicked: { node, lastMessages: lastMessages(test, node) } };
+    const { histories = [] } =
+      diagnoseTest(test, node === null ? outcome : { ...outcome, panicked: node }) ?? {};
+    return {
+      ...known,
+      histories,
+      panicked: node === null ? null : { node, lastMessages: lastMessages(test, node) },
+    };
   }
-  if (test.verdict === null) return known;
-  const lines = [...test.lines, { t: test.durationMs, outcome }].map((line, at) => ({
-    number: at + 2,
-    line,
-  }));
-  const diagnosis = diagnose(test.header, lines, findings);
+  const diagnosis = diagnoseTest(test, outcome);
   return { ...known, diagnosis, alsoFound: diagnosis?.others ?? findings };
+}
+
+function diagnoseTest(
+  { header, lines, verdict, durationMs }: RecordedTest,
+  outcome: GoOutcome,
+): Diagnosis | null {
+  if (!verdict) return null;
+  const numbered = [...lines, { t: durationMs, outcome }].map((line, at) => ({ number: at + 2, line }));
+  return diagnose(header, numbered, verdict.findings);
 }
 
 /** Uses the receiver's address, or else the only node that was running the handler. */

@@ -282,7 +282,8 @@ class GoLab {
     if (keep !== 'all' && examples.length === 0 && !isSample) return;
     const t = test.durationMs;
     const limit = test.isTruncated ? [{ t, action: 'the recording reached its size limit' }] : [];
-    const records = [test.header, ...test.lines, ...limit, { t, outcome }];
+    const panicked = explained[0]?.panicked?.node;
+    const records = [test.header, ...test.lines, ...limit, { t, outcome: { ...outcome, panicked } }];
     const path = await this.#write(() => directory.writeRecording(test.name, records));
     if (path === null) return;
     summary.recordings += 1;

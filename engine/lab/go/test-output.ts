@@ -27,7 +27,7 @@ const CRASH = /^(?:panic|fatal error): .+/;
 const HANG = /^(?:SIGQUIT: quit|panic: test timed out|fatal error: all goroutines are asleep)/;
 const LOG_PREFIX = /^(?:\d{4}\/\d\d\/\d\d )?\d\d:\d\d:\d\d(?:\.\d+)? /;
 /** A program can change the prefix of the logger, which the tester shares. */
-const APPLY_ERROR = /apply error: .*/;
+const APPLY_ERROR = /apply error: .*|(?<=\d:\d\d(?:\.\d+)? )(?:nil snapshot|snapshot decode error)$/;
 const BUILD_ERROR =
   /^(?:vet: )?\S+\.go:\d+:\d+: |^\S+\.go:\d+: |^go: (?!downloading|finding|found)|^\S*go\.mod:\d+: /;
 const TRACE_ERROR = 'quorumlab: cannot write the trace: ';

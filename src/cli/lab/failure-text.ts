@@ -1,10 +1,12 @@
 // Describes a test of a Go lab that did not pass, on one screen.
+
 import { type Finding, type Hint, RULE_TEXTS } from '../../../engine/analysis/checks/recording/rules.ts';
 import {
   describeLinks,
   describeUndecided,
   describeWait,
 } from '../../../engine/analysis/diagnosis/diagnosis-text.ts';
+import { describeHistories } from '../../../engine/analysis/diagnosis/history-text.ts';
 import type { ExplainedExample, ExplanationGroup, PassingRuns } from '../../../engine/lab/go/summary.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { findingHeading, openCommands } from './report-text.ts';
@@ -22,6 +24,7 @@ export function describeFailedTest({ test, tests, examples, passing }: Explanati
   const lines = [
     ...describeChain(first, passing),
     ...describeStacks(first),
+    ...describeHistories(diagnosis?.histories ?? first.histories ?? []),
     ...describeOthers(first, passing),
     ...(stacks === null || output === null ? [] : [`The full stacks are in ${output}.`]),
     ...openCommands([first]),

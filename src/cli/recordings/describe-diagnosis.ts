@@ -1,10 +1,12 @@
 // Prints the explanation of a failed test or of a run without progress.
+
 import type { Diagnosis } from '../../../engine/analysis/diagnosis/diagnosis.ts';
 import {
   describeLinks,
   describeUndecided,
   describeWait,
 } from '../../../engine/analysis/diagnosis/diagnosis-text.ts';
+import { describeHistories } from '../../../engine/analysis/diagnosis/history-text.ts';
 import type { TestOutcome } from '../../../engine/analysis/model/recording-line.ts';
 
 /** A run without an `outcome` is one of Maelstrom nodes. The result may contain control characters from the recording. */
@@ -14,6 +16,7 @@ export function describeDiagnosis(diagnosis: Diagnosis, outcome?: TestOutcome): 
     `${headingOf(outcome)} (${describeWait(diagnosis)})`,
     ...describeLinks(diagnosis).map(({ mark, text }) => `  ${mark.padEnd(5)}${text}`),
     ...(undecided === null ? [] : [`  ${undecided}`]),
+    ...describeHistories(diagnosis.histories ?? []).map((line) => `  ${line}`),
   ];
 }
 

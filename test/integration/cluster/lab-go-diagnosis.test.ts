@@ -41,7 +41,7 @@ describe.skipIf(!isInstalled('go', 'version'))('a Go test that fails to make pro
 
   beforeAll(async () => {
     out = await mkdtemp(join(tmpdir(), 'quorumlab-diagnosis-'));
-    const command = ['go', 'test', '-run', 'TestProgress', '-parallel', String(BUGS.length + 1)];
+    const command = ['go', 'test', '-run', 'TestProgress', '-parallel', String(BUGS.length + 2)];
     const { stdout, stderr } = await runHere(
       ['lab', '--json', '--keep', 'all', '--out', out, '--', ...command],
       {
@@ -71,9 +71,11 @@ describe.skipIf(!isInstalled('go', 'version'))('a Go test that fails to make pro
     expect(diagnosis?.links.slice(0, -1).filter(({ status }) => status !== 'held')).toEqual([]);
   });
 
-  test('only the bug that violates a rule is accused of it', () => {
-    expect(report.tests).toMatchObject({ passed: 1 + SNAPSHOT_BUGS.length, failed: BUGS.length + 1 });
-    expect(report.findings.filter(({ rule }) => !rule.startsWith('snapshot'))).toMatchObject([
+  test('only the bugs that violate a rule are accused of it', () => {
+    expect(report.tests).toMatchObject({ passed: 1 + SNAPSHOT_BUGS.length, failed: BUGS.length + 2 });
+    const findings = report.findings.filter(({ rule }) => !rule.startsWith('snapshot'));
+    expect(findings.sort((a, b) => a.rule.localeCompare(b.rule))).toMatchObject([
+      { rule: 'appliesDiffer', examples: [{ test: 'TestProgressAppendsDuplicates' }] },
       { rule: 'noProgress', examples: [{ test: 'TestProgressNeverBacksUp' }] },
     ]);
   });
@@ -108,6 +110,12 @@ describe.skipIf(!isInstalled('go', 'version'))('a Go test that fails to make pro
       { id: 3, for: 'commit', index: 2, servers: 3 },
       { id: 3, over: true, isMet: true },
     ]);
+  });
+
+  test('the history of a rejected apply has the save that duplicated an entry', () => {
+    const group = report.explanations.find(({ test }) => test === 'TestProgressAppendsDuplicates');
+    const history = group?.examples[0]?.diagnosis?.histories?.find(({ node }) => node === 'S2');
+    expect(history?.events).toContainEqual(expect.objectContaining({ last: 2, requestEnd: 1 }));
   });
 
   test('a wait that ends in Fatalf is not met', async () => {

@@ -74,7 +74,11 @@ function Explanation({ diagnosis, outcome, selected }: ExplanationProps) {
         <ul className="findings-others" aria-label="Violations and hints">
           {cause === undefined ? null : <OtherFinding finding={cause} label="Cause: " />}
           {others.map((finding) => (
-            <OtherFinding key={finding.rule} finding={finding} label="Also found: " />
+            <OtherFinding
+              key={finding.rule}
+              finding={finding}
+              label={diagnosis.otherRules.includes(finding.rule) ? 'Also found: ' : ''}
+            />
           ))}
         </ul>
       )}

@@ -1,9 +1,11 @@
 // The links between an election and an apply, up to the one that broke. A click on a link shows its evidence.
+
 import { Check, CircleHelp, Minus, X } from 'lucide-react';
 import type { DiagnosisView, FindingView, LinkView } from '../../../../engine/analysis/model/finding-view.ts';
 import { scrollInPage } from '../../components/host-page.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { showFinding } from '../../store/show-finding.ts';
+import { IndexHistory } from './index-history.tsx';
 import { WitnessList } from './witness-list.tsx';
 
 const STATUSES = {
@@ -18,7 +20,8 @@ interface LinkChainProps {
   selected: FindingView | undefined;
 }
 
-export function LinkChain({ diagnosis: { links, undecided }, selected }: LinkChainProps) {
+export function LinkChain({ diagnosis: { links, undecided, histories }, selected }: LinkChainProps) {
+  const last = links.at(-1);
   return (
     <div>
       <ol aria-label="Steps from an election to an apply">
@@ -27,6 +30,10 @@ export function LinkChain({ diagnosis: { links, undecided }, selected }: LinkCha
         ))}
       </ol>
       {undecided === null ? null : <p className="mt-2">{undecided}</p>}
+      {last &&
+        histories.map((history) => (
+          <IndexHistory key={history.events.at(-1)?.line} history={history} link={last} />
+        ))}
       {selected === undefined || selected.witnesses.length === 0 ? null : (
         <>
           <h3 className="finding-heading">Evidence for the selected step</h3>

@@ -16,6 +16,7 @@ const (
 	SkipsSavingVote
 	SkipsSavingEntries
 	AcceptsOldTerm
+	AppendsDuplicates
 	NeverBacksUp
 	SkipsConsistencyCheck
 	OverwritesOwnEntry

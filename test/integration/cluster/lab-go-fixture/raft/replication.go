@@ -119,6 +119,8 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply
 	for offset, entry := range args.Logs {
 		if index := prev + 1 + offset; index > rf.last() || rf.termAt(index) != entry.Term {
 			rf.log = append(rf.log[:index-rf.base], entry)
+		} else if rf.bug == AppendsDuplicates {
+			rf.log = append(rf.log, entry)
 		}
 	}
 	if len(args.Logs) > 0 && rf.bug != SkipsSavingEntries {
