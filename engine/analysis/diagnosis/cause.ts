@@ -1,7 +1,7 @@
 // Selects the earliest violation that involves the broken link.
 import type { Finding } from '../checks/recording/rules.ts';
 import type { LinkResult } from './diagnosis.ts';
-import type { Call, Run } from './run.ts';
+import type { Call, NodeMoment, Run } from './run.ts';
 import type { Scene } from './scene.ts';
 
 /** The violation that the link itself shows is the symptom, and is never returned. */
@@ -40,11 +40,51 @@ function isInvolved({ run, changed }: Scene, broken: LinkResult, finding: Findin
         cited().some(({ to }) => to === evidence.follower)
       );
     case 'applyViolation':
+      if (at > evidence.at) return false;
+      return evidence.rule === 'appliesDiffer'
+        ? explainsConflict(run, broken, evidence.index, finding)
+        : explainsDelivery(run, broken, evidence.index, finding);
+    case 'snapshotRejected':
+      return at <= evidence.at && explainsDelivery(run, broken, evidence.index, finding);
+    case 'neverApplied':
       return (
-        evidence.rule === 'appliesDiffer' &&
-        at <= evidence.at &&
-        explainsConflict(run, broken, evidence.index, finding)
+        rule === 'snapshotNotDelivered' &&
+        evidence.nodes.includes(node ?? '') &&
+        !run.applies.some((apply) => apply.node === node && apply.t > at)
       );
+    default:
+      return false;
+  }
+}
+
+/** Returns whether a faulty snapshot made the tester reject the entry or snapshot with the index `rejected`. */
+function explainsDelivery(run: Run, broken: LinkResult, rejected: number, finding: Finding): boolean {
+  const { rule, node, index, at = -1 } = finding;
+  const isEarlier = (moment: NodeMoment): boolean => moment.node === broken.node && moment.t < broken.at;
+  const lastEntry = run.applies.findLast((apply) => isEarlier(apply) && !apply.isSnapshot)?.t ?? -1;
+  const crash = run.stops.findLast(isEarlier)?.t ?? -1;
+  switch (rule) {
+    case 'snapshotGoesBack':
+    case 'snapshotDiffers':
+      return node === broken.node && at >= Math.max(lastEntry, crash);
+    case 'snapshotNotDelivered':
+      return node === broken.node && index === rejected - 1;
+    case 'snapshotErased': {
+      // The finding describes only the first erasure, which may be on another node.
+      const hasErased = (name: string | undefined, until: number): boolean => {
+        const saves = run.saves.filter((save) => save.node === name && save.t <= until);
+        return saves.at(-1)?.snapshotBytes === 0 && saves.some(({ snapshotBytes }) => snapshotBytes);
+      };
+      if (broken.evidence.kind !== 'snapshotRejected')
+        return crash > lastEntry && hasErased(broken.node, crash);
+      return run.calls.some(
+        (call) =>
+          call.type === 'InstallSnapshot' &&
+          call.to === broken.node &&
+          call.index === rejected &&
+          hasErased(call.from, call.sent.t),
+      );
+    }
     default:
       return false;
   }

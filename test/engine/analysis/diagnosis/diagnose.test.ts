@@ -148,6 +148,25 @@ it.each([
   expect(text?.includes('one lost heartbeat')).toBe(isOneEnough);
 });
 
+it.each([
+  ['B', 'snapshotErased'],
+  ['C', undefined],
+])('relates a snapshot that %s erased only to its own gap after a restart', (n, rule) => {
+  const script = replicate(started(), 2, 1).add(...applied('B'));
+  for (const snapshotBytes of [20, 0]) script.add({ n, saved: { term: 1, snapshotBytes } });
+  script
+    .restart('B')
+    .add(...applied('B', 2), {
+      outcome: {
+        result: 'failed',
+        message: 'apply error: server 1 apply out of order, expected index 1, got 2',
+      },
+    });
+  const tape = readTape(script.text().replaceAll('"B"', '"S1"'));
+  const diagnosis = diagnose(tape.header, tape.lines, judgeTape(tape).findings);
+  expect([diagnosis?.broken?.node, diagnosis?.cause?.rule]).toEqual(['S1', rule]);
+});
+
 it('keeps an unrelated violation apart from the cause', () => {
   const script = replicate(started(), 20, 1).add(...applied('AAB'), FAILED);
   expect(explain(script)).toMatchObject({
