@@ -154,14 +154,12 @@ it.each([
 ])('relates a snapshot that %s erased only to its own gap after a restart', (n, rule) => {
   const script = replicate(started(), 2, 1).add(...applied('B'));
   for (const snapshotBytes of [20, 0]) script.add({ n, saved: { term: 1, snapshotBytes } });
-  script
-    .restart('B')
-    .add(...applied('B', 2), {
-      outcome: {
-        result: 'failed',
-        message: 'apply error: server 1 apply out of order, expected index 1, got 2',
-      },
-    });
+  script.restart('B').add(...applied('B', 2), {
+    outcome: {
+      result: 'failed',
+      message: 'apply error: server 1 apply out of order, expected index 1, got 2',
+    },
+  });
   const tape = readTape(script.text().replaceAll('"B"', '"S1"'));
   const diagnosis = diagnose(tape.header, tape.lines, judgeTape(tape).findings);
   expect([diagnosis?.broken?.node, diagnosis?.cause?.rule]).toEqual(['S1', rule]);
