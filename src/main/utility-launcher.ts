@@ -35,7 +35,7 @@ export function createUtilityLauncher({ entryPath }: { entryPath: string }): Nod
       let ended = false;
       child.on('spawn', () => control.spawned(child.pid ?? 0));
       child.on('message', (message: unknown) => {
-        if (!ended && isNodeMessage(message)) listener.onMessage(message);
+        if (!ended && isNodeMessage(message)) control.received(message);
       });
       child.on('exit', (code) => {
         ended = true;

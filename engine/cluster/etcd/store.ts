@@ -90,8 +90,8 @@ export class EtcdStore {
   readonly #gateway: EtcdGateway;
   readonly #deadlineMs: number;
   readonly #leases: Leases;
-  /** How many keys a page may have. By the last one, because etcd does not tell the sizes of values beforehand. */
   readonly #values = new ValueCache();
+  /** How many keys a page may have. By the last one, because etcd does not tell the sizes of values beforehand. */
   #pageKeysMax = PAGE_KEYS_FIRST;
 
   constructor(gateway: EtcdGateway, deadlineMs: number) {

@@ -57,7 +57,7 @@ export function createChildProcessLauncher({
       };
       child.on('spawn', () => control.spawned(child.pid ?? 0));
       child.on('message', (message) => {
-        if (!ended && isNodeMessage(message)) listener.onMessage(message);
+        if (!ended && isNodeMessage(message)) control.received(message);
       });
       // Not `close`, which waits for the streams: a process that the node has started may keep them open.
       child.on('exit', (code, signal) => end(code, signal));

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import type { NodeMessage } from '../../protocol/control/control.ts';
 import type { NodeLaunch, NodeProcess, ProcessEnd } from './node-launcher.ts';
 import { guardProcess } from './process-guard.ts';
 
@@ -23,6 +24,8 @@ interface ProcessControl {
   readonly methods: Omit<NodeProcess, 'send'>;
   /** The launcher calls this when the process exists. */
   spawned(pid: number): void;
+  /** The launcher calls this for each message from the process. */
+  received(message: NodeMessage): void;
   /** The launcher calls this when the process has exited. */
   exited(end: ProcessEnd): void;
 }
@@ -39,6 +42,11 @@ export function controlProcess(
       pid = spawnedPid;
       listener.onSpawned(pid);
       if (isKilled) sendSignal(pid, 'SIGKILL');
+    },
+    received(message) {
+      // An etcd member is a child of the launched adapter, and signals must reach the member.
+      if (message.type === 'ready' && pid !== 0) pid = message.pid;
+      listener.onMessage(message);
     },
     exited(end) {
       pid = 0;
