@@ -1,6 +1,7 @@
 // Selects the earliest violation that involves the broken link.
 import type { Finding } from '../checks/recording/rules.ts';
 import type { LinkResult } from './diagnosis.ts';
+import { type Apply, misplacedFrom } from './rejected-apply.ts';
 import type { Call, NodeMoment, Run } from './run.ts';
 import type { Scene } from './scene.ts';
 
@@ -99,6 +100,13 @@ function explainsConflict(run: Run, broken: LinkResult, conflict: number, findin
     ({ line, index }) => index === conflict && broken.witnesses.includes(line),
   );
   const starts = run.starts.filter((start) => start.isLeader && start.index === conflict);
+  // Faulty elections and commits let two leaders use one index, but they cannot move or alter a command.
+  const isMisplaced = applies.some((apply) => misplacedFrom(run, apply) !== undefined);
+  const isAltered =
+    starts.length === 1 &&
+    applies.length > 1 &&
+    starts.every((start) => applies.every((apply) => hadEntryFrom(run, start, apply)));
+  if ((isMisplaced || isAltered) && rule !== 'acceptedWithoutPreviousEntry') return false;
   const startsInTerm = starts.filter(({ term }) => term === request?.term);
   const isAfterApply = applies.some(({ t }) => t < at);
   // A commit index also commits the entries before it.
@@ -143,6 +151,18 @@ function explainsConflict(run: Run, broken: LinkResult, conflict: number, findin
     default:
       return false;
   }
+}
+
+/** Returns whether the node last obtained the applied index from the leader and term of `start`. */
+function hadEntryFrom(run: Run, start: Run['starts'][number], apply: Apply): boolean {
+  if (apply.node === start.node) return apply.command === start.command;
+  const request = run.calls.findLast(
+    ({ to, index = Infinity, end = -1, sent, answer }) =>
+      to === apply.node && index < apply.index && end >= apply.index && sent.t <= apply.t && answer?.isYes,
+  );
+  if (request?.from !== start.node || request.term !== start.term) return false;
+  // The node may have lost the entry in a crash.
+  return !run.stops.some(({ node, t }) => node === apply.node && t > request.sent.t && t < apply.t);
 }
 
 /** Returns whether the evidence of the link is this very violation. */

@@ -7,7 +7,7 @@ import type { LinkResult } from './diagnosis.ts';
 import type { Failure } from './failed-wait.ts';
 import { describeEvent } from './history-text.ts';
 import { saveOfEntry } from './index-history.ts';
-import { type Apply, findRejectedApply } from './rejected-apply.ts';
+import { type Apply, findRejectedApply, misplacedFrom } from './rejected-apply.ts';
 import { result, type Scene } from './scene.ts';
 
 /** Votes and replies may still be in flight this long after the network changes. */
@@ -53,7 +53,13 @@ export function failedCheckLink(
       ? []
       : `At ${secondsOf(save)}, ${nameOf(apply.node)} ${describeEvent(save)}`;
   });
-  const message = [breach.message, ...overruns].join('. ');
+  const origins = applies.flatMap((apply) => {
+    const origin = misplacedFrom(scene.run, apply);
+    return origin === undefined
+      ? []
+      : `Start returned index ${origin} for the command that ${nameOf(apply.node)} applied`;
+  });
+  const message = [breach.message, ...overruns, ...origins].join('. ');
   return {
     link: 'apply',
     status: 'broken',

@@ -41,6 +41,7 @@ export function describeEvent(event: HistoryEvent): string {
 }
 
 function commandText(command: string | undefined): string {
+  if (command === 'no command') return ` (${command})`;
   return command === undefined ? '' : ` (command ${command.replace(/\p{Cc}/gu, ' ')})`;
 }
 

@@ -46,3 +46,10 @@ export function lastSnapshots(run: Run, end: number): Apply[] {
     .filter(({ isSnapshot, t }) => isSnapshot && end - t <= EXIT_MS)
     .sort((a, b) => b.line - a.line);
 }
+
+/** Returns the index that Start gave the applied command, if Start never gave it the index of the apply. */
+export function misplacedFrom(run: Run, { index, command }: Apply): number | undefined {
+  if (command === undefined) return undefined;
+  const starts = run.starts.filter((start) => start.isLeader && start.command === command);
+  return starts.some((start) => start.index === index) ? undefined : starts.at(-1)?.index;
+}

@@ -133,6 +133,30 @@ it.each([
 });
 
 it.each([
+  [1, 'termGoesBack'],
+  [2, undefined],
+])('blames an election only for a command applied at its own index (Start returned %i)', (index, rule) => {
+  const script = replicate(started(), 2, 1).add(...applied('A'));
+  script.restart('B').restart('C').elect('C', 'B', 1);
+  script.add({ n: 'C', start: { command: 'y', index, term: 1, isLeader: true } }, OTHER_APPLY);
+  const diagnosis = explain(script, CONFLICT);
+  expect(diagnosis?.cause?.rule).toBe(rule);
+  expect(diagnosis?.text?.includes(`Start returned index ${index} for the command that C applied`)).toBe(
+    index === 2,
+  );
+});
+
+it.each([
+  ['B', 'leaderWithoutMajority'],
+  ['C', undefined],
+])('blames an election only if the two nodes had different entries (%s received the entry)', (to, rule) => {
+  const script = new Script().elect('A', 'B', 1);
+  script.add({ n: 'A', start: { command: 'x', index: 1, term: 2, isLeader: true } });
+  script.finish(script.append('A', to, 2, [0, 0], [2])).add(...applied('A'), OTHER_APPLY);
+  expect(explain(script, CONFLICT)?.cause?.rule).toBe(rule);
+});
+
+it.each([
   [200, true],
   [100, false],
 ])('compares heartbeats every %i ms with the election timeout', (ms, isOneEnough) => {
