@@ -40,7 +40,9 @@ test('a short chaos run keeps every promise, and the checker says so of its file
   // With the default seed, the leader is killed, links slow down, and then all nodes are killed.
   const seed = seededChoice().seed + 11;
   const programs = dirname(await program('engine-node.js'));
-  const options = { seed, durationMs: 3_500, clients: 4, hasLargeValues: true, programs };
+  // With another seed, faults can be three seconds apart.
+  const durationMs = VOLUME > 1 ? 11_000 : 3_500;
+  const options = { seed, durationMs, clients: 4, hasLargeValues: true, programs };
   const { report, looked } = await run(options, async (folder) => {
     const launcher = createChildProcessLauncher({ entryPath: join(programs, 'engine-node.js') });
     const again = await startLocalCluster({ nodes: 3, path: folder, launcher });
