@@ -82,7 +82,7 @@ async function measureLaunches(builds, roundsCount) {
     measureLaunch(root, join(profiles, name), openMs);
   try {
     await step('first use', () => Promise.all(builds.map((build) => launch(build, FIRST_USE_MS))));
-    await alternate(builds, roundsCount, async (build) => new Map([[STARTUP, await launch(build)]]));
+    await alternate(builds, roundsCount, launch);
   } finally {
     await rm(profiles, { recursive: true, force: true });
   }

@@ -11,6 +11,7 @@ import { PlainError } from './terminal.mjs';
 /** @typedef {import('@playwright/test').ElectronApplication} App */
 /** @typedef {import('@playwright/test').Page} Page */
 /** @typedef {import('../../engine/analysis/model/cluster-view.ts').ClusterView} ClusterView */
+/** @typedef {Awaited<ReturnType<typeof processes>>} Processes */
 
 const LIMIT_MS = 60_000;
 const SIZE = { width: 1440, height: 900 };
@@ -20,6 +21,8 @@ const SETTLE_MS = 8000;
 const LOADED_MS = 500;
 const FRAMES_MS = 4000;
 export const STARTUP = 'Launch to a leader on screen, ms';
+/** The settings of the demo load, without its grouping of writes. */
+const EVEN_LOAD = 'load 100 --clients 8 --bytes 32 --writes 100';
 const KILLS = 3;
 const KINDS = ['nodes', 'renderer', 'main', 'GPU', 'total'];
 
@@ -57,14 +60,19 @@ export async function measureDesktop(root, seconds, subject) {
 }
 
 /**
- * Launches the app and returns the time until it shows a leader.
+ * Launches the app and returns the wall-clock time and the CPU time until it shows a leader.
  * @param {string} root a built checkout
  * @param {string} profile the directory of the app's data and caches, which is created if necessary
  * @param {number} openMs how long the app stays open afterwards
  */
 export function measureLaunch(root, profile, openMs) {
   const env = { QUORUMLAB_DATA_DIR: join(profile, 'data'), XDG_CACHE_HOME: join(profile, 'cache') };
-  return withApp(root, env, ({ startupMs }) => sleep(openMs, startupMs));
+  return withApp(root, env, ({ startupMs, atStartup }) => {
+    const metrics = new Map([[STARTUP, startupMs]]);
+    for (const kind of KINDS)
+      metrics.set(`Launch: CPU time of ${kind}, ms`, 1000 * cpuSecondsOf(atStartup, kind));
+    return sleep(openMs, metrics);
+  });
 }
 
 /**
@@ -72,7 +80,7 @@ export function measureLaunch(root, profile, openMs) {
  * @template T
  * @param {string} root
  * @param {Record<string, string>} env
- * @param {(launched: { app: App, page: Page, startupMs: number }) => Promise<T>} measure
+ * @param {(launched: { app: App, page: Page, startupMs: number, atStartup: Processes }) => Promise<T>} measure
  */
 async function withApp(root, env, measure) {
   const runtime = await resolveElectronRuntime();
@@ -88,10 +96,11 @@ async function withApp(root, env, measure) {
     const page = await app.firstWindow({ timeout: LIMIT_MS });
     await awaitLeader(page);
     const startupMs = performance.now() - launchedAt;
+    const atStartup = await processes(app);
     // Release 46856717 can hang if it quits before its window has loaded.
     await page.waitForLoadState('load');
     await sleep(LOADED_MS);
-    return await measure({ app, page, startupMs });
+    return await measure({ app, page, startupMs, atStartup });
   } finally {
     await app.close();
   }
@@ -118,16 +127,22 @@ async function measureWindow(app, page, seconds) {
     metrics.set(`Idle: CPU of ${kind}, % of a core`, percent);
   metrics.set('Idle: redraws per second', await redrawsPerSecond(page));
 
-  await execute(page, 'load 100');
-  await sleep(SETTLE_MS);
-  const startedAt = Date.now();
-  for (const [kind, percent] of await cpuPercent(app, seconds))
-    metrics.set(`Load: CPU of ${kind}, % of a core`, percent);
-  const samples = (await view(page)).samples.filter(({ at }) => at >= startedAt);
-  metrics.set(
-    'Load: operations per second',
-    median(samples.map((each) => each.writesPerSecond + each.readsPerSecond)),
-  );
+  /** @param {string} name */
+  const measureLoad = async (name) => {
+    await sleep(SETTLE_MS);
+    const startedAt = Date.now();
+    for (const [kind, percent] of await cpuPercent(app, seconds))
+      metrics.set(`${name}: CPU of ${kind}, % of a core`, percent);
+    const samples = (await view(page)).samples.filter(({ at }) => at >= startedAt);
+    metrics.set(
+      `${name}: operations per second`,
+      median(samples.map((each) => each.writesPerSecond + each.readsPerSecond)),
+    );
+  };
+  await execute(page, EVEN_LOAD);
+  await measureLoad('Even load');
+  // A release without this command keeps the even load for the remaining metrics.
+  if ((await call(page, 'console:execute', { line: 'load demo' })).ok) await measureLoad('Demo load');
   metrics.set('Load: frames per second', await framesPerSecond(page));
   if (process.platform === 'linux') metrics.set('Load: memory (PSS), MiB', await memoryMiB(app));
   metrics.set(`Failover, median of ${KILLS}, ms`, await failoverMs(page));
@@ -186,6 +201,13 @@ async function processes(app) {
   }));
 }
 
+/** @param {Processes} all @param {string} wanted one of KINDS */
+function cpuSecondsOf(all, wanted) {
+  return all
+    .filter(({ kind }) => wanted === 'total' || kind === wanted)
+    .reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
+}
+
 /** Measures CPU time, which depends less on other programs than wall-clock time does. @param {App} app @param {number} seconds */
 async function cpuPercent(app, seconds) {
   const before = new Map((await processes(app)).map(({ pid, cpuSeconds }) => [pid, cpuSeconds]));
@@ -193,11 +215,8 @@ async function cpuPercent(app, seconds) {
   await sleep(seconds * 1000);
   const after = await processes(app);
   const elapsedSeconds = (performance.now() - startedAt) / 1000;
-  const used = (/** @type {string} */ wanted) =>
-    after
-      .filter(({ kind }) => wanted === 'total' || kind === wanted)
-      .reduce((sum, { pid, cpuSeconds }) => sum + cpuSeconds - (before.get(pid) ?? 0), 0);
-  return new Map(KINDS.map((kind) => [kind, (100 * used(kind)) / elapsedSeconds]));
+  const used = after.map((each) => ({ ...each, cpuSeconds: each.cpuSeconds - (before.get(each.pid) ?? 0) }));
+  return new Map(KINDS.map((kind) => [kind, (100 * cpuSecondsOf(used, kind)) / elapsedSeconds]));
 }
 
 /** Counts the frames that the compositor draws. @param {Page} page */
