@@ -1,5 +1,5 @@
 // Generates docs/reference/cli.md from the command definitions, and fails if it is stale. `npm run docs:cli` updates it.
-import type { Command } from 'commander';
+import { type Command, Help, type Option } from 'commander';
 import { expect, test } from 'vitest';
 import { EXIT_CODES_HELP } from '../../../src/cli/common/exit-code.ts';
 import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
@@ -7,10 +7,28 @@ import { createProgram } from '../../../src/cli/program.ts';
 
 const HELP_COLUMNS = 100;
 
+/** Groups of options that the page describes once, each with the command that supplies the descriptions. */
+const SHARED_OPTIONS = [
+  { name: 'Client', source: 'set', flags: ['endpoints', 'deadline', 'json', 'ca', 'cert', 'key'] },
+  { name: 'Retry', source: 'set', flags: ['session', 'client', 'seq'] },
+  { name: 'Read', source: 'get', flags: ['stale'] },
+];
+
+interface OptionGroup {
+  name: string;
+  options: Option[];
+}
+
 /** Returns the page: an index of the commands, followed by the help of each. */
 function cliReference(): string {
   const program = createProgram(PANEL_COMMANDS);
   const commands = subcommandsOf(program);
+  const groups = SHARED_OPTIONS.map(({ name, source, flags }) => ({
+    name,
+    options: commands
+      .filter((command) => command.name() === source)
+      .flatMap((command) => command.options.filter((option) => flags.includes(option.name()))),
+  }));
   const index = [...new Set(commands.map((command) => command.helpGroup()))].map((group) => {
     const links = commands.filter((command) => command.helpGroup() === group).map(linkTo);
     return `| ${group.replace(/:$/, '')} | ${links.join(', ')} |`;
@@ -19,7 +37,7 @@ function cliReference(): string {
 
 <!-- Generated from the command definitions by "npm run docs:cli". Do not edit. -->
 
-This page contains the \`--help\` text of every command. In a checkout, run the commands as \`npx quorumlab\`.
+This page contains the help of every command, which \`-h\`, \`--help\` and \`quorumlab help COMMAND\` print. In a checkout, run the commands as \`npx quorumlab\`.
 
 | Group | Commands |
 |---|---|
@@ -27,7 +45,18 @@ ${index.join('\n')}
 
 \`quorumlab FILE\` opens a recording or runs a lesson. The options \`--endpoints\`, \`--deadline\`, \`--json\` and \`--stale\` can also precede the command, as in \`quorumlab -e 7001 get greeting\`. The exit codes under [quorumlab](#quorumlab) apply to every command that does not list its own.
 
-${sectionsOf(program).join('\n')}`;
+## Shared options
+
+${groups.map(groupSection).join('\n')}
+${sectionsOf(program, groups).join('\n')}`;
+}
+
+function describeOption(option: Option): string {
+  return `- \`${option.flags}\`: ${new Help().optionDescription(option)}`;
+}
+
+function groupSection({ name, options }: OptionGroup): string {
+  return `### ${name} options\n\n${options.map(describeOption).join('\n')}\n`;
 }
 
 function subcommandsOf(command: Command): Command[] {
@@ -45,8 +74,20 @@ function linkTo(command: Command): string {
   return `[${command.name()}](#${pathOf(command).join('-')})`;
 }
 
-function sectionsOf(command: Command): string[] {
-  const path = pathOf(command);
+/** Returns the help without the shared options and the subcommands, which have sections of their own. */
+function helpOf(command: Command, groups: OptionGroup[]): string {
+  const shared = groups.flatMap(({ options }) => options.map(describeOption));
+  const original = command.createHelp();
+  command.configureHelp({
+    ...command.configureHelp(),
+    visibleCommands: () => [],
+    visibleArguments: () =>
+      original.visibleArguments(command).filter(({ description }) => description !== ''),
+    visibleOptions: () =>
+      original
+        .visibleOptions(command)
+        .filter((option) => option.name() !== 'help' && !shared.includes(describeOption(option))),
+  });
   let help = '';
   command.configureOutput({
     writeOut: (text) => {
@@ -56,11 +97,22 @@ function sectionsOf(command: Command): string[] {
     getOutHasColors: () => false,
   });
   command.outputHelp();
-  if (command.parent) help = help.replace(`${EXIT_CODES_HELP}\n`, '');
+  return (command.parent ? help.replace(`${EXIT_CODES_HELP}\n`, '') : help).trim();
+}
+
+function sectionsOf(command: Command, groups: OptionGroup[]): string[] {
+  const path = pathOf(command);
+  const subcommands = subcommandsOf(command);
+  const own = command.createHelp().visibleOptions(command).map(describeOption);
+  const taken = groups.filter(({ options }) =>
+    options.every((option) => own.includes(describeOption(option))),
+  );
+  const links = taken.map(({ name }) => name.toLowerCase()).map((name) => `[${name}](#${name}-options)`);
+  const note = links.length > 0 ? `Shared options: ${links.join(', ')}.\n\n` : '';
   const heading = `${path.length > 2 ? '###' : '##'} ${path.join(' ')}`;
   return [
-    `${heading}\n\n\`\`\`text\n${help.trim()}\n\`\`\`\n`,
-    ...subcommandsOf(command).flatMap(sectionsOf),
+    `${heading}\n\n${note}\`\`\`text\n${helpOf(command, taken)}\n\`\`\`\n`,
+    ...subcommands.flatMap((each) => sectionsOf(each, groups)),
   ];
 }
 
