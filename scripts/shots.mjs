@@ -1,4 +1,4 @@
-// `npm run shots [-- FOLDER [NAME]]`: records the README's animations, `failover` and `what-if`, in both themes.
+// `npm run shots [-- FOLDER [NAME]]`: records the README's images, `failover`, `disk` and `what-if`, in both themes.
 // Runs under a virtual display where there is none.
 /// <reference lib="dom" />
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -88,6 +88,22 @@ async function filmFailover(page) {
   return shots;
 }
 
+/** Corrupts a follower's record, and takes one picture of it in the Disk tab. @param {Page} page */
+async function filmDisk(page) {
+  const submit = async (/** @type {string} */ line) => {
+    await page.getByTestId('console-input').fill(line);
+    await page.keyboard.press('Enter');
+  };
+  await page.getByTestId('health').and(page.locator('[data-level="good"]')).waitFor({ timeout: LIMIT_MS });
+  await page.waitForTimeout(WARM_UP_MS);
+  await submit('corrupt follower');
+  await page.getByRole('button', { name: 'Show on disk' }).click();
+  await page.getByTestId('flipped-bit').waitFor();
+  await page.mouse.move(SIZE.width / 4, 2);
+  await page.waitForTimeout(READING_MS);
+  return [{ png: await page.screenshot(), durationMs: LAST_FRAME_MS }];
+}
+
 /** Stores each frame as its difference from the previous one. @param {Page} page @param {Shot[]} shots */
 async function encode(page, shots) {
   await page.evaluate(() => Reflect.deleteProperty(globalThis, 'before'));
@@ -136,12 +152,12 @@ async function changesIn(png) {
 }
 
 const wanted = process.argv[3];
-const films = Object.entries({ failover: filmFailover, 'what-if': filmWhatIf }).filter(
+const films = Object.entries({ failover: filmFailover, disk: filmDisk, 'what-if': filmWhatIf }).filter(
   ([name]) => name === (wanted ?? name),
 );
 
-/** @param {string} folder @param {string} dataDir @param {'dark' | 'light'} colorScheme */
-async function takeShots(folder, dataDir, colorScheme) {
+/** @param {string} file @param {(page: Page) => Promise<Shot[]>} film @param {string} dataDir @param {'dark' | 'light'} colorScheme */
+async function takeShots(file, film, dataDir, colorScheme) {
   const runtime = await resolveElectronRuntime();
   const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
   const inherited = /** @type {Record<string, string>} */ (process.env);
@@ -156,20 +172,17 @@ async function takeShots(folder, dataDir, colorScheme) {
       BrowserWindow.getAllWindows()[0]?.setContentSize(width, height);
     }, SIZE);
     await window.emulateMedia({ colorScheme });
-    for (const [name, film] of films) {
-      await window.getByTestId('health').waitFor({ timeout: LIMIT_MS });
-      // A clicked button passes the focus on, and its outline would distract.
-      await window.addStyleTag({ content: '* { outline: none !important }' });
-      await writeFile(join(folder, `${name}-${colorScheme}.png`), await encode(window, await film(window)));
-      await window.reload();
-    }
+    await window.getByTestId('health').waitFor({ timeout: LIMIT_MS });
+    // A clicked button passes the focus on, and its outline would distract.
+    await window.addStyleTag({ content: '* { outline: none !important }' });
+    await writeFile(file, await encode(window, await film(window)));
   } finally {
     await app.close();
   }
 }
 
 runMain(async () => {
-  if (films.length === 0) throw new Error(`Unknown animation "${wanted}". Use failover or what-if.`);
+  if (films.length === 0) throw new Error(`Unknown image "${wanted}". Use failover, disk or what-if.`);
   if (process.platform === 'linux' && !process.env.DISPLAY && !process.env.WAYLAND_DISPLAY) {
     const again = [process.execPath, ...process.argv.slice(1)];
     return await runInForeground('xvfb-run', ['-a', '-s', '-screen 0 1600x1000x24', ...again], {
@@ -182,9 +195,12 @@ runMain(async () => {
   await mkdir(folder, { recursive: true });
   try {
     for (const theme of /** @type {const} */ (['dark', 'light'])) {
-      await step(`recording the ${theme} theme into ${folder}`, () =>
-        takeShots(folder, join(dataDir, theme), theme),
-      );
+      for (const [name, film] of films) {
+        const file = join(folder, `${name}-${theme}.png`);
+        await step(`recording ${file}`, () =>
+          takeShots(file, film, join(dataDir, `${name}-${theme}`), theme),
+        );
+      }
     }
   } finally {
     await rm(dataDir, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });
