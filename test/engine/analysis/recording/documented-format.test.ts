@@ -8,8 +8,8 @@ import { TapeError } from '../../../../engine/analysis/recording/parse-line.ts';
 import { readTape } from '../../../../engine/analysis/recording/reader.ts';
 
 const read = (name: string) => readFileSync(new URL(`../../../../docs/${name}`, import.meta.url), 'utf8');
-const document = read('reference/recording-format.md');
-const pages = document + read('guides/recordings.md');
+const document = read('reference/recording-checks.md');
+const pages = document + read('reference/recording-format.md') + read('guides/recordings.md');
 const examples = Array.from(pages.matchAll(/```json (\w+)\n(.*?)```/gs), ([, verdict, text = '']) => {
   return { verdict, text };
 });
