@@ -21,7 +21,7 @@ const SETTLE_MS = 8000;
 const LOADED_MS = 500;
 const FRAMES_MS = 4000;
 export const STARTUP = 'Launch to a leader on screen, ms';
-/** The settings of the demo load, without its grouping of writes. */
+/** The settings of the demo load, without its groups and its shared connection. */
 const EVEN_LOAD = 'load 100 --clients 8 --bytes 32 --writes 100';
 const KILLS = 3;
 const KINDS = ['nodes', 'renderer', 'main', 'GPU', 'total'];
@@ -141,8 +141,14 @@ async function measureWindow(app, page, seconds) {
   };
   await execute(page, EVEN_LOAD);
   await measureLoad('Even load');
-  // A release without this command keeps the even load for the remaining metrics.
-  if ((await call(page, 'console:execute', { line: 'load demo' })).ok) await measureLoad('Demo load');
+  // Earlier releases start the demo load with a call, or have none and keep the even load.
+  const hasDemo = await execute(page, 'load demo')
+    .catch(() => call(page, 'workload:demo'))
+    .then(
+      () => true,
+      () => false,
+    );
+  if (hasDemo) await measureLoad('Demo load');
   metrics.set('Load: frames per second', await framesPerSecond(page));
   if (process.platform === 'linux') metrics.set('Load: memory (PSS), MiB', await memoryMiB(app));
   metrics.set(`Failover, median of ${KILLS}, ms`, await failoverMs(page));

@@ -1,5 +1,6 @@
 // The light load that keeps the charts moving. It runs only while it is switched on, a window is visible and no lesson
 // is open. Its state is stored in the cluster's directory, so it resumes at the next launch.
+// It sends its writes in groups to save CPU time, and evenly around faults, because outages are measured between writes.
 import type { Client } from '../../../engine/client/client-api.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
@@ -16,6 +17,11 @@ const REQUEST: WorkloadRequest = {
 /** Few keys, so that they do not bury the user's keys in a scan. */
 const KEYS = Array.from({ length: 10 }, (_, number) => `quorumlab:demo:${number}`);
 const RETRY_MS = 1000;
+const STOPPED = { ...REQUEST, running: false, acknowledged: 0, failed: 0, unknown: 0 };
+/** How long writes are evenly spaced before a command runs. */
+const LEAD_IN_MS = 50;
+/** How long the cluster must be healthy before writes are grouped again. The effect of a fault can appear late. */
+const RECOVERY_MS = 2000;
 
 /** `cleaning`: the load is off, but its keys may still exist. */
 type State = 'on' | 'cleaning' | 'off';
@@ -42,12 +48,17 @@ export class DemoLoad {
   /** Whether the demo load, and not a load of the user, owns the status that the window shows. */
   #ownsStatus = false;
   #cleaning: AbortController | null = null;
+  #leadIn: Promise<void> | null = null;
+  #pendingCommands = 0;
+  #evenUntil = 0;
 
   constructor(options: DemoLoadOptions) {
     this.#options = options;
     this.#workload = new Workload({
       ...options,
       keys: KEYS,
+      // A group reaches the leader in one read, and so in one batch.
+      connections: 1,
       onStatus: (status) => {
         if (this.#ownsStatus && this.#state === 'on') options.onStatus({ ...status, isDemo: true });
       },
@@ -64,11 +75,43 @@ export class DemoLoad {
   switchOff(): void {
     if (this.#state !== 'on') return;
     this.#store('cleaning');
-    this.#options.onStatus({ ...REQUEST, running: false, acknowledged: 0, failed: 0, unknown: 0 });
+    this.#options.onStatus(STOPPED);
     this.#update();
   }
 
+  /** Runs a command that may interrupt writes, once they are evenly spaced. Commands start in the order of the calls. */
+  async withEvenWrites<Result>(perform: () => Promise<Result>): Promise<Result> {
+    if (this.#workload.isGrouped && this.#workload.current !== null) this.#leadIn = sleep(LEAD_IN_MS);
+    this.#spaceEvenly();
+    this.#pendingCommands += 1;
+    try {
+      if (this.#leadIn !== null) {
+        await this.#leadIn;
+        this.#leadIn = null;
+        if (this.#pauses.has('closing')) throw new Error('Quorumlab is closing.');
+      }
+      return await perform();
+    } finally {
+      this.#pendingCommands -= 1;
+      this.#spaceEvenly();
+    }
+  }
+
+  /** Call this with each new view of the cluster. */
+  reportHealth(isHealthy: boolean): void {
+    if (!isHealthy || this.#pendingCommands > 0) this.#spaceEvenly();
+    else if (performance.now() >= this.#evenUntil) this.#workload.isGrouped = true;
+  }
+
+  #spaceEvenly(): void {
+    this.#workload.isGrouped = false;
+    this.#evenUntil = performance.now() + RECOVERY_MS;
+  }
+
   setWindowVisible(windowId: string, isVisible: boolean): void {
+    // A window that is still waiting for the first leader shows the load as switched on.
+    if (!isVisible && this.#state === 'on' && !this.#ownsStatus && this.#pauses.size === 0)
+      this.#options.onStatus({ ...STOPPED, isDemo: true });
     if (isVisible) this.#visibleWindows.add(windowId);
     else this.#visibleWindows.delete(windowId);
     this.#update();

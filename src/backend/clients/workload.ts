@@ -21,6 +21,8 @@ const PACE_INTERVAL_MS_MIN = 4;
 const PACE_INTERVAL_MS_MAX = 20;
 /** After an outage, operations that could not begin are not made up for, except those of so many milliseconds. */
 const BURST_MS_MAX = 50;
+/** The interval between the groups of a grouped load. */
+const GROUP_INTERVAL_MS = 50;
 const REPORT_INTERVAL_MS = 250;
 const PAUSE_AFTER_FAILURE_MS = 50;
 
@@ -33,6 +35,8 @@ export interface WorkloadOptions {
   onStatus: (status: WorkloadStatus) => void;
   /** The keys to use instead of those of load-keys.ts. */
   keys?: readonly string[];
+  /** The number of connections that the clients share. By default, each has its own, up to a limit. */
+  connections?: number;
   /** Each acknowledged write. */
   onAcknowledged: (ack: Acknowledgement) => void;
 }
@@ -53,6 +57,7 @@ export class Workload {
   /** With those that were stopped, until their last operation has ended. */
   readonly #underWay = new Set<Run>();
   #startsCount = 0;
+  #isGrouped = false;
   /** The settings of the load that is running or paused. */
   #request: WorkloadRequest | null = null;
   /** Resolves when the last load was stopped and none of its operations is under way. */
@@ -67,6 +72,17 @@ export class Workload {
     return this.#run;
   }
 
+  /** Whether operations are sent in groups, at the same average rate. A group shares an fsync, which saves CPU time. */
+  get isGrouped(): boolean {
+    return this.#isGrouped;
+  }
+
+  set isGrouped(isGrouped: boolean) {
+    if (isGrouped === this.#isGrouped) return;
+    this.#isGrouped = isGrouped;
+    this.#run?.startPacing(isGrouped);
+  }
+
   /** Replaces a load that is running. Its counters begin at zero. Throws for one that is too heavy, and changes nothing. */
   start(request: WorkloadRequest): void {
     checkWorkload(request);
@@ -77,7 +93,7 @@ export class Workload {
     const onStatus = (status: WorkloadStatus) => {
       if (number === this.#startsCount) this.#options.onStatus(status);
     };
-    const run = new Run({ ...this.#options, onStatus }, request);
+    const run = new Run({ ...this.#options, onStatus }, request, this.#isGrouped);
     this.#run = run;
     this.ended = run.ended;
     this.#underWay.add(run);
@@ -118,7 +134,7 @@ class Run {
   readonly #request: WorkloadRequest;
   readonly #clients: Client[];
   readonly #value: string;
-  readonly #paceTimer: Timer;
+  #paceTimer: Timer | undefined;
   readonly #reportTimer: Timer;
   #running = true;
   readonly ended: Promise<void>;
@@ -131,18 +147,28 @@ class Run {
   #pacedAt = performance.now();
   #waiting: (() => void)[] = [];
 
-  constructor(options: WorkloadOptions, request: WorkloadRequest) {
+  constructor(options: WorkloadOptions, request: WorkloadRequest, isGrouped: boolean) {
     this.#options = options;
     this.#request = request;
     this.#value = 'v'.repeat(request.valueBytes);
-    this.#clients = Array.from({ length: Math.min(request.clients, CONNECTIONS_MAX) }, () =>
-      options.observe(new ClusterClient(options.cluster(), options.dial)),
+    this.#clients = Array.from(
+      { length: options.connections ?? Math.min(request.clients, CONNECTIONS_MAX) },
+      () => options.observe(new ClusterClient(options.cluster(), options.dial)),
     );
-    this.#paceTimer = setInterval(() => this.#pace(), paceIntervalMs(request));
+    this.startPacing(isGrouped);
     this.#reportTimer = setInterval(() => this.#report(), REPORT_INTERVAL_MS);
     this.#report();
     const loops = Array.from({ length: request.clients }, (_, position) => this.#loop(position));
     this.ended = Promise.all(loops).then(() => this.#finish());
+  }
+
+  startPacing(isGrouped: boolean): void {
+    const intervalMs = isGrouped ? GROUP_INTERVAL_MS : paceIntervalMs(this.#request);
+    // A group needs a margin, or every late timer would lower the rate.
+    const burstMs = BURST_MS_MAX + (isGrouped ? GROUP_INTERVAL_MS : 0);
+    clearInterval(this.#paceTimer);
+    this.#paceTimer = setInterval(() => this.#pace(burstMs), intervalMs);
+    this.#pace(burstMs);
   }
 
   stop(): void {
@@ -232,10 +258,10 @@ class Run {
     });
   }
 
-  #pace(): void {
+  #pace(burstMs: number): void {
     const now = performance.now();
     const { ratePerSecond } = this.#request;
-    const burstMax = Math.max(2, (ratePerSecond * BURST_MS_MAX) / 1000);
+    const burstMax = Math.max(2, (ratePerSecond * burstMs) / 1000);
     this.#tokens = Math.min(burstMax, this.#tokens + (ratePerSecond * (now - this.#pacedAt)) / 1000);
     this.#pacedAt = now;
     const ready = this.#waiting.splice(0, Math.floor(this.#tokens));

@@ -1,5 +1,6 @@
 // The top layer of the local backend: the parts that execute what the user asks for.
 
+import { assess } from '../../../engine/analysis/model/assessment.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
@@ -87,7 +88,7 @@ export function createActionParts(context: Context): ActionParts {
     mode: () => ({ ...modeOf(context.info, null), time: steps.isOn ? 'stepping' : 'running' }),
     onAcknowledged: (ack) => context.stopwatch.acknowledged(ack),
     clientAt: (nodeId) => context.judge.observe(clientAt(context, nodeId)),
-    perform: (command) => commands.perform(command),
+    perform: (command) => demoLoad.withEvenWrites(() => commands.perform(command)),
     runStepping: (command, line) => stepConsole.perform(command, line),
   });
   return {
@@ -147,6 +148,8 @@ function createLoads(
     const stage = recorder.view().experiment?.stage;
     demoLoad.setPaused('lesson', hasLesson());
     demoLoad.setPaused('experiment', stage === 'writing' || stage === 'electing');
+    const { phase, problems } = assess(recorder.view());
+    demoLoad.reportHealth(phase === 'working' && problems.length === 0);
   });
   // A lesson's `load` commands leave the switch as the user set it.
   const replaceDemo = (): void => (hasLesson() ? undefined : demoLoad.switchOff());

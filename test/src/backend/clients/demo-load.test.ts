@@ -26,6 +26,8 @@ it('runs only while a window is visible, resumes at the next launch, and deletes
   const cluster = clusterIn(temporaryDirectory());
   const first = await open(cluster);
   expect(await first.status()).toMatchObject({ running: false });
+  await first.show(false);
+  expect(await first.status()).toMatchObject({ running: false, isDemo: true });
   await first.show();
   expect(await first.status()).toMatchObject({ running: true, isDemo: true, ratePerSecond: 100 });
   await expect.poll(first.hasKeys).toBe(true);
