@@ -2,6 +2,23 @@
 import { build } from 'vite';
 
 /**
+ * Loads the Node.js modules for HTTP and TLS together with their importer. Otherwise, the bundle requires them at its start.
+ * @returns {import('vite').Plugin}
+ */
+function lazyBuiltins() {
+  const prefix = '\0builtin:';
+  return {
+    name: 'quorumlab:lazy-builtins',
+    enforce: 'pre',
+    resolveId: { filter: { id: /^node:(https?|tls)$/ }, handler: (id) => prefix + id },
+    load: {
+      filter: { id: /builtin:node:/ },
+      handler: (id) => `module.exports = process.getBuiltinModule('${id.slice(prefix.length)}');`,
+    },
+  };
+}
+
+/**
  * Returns a plugin that adds the bundle and its source map to the output of a build.
  * @param {string} entry the program's source file
  * @param {string} fileName
@@ -15,6 +32,7 @@ export function programBundle(entry, fileName) {
         configFile: false,
         logLevel: 'error',
         publicDir: false,
+        plugins: [lazyBuiltins()],
         ssr: { noExternal: true },
         build: {
           ssr: entry,
@@ -31,6 +49,12 @@ export function programBundle(entry, fileName) {
               codeSplitting: false,
               dynamicImportInCjs: false,
               strict: true,
+              // V8 stores a source that is all ASCII with one byte per character, and does not have to decode it.
+              minify: {
+                compress: false,
+                mangle: false,
+                codegen: { removeWhitespace: false, asciiOnly: true },
+              },
               comments: { legal: true, annotation: false, jsdoc: false },
             },
           },

@@ -1,9 +1,10 @@
 // Recordings and lessons that somebody opens with the desktop app: by a double click, as arguments, or in a second start. The
 // window reads them over its own scheme, which serves no other file of this machine.
+import { open, stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Readable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
 import type { BrowserWindow } from 'electron';
-import { net } from 'electron';
 import type { OpenedFile } from '../shared/contract.ts';
 import { isOpenable } from '../shared/openable.ts';
 
@@ -46,14 +47,10 @@ export class OpenedFiles {
     }
   }
 
-  /** The file that the window was told of; null for any other path. */
-  async response(pathname: string): Promise<Response | null> {
+  /** Returns null if `pathname` names no opened file. Rejects if the file cannot be read. */
+  async read(pathname: string): Promise<Readable | null> {
     const path = pathname.startsWith(FOLDER) ? this.#paths[Number(pathname.slice(FOLDER.length))] : undefined;
-    if (path === undefined) return null;
-    try {
-      return await net.fetch(pathToFileURL(path).href);
-    } catch {
-      return new Response(null, { status: 404 });
-    }
+    if (path === undefined || !(await stat(path)).isFile()) return null;
+    return (await open(path)).createReadStream();
   }
 }

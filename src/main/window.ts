@@ -1,6 +1,16 @@
 // Creates the window of the desktop app, and restricts what its page can do: it runs in a sandbox, loads only the app's own
 // files, and cannot navigate, open windows or get permissions.
-import { app, BrowserWindow, nativeTheme, protocol, screen, session } from 'electron';
+import { Readable } from 'node:stream';
+import {
+  app,
+  BrowserWindow,
+  nativeTheme,
+  type ProtocolRequest,
+  type ProtocolResponse,
+  protocol,
+  screen,
+  session,
+} from 'electron';
 import { contentSecurityPolicy, staticFile } from '../backend/web/static-files.ts';
 import type { SavedFile } from '../shared/contract.ts';
 import type { OpenedFiles } from './opened-files.ts';
@@ -22,17 +32,27 @@ export function registerWindowScheme(): void {
 
 /** To be called when the app is ready. Serves the window's files, with a content security policy, and those that were opened. */
 export function serveWindowFiles(rendererDir: string, opened: OpenedFiles): void {
-  protocol.handle(SCHEME, async (request) => {
+  async function respond(request: ProtocolRequest): Promise<ProtocolResponse> {
     const { host, pathname } = new URL(request.url);
-    if (host !== 'panel' || request.method !== 'GET') return new Response(null, { status: 404 });
-    const openedFile = await opened.response(pathname);
-    if (openedFile !== null) return openedFile;
+    if (host !== 'panel' || request.method !== 'GET') return notFound();
+    const data = await opened.read(pathname);
+    if (data !== null) return { data, mimeType: 'application/octet-stream' };
     const { status, headers, body } = await staticFile(rendererDir, pathname);
-    return new Response(body, {
-      status,
+    return {
+      statusCode: status,
       headers: { ...headers, 'Content-Security-Policy': contentSecurityPolicy([]) },
-    });
-  });
+      data: Readable.from([body], { objectMode: false }),
+    };
+  }
+  // The newer `protocol.handle` loads Node.js's fetch, HTTP/2 and TLS modules while the window waits for its page.
+  protocol.registerStreamProtocol(
+    SCHEME,
+    (request, send) => void respond(request).catch(notFound).then(send),
+  );
+}
+
+function notFound(): ProtocolResponse {
+  return { statusCode: 404, data: Readable.from([]) };
 }
 
 /** Keeps every page from navigating, opening windows and embedding others. */

@@ -1,6 +1,7 @@
 import { Tooltip } from 'radix-ui';
 import { useEffect } from 'react';
 import { Toaster } from 'sonner';
+import { deferred } from './components/deferred.tsx';
 import { DialogGuard, DrawingGuard } from './components/drawing-guard.tsx';
 import { useTheme } from './components/theme.ts';
 import { PermissionDialog } from './features/attach/permission-dialog.tsx';
@@ -9,7 +10,7 @@ import { ShortcutsDialog } from './features/top-bar/dialogs.tsx';
 import { useShortcuts } from './features/top-bar/shortcuts.ts';
 import { InputDialog, WarningDialog } from './features/workspace/action-dialogs.tsx';
 import { Connecting, Opening } from './features/workspace/connection-states.tsx';
-import { deferred, useDeferredLoading } from './features/workspace/deferred.tsx';
+import { useDeferredLoading } from './features/workspace/deferred.tsx';
 import { useFramedForms } from './features/workspace/use-framed-forms.ts';
 import { Workspace } from './features/workspace/workspace.tsx';
 import { closeInspector } from './store/interface-store.ts';

@@ -6,7 +6,6 @@ import { toast } from 'sonner';
 import type { Bridge } from '../shared/contract.ts';
 import { App } from './app.tsx';
 import { excludePortalsFromTranslation } from './components/prose.tsx';
-import { openLink } from './features/links/open-link.ts';
 import { playPageTape } from './features/recordings/play-page-tape.ts';
 import { setClockOrigin } from './model/text/format.ts';
 import { createActions } from './store/actions.ts';
@@ -101,14 +100,16 @@ function createPanel(bridge: Bridge): Panel {
 }
 
 /** Opens what the address names, or else `start`. `embed` selects only the layout. */
-function openFragment(start: string): void {
+async function openFragment(start: string): Promise<void> {
+  // Only the playground opens links, whose validation needs zod.
+  const { openLink } = await import('./features/links/open-link.ts');
   const fragment = location.hash.slice(1);
-  void openLink(currentPanel, fragment === '' || fragment === 'embed' ? start : fragment);
+  await openLink(currentPanel, fragment === '' || fragment === 'embed' ? start : fragment);
 }
 
 showCluster(false);
 const playground = playgroundData();
 if (playground !== undefined) {
-  openFragment(playground.start);
-  window.addEventListener('hashchange', () => openFragment(playground.start));
+  void openFragment(playground.start);
+  window.addEventListener('hashchange', () => void openFragment(playground.start));
 }

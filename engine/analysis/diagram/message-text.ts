@@ -1,9 +1,9 @@
 // Labels a message with its name in the Raft paper. Details follow after a comma, so a caller can omit them.
+
+import { groupDigits } from '../../protocol/bytes/group-digits.ts';
 import type { RecordedField } from '../../protocol/control/recorded-message.ts';
 import type { MessageType } from '../../raft/types.ts';
 import type { TapeMessage } from '../timeline/messages.ts';
-
-const WHOLE = new Intl.NumberFormat('en-US');
 
 /** What a message of this type says is in this field. Messages of other programs may lack it. */
 const SAYING: Partial<Record<MessageType, RecordedField>> = {
@@ -17,7 +17,7 @@ export function messageWords({ type, term, body }: Pick<TapeMessage, 'type' | 't
   const saying = SAYING[type];
   if (saying !== undefined && body[saying] === undefined) return type;
   const number = (field: RecordedField) => Number(body[field] ?? 0);
-  const index = (field: RecordedField) => WHOLE.format(number(field));
+  const index = (field: RecordedField) => groupDigits(number(field));
   switch (type) {
     case 'PreVote':
       return 'PreVote';
@@ -62,11 +62,11 @@ export function messageWords({ type, term, body }: Pick<TapeMessage, 'type' | 't
 
 /** `before`: the index of the entry before them, if the message names it. */
 function entriesWords(before: number | boolean | undefined, entries: number): string {
-  if (before === undefined) return entries === 1 ? '1 entry' : `${WHOLE.format(entries)} entries`;
+  if (before === undefined) return entries === 1 ? '1 entry' : `${groupDigits(entries)} entries`;
   const first = Number(before) + 1;
-  if (entries === 0) return `probe at ${WHOLE.format(first - 1)}`;
+  if (entries === 0) return `probe at ${groupDigits(first - 1)}`;
   const last = first + entries - 1;
-  return entries === 1 ? WHOLE.format(first) : `${WHOLE.format(first)}–${WHOLE.format(last)}`;
+  return entries === 1 ? groupDigits(first) : `${groupDigits(first)}–${groupDigits(last)}`;
 }
 
 function percent(part: number, whole: number): string {

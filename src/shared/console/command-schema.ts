@@ -24,68 +24,71 @@ function of<const Type extends string, Fields extends z.ZodRawShape>(types: Type
   return z.strictObject({ type: z.literal(types), ...fields });
 }
 
-export const commandSchema: z.ZodType<ConsoleCommand> = z.discriminatedUnion('type', [
-  of(['killLeader', 'killLeaderStop', 'dismiss', 'repair', 'loadDemo', 'loadStop'], {}),
-  of(['settle', 'sandboxReset', 'sandboxClose'], {}),
-  of(['undo', 'redo'], { moves: positive.max(MOVES_MAX).optional() }),
-  of(['jump'], { move: z.int().min(0).max(MOVES_MAX) }),
-  of(['kill', 'pause', 'resume', 'stop', 'campaign', 'snapshot', 'wipe', 'timeout'], { target }),
-  of(['restart'], { target, ifDown: flag }),
-  of(['stepDown'], { target, successor: nodeId.nullable() }),
-  of(['powerCut'], { target: target.nullable(), seed: z.uint32().nullable(), discard: flag }),
-  of(['corrupt'], { target, index: positive.nullable() }),
-  of(['fault'], { target, fault: diskFault }),
-  of(['faultClear'], { target, faultId: faultId.optional(), diskOnly: flag }),
-  of(['partition'], { groups: z.array(z.array(target).min(1).max(100)).min(1).max(100), replace: flag }),
-  of(['link'], {
-    from: target,
-    to: target,
-    direction: z.enum(['outbound', 'both']),
-    effect: linkFault.shape.effect,
-  }),
-  of(['healLinks'], { links: z.union([z.enum(['all', 'cuts']), z.tuple([target, target])]) }),
-  of(['heal'], { repair: flag }),
-  of(['reset'], { keep: flag }),
-  of(['pace'], { factor: positive.max(PACE_MAX) }),
-  of(['timing'], {
-    settings: z.strictObject({
-      electionTimeoutMs: z.tuple([positive, positive]).exactOptional(),
-      heartbeatIntervalMs: positive.exactOptional(),
-      preVote: z.boolean().exactOptional(),
-      fastDetection: z.boolean().exactOptional(),
+/** Built at its first use, because the launch does not need it. */
+export const commandSchema: z.ZodType<ConsoleCommand> = z.lazy(() =>
+  z.discriminatedUnion('type', [
+    of(['killLeader', 'killLeaderStop', 'dismiss', 'repair', 'loadDemo', 'loadStop'], {}),
+    of(['settle', 'sandboxReset', 'sandboxClose'], {}),
+    of(['undo', 'redo'], { moves: positive.max(MOVES_MAX).optional() }),
+    of(['jump'], { move: z.int().min(0).max(MOVES_MAX) }),
+    of(['kill', 'pause', 'resume', 'stop', 'campaign', 'snapshot', 'wipe', 'timeout'], { target }),
+    of(['restart'], { target, ifDown: flag }),
+    of(['stepDown'], { target, successor: nodeId.nullable() }),
+    of(['powerCut'], { target: target.nullable(), seed: z.uint32().nullable(), discard: flag }),
+    of(['corrupt'], { target, index: positive.nullable() }),
+    of(['fault'], { target, fault: diskFault }),
+    of(['faultClear'], { target, faultId: faultId.optional(), diskOnly: flag }),
+    of(['partition'], { groups: z.array(z.array(target).min(1).max(100)).min(1).max(100), replace: flag }),
+    of(['link'], {
+      from: target,
+      to: target,
+      direction: z.enum(['outbound', 'both']),
+      effect: linkFault.shape.effect,
     }),
-    pace: positive.max(PACE_MAX).optional(),
-  }),
-  of(['load'], {
-    ratePerSecond: z.number().min(0).max(1_000_000),
-    valueBytes: z.int().min(0).max(1_048_576),
-    clients: positive.max(1000),
-    writeRatio: z.number().min(0).max(1),
-  }),
-  of(['memberAdd'], { nodeId: nodeId.nullable() }),
-  of(['memberPromote'], { nodeId }),
-  of(['memberRemove'], { target, folder: z.enum(['setAside', 'delete']) }),
-  of(['memberReplace'], { target, by: nodeId }),
-  of(['step'], { isOn: z.boolean() }),
-  of(['deliver', 'drop'], { messages }),
-  of(['duplicate'], { id: positive }),
-  of(['hold'], {
-    next: z.strictObject({ from: target, to: target, type: z.enum(HOLDABLE_TYPES) }).nullable(),
-  }),
-  of(['rule'], {
-    rule: z.enum(SANDBOX_RULES),
-    isOn: z.boolean(),
-    expression: z.string().exactOptional(),
-  }).refine(({ isOn, expression }) => isOn || expression === undefined, 'An edited rule must be on'),
-  of(['logs'], {
-    logs: z
-      .array(z.array(positive.max(TERM_MAX)).max(ENTRIES_MAX))
-      .min(SANDBOX_NODES.min)
-      .max(SANDBOX_NODES.max),
-    lastTerm: positive.max(LAST_TERM_MAX).nullable(),
-    mayDiscard: z.boolean().exactOptional(),
-  }),
-  of(['retry'], { target: target.nullable() }),
-  of(['play'], { moves: positive.max(MOVES_MAX) }),
-  of(['sandboxOpen'], { nodes: z.int().min(SANDBOX_NODES.min).max(SANDBOX_NODES.max) }),
-]);
+    of(['healLinks'], { links: z.union([z.enum(['all', 'cuts']), z.tuple([target, target])]) }),
+    of(['heal'], { repair: flag }),
+    of(['reset'], { keep: flag }),
+    of(['pace'], { factor: positive.max(PACE_MAX) }),
+    of(['timing'], {
+      settings: z.strictObject({
+        electionTimeoutMs: z.tuple([positive, positive]).exactOptional(),
+        heartbeatIntervalMs: positive.exactOptional(),
+        preVote: z.boolean().exactOptional(),
+        fastDetection: z.boolean().exactOptional(),
+      }),
+      pace: positive.max(PACE_MAX).optional(),
+    }),
+    of(['load'], {
+      ratePerSecond: z.number().min(0).max(1_000_000),
+      valueBytes: z.int().min(0).max(1_048_576),
+      clients: positive.max(1000),
+      writeRatio: z.number().min(0).max(1),
+    }),
+    of(['memberAdd'], { nodeId: nodeId.nullable() }),
+    of(['memberPromote'], { nodeId }),
+    of(['memberRemove'], { target, folder: z.enum(['setAside', 'delete']) }),
+    of(['memberReplace'], { target, by: nodeId }),
+    of(['step'], { isOn: z.boolean() }),
+    of(['deliver', 'drop'], { messages }),
+    of(['duplicate'], { id: positive }),
+    of(['hold'], {
+      next: z.strictObject({ from: target, to: target, type: z.enum(HOLDABLE_TYPES) }).nullable(),
+    }),
+    of(['rule'], {
+      rule: z.enum(SANDBOX_RULES),
+      isOn: z.boolean(),
+      expression: z.string().exactOptional(),
+    }).refine(({ isOn, expression }) => isOn || expression === undefined, 'An edited rule must be on'),
+    of(['logs'], {
+      logs: z
+        .array(z.array(positive.max(TERM_MAX)).max(ENTRIES_MAX))
+        .min(SANDBOX_NODES.min)
+        .max(SANDBOX_NODES.max),
+      lastTerm: positive.max(LAST_TERM_MAX).nullable(),
+      mayDiscard: z.boolean().exactOptional(),
+    }),
+    of(['retry'], { target: target.nullable() }),
+    of(['play'], { moves: positive.max(MOVES_MAX) }),
+    of(['sandboxOpen'], { nodes: z.int().min(SANDBOX_NODES.min).max(SANDBOX_NODES.max) }),
+  ]),
+);

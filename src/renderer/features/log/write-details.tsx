@@ -1,11 +1,13 @@
 // Links a console reply to the waterfall of its write, and shows that write in the inspector.
 import type { ConsoleReply } from '../../../shared/contract.ts';
+import { deferred } from '../../components/deferred.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { count, milliseconds } from '../../model/text/format.ts';
 import { useCluster, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
-import { EntryFacts } from './entry-card.tsx';
 import { termAt } from './node-logs.ts';
 import { useLogs } from './use-logs.ts';
+
+const EntryFacts = deferred('EntryFacts');
 
 type Receipt = NonNullable<ConsoleReply['receipt']>;
 

@@ -20,12 +20,12 @@ import { firstCommitAt, type RecordedElection, withLeaderDown } from './election
 /** Nodes report their messages and commit times within this time. */
 const REPORT_DELAY_MS = 1200;
 
-interface Props {
+export interface ElectionDrawingProps {
   election: RecordedElection;
 }
 
 /** Fills its parent. */
-export const ElectionDrawing = memo(function ElectionDrawing({ election }: Props) {
+export const ElectionDrawing = memo(function ElectionDrawing({ election }: ElectionDrawingProps) {
   const { tape } = usePanel();
   const isReported = useCluster(
     ({ view, pastAt }) =>
@@ -36,7 +36,7 @@ export const ElectionDrawing = memo(function ElectionDrawing({ election }: Props
   return <Drawing key={election.electedAt} election={election} />;
 });
 
-function Drawing({ election }: Props) {
+function Drawing({ election }: ElectionDrawingProps) {
   const { tape } = usePanel();
   const { electedAt, endedAt } = election;
   const { ref, size } = useSize<HTMLFieldSetElement>();
@@ -116,7 +116,7 @@ function Cursor({ diagram }: { diagram: ElectionDiagram }) {
   return x === null ? null : <div className="election-cursor" style={{ translate: x }} />;
 }
 
-export function ElectionLegend({ election: { omittedRounds } }: Props) {
+export function ElectionLegend({ election: { omittedRounds } }: ElectionDrawingProps) {
   return (
     <p className="election-legend">
       {omittedRounds > 0 ? <span>Earlier rounds omitted: {count(omittedRounds)}</span> : null}

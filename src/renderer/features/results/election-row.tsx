@@ -4,12 +4,15 @@ import { Play } from 'lucide-react';
 import { useLayoutEffect, useMemo, useRef } from 'react';
 import type { ClusterView, FailoverGap } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import { deferred } from '../../components/deferred.tsx';
 import { briefName } from '../../model/text/appearance.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { useDiskSlot } from '../disk/disk-slot.tsx';
-import { ElectionDrawing, ElectionLegend } from './election-drawing.tsx';
 import { useDrawingHeight, useElectionPlace } from './election-place.ts';
 import { recordedElection } from './election-steps.ts';
+
+const ElectionDrawing = deferred('ElectionDrawing');
+const ElectionLegend = deferred('ElectionLegend');
 
 const LINK = 'flex items-center gap-1 font-medium text-accent hover:underline';
 

@@ -5,8 +5,10 @@ import { useRef, useState } from 'react';
 import { paceOf, timingOf } from '../../../../engine/analysis/model/cluster-view.ts';
 import { describeTiming, presetOf } from '../../../../engine/protocol/control/election-timing.ts';
 import { Button } from '../../components/button.tsx';
+import { deferred } from '../../components/deferred.tsx';
 import { useView } from '../../store/panel-context.tsx';
-import { TimingForm } from './timing-form.tsx';
+
+const TimingForm = deferred('TimingForm');
 
 export function TimingControl() {
   const [isOpen, setOpen] = useState(false);

@@ -1,4 +1,5 @@
 import { Button } from '../../components/button.tsx';
+import { deferred } from '../../components/deferred.tsx';
 import { Hint } from '../../components/hint.tsx';
 import { useLayout } from '../../components/use-layout.ts';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
@@ -14,7 +15,6 @@ import {
   useView,
 } from '../../store/panel-context.tsx';
 import { FaultControls } from '../actions/fault-controls.tsx';
-import { CopyLink } from '../links/copy-link.tsx';
 import { SaveAsPage } from '../links/save-as-page.tsx';
 import { LoadControl } from '../load/load-control.tsx';
 import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
@@ -25,6 +25,8 @@ import { HealthSummary } from './health.tsx';
 import { JudgementBadge } from './judgement-badge.tsx';
 import { MoreMenu } from './more-menu.tsx';
 import { TestSummary } from './test-summary.tsx';
+
+const CopyLink = deferred('CopyLink');
 
 export function TopBar() {
   const { ui } = usePanel();

@@ -1,6 +1,7 @@
 // The stage: the result strip, the nodes with their links and messages, the clients and the quorum.
 import { useMemo, useRef } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { deferred } from '../../components/deferred.tsx';
 import { SaveImageButton } from '../../components/save-image.tsx';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
@@ -21,7 +22,6 @@ import { cardContent } from './card-content.ts';
 import { Clients } from './clients.tsx';
 import { ClusterFigures } from './cluster-figures.tsx';
 import { FlightLayer } from './flight-layer.tsx';
-import { HeldLabels } from './held-labels.tsx';
 import { Links } from './links.tsx';
 import { NodeCard } from './node-card.tsx';
 import { PartitionWalls } from './partition-walls.tsx';
@@ -29,6 +29,8 @@ import { PastHead } from './past-head.tsx';
 import { PastMessages } from './past-messages.tsx';
 import { StepClient } from './step-client.tsx';
 import { useStageView } from './use-stage-view.ts';
+
+const HeldLabels = deferred('HeldLabels');
 
 const FAULT_LABEL = { width: 72, height: 24 };
 

@@ -1,10 +1,13 @@
 // The stage and the logs below it.
+
+import { deferred } from '../../components/deferred.tsx';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { useIsSandbox } from '../../store/panel-context.tsx';
 import { useIsDiskOpen } from '../disk/disk-slot.tsx';
-import { LargeLogs } from '../log/large-logs.tsx';
 import { LogCells } from '../log/log-cells.tsx';
 import { Stage } from './stage.tsx';
+
+const LargeLogs = deferred('LargeLogs');
 
 export function Board() {
   const isSandbox = useIsSandbox();

@@ -1,4 +1,4 @@
-// The components that load after the first paint, as one chunk. None of them determines the layout. See deferred.tsx.
+// The components that load after the first paint, as one chunk. See deferred.tsx.
 import { AttachDialog } from '../attach/attach-dialog.tsx';
 import { ChartsPanel } from '../charts/charts-panel.tsx';
 import { SideCharts } from '../charts/side-charts.tsx';
@@ -11,15 +11,22 @@ import { KeysPanel } from '../keys/keys-panel.tsx';
 import { LessonList } from '../lessons/lesson-list.tsx';
 import { LessonPanel } from '../lessons/lesson-panel.tsx';
 import { LessonReport } from '../lessons/lesson-report.tsx';
+import { CopyLink } from '../links/copy-link.tsx';
+import { EntryCard, EntryFacts } from '../log/entry-card.tsx';
+import { LargeLogs } from '../log/large-logs.tsx';
 import { LogPanel } from '../log/log-panel.tsx';
 import { MembersPanel } from '../members/members-panel.tsx';
 import { CallTable } from '../messages/call-table.tsx';
 import { MessagesPanel } from '../messages/messages-panel.tsx';
 import { CompareDialog } from '../results/compare-dialog.tsx';
+import { ElectionDrawing, ElectionLegend } from '../results/election-drawing.tsx';
+import { ElectionPanel } from '../results/election-panel.tsx';
 import { RulesPopover } from '../step/rules-popover.tsx';
 import { SandboxPanel } from '../step/sandbox-panel.tsx';
 import { StepPanel } from '../step/step-panel.tsx';
+import { TimingForm } from '../timing/timing-form.tsx';
 import { CommandPalette } from '../top-bar/command-palette.tsx';
+import { HeldLabels } from '../topology/held-labels.tsx';
 import { WhatIfPanel } from '../what-if/what-if-panel.tsx';
 
 export const PARTS = {
@@ -29,11 +36,19 @@ export const PARTS = {
   CommandPalette,
   CompareDialog,
   ConsolePanel,
+  CopyLink,
   DiskPanel,
+  ElectionDrawing,
+  ElectionLegend,
+  ElectionPanel,
+  EntryCard,
+  EntryFacts,
   EventsPanel,
   FindingsPanel,
+  HeldLabels,
   Inspector,
   KeysPanel,
+  LargeLogs,
   LessonList,
   LessonPanel,
   LessonReport,
@@ -44,5 +59,12 @@ export const PARTS = {
   SandboxPanel,
   SideCharts,
   StepPanel,
+  TimingForm,
   WhatIfPanel,
 };
+
+type Parts = typeof PARTS;
+
+declare module '../../components/deferred.tsx' {
+  interface DeferredParts extends Parts {}
+}

@@ -6,6 +6,7 @@ import { Tabs } from 'radix-ui';
 import { type ComponentType, createElement, type ReactNode, useEffect } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
 import { Button, IconButton } from '../../components/button.tsx';
+import { deferred } from '../../components/deferred.tsx';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { type DrawerState, openTab, type Tab } from '../../store/interface-store.ts';
@@ -21,7 +22,6 @@ import { ConsolePrompt } from '../console/console-prompt.tsx';
 import { MoveControls } from '../step/move-controls.tsx';
 import { PlaybackState } from '../timeline/timeline-head.tsx';
 import { useTabs } from '../top-bar/use-tabs.ts';
-import { deferred } from './deferred.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
 
 const RulesPopover = deferred('RulesPopover');

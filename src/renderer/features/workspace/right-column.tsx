@@ -1,4 +1,6 @@
 // The right column, with the panels that `layoutOf` chooses.
+
+import { deferred } from '../../components/deferred.tsx';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
@@ -8,10 +10,9 @@ import { useDiagnosis, useFindings, useSelectedFinding } from '../../store/findi
 import { useInterface, useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
 import { useWhatIf } from '../../store/what-if-store.ts';
 import { DiskSlot, useIsDiskOpen } from '../disk/disk-slot.tsx';
-import { ElectionPanel } from '../results/election-panel.tsx';
 import { useColumnElection } from '../results/election-place.ts';
-import { deferred } from './deferred.tsx';
 
+const ElectionPanel = deferred('ElectionPanel');
 const SideCharts = deferred('SideCharts');
 const EventsPanel = deferred('EventsPanel');
 const FindingsPanel = deferred('FindingsPanel');

@@ -1,10 +1,11 @@
 // The stage. For third-party nodes, the messages can take the place of the nodes.
+
+import { deferred } from '../../components/deferred.tsx';
 import { useIsThirdParty } from '../../store/findings.ts';
 import type { StageView } from '../../store/interface-store.ts';
 import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { PastHead } from '../topology/past-head.tsx';
 import { Topology } from '../topology/topology.tsx';
-import { deferred } from './deferred.tsx';
 
 const CallTable = deferred('CallTable');
 const MessagesPanel = deferred('MessagesPanel');

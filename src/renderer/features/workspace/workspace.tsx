@@ -2,6 +2,7 @@
 
 import { useLayoutEffect, useRef } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
+import { deferred } from '../../components/deferred.tsx';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { focusInPage } from '../../components/host-page.ts';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
@@ -15,7 +16,6 @@ import { JudgementBadge } from '../top-bar/judgement-badge.tsx';
 import { TopBar } from '../top-bar/top-bar.tsx';
 import { Board } from './board.tsx';
 import { ConnectionNotice } from './connection-states.tsx';
-import { deferred } from './deferred.tsx';
 import { Drawer } from './drawer.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
 import { RightColumn } from './right-column.tsx';

@@ -1,19 +1,18 @@
 // Numbers as people read them. One precision rule for each unit, so that columns line up and never jump.
 
-const WHOLE = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
+import { groupDigits } from '../../../../engine/protocol/bytes/group-digits.ts';
 
 /** Shown where a figure is not known. */
 export const UNKNOWN = '–';
 
 /** `12,345` */
 export function count(value: number): string {
-  return WHOLE.format(value);
+  return groupDigits(Math.round(value));
 }
 
 /** `950`, `12.3k`, `4.56M`: three figures, for places without room. */
 export function shortCount(value: number): string {
-  if (value < 1000)
-    return value < 10 && value > 0 && value % 1 !== 0 ? value.toFixed(1) : WHOLE.format(value);
+  if (value < 1000) return value < 10 && value > 0 && value % 1 !== 0 ? value.toFixed(1) : count(value);
   if (value < 1_000_000) return `${threeFigures(value / 1000)}k`;
   if (value < 1_000_000_000) return `${threeFigures(value / 1_000_000)}M`;
   return `${threeFigures(value / 1_000_000_000)}B`;
