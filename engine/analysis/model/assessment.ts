@@ -70,6 +70,12 @@ export function assess(view: ClusterView): Assessment {
   return assessment;
 }
 
+/** Whether the cluster is working and has no problem. An earlier loss does not count. */
+export function isUndisturbed(view: ClusterView): boolean {
+  const { phase, problems } = assess(view);
+  return phase === 'working' && problems.length === 0;
+}
+
 export function lossIn(incident: FaultResult | undefined): Assessment['loss'] {
   const { loss, hasLostEntries } = incident?.verdict ?? {};
   const writes = loss?.kind === 'checked' && loss.lost > 0 ? loss : null;

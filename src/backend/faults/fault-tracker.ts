@@ -1,6 +1,6 @@
 // Produces `faultResult`, `outages` and `dataLoss` of the cluster view. It follows each incident and reads the acknowledged
 // writes back after each phase. It never writes to the cluster, and it runs no timer unless a read-back is due.
-import { assess } from '../../../engine/analysis/model/assessment.ts';
+import { isUndisturbed } from '../../../engine/analysis/model/assessment.ts';
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type {
   DataLoss,
@@ -133,8 +133,7 @@ export class FaultTracker {
   save(): string | null {
     const view = this.#options.view();
     const { clusterId, dataLoss } = view;
-    const { phase, problems } = assess(view);
-    const committed = phase === 'working' && problems.length === 0 ? null : this.#commits.entry;
+    const committed = isUndisturbed(view) ? null : this.#commits.entry;
     return dataLoss || committed
       ? JSON.stringify({ clusterId, dataLoss, committed } satisfies StoredLoss)
       : null;

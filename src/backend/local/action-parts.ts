@@ -1,6 +1,6 @@
 // The top layer of the local backend: the parts that execute what the user asks for.
 
-import { assess } from '../../../engine/analysis/model/assessment.ts';
+import { isUndisturbed } from '../../../engine/analysis/model/assessment.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
@@ -148,8 +148,7 @@ function createLoads(
     const stage = recorder.view().experiment?.stage;
     demoLoad.setPaused('lesson', hasLesson());
     demoLoad.setPaused('experiment', stage === 'writing' || stage === 'electing');
-    const { phase, problems } = assess(recorder.view());
-    demoLoad.reportHealth(phase === 'working' && problems.length === 0);
+    demoLoad.reportHealth(isUndisturbed(recorder.view()));
   });
   // A lesson's `load` commands leave the switch as the user set it.
   const replaceDemo = (): void => (hasLesson() ? undefined : demoLoad.switchOff());

@@ -1,6 +1,7 @@
 // Collects what nodes and clients say, keeps the current ClusterView through the same reducer that the window
 // uses, and hands out batches: one a frame, bounded, counting what was thrown away.
 
+import { isUndisturbed } from '../../../engine/analysis/model/assessment.ts';
 import type {
   ClusterBatch,
   ClusterItem,
@@ -14,6 +15,7 @@ import { type Timer, unref } from '../../../engine/client/timer.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { isRoutine, ROUTINE_MS } from '../../shared/routine-items.ts';
 
 const FRAME_MS = 16;
 /** Statuses alone wait for those of the other nodes, which come at the same moments. Two rounds of them are one picture. */
@@ -133,7 +135,12 @@ export class Recorder {
   }
 
   #delayMsOf(item: ClusterItem): number {
-    if (item.type !== 'status') return item.type === 'sample' ? NO_NEWS_MS : this.#frameMs;
+    if (item.type === 'sample') return NO_NEWS_MS;
+    const { workload } = this.#view;
+    // The demo load runs for hours, so its counters are sent only as often as a window draws them.
+    if (workload.isDemo && workload.running && isRoutine(item, this.#view) && isUndisturbed(this.#view))
+      return ROUTINE_MS;
+    if (item.type !== 'status') return this.#frameMs;
     const { nodeId, raft } = item.status;
     const known = this.#view.nodes.find(({ process }) => process.nodeId === nodeId)?.status?.raft;
     const isCalm = raft.role === 'leader' || raft.electionElapsedMs * 4 < raft.electionTimeoutMs;
@@ -168,7 +175,7 @@ export class Recorder {
     this.#eventsCount = 0;
     this.#dropped = 0;
     this.#view = reduceBatch(this.#view, batch);
-    const hasNews = this.#frameDelayMs < NO_NEWS_MS;
+    const hasNews = this.#frameDelayMs < ROUTINE_MS;
     for (const listener of [...this.#listeners]) listener(batch);
     if (this.#held !== null) this.#held.resets.push(...batch.items.filter(({ type }) => type === 'cluster'));
     else for (const listener of [...this.#windows]) listener(hasNews ? batch : withLastStatuses(batch));

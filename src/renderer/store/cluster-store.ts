@@ -13,11 +13,11 @@ import { momentOf, type TimedItem } from '../../../engine/analysis/model/recordi
 import { CommandLog } from '../../../engine/analysis/playback/command-log.ts';
 import { follows, reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
+import { isRoutine, ROUTINE_MS } from '../../shared/routine-items.ts';
 import { nameNodes, namesIn } from '../model/text/appearance.ts';
 import { browserHost, type FeedHost, FRAME_MS } from './feed-host.ts';
 import { FrameQueue } from './frame-queue.ts';
 import { motionStore } from './motion-store.ts';
-import { isRoutine } from './routine-items.ts';
 
 export type Connection =
   | { state: 'connecting' }
@@ -53,8 +53,6 @@ export type WatchListener = (items: readonly WatchItem[], missed: boolean) => vo
 
 /** More batches than this between two frames: asking anew is cheaper than catching up. */
 export const WAITING_BATCHES_MAX = 200;
-/** Batches that only advance counters are drawn at most once in this time, because each update costs a layout and a paint. */
-export const ROUTINE_MS = 250;
 /** Lines of watches are gathered for so long. Drawn batch by batch, they could take longer than batches take to come. */
 export const WATCHED_MS = 100;
 /** Statuses come ten times a second; this long without a word is worth a question. */

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { ClusterBatch, ClusterItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import { initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
+import { IDLE_WORKLOAD, initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
 import { BATCH_EVENTS_MAX, Recorder } from '../../../../src/backend/recorder/recorder.ts';
 import { roleEvent, sampleProcess, sampleStatus } from '../sample-values.ts';
 
@@ -217,6 +217,22 @@ it('statuses without news wait longer than those with', () => {
     return Date.now() - since;
   };
   expect([1, 2].map(() => sentAfterMs(status(1, { role: 'leader' })))).toEqual([150, 350]);
+});
+
+it('delays the counters of the demo load, unless the cluster has a problem or the route changes', () => {
+  const isDelayed = (nodeId: number) => {
+    recorder.flush();
+    const count = batches.length;
+    const route = { nodeId, isWaiting: false };
+    recorder.add({ type: 'workload', workload: { ...IDLE_WORKLOAD, running: true, isDemo: true, route } });
+    vi.advanceTimersByTime(20);
+    return batches.length === count;
+  };
+  for (const nodeId of [1, 2, 3])
+    recorder.add(status(nodeId, { role: nodeId === 1 ? 'leader' : 'follower' }));
+  expect([1, 1, 2].map(isDelayed)).toEqual([false, true, false]);
+  recorder.add({ type: 'process', process: { ...sampleProcess(3), state: 'crashed' } });
+  expect(isDelayed(2)).toBe(false);
 });
 
 it('of statuses without news a window gets the last of each node, and the tape all', () => {

@@ -6,10 +6,10 @@ import {
   ANSWER_WITHIN_MS,
   ClusterFeed,
   RETRY_MS,
-  ROUTINE_MS,
   SILENCE_MS,
   WAITING_BATCHES_MAX,
 } from '../../../../src/renderer/store/cluster-store.ts';
+import { ROUTINE_MS } from '../../../../src/shared/routine-items.ts';
 import { HandTurnedHost, settled } from '../hand-turned-host.ts';
 import { MemoryBridge } from '../memory-bridge.ts';
 import { killed, START, statusItem, viewAfter } from '../sample-view.ts';
