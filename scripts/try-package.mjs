@@ -82,6 +82,15 @@ async function findWindow(port, said) {
   throw new PlainError(`The app shows no window:\n${said().slice(-1500)}`);
 }
 
+/** Runs a What if search, whose worker thread loads its own file from the package. @param {import('@playwright/test').Page} page */
+async function findCounterexample(page) {
+  const click = (/** @type {string} */ name) => page.getByRole('button', { name, exact: true }).click();
+  await click('What if?');
+  await page.getByLabel('A node may vote for a candidate if:').fill('true');
+  await click('Try to break it');
+  await page.locator('[data-testid="verdict"][data-verdict="unsafe"]').waitFor();
+}
+
 /** @param {string} root @param {string} program */
 async function tryOut(root, program) {
   const port = await freePort();
@@ -101,6 +110,7 @@ async function tryOut(root, program) {
       await page.locator(`[data-testid="${first}"][data-state="crashed"]`).waitFor();
       await leader.waitFor();
     });
+    await step('searching for a counterexample', () => findCounterexample(page));
     await step('opening a recording in a second start', async () => {
       await inside(root, asUser(program, RECORDING));
       await page.getByTestId('past').waitFor();
