@@ -5,7 +5,7 @@ import { useParts } from '../../components/deferred.tsx';
 import { useActions, useCluster } from '../../store/panel-context.tsx';
 
 /** How long loading waits for a cluster that is starting, whose nodes compete with the window for the CPU. */
-const DELAY_MS_MAX = 1500;
+const DELAY_MS_MAX = 700;
 
 /** Also loads the reader of recordings, which must work after the connection to the backend is lost. */
 export async function loadDeferred(): Promise<void> {
@@ -25,17 +25,7 @@ export function useDeferredLoading(): void {
     if (isLoaded) return;
     const fail = () =>
       notify('Could not load the panels', 'Check that Quorumlab is running, and reload the page.');
-    const load = () => loadDeferred().catch(fail);
-    let timer = setTimeout(load, DELAY_MS_MAX);
-    // A timer that is set during a frame fires after its paint, so loading cannot delay that paint.
-    const frame = requestAnimationFrame(() => {
-      if (!isShown) return;
-      clearTimeout(timer);
-      timer = setTimeout(load);
-    });
-    return () => {
-      cancelAnimationFrame(frame);
-      clearTimeout(timer);
-    };
+    const timer = setTimeout(() => loadDeferred().catch(fail), isShown ? 0 : DELAY_MS_MAX);
+    return () => clearTimeout(timer);
   }, [isLoaded, isShown, notify]);
 }
