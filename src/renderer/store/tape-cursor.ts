@@ -241,7 +241,7 @@ export class TapeCursor {
     this.store.setState({ plays: false });
   }
 
-  /** Shows what happened between two moments, so slowly that it can be followed, and stands still after it. `startAt` omits the lead-in. */
+  /** Replays the time between two moments in slow motion, and then pauses. `startAt` omits the lead-in. */
   async replaySlowly({ from, to }: Edges, startAt?: number): Promise<void> {
     const room = Math.max(20, (to - from) * 0.15);
     const spanMs = to - from + 2 * room;
