@@ -28,7 +28,8 @@ import {
   pack,
   unpack,
 } from './fixture-files.ts';
-import { LINK_SCENARIOS, type LinkScenario } from './link-scenarios.ts';
+import { createWorkLink, gradeWorkLink, WORK_SUFFIX } from './lesson-work.ts';
+import { LINK_SCENARIOS, type LinkScenario, PAPER_LINK_SCENARIOS } from './link-scenarios.ts';
 import { createLink, type ExpectedLink, openLink, transcribeLink } from './link-summary.ts';
 import { clockInThePast } from './past-clock.ts';
 import { ReleaseCluster, readContents } from './release-cluster.ts';
@@ -153,6 +154,13 @@ async function writeLink(name: string, scenario: LinkScenario): Promise<Expected
   return { scenario, state: await openLink(link, backend), transcript: await transcribeLink(link, backend) };
 }
 
+async function writeWorkLink(lesson: string): Promise<unknown> {
+  const file = join(target, `sandbox-${lesson}.yaml`);
+  const link = await createWorkLink(lesson, file, await backendOf(checkout));
+  writeFileSync(join(target, `work-${lesson}${WORK_SUFFIX}`), `${link}\n`);
+  return gradeWorkLink(cli, file, link);
+}
+
 mkdirSync(target, { recursive: true });
 // A node whose clock is behind its log reports shifted expiry times, so data written at the present time would fail the
 // tests on any machine with an earlier clock.
@@ -171,8 +179,9 @@ if (/^ {2}(lesson, )?rehearse /m.test(help)) {
 if (descendsFrom('46856717')) {
   for (const file of readdirSync(join(checkout, 'lessons'))) {
     if (!/^sandbox: (true|paper)$/m.test(readFileSync(join(checkout, 'lessons', file), 'utf8'))) continue;
-    const name = `sandbox-${file.split('.')[0]}`;
-    await generate(name, () => writeLesson(file, `${name}.yaml`));
+    const lesson = file.replace('.lesson.yaml', '');
+    await generate(`sandbox-${lesson}`, () => writeLesson(file, `sandbox-${lesson}.yaml`));
+    if (descendsFrom('03ac6e6d')) await generate(`work-${lesson}`, () => writeWorkLink(lesson));
   }
   await generateReplay('recording-sandbox', (directory) => recordLesson('figure-8', directory));
   await generateReplay('recording-lab', recordLab);
@@ -180,7 +189,9 @@ if (descendsFrom('46856717')) {
   await generateReplay('recording-faults', (directory) => recordLesson(faults, directory));
 }
 if (descendsFrom('c6bcb8ed')) {
-  for (const [name, scenario] of Object.entries(LINK_SCENARIOS)) {
+  // Each release pins the link version that its new sandboxes write.
+  const scenarios = descendsFrom('03ac6e6d') ? PAPER_LINK_SCENARIOS : LINK_SCENARIOS;
+  for (const [name, scenario] of Object.entries(scenarios)) {
     await generate(`link-${name}`, () => writeLink(`link-${name}`, scenario));
   }
 }

@@ -103,3 +103,44 @@ export const LINK_SCENARIOS: Record<string, LinkScenario> = {
     `${ELECT_N1}, set x 1, settle, ${N2_TAKES_OVER}, ${N2_COMMITS}, at n1 get x, settle`,
   ),
 };
+
+function paper(nodes: number, ...script: string[]): LinkScenario {
+  return { kind: 'paper', nodes, script };
+}
+
+/** The version 2 links. */
+export const PAPER_LINK_SCENARIOS: Record<string, LinkScenario> = {
+  'play-5': paper(5, 'play 40, set a 1, play 30, partition leader, set b 2, play 90, heal, play 60'),
+  'power-cuts': paper(3, ...POWER_CUTS),
+  'given-logs': paper(3, 'logs 1 1 2 | 1 1 | 1 3, timeout n1, settle, set x 1, settle, timeout n1, settle'),
+  'given-logs-5': paper(
+    5,
+    'logs 1 2 4 | 1 2 | 1 2 | - | 1 3, rule rejection-hints on, timeout n5, settle, set x 1, settle, play 20',
+  ),
+  'edited-one-vote': paper(
+    3,
+    'rule one-vote = "votedFor == 0 || candidateId > votedFor", timeout n1, timeout n2',
+    'deliver n1 n3, deliver n2 n3, deliver n3 n1, deliver n3 n2, rule one-vote on, play 15',
+  ),
+  'edited-consistency-check': paper(
+    3,
+    'logs 1 1 2 | 1 1 | 1 3, rule consistency-check = "termAt(prevLogIndex) <= prevLogTerm /* weaker */"',
+    'timeout n3, settle, set x 1, settle, timeout n3, settle',
+  ),
+  'edited-election-restriction': paper(
+    3,
+    'logs 1 1 1 | 1 2 | 1 2',
+    'rule election-restriction = "if (lastLogIndex != myLastIndex) return lastLogIndex > myLastIndex; else return lastLogTerm >= myLastTerm;"',
+    'timeout n1, settle, set x 1, settle',
+  ),
+  'edited-current-term-commit': paper(
+    3,
+    'rule current-term-commit = "N % 2 == 0 ? termAt(N) <= currentTerm : N / 0 != 0"',
+    `${ELECT_N1}, set a 1, settle, set b 2, settle, set c 3, settle, timeout n2, settle, set d 4, settle`,
+  ),
+  'several-keys': paper(
+    3,
+    `${ELECT_N1}, mset a 1 b 2 c 3, settle, mget a b z, settle, exists a z, settle, del a b, settle`,
+    String.raw`set k "\xff\x00\n", settle, get k, settle`,
+  ),
+};

@@ -25,13 +25,16 @@ function stopsOf(path: string): { type: string; checks: string[] }[] {
   return stops;
 }
 
+// The links of 46856717 had no steps.
 const published = findFixtures('.yaml')
-  .filter(({ release, name }) => release === 'c6bcb8ed' && name.startsWith('sandbox-'))
-  .map(({ name, path }) => ({ name: name.replace('sandbox-', ''), path }));
+  .filter(({ release, name }) => release !== '46856717' && name.startsWith('sandbox-'))
+  .map(({ release, name, path }) => ({ release, name: name.replace('sandbox-', ''), path }));
 
-test.each(published)('every published step of $name keeps its subject', ({ name, path }) => {
+test.each(published)('every step of $name in $release keeps its subject', ({ release, name, path }) => {
   const revise = (check: string) =>
-    REVISED_CHECKS[name]?.[check] ?? check.replace('Heartbeat', 'AppendEntries');
+    release !== 'c6bcb8ed'
+      ? check
+      : (REVISED_CHECKS[name]?.[check] ?? check.replace('Heartbeat', 'AppendEntries'));
   expect(stopsOf(`lessons/${name}.lesson.yaml`)).toEqual(
     stopsOf(path).map(({ type, checks }) => ({ type, checks: expect.arrayContaining(checks.map(revise)) })),
   );

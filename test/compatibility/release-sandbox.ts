@@ -11,6 +11,7 @@ import type { SandboxLink } from '../../src/shared/link-format.ts';
 export type CreateBackend = typeof createMemoryBackend;
 
 export interface ReleaseSandbox {
+  backend: Awaited<ReturnType<CreateBackend>>;
   /** Executes a console line. Returns the error message, or null if the command succeeded. */
   execute(line: string): Promise<string | null>;
   openLink(link: string): Promise<void>;
@@ -44,6 +45,7 @@ export async function withSandbox<Result>(
   try {
     await backend.started;
     return await use({
+      backend,
       execute: async (line) => {
         const { ok, lines } = await backend.call('console:execute', { line });
         return ok ? null : lines.map(({ text }) => text).join(' ');

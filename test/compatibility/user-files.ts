@@ -5,7 +5,9 @@ import type { Json } from './node-process.ts';
 import { type Contents, type NodeEntry, ReleaseCluster, readContents } from './release-cluster.ts';
 
 /** The path of a release's cli.js, or a function that runs a command in this process. */
-type Cli = string | ((args: string[]) => Promise<{ code: number | null; stdout: string; stderr: string }>);
+export type Cli =
+  | string
+  | ((args: string[]) => Promise<{ code: number | null; stdout: string; stderr: string }>);
 
 /** Returns standard output. Rejects unless the exit code is 0. */
 export async function runCli(cli: Cli, ...args: string[]): Promise<string> {
@@ -20,7 +22,7 @@ export async function runCli(cli: Cli, ...args: string[]): Promise<string> {
 }
 
 /** Returns the standard output of a run that ended with exit code 1, and throws any other error. */
-function outputOfViolation(error: { code?: unknown; stdout: string }): string {
+export function outputOfViolation(error: { code?: unknown; stdout: string }): string {
   if (error.code !== 1) throw error;
   return error.stdout;
 }

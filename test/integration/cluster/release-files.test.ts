@@ -43,7 +43,7 @@ test.each(lessons)(
   async ({ release, name, path }) => {
     const warnings: string[] = [];
     const { steps, sandbox } = parseLesson(await readFile(path, 'utf8'), (warning) => warnings.push(warning));
-    expect({ steps: steps.length, sandbox, warnings }).toEqual({
+    expect({ steps: steps.length, sandbox: Boolean(sandbox), warnings }).toEqual({
       steps: Math.max(...readExpected<{ step: number }[]>(release, name).map(({ step }) => step)),
       sandbox: name.startsWith('sandbox-'),
       // In this lesson, the position of an answer is also the text of another option.
