@@ -2,18 +2,21 @@
 
 const { builtinModules } = require('node:module');
 
-const PURE = ['engine/raft', 'engine/protocol', 'engine/replica', 'engine/analysis', 'engine/memory'];
-/** These files, and everything that they import, also run in a browser. */
-const PORTABLE = ['engine/memory/memory-host.ts', 'src/backend/memory-backend.ts', 'src/worker/main.ts'];
-const CLUSTER = [...PURE, 'engine/client', 'engine/node', 'engine/cluster'];
-/** Applications use a node through its protocols and never build a replica. These parts read a data directory. */
-const APPLICATION = [
+/** The pure part of the store. */
+const REPLICA = [
+  'engine/raft',
   'engine/protocol',
-  'engine/analysis',
-  'engine/client',
-  'engine/cluster',
-  'engine/node/disk',
+  'engine/platform',
+  'engine/kv',
+  'engine/storage',
+  'engine/replica',
 ];
+const PURE = [...REPLICA, 'src/analysis', 'src/sandbox/memory'];
+/** These files, and everything that they import, also run in a browser. */
+const PORTABLE = ['src/sandbox/memory/memory-host.ts', 'src/backend/memory-backend.ts', 'src/worker/main.ts'];
+const CLUSTER = [...PURE, 'engine/client', 'engine/node', 'src/cluster'];
+/** Applications use a node through its protocols and never build a replica. These parts read a data directory. */
+const APPLICATION = ['engine/protocol', 'src/analysis', 'engine/client', 'src/cluster', 'engine/node/disk'];
 
 /**
  * `uses`: directories or files that the area may import. `types`: directories from which it may import only types.
@@ -22,33 +25,28 @@ const APPLICATION = [
 const AREAS = {
   'engine/raft': {},
   'engine/protocol': { types: ['engine/raft'], packages: ['zod'] },
-  'engine/replica': { uses: ['engine/protocol', 'engine/raft'], packages: ['sorted-btree'] },
-  'engine/memory': { uses: ['engine/raft', 'engine/protocol', 'engine/replica'] },
-  'engine/analysis': { uses: ['engine/protocol'], types: ['engine/raft'] },
+  'engine/platform': { uses: ['engine/protocol'], types: ['engine/raft'] },
+  'engine/kv': { uses: ['engine/protocol', 'engine/raft'], packages: ['sorted-btree'] },
+  'engine/storage': { uses: ['engine/protocol', 'engine/raft', 'engine/platform', 'engine/kv'] },
+  'engine/replica': { uses: REPLICA },
   'engine/client': { uses: ['engine/protocol'], node: true },
   'engine/node': {
-    uses: [
-      'engine/raft',
-      'engine/protocol',
-      'engine/replica',
-      'engine/client/dns-lookup.ts',
-      'engine/client/tls',
-    ],
+    uses: [...REPLICA, 'engine/client/dns-lookup.ts', 'engine/client/tls'],
     packages: ['prom-client', 'zod'],
     node: true,
   },
-  'engine/sandbox': {
-    uses: ['engine/raft', 'engine/protocol', 'engine/replica', 'engine/memory'],
-    packages: ['acorn'],
-  },
-  'engine/cluster': { uses: [...CLUSTER, 'engine/sandbox'], packages: ['get-port', 'zod'], node: true },
-  'engine/lab': {
-    uses: ['engine/protocol', 'engine/analysis', 'engine/cluster/local', 'engine/replica/platform/random.ts'],
+  'src/analysis': { uses: ['engine/protocol'], types: ['engine/raft'] },
+  'src/sandbox': { uses: REPLICA, packages: ['acorn'] },
+  'src/sandbox/memory': { uses: REPLICA },
+  'src/cluster': { uses: [...CLUSTER, 'src/sandbox'], packages: ['get-port', 'zod'], node: true },
+  'src/lab': {
+    uses: ['engine/protocol', 'src/analysis', 'src/cluster/local', 'engine/platform/random.ts'],
     node: true,
   },
-  'engine/harness': { uses: [...CLUSTER, 'engine/lab'], packages: ['get-port'], node: true },
+  'src/lab/inference': { uses: ['engine/protocol', 'src/analysis'], types: ['engine/raft'] },
+  'src/harness': { uses: [...CLUSTER, 'src/lab'], packages: ['get-port'], node: true },
   'src/shared': {
-    uses: ['engine/protocol', 'engine/analysis', 'engine/sandbox/rule-language'],
+    uses: ['engine/protocol', 'src/analysis', 'src/sandbox/rule-language', 'src/sandbox/search/types.ts'],
     types: ['engine/raft'],
     packages: ['yaml', 'zod'],
   },
@@ -58,10 +56,10 @@ const AREAS = {
     uses: [
       'src/shared',
       'engine/protocol',
-      'engine/analysis',
+      'src/analysis',
       'engine/raft/safety-rules.ts',
-      'engine/sandbox/rule-language',
-      'engine/sandbox/rules.ts',
+      'src/sandbox/rule-language',
+      'src/sandbox/rules.ts',
     ],
     types: ['engine/raft'],
     packages: [
@@ -84,10 +82,10 @@ const AREAS = {
     uses: [
       'src/shared',
       ...APPLICATION,
-      'engine/sandbox/given-logs',
-      'engine/sandbox/search',
-      'engine/lab',
-      'engine/replica/platform/random.ts',
+      'src/sandbox/given-logs',
+      'src/sandbox/search',
+      'src/lab',
+      'engine/platform/random.ts',
     ],
     types: ['engine/raft'],
     packages: ['env-paths', 'get-port', 'ws', 'zod'],
@@ -100,10 +98,10 @@ const AREAS = {
       'src/shared',
       ...APPLICATION,
       'engine/node',
-      'engine/replica/storage',
+      'engine/storage',
       'engine/replica/api/json-lines/auth.ts',
-      'engine/harness/bench',
-      'engine/lab',
+      'src/harness/bench',
+      'src/lab',
     ],
     types: ['engine/raft'],
     packages: ['cli-table3', 'commander', 'edn-data', 'picocolors', 'zod'],
@@ -119,22 +117,15 @@ const AREAS = {
 /** The parts of an area, lowest first. A part may import only parts in earlier groups. */
 const ORDERS = {
   'engine/protocol': [['bytes', 'control'], ['operations'], ['peer', 'json-lines', 'redis']],
-  'engine/replica': [
-    ['platform', 'kv'],
-    ['storage', 'requests'],
-    ['api'],
-    ['driver'],
-    ['replica.ts'],
-    ['node'],
-  ],
-  'engine/analysis': [
+  'engine/replica': [['requests'], ['api'], ['driver'], ['replica.ts'], ['runtime']],
+  'src/analysis': [
     ['model'],
     ['timeline'],
     ['reducer'],
     ['recording'],
     ['checks'],
     ['diagnosis'],
-    ['playback', 'diagram', 'inference'],
+    ['playback', 'diagram'],
   ],
   'engine/node': [
     ['process', 'tls'],
@@ -144,14 +135,14 @@ const ORDERS = {
     ['control'],
     ['main.ts', 'entry.ts'],
   ],
-  'engine/cluster': [
+  'src/cluster': [
     ['find-etcd.ts'],
     ['engines.ts'],
     ['local', 'sentinel', 'failover'],
     ['etcd', 'testing'],
     ['attach'],
   ],
-  'engine/harness': [['simulator'], ['chaos', 'bench']],
+  'src/harness': [['simulator'], ['chaos', 'bench']],
   'src/backend': [
     ['backend.ts', 'app-paths.ts', 'read-lines.ts'],
     ['faults', 'disk'],
@@ -234,20 +225,25 @@ module.exports = {
   forbidden: [
     ...Object.entries(AREAS).flatMap(areaRules),
     ...Object.entries(ORDERS).flatMap(orderRules),
-    forbid('the protocols do not reach storage', at('engine/replica/api'), {
-      path: at('engine/replica/storage'),
-    }),
-    forbid('the simulator runs only pure code', at('engine/harness/simulator'), {
-      path: '^engine/',
-      pathNot: [...PURE, 'engine/harness/simulator'].map(at),
+    forbid(
+      'requests and protocols do not reach storage',
+      ['engine/replica/api', 'engine/replica/requests'].map(at),
+      {
+        path: at('engine/storage'),
+      },
+    ),
+    forbid('the simulator runs only pure code', at('src/harness/simulator'), {
+      path: '^(engine|src)/',
+      pathNot: [...PURE, 'src/harness/simulator'].map(at),
     }),
     forbid('portable code reaches no Node.js module', PORTABLE.map(at), {
       path: `^(node:)?(${builtinModules.join('|')})$`,
       reachable: true,
     }),
-    forbid('a real node does not reach the sandbox', at('engine/node/main.ts'), {
-      path: ['engine/sandbox', 'engine/memory'].map(at),
-      reachable: true,
+    // This also keeps the sandbox's rules out of a real node.
+    forbid('the store imports nothing from outside engine/', at('engine'), {
+      dependencyTypes: ['local'],
+      pathNot: at('engine'),
     }),
     forbid('no cycles, even of types', '^(engine|src)/', { circular: true }),
     {

@@ -16,7 +16,7 @@ const root = import.meta.dirname;
 const MAIN_ENTRIES = {
   index: resolve(root, 'src/main/index.ts'),
   'engine-node': resolve(root, 'engine/node/entry.ts'),
-  'engine-etcd': resolve(root, 'engine/cluster/etcd/main.ts'),
+  'engine-etcd': resolve(root, 'src/cluster/etcd/main.ts'),
   cli: resolve(root, 'src/cli/main.ts'),
   search: resolve(root, 'src/backend/what-if/thread-entry.ts'),
   serve: resolve(root, 'src/cli/serve-entry.ts'),

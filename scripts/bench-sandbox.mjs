@@ -24,12 +24,13 @@ const LINK = `1.${crc32(PAYLOAD).toString(16).padStart(8, '0')}.${PAYLOAD}`;
 
 const CASES = {
   link: {
-    entry: 'src/backend/memory-backend.ts',
+    entries: ['src/backend/memory-backend.ts'],
     script: 'sandbox-cost.mjs',
     missing: 'has no sandbox in memory. Use a checkout of release c6bcb8ed or later.',
   },
   search: {
-    entry: 'engine/sandbox/search/search.ts',
+    // The second path is that of release 03ac6e6d.
+    entries: ['src/sandbox/search/search.ts', 'engine/sandbox/search/search.ts'],
     script: 'search-cost.mjs',
     missing: 'has no counterexample search. Use a later checkout.',
   },
@@ -51,8 +52,9 @@ function readFlags() {
 }
 
 /** @param {typeof CASES.link} benchmark @param {string} root @param {string} outfile */
-async function bundleCase({ entry, missing }, root, outfile) {
-  if (!existsSync(join(root, entry))) throw new PlainError(`${root} ${missing}`);
+async function bundleCase({ entries, missing }, root, outfile) {
+  const entry = entries.find((path) => existsSync(join(root, path)));
+  if (entry === undefined) throw new PlainError(`${root} ${missing}`);
   const contents = `export * from './${entry}'; export * from './engine/protocol/control/stepping.ts';`;
   await build({
     stdin: { contents, resolveDir: root },

@@ -1,5 +1,5 @@
 // `npm run chaos`: a real cluster under load while a seeded schedule breaks it, and every check afterwards. This
-// script builds, runs and prints; what happens is engine/harness/chaos'.
+// script builds, runs and prints; what happens is src/harness/chaos'.
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -10,9 +10,9 @@ import {
   type ChaosFault,
   describeFault,
   isChaosFault,
-} from '../engine/harness/chaos/fault-kinds.ts';
-import { reportLines } from '../engine/harness/chaos/report.ts';
-import { type ChaosProgress, runChaos, TAPE_NAME } from '../engine/harness/chaos/run-chaos.ts';
+} from '../src/harness/chaos/fault-kinds.ts';
+import { reportLines } from '../src/harness/chaos/report.ts';
+import { type ChaosProgress, runChaos, TAPE_NAME } from '../src/harness/chaos/run-chaos.ts';
 import { inProject } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { bold, dim, green, PlainError, red, runMain, say, yellow } from './lib/terminal.mjs';

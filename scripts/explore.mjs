@@ -70,7 +70,7 @@ const etcdTests = tests('etcd', {
 const IN_REAL_TIME = [
   'test/src/backend/',
   'test/engine/node/',
-  'test/engine/replica/storage/full-disk.test.ts',
+  'test/engine/storage/full-disk.test.ts',
   'test/src/cli/completion.test.ts',
 ];
 
@@ -110,7 +110,7 @@ const PARTS = [
   }),
   tests('planted-bugs', {
     what: 'mutation tests: the number of new seeds with which the expected checker detects each bug',
-    files: ['test/engine/harness/simulator/planted-bugs.test.ts'],
+    files: ['test/src/harness/simulator/planted-bugs.test.ts'],
     volume: 100,
   }),
   tests('sandbox', {
@@ -123,7 +123,7 @@ const PARTS = [
   }),
   tests('search', {
     what: 'the counterexample search on wrong and safe rules, with each schedule replayed in a sandbox',
-    files: ['test/engine/sandbox/search.test.ts'],
+    files: ['test/src/sandbox/search.test.ts'],
     volume: 10,
   }),
   tests('window', {
@@ -134,8 +134,8 @@ const PARTS = [
   tests('recordings', {
     what: 'simulated runs, which must be deterministic and write recordings that pass the checker',
     files: [
-      'test/engine/harness/simulator/judged-tapes.test.ts',
-      'test/engine/harness/simulator/simulation.test.ts',
+      'test/src/harness/simulator/judged-tapes.test.ts',
+      'test/src/harness/simulator/simulation.test.ts',
     ],
     volume: 20,
   }),
@@ -146,10 +146,7 @@ const PARTS = [
   }),
   tests('crash-points', {
     what: 'recovery of the log and snapshots from a crash after every file operation',
-    files: [
-      'test/engine/replica/storage/crash-points.test.ts',
-      'test/engine/replica/storage/snapshot-crash-points.test.ts',
-    ],
+    files: ['test/engine/storage/crash-points.test.ts', 'test/engine/storage/snapshot-crash-points.test.ts'],
     volume: 48,
   }),
   tests('properties', {
@@ -158,15 +155,15 @@ const PARTS = [
       'test/engine/protocol/',
       'test/engine/replica/api/',
       'test/engine/replica/requests/',
-      'test/engine/replica/kv/',
-      'test/engine/replica/storage/format.test.ts',
+      'test/engine/kv/',
+      'test/engine/storage/format.test.ts',
       'test/engine/node/peers/',
       'test/engine/client/',
-      'test/engine/analysis/recording/',
-      'test/engine/analysis/reducer/',
-      'test/engine/analysis/playback/',
-      'test/engine/analysis/model/',
-      'test/engine/analysis/timeline/',
+      'test/src/analysis/recording/',
+      'test/src/analysis/reducer/',
+      'test/src/analysis/playback/',
+      'test/src/analysis/model/',
+      'test/src/analysis/timeline/',
       'test/src/shared/console/',
     ],
     volume: 40,
@@ -179,8 +176,8 @@ const PARTS = [
   tests('checker', {
     what: 'the linearizability checker, compared with a brute-force search',
     files: [
-      'test/engine/analysis/checks/linearizability/brute-force-comparison.test.ts',
-      'test/engine/analysis/checks/linearizability/minimize.test.ts',
+      'test/src/analysis/checks/linearizability/brute-force-comparison.test.ts',
+      'test/src/analysis/checks/linearizability/minimize.test.ts',
     ],
     volume: 10,
   }),

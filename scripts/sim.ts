@@ -1,20 +1,20 @@
 // `npm run sim`: simulates clusters. One seed is shown as a trace; many are a campaign over all processors.
-// This script runs and prints; the simulator itself (engine/harness/simulator) knows no host.
+// This script runs and prints; the simulator itself (src/harness/simulator) knows no host.
 import { createWriteStream } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { finished } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { CampaignTotals, summarize } from '../engine/harness/simulator/campaign.ts';
+import { CampaignTotals, summarize } from '../src/harness/simulator/campaign.ts';
 import {
   drawPlan,
   FAULT_KINDS,
   isFaultKind,
   type PlanOverrides,
   THEMES,
-} from '../engine/harness/simulator/plan.ts';
-import { replayCommand, shrinkRun } from '../engine/harness/simulator/shrink.ts';
-import { type SimulationResult, simulate } from '../engine/harness/simulator/simulation.ts';
+} from '../src/harness/simulator/plan.ts';
+import { replayCommand, shrinkRun } from '../src/harness/simulator/shrink.ts';
+import { type SimulationResult, simulate } from '../src/harness/simulator/simulation.ts';
 import { bold, dim, green, PlainError, red, runMain, say } from './lib/terminal.mjs';
 
 const USAGE = `Usage: npm run sim -- --seed N [options]        run one simulation and print its trace

@@ -1,5 +1,5 @@
 // The log in memory: every entry that is not compacted away, and up to which index it is handed to the disk, durable,
-// committed and applied. The files are written by engine/replica/storage.
+// committed and applied. The files are written by engine/storage.
 //
 //   lastIncludedIndex <= lastApplied <= commitIndex <= lastIndex
 //   stableIndex <= handedIndex <= lastIndex

@@ -1,5 +1,12 @@
 // One member of a cluster: the Raft core, its log, its keys and its clients. Clock, files and connections are passed in:
-// real ones by engine/node, simulated ones by engine/memory and engine/harness/simulator.
+// real ones by engine/node, simulated ones by src/sandbox/memory and src/harness/simulator.
+
+import type { Keyspace } from '../kv/keyspace.ts';
+import type { ByteStream, Dial } from '../platform/byte-stream.ts';
+import { type Clock, wait } from '../platform/clock.ts';
+import type { Logger } from '../platform/log.ts';
+import type { PeerTransport, PeerTransportListener } from '../platform/peers.ts';
+import type { ProcessFacts } from '../platform/process-facts.ts';
 import type { NodeAction } from '../protocol/control/control.ts';
 import type { EntriesRead } from '../protocol/control/entry-view.ts';
 import { NO_FAULTS, type NodeFaults } from '../protocol/control/faults.ts';
@@ -8,6 +15,9 @@ import type { HostEvent, NodeEvent, NodeStatus } from '../protocol/control/node-
 import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { RaftEvent } from '../raft/types.ts';
+import { listRecoverySteps } from '../storage/recovery-steps.ts';
+import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
+import type { LogStore, Recovered } from '../storage/types.ts';
 import { JsonLinesHandler } from './api/json-lines/handler.ts';
 import { JsonRequests } from './api/json-lines/requests.ts';
 import { RespServer } from './api/redis/server.ts';
@@ -29,20 +39,11 @@ import { buildStatus, type OriginStatus, statusReplyOf } from './driver/status-b
 import { StepMode } from './driver/step-mode.ts';
 import { Ticker } from './driver/ticker.ts';
 import { Watchdog } from './driver/watchdog.ts';
-import type { Keyspace } from './kv/keyspace.ts';
-import type { ByteStream, Dial } from './platform/byte-stream.ts';
-import { type Clock, wait } from './platform/clock.ts';
-import type { Logger } from './platform/log.ts';
-import type { PeerTransport, PeerTransportListener } from './platform/peers.ts';
-import type { ProcessFacts } from './platform/process-facts.ts';
 import { ClientCounters } from './requests/client-counters.ts';
 import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './requests/client-limits.ts';
 import { ClientPort } from './requests/client-port.ts';
 import { type ClockNote, ClusterTime } from './requests/cluster-time.ts';
 import { RequestQueue } from './requests/request-queue.ts';
-import { listRecoverySteps } from './storage/recovery-steps.ts';
-import type { SnapshotStore } from './storage/snapshots/snapshot-store.ts';
-import type { LogStore, Recovered } from './storage/types.ts';
 
 export interface ReplicaParts {
   config: NodeConfig;
@@ -63,7 +64,7 @@ export interface ReplicaParts {
   clockNote?: ClockNote;
   /** See NodeVariant. */
   advancesTime?: boolean;
-  /** See replica/node/cluster-origin.ts. */
+  /** See replica/runtime/cluster-origin.ts. */
   origin?: { readonly value: number; readonly status: OriginStatus };
   /** This member lost its folder and has caught up: the next start is an ordinary one. [E14] */
   forgetLoss(): void;

@@ -10,7 +10,7 @@ import { PlainError } from './terminal.mjs';
 
 /** @typedef {import('@playwright/test').ElectronApplication} App */
 /** @typedef {import('@playwright/test').Page} Page */
-/** @typedef {import('../../engine/analysis/model/cluster-view.ts').ClusterView} ClusterView */
+/** @typedef {import('../../src/analysis/model/cluster-view.ts').ClusterView} ClusterView */
 /** @typedef {Awaited<ReturnType<typeof processes>>} Processes */
 
 const LIMIT_MS = 60_000;

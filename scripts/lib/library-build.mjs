@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { inProject, projectRoot } from './paths.mjs';
 
-const ENTRIES = { client: 'client/public', testing: 'cluster/testing/testing' };
+const ENTRIES = { client: 'engine/client/public', testing: 'src/cluster/testing/testing' };
 
 /** @type {Record<string, import('esbuild').BuildOptions>} */
 const FORMATS = {
@@ -39,7 +39,7 @@ export async function bundleLibrary(outdir) {
     build({
       ...format,
       absWorkingDir: projectRoot,
-      entryPoints: Object.entries(ENTRIES).map(([out, path]) => ({ in: `engine/${path}.ts`, out })),
+      entryPoints: Object.entries(ENTRIES).map(([out, path]) => ({ in: `${path}.ts`, out })),
       outdir,
       outExtension: { '.js': extension },
       bundle: true,

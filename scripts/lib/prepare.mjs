@@ -81,10 +81,11 @@ async function buildDeclarations() {
   // Nothing of an earlier build is to be packed.
   await rm(inProject('out', 'client'), { recursive: true, force: true });
   const tsc = inProject('node_modules', 'typescript', 'bin', 'tsc');
-  const { output } = await run(process.execPath, [tsc, '-p', 'engine/tsconfig.client.json'], {
+  const { output } = await run(process.execPath, [tsc, '-p', 'src/tsconfig.library.json'], {
     cwd: projectRoot,
   });
-  if (!existsSync(inProject('out', 'client', 'client', 'public.d.ts'))) throw new PlainError(output.trim());
+  if (!existsSync(inProject('out', 'client', 'engine', 'client', 'public.d.ts')))
+    throw new PlainError(output.trim());
   await writeDeclarationEntries();
 }
 

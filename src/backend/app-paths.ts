@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import envPaths from 'env-paths';
-import { CLUSTER_ENGINES } from '../../engine/cluster/engines.ts';
-import { findAnyClusterIn, findClusterIn, panelFolder } from '../../engine/cluster/local/cluster-folder.ts';
 import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
+import { CLUSTER_ENGINES } from '../cluster/engines.ts';
+import { findAnyClusterIn, findClusterIn, panelFolder } from '../cluster/local/cluster-folder.ts';
 
 /** Paths of the built files. `entryDir` is the folder of the program that is running, out/main. */
 export function programFiles(entryDir: string) {

@@ -3,16 +3,16 @@
 
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { leaderOf } from '../../engine/analysis/model/leader.ts';
 import type { Client } from '../../engine/client/client.ts';
 import { listedAddresses } from '../../engine/client/dial.ts';
 import { isTlsAddress } from '../../engine/client/tls/tls-options.ts';
-import { changesBetween } from '../../engine/cluster/attach/changes-between.ts';
-import type { Attached } from '../../engine/cluster/attach/open-attached.ts';
-import { measureWriteGap } from '../../engine/cluster/failover/write-gap.ts';
-import { wallClockMs } from '../../engine/cluster/local/wall-clock.ts';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
+import { leaderOf } from '../analysis/model/leader.ts';
+import { changesBetween } from '../cluster/attach/changes-between.ts';
+import type { Attached } from '../cluster/attach/open-attached.ts';
+import { measureWriteGap } from '../cluster/failover/write-gap.ts';
+import { wallClockMs } from '../cluster/local/wall-clock.ts';
 import { COMMAND_TABLE, readsOnly } from '../shared/console/command-table.ts';
 import { NOT_WHEN_ATTACHED } from '../shared/console/refusal.ts';
 import type {

@@ -1,7 +1,7 @@
 // What answers a window: the panel's own cluster, or one that somebody else has started.
 
-import type { ClusterBatch } from '../../engine/analysis/model/cluster-view.ts';
 import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
+import type { ClusterBatch } from '../analysis/model/cluster-view.ts';
 import type { AppInfo, CallArgument, CallChannel, CallResult } from '../shared/contract.ts';
 import { CALL_SCHEMAS, parseCallArgument } from '../shared/contract-schemas.ts';
 import type { Answer } from '../shared/wire-messages.ts';

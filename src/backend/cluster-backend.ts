@@ -1,7 +1,7 @@
 // The backend of a cluster that it runs itself, as processes or in memory. It uses no Node.js API.
 
-import type { ClusterHost } from '../../engine/cluster/local/cluster-host.ts';
 import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
+import type { ClusterHost } from '../cluster/local/cluster-host.ts';
 import type { AppInfo } from '../shared/contract.ts';
 import type { Lesson } from '../shared/lessons/lesson.ts';
 import type { LessonEvent } from '../shared/lessons/run-lesson.ts';

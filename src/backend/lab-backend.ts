@@ -2,8 +2,8 @@
 // no call from the window can supply or change it.
 
 import { rmSync } from 'node:fs';
-import type { MaelstromCluster } from '../../engine/lab/maelstrom/cluster.ts';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
+import type { MaelstromCluster } from '../lab/maelstrom/cluster.ts';
 import type { AppInfo, CallChannel } from '../shared/contract.ts';
 import { modeOf } from '../shared/mode.ts';
 import { answerCall, type CallHandlers, type WindowHost } from './backend.ts';

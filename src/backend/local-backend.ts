@@ -1,6 +1,6 @@
 // The backend of a cluster on this machine: node processes, or a sandbox in memory.
 
-import { NodeSource } from '../../engine/cluster/attach/node-source.ts';
+import { NodeSource } from '../cluster/attach/node-source.ts';
 import { openCluster, type WantedCluster } from './cluster/open-cluster.ts';
 import { createClusterBackend, type PanelHost } from './cluster-backend.ts';
 import { lessonFiles } from './lessons/lesson-files.ts';

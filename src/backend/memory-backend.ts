@@ -1,7 +1,7 @@
 // The backend of a cluster in memory. Nothing that this file imports uses a Node.js API.
 
-import { openMemoryCluster } from '../../engine/cluster/local/memory-cluster.ts';
 import { initialRules } from '../../engine/protocol/control/stepping.ts';
+import { openMemoryCluster } from '../cluster/local/memory-cluster.ts';
 import { SANDBOX_NODES } from '../shared/console/step-commands.ts';
 import { createClusterBackend, type PanelHost } from './cluster-backend.ts';
 import type { LessonSource } from './lessons/lesson-catalog.ts';

@@ -1,5 +1,5 @@
 // Shows an attached cluster, a sandbox or a lesson's temporary cluster in place of the user's, which keeps running meanwhile.
-import type { ClusterBatch } from '../../engine/analysis/model/cluster-view.ts';
+import type { ClusterBatch } from '../analysis/model/cluster-view.ts';
 import type { AttachRequest, CallChannel, CallResult } from '../shared/contract.ts';
 import { parseCallArgument } from '../shared/contract-schemas.ts';
 import { answerCall, MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';

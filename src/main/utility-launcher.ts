@@ -1,11 +1,11 @@
 // Starts nodes as Electron utility processes, for the desktop app. All others use
-// engine/cluster/local/child-process-launcher.ts.
+// src/cluster/local/child-process-launcher.ts.
 import { utilityProcess } from 'electron';
-import type { NodeLauncher, ProcessEnd } from '../../engine/cluster/local/node-launcher.ts';
-import { argumentsOf, isNodeMessage, programOf } from '../../engine/cluster/local/node-program.ts';
-import { finishTask } from '../../engine/cluster/local/node-task.ts';
-import { controlProcess } from '../../engine/cluster/local/process-control.ts';
-import { logProcess } from '../../engine/cluster/local/process-log.ts';
+import type { NodeLauncher, ProcessEnd } from '../cluster/local/node-launcher.ts';
+import { argumentsOf, isNodeMessage, programOf } from '../cluster/local/node-program.ts';
+import { finishTask } from '../cluster/local/node-task.ts';
+import { controlProcess } from '../cluster/local/process-control.ts';
+import { logProcess } from '../cluster/local/process-log.ts';
 
 export function createUtilityLauncher({ entryPath }: { entryPath: string }): NodeLauncher {
   return {

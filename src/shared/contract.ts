@@ -1,10 +1,6 @@
 // All calls and messages between the window and its host, with their types. They are carried by Electron's IPC in the desktop
 // app, and by a WebSocket in a browser. The code in the window is the same for both.
 
-import type { ClusterBatch, ClusterView } from '../../engine/analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../../engine/analysis/model/console-line.ts';
-import type { TapeChunk } from '../../engine/analysis/playback/trim-recording.ts';
-import type { Outline } from '../../engine/analysis/timeline/outline.ts';
 import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
 import type { DiskAnchor, DiskPlace, RecordDetail } from '../../engine/protocol/control/disk-page.ts';
 import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
@@ -12,6 +8,10 @@ import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
 import type { RecoveryReport } from '../../engine/protocol/control/recovery-report.ts';
 import type { ReplayProgress } from '../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
+import type { ClusterBatch, ClusterView } from '../analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../analysis/model/console-line.ts';
+import type { TapeChunk } from '../analysis/playback/trim-recording.ts';
+import type { Outline } from '../analysis/timeline/outline.ts';
 import type { ConsoleCommand } from './console/command.ts';
 import type { DiskView } from './disk-view.ts';
 import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';

@@ -1,11 +1,11 @@
 // The experiment "Kill the leader", which kills the leader under a light load and counts lost writes. This file tells whether
 // it can start now, and describes its result.
 
-import type { ClusterView, FailoverFindings } from '../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../engine/analysis/model/leader.ts';
-import { followedLeader } from '../../engine/analysis/model/membership.ts';
-import { type Obstacle, quorumState } from '../../engine/analysis/model/quorum.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
+import type { ClusterView, FailoverFindings } from '../analysis/model/cluster-view.ts';
+import { leaderOf } from '../analysis/model/leader.ts';
+import { followedLeader } from '../analysis/model/membership.ts';
+import { type Obstacle, quorumState } from '../analysis/model/quorum.ts';
 
 /** Returns why Kill leader cannot show a failover now and what to do first, or null if it can. */
 export function killLeaderRefusal(view: Pick<ClusterView, 'nodes'>): string | null {

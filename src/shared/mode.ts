@@ -1,6 +1,7 @@
 // The mode of the window: which kind of cluster it shows, how time passes there, and where the window runs.
-import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
+
 import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
+import type { ClusterView } from '../analysis/model/cluster-view.ts';
 import type { AppInfo } from './contract.ts';
 
 export interface Mode {

@@ -1,5 +1,5 @@
 // Builds the playground: one HTML file with the window, the backend in a worker, the lessons and the built-in recordings.
-import type { SearchRequest } from '../../engine/protocol/control/search.ts';
+import type { SearchRequest } from '../sandbox/search/types.ts';
 import { inlineWindow } from './tape-page.ts';
 import type { SearchMessage } from './what-if/report.ts';
 import type { AnswerMessage, CallMessage, PushMessage } from './wire-messages.ts';

@@ -1,5 +1,5 @@
 // Tells which items of a batch can wait for a later frame.
-import type { ClusterItem, ClusterView } from '../../engine/analysis/model/cluster-view.ts';
+import type { ClusterItem, ClusterView } from '../analysis/model/cluster-view.ts';
 
 /** Batches that only advance counters are drawn at most once in this time, because each update costs a layout and a paint. */
 export const ROUTINE_MS = 250;

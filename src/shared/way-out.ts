@@ -1,9 +1,10 @@
 // Chooses the commands that lead from the cluster's current state toward Healthy.
-import { assess, lossIn, type Problem } from '../../engine/analysis/model/assessment.ts';
-import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
-import { exitCause } from '../../engine/analysis/model/exit-cause.ts';
-import { damagesMajority, needsNewTerm } from '../../engine/analysis/model/quorum.ts';
+
 import type { NodeId } from '../../engine/raft/types.ts';
+import { assess, lossIn, type Problem } from '../analysis/model/assessment.ts';
+import type { ClusterView } from '../analysis/model/cluster-view.ts';
+import { exitCause } from '../analysis/model/exit-cause.ts';
+import { damagesMajority, needsNewTerm } from '../analysis/model/quorum.ts';
 import type { ConsoleCommand } from './console/command.ts';
 
 export interface Remedy {

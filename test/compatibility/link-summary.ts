@@ -1,8 +1,8 @@
 // Derives the transcript and the final state of a sandbox link, for both the generator and the tests.
 // Neither contains explanations or error messages, which a release may reword.
 import assert from 'node:assert/strict';
-import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
 import type { HeldMessage } from '../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../src/analysis/model/cluster-view.ts';
 import { decodeSandbox } from '../../src/shared/link-format.ts';
 import type { LinkScenario } from './link-scenarios.ts';
 import { type CreateBackend, type ReleaseSandbox, withSandbox } from './release-sandbox.ts';

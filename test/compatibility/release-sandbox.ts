@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../src/analysis/model/cluster-view.ts';
 import { lessonFiles } from '../../src/backend/lessons/lesson-files.ts';
 import { createMemoryBackend } from '../../src/backend/memory-backend.ts';
 import type { SandboxLink } from '../../src/shared/link-format.ts';

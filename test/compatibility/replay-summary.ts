@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Playback } from '../../engine/analysis/playback/playback.ts';
-import { readTape } from '../../engine/analysis/recording/reader.ts';
-import { type Campaign, electionFacts } from '../../engine/analysis/timeline/election-facts.ts';
-import { type Episode, episodesOf } from '../../engine/analysis/timeline/episodes.ts';
 import { eventReasonText } from '../../engine/protocol/control/reason-text.ts';
+import { Playback } from '../../src/analysis/playback/playback.ts';
+import { readTape } from '../../src/analysis/recording/reader.ts';
+import { type Campaign, electionFacts } from '../../src/analysis/timeline/election-facts.ts';
+import { type Episode, episodesOf } from '../../src/analysis/timeline/episodes.ts';
 
 const CURRENT = { Playback, readTape, electionFacts, episodesOf, eventReasonText };
 type Analysis = typeof CURRENT;
@@ -16,11 +16,12 @@ const REASON_TEXT = 'engine/protocol/control/reason-text.ts';
 /** Loads the same functions from the sources of a release. */
 export async function analysisOf(checkout: string): Promise<Analysis> {
   const hasTypedReasons = existsSync(join(checkout, REASON_TEXT));
+  const area = existsSync(join(checkout, 'src/analysis')) ? 'src/analysis' : 'engine/analysis';
   const paths = [
-    'engine/analysis/playback/playback.ts',
-    'engine/analysis/recording/reader.ts',
-    'engine/analysis/timeline/election-facts.ts',
-    'engine/analysis/timeline/episodes.ts',
+    `${area}/playback/playback.ts`,
+    `${area}/recording/reader.ts`,
+    `${area}/timeline/election-facts.ts`,
+    `${area}/timeline/episodes.ts`,
     hasTypedReasons ? REASON_TEXT : 'src/shared/reasons.ts',
   ];
   const modules = await Promise.all(paths.map((path) => import(pathToFileURL(join(checkout, path)).href)));

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { AxeBuilder } from '@axe-core/playwright';
 import { expect, type Locator, type Page } from '@playwright/test';
-import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
 import type { ProcessView } from '../../engine/protocol/control/process-view.ts';
+import type { ClusterView } from '../../src/analysis/model/cluster-view.ts';
 
 const AXE_SCRIPT = createRequire(import.meta.resolve('@axe-core/playwright')).resolve('axe-core/axe.min.js');
 

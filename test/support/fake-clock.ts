@@ -1,7 +1,7 @@
 // A clock that stands still until a test moves it.
 
 import { PROCESS_CLOCK } from '../../engine/node/process/process-clock.ts';
-import type { Clock } from '../../engine/replica/platform/clock.ts';
+import type { Clock } from '../../engine/platform/clock.ts';
 
 interface Timer {
   at: number;

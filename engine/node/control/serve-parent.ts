@@ -2,7 +2,7 @@
 // messages of its parent process, and reports to it.
 import { printable } from '../../protocol/bytes/printable.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
-import { ParentProtocol, type ServedNode } from '../../replica/node/parent-protocol.ts';
+import { ParentProtocol, type ServedNode } from '../../replica/runtime/parent-protocol.ts';
 import { FOREGROUND_CLOCK } from '../process/process-clock.ts';
 import { blockEventLoop } from './block-event-loop.ts';
 import type { ControlChannel } from './control-channel.ts';

@@ -1,6 +1,6 @@
-// The identity of a recovered cluster. replica/node/cluster-origin.ts describes the cluster UID.
+// The identity of a recovered cluster. replica/runtime/cluster-origin.ts describes the cluster UID.
 import { randomInt } from 'node:crypto';
-import { CLUSTER_UID_RANGE, isRecoveredClusterId } from '../../replica/node/cluster-origin.ts';
+import { CLUSTER_UID_RANGE, isRecoveredClusterId } from '../../replica/runtime/cluster-origin.ts';
 
 export { isRecoveredClusterId };
 

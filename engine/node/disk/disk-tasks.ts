@@ -1,9 +1,9 @@
 // Runs the tasks of the node program on the real file system.
 import { existsSync } from 'node:fs';
 import { NO_LOG_TO_CORRUPT, parseCorruptionRequest } from '../../protocol/control/corruption-request.ts';
-import { corruptLog } from '../../replica/node/corrupt-log.ts';
-import { type PredictionRequest, predictRecovery } from '../../replica/node/predict-recovery.ts';
-import { repairClusterLogs } from '../../replica/storage/repair-cluster-logs.ts';
+import { corruptLog } from '../../replica/runtime/corrupt-log.ts';
+import { type PredictionRequest, predictRecovery } from '../../replica/runtime/predict-recovery.ts';
+import { repairClusterLogs } from '../../storage/repair-cluster-logs.ts';
 import { PROCESS_CLOCK } from '../process/process-clock.ts';
 import { createNodeFileSystem } from './node-file-system.ts';
 import { readNodeOwner } from './node-owner.ts';

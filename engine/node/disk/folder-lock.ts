@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { FileSystemError, type FolderLock } from '../../replica/storage/files/file-system.ts';
+import { FileSystemError, type FolderLock } from '../../storage/files/file-system.ts';
 import { isListeningIn, listenIn, takeNameOf } from './lock-socket.ts';
 import { isIdentityPipeGone, openIdentityPipe, startTimeOf, ZOMBIE } from './process-identity.ts';
 import { retryWhileBusy, retryWhileBusySync } from './retry-busy.ts';

@@ -9,7 +9,7 @@ import {
   FileSystemError,
   type FileSystemOperation,
   type OpenMode,
-} from '../../replica/storage/files/file-system.ts';
+} from '../../storage/files/file-system.ts';
 import { lockFolder } from './folder-lock.ts';
 import { makeFolder } from './make-folder.ts';
 import type { OpenFilesWatch } from './open-files-watch.ts';

@@ -1,7 +1,7 @@
 // A note in a node's folder: which node of which cluster has its log there, and with which nodes that cluster began.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DirectoryMarkers, NodeOwner } from '../../replica/node/directory-markers.ts';
+import type { DirectoryMarkers, NodeOwner } from '../../replica/runtime/directory-markers.ts';
 import { checkedText, parseChecked } from './checked-json.ts';
 import { renameDurably } from './durable-rename.ts';
 

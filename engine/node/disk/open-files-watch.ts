@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import type { LostFile } from '../../replica/node/node-platform.ts';
+import type { LostFile } from '../../replica/runtime/node-platform.ts';
 
 const CHECK_INTERVAL_MS = 1000;
 /** The errors of `stat` that prove that the path leads to no file. Other errors leave the question open. */

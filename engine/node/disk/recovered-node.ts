@@ -1,10 +1,10 @@
 // Writes the data directory of a recovered one-node cluster: node.json, one snapshot and an empty log after it. [W15]
 import { randomBytes } from 'node:crypto';
+import type { Keyspace } from '../../kv/keyspace.ts';
+import { dumpKeyspace } from '../../kv/keyspace-dump.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Keyspace } from '../../replica/kv/keyspace.ts';
-import { dumpKeyspace } from '../../replica/kv/keyspace-dump.ts';
-import { type FileSystem, joinPath } from '../../replica/storage/files/file-system.ts';
-import { noteNewest } from '../../replica/storage/log/newest-segments.ts';
+import { type FileSystem, joinPath } from '../../storage/files/file-system.ts';
+import { noteNewest } from '../../storage/log/newest-segments.ts';
 import {
   BATCH_HEAD_BYTES,
   LOG_ID_BYTES,
@@ -12,8 +12,8 @@ import {
   segmentName,
   writeBatchHead,
   writeSegmentHeader,
-} from '../../replica/storage/log/segment-format.ts';
-import { SnapshotStore } from '../../replica/storage/snapshots/snapshot-store.ts';
+} from '../../storage/log/segment-format.ts';
+import { SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
 import { drawRecoveredIdentity } from './cluster-origin.ts';
 import { writeNodeOwner } from './node-owner.ts';
 import { readSurvivor } from './survivor.ts';

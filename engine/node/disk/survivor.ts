@@ -1,16 +1,16 @@
 // Reads the data directory of a stopped node for `quorumlab recover`, by the rules of a start but without writing. [W15]
 
 import { join } from 'node:path';
+import { Keyspace } from '../../kv/keyspace.ts';
 import { DecodeError } from '../../protocol/bytes/decode-error.ts';
 import { decodeProposal } from '../../protocol/operations/command-codec.ts';
 import { type Entry, EntryKind } from '../../raft/types.ts';
 import { readKeyspace } from '../../replica/driver/snapshot-receiver.ts';
-import { Keyspace } from '../../replica/kv/keyspace.ts';
-import { refuseForeignSnapshot } from '../../replica/node/cluster-origin.ts';
-import { type FileSystem, joinPath } from '../../replica/storage/files/file-system.ts';
-import { snapshotName } from '../../replica/storage/snapshots/snapshot-format.ts';
-import { SnapshotReader } from '../../replica/storage/snapshots/snapshot-reader.ts';
-import { readSurvivingLog, type SurvivingLog } from '../../replica/storage/surviving-log.ts';
+import { refuseForeignSnapshot } from '../../replica/runtime/cluster-origin.ts';
+import { type FileSystem, joinPath } from '../../storage/files/file-system.ts';
+import { snapshotName } from '../../storage/snapshots/snapshot-format.ts';
+import { SnapshotReader } from '../../storage/snapshots/snapshot-reader.ts';
+import { readSurvivingLog, type SurvivingLog } from '../../storage/surviving-log.ts';
 import { markersOf, type NodeOwner, readNodeOwner } from './node-owner.ts';
 
 export interface Survivor extends SurvivingLog {

@@ -4,11 +4,11 @@
 import { connect, type Socket } from 'node:net';
 import { lookup } from '../../client/dns-lookup.ts';
 import { classifyTlsError, describeTlsFailure } from '../../client/tls/tls-failure.ts';
+import type { PeerAddress } from '../../platform/peers.ts';
 import { PeerDecoder } from '../../protocol/peer/decoder.ts';
 import { encodeMessage } from '../../protocol/peer/frames.ts';
 import { type Handshake, REFUSAL_REMOVED } from '../../protocol/peer/handshake.ts';
 import type { Message } from '../../raft/types.ts';
-import type { PeerAddress } from '../../replica/platform/peers.ts';
 import { gatherChunks } from './gather-chunks.ts';
 import { handshakeTo, isClusterUid, objection, type PeerIdentity } from './peer-identity.ts';
 import { drawNonce, isProof, proofOf, readAnswer } from './peer-secret.ts';

@@ -2,7 +2,7 @@
 
 import { encodeHandshake, type Handshake } from '../../protocol/peer/handshake.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { isClusterUid, type Origin } from '../../replica/node/cluster-origin.ts';
+import { isClusterUid, type Origin } from '../../replica/runtime/cluster-origin.ts';
 import type { NodeTls } from '../tls/node-tls.ts';
 
 export { isClusterUid, type Origin };

@@ -3,13 +3,14 @@
 //
 // When one of the two connections breaks, the other is closed as well. A process that dies breaks both, and the first
 // one to be noticed is enough; and a link that works in one direction only would be worse than none.
+
+import type { Logger } from '../../platform/log.ts';
+import type { PeerAddress, PeerTransportListener } from '../../platform/peers.ts';
 import type { LinkFault } from '../../protocol/control/faults.ts';
 import type { LinkStatus } from '../../protocol/control/node-status.ts';
 import type { Heartbeat, HeartbeatResponse, Message, MessageType } from '../../raft/types.ts';
-import { LinkFilter, linkConditions } from '../../replica/node/link-filter.ts';
-import type { RemovalNotices } from '../../replica/node/removal-notices.ts';
-import type { Logger } from '../../replica/platform/log.ts';
-import type { PeerAddress, PeerTransportListener } from '../../replica/platform/peers.ts';
+import { LinkFilter, linkConditions } from '../../replica/runtime/link-filter.ts';
+import type { RemovalNotices } from '../../replica/runtime/removal-notices.ts';
 import { PROCESS_CLOCK } from '../process/process-clock.ts';
 import type { IncomingConnection } from './incoming-connection.ts';
 import { OutgoingConnection } from './outgoing-connection.ts';

@@ -1,18 +1,18 @@
 // Sends and receives the messages between nodes over TCP: a port for connections from other nodes, and a link to each.
 import { createServer, type Server, type Socket } from 'node:net';
 import { describeTlsFailure, type TlsCause, type TlsFailure } from '../../client/tls/tls-failure.ts';
-import type { LinkFault } from '../../protocol/control/faults.ts';
-import type { LinkStatus } from '../../protocol/control/node-status.ts';
-import { type Handshake, REFUSAL_REMOVED } from '../../protocol/peer/handshake.ts';
-import type { Message, NodeId } from '../../raft/types.ts';
-import type { RemovalNotices } from '../../replica/node/removal-notices.ts';
-import { type Logger, SILENT_LOG } from '../../replica/platform/log.ts';
+import { type Logger, SILENT_LOG } from '../../platform/log.ts';
 import type {
   PeerAddress,
   PeerTransport,
   PeerTransportCounters,
   PeerTransportListener,
-} from '../../replica/platform/peers.ts';
+} from '../../platform/peers.ts';
+import type { LinkFault } from '../../protocol/control/faults.ts';
+import type { LinkStatus } from '../../protocol/control/node-status.ts';
+import { type Handshake, REFUSAL_REMOVED } from '../../protocol/peer/handshake.ts';
+import type { Message, NodeId } from '../../raft/types.ts';
+import type { RemovalNotices } from '../../replica/runtime/removal-notices.ts';
 import type { NodeTls } from '../tls/node-tls.ts';
 import { PendingHandshakes } from '../tls/pending-handshakes.ts';
 import type { TlsAcceptor, TlsRejection } from '../tls/tls-acceptor.ts';

@@ -1,5 +1,5 @@
 // Logs rejected peer connections without flooding the log: a rejected peer tries again several times a second.
-import type { Logger } from '../../replica/platform/log.ts';
+import type { Logger } from '../../platform/log.ts';
 
 const INTERVAL_MS = 1000;
 const SAME_REASON_INTERVAL_MS = 60_000;

@@ -1,6 +1,7 @@
 // Gives the pure layers, which cannot import Node.js modules, its faster functions for bytes, and a seed for hashes.
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
+import { installHashSeed } from '../../kv/records/key-index.ts';
 import {
   type ByteStringCodec,
   installByteStringCodec,
@@ -8,7 +9,6 @@ import {
 } from '../../protocol/bytes/byte-string.ts';
 import { installCrc32 } from '../../protocol/bytes/crc32.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
-import { installHashSeed } from '../../replica/kv/records/key-index.ts';
 
 /** Methods of Buffer that its types leave out. They work on any Uint8Array, so no Buffer has to be made of it. */
 interface Latin1Methods {

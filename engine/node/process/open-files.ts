@@ -1,6 +1,7 @@
 // How many files and sockets the system lets this process open. A node that has no more left cannot go on with its log.
+
+import type { Logger } from '../../platform/log.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
-import type { Logger } from '../../replica/platform/log.ts';
 import { processLimit } from './process-limit.ts';
 
 /** For the log, snapshots, peers, and connections that are refused. */

@@ -1,5 +1,5 @@
 // The clock, timers and random numbers of this process, for the pure layers.
-import type { Clock } from '../../replica/platform/clock.ts';
+import type { Clock } from '../../platform/clock.ts';
 import { createElapsedClock } from './elapsed-clock.ts';
 
 /** Milliseconds since 1970, with fractions unless the machine's clock was set after the process has started. */

@@ -1,5 +1,5 @@
 // Facts about this process, for a node's status and for Redis's INFO.
-import type { ProcessFacts } from '../../replica/platform/process-facts.ts';
+import type { ProcessFacts } from '../../platform/process-facts.ts';
 import { residentBytes } from './resident-memory.ts';
 
 export const PROCESS_FACTS: ProcessFacts = {

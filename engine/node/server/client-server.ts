@@ -1,8 +1,8 @@
 // Opens the client port, which serves all protocols.
 import type { Server as HttpServer } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
-import type { ByteStream } from '../../replica/platform/byte-stream.ts';
-import type { Logger } from '../../replica/platform/log.ts';
+import type { ByteStream } from '../../platform/byte-stream.ts';
+import type { Logger } from '../../platform/log.ts';
 import type { ClientPort } from '../../replica/requests/client-port.ts';
 import { type Listening, type ListenOptions, listen } from '../peers/listen.ts';
 import { acceptClients, type ClientTls } from './client-tls.ts';

@@ -6,8 +6,8 @@ import {
   type TlsCause,
   type TlsFailure,
 } from '../../client/tls/tls-failure.ts';
+import type { Logger } from '../../platform/log.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
-import type { Logger } from '../../replica/platform/log.ts';
 import { type ClientProtocol, recognizeProtocol } from '../../replica/requests/client-protocol.ts';
 import type { NodeTls } from '../tls/node-tls.ts';
 

@@ -5,8 +5,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { lookup } from '../../client/dns-lookup.ts';
 import { checkServerIdentity } from '../../client/tls/server-identity.ts';
 import { type TlsFailure, wrongName } from '../../client/tls/tls-failure.ts';
+import type { Logger } from '../../platform/log.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
-import type { Logger } from '../../replica/platform/log.ts';
 import {
   allowsUsage,
   type CredentialPaths,

@@ -1,5 +1,5 @@
 // The catalogue of faults that a node's disk and its links can have. Protocol, console, menus, chaos runs and simulations
-// read it. fault-schemas.ts checks faults that come from outside; replica/storage/files/fault-injector.ts and replica/node/link-filter.ts
+// read it. fault-schemas.ts checks faults that come from outside; storage/files/fault-injector.ts and replica/runtime/link-filter.ts
 // carry them out.
 //
 // What happens to a whole cluster is not here: a kill with a start later, a partition of some shape, a member that comes and

@@ -14,7 +14,7 @@ export interface WatchedNode {
   leaderId: number;
 }
 
-/** One change of a key; see replica/kv/change-history.ts. */
+/** One change of a key; see kv/change-history.ts. */
 interface ChangeOfKey extends StoredValue {
   type: 'put' | 'delete' | 'flush';
   revision: number;

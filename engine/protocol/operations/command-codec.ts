@@ -20,7 +20,7 @@
 //   1, 2     set    client ID  legacy (release d06619e)
 //   3, 4     set    session    current
 //   5, 6     set    client ID  current
-//   7, 8     clear  none       legacy; see replica/storage/log/legacy-log.ts
+//   7, 8     clear  none       legacy; see storage/log/legacy-log.ts
 //
 // The meaning of a version never changes. A change to what a command does needs a new command code or version.
 

@@ -1,5 +1,5 @@
 // The catalogue of operations: what can be asked of the keys, how it stands in the log, and what it gives. What each does
-// is replica/kv/operations.ts and replica/kv/read-operations.ts.
+// is kv/operations.ts and kv/read-operations.ts.
 //
 // Keys and values are *byte strings*: JavaScript strings whose every char code is a byte (0 to 255). They
 // are binary safe, compare in byte order and take one byte a character. Text enters as its UTF-8 bytes.
@@ -334,7 +334,7 @@ export interface Proposal {
   session: SessionWrite | null;
   /** Deduplicates a write that has no `session`. */
   client?: ClientSequence;
-  /** The entry was written by release d06619e and is applied by its rules: see replica/kv/legacy-rules.ts. */
+  /** The entry was written by release d06619e and is applied by its rules: see kv/legacy-rules.ts. */
   isLegacy?: true;
   /** The leader's cluster time at proposal, as a Unix time in milliseconds. Absent in logs that predate cluster time. */
   time?: number;

@@ -35,7 +35,7 @@ const MAGIC = new Uint8Array([0x89, 0x51, 0x4c, 0x50, 0x0d, 0x0a, 0x1a, 0x0a]);
 export interface Handshake {
   version: number;
   clusterId: string;
-  /** Tells clusters of the same name apart: see replica/node/cluster-origin.ts. */
+  /** Tells clusters of the same name apart: see replica/runtime/cluster-origin.ts. */
   origin: number;
   from: NodeId;
   /** 0: any node. */

@@ -1,13 +1,14 @@
 // Creates the Raft core of a node from its configuration and what was found on its disk.
+
+import type { ChangeHistory } from '../../kv/change-history.ts';
+import type { Keyspace } from '../../kv/keyspace.ts';
+import type { Clock } from '../../platform/clock.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import { entryBytes } from '../../raft/log.ts';
 import type { RaftOptions } from '../../raft/options.ts';
 import { Raft } from '../../raft/raft.ts';
 import type { Configuration, Entry } from '../../raft/types.ts';
-import type { ChangeHistory } from '../kv/change-history.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { Recovered } from '../storage/types.ts';
+import type { Recovered } from '../../storage/types.ts';
 import { raftOptionsOf } from './raft-options.ts';
 
 export interface CoreParts {

@@ -1,9 +1,10 @@
 // When each entry of the log was received, sent, synced, acknowledged, committed and applied. Nothing is kept for an
 // entry: each of these indexes is recorded with the time whenever it has risen.
+
+import type { Clock } from '../../platform/clock.ts';
 import type { EntryBatch, EntryLife, EntryMoment, EntrySteps } from '../../protocol/control/entry-view.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { Entry, NodeId, RaftEvent } from '../../raft/types.ts';
-import type { Clock } from '../platform/clock.ts';
 import { wallOffsetOf } from './wall-offset.ts';
 
 const NOTES_START = 64;

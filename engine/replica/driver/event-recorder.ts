@@ -1,9 +1,9 @@
 // Numbers and dates the events of this process, and delivers them once a turn. Of more than EVENTS_MAX in one turn, the
 // oldest are dropped, which shows as a gap in the numbers.
 
+import type { Clock } from '../../platform/clock.ts';
 import type { NodeEvent } from '../../protocol/control/node-status.ts';
 import type { Message, NodeId } from '../../raft/types.ts';
-import type { Clock } from '../platform/clock.ts';
 import type { EntryTimes } from './entry-times.ts';
 import { ELECTION_MESSAGES, MessageRecorder } from './message-recorder.ts';
 

@@ -1,9 +1,9 @@
 // Compares what a follower has applied with what its leader has. Raft takes entries with the same index and term for the same; after
 // somebody has put back an old folder, or left another cluster's snapshot in one, they are not. [L12]
 
+import type { Keyspace } from '../../kv/keyspace.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { Applied, Heartbeat, Message, NodeId } from '../../raft/types.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
 
 export class HistoryCheck {
   readonly #raft: Raft;

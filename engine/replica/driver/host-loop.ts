@@ -1,21 +1,21 @@
 // Runs the core: once for everything that one turn of the event loop has brought, and carries out each Ready in the order
 // that raft/ready.ts gives.
 
+import type { Clock } from '../../platform/clock.ts';
+import type { PeerTransport } from '../../platform/peers.ts';
 import { withReasonText } from '../../protocol/control/reason-text.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { Ready, SoftState } from '../../raft/ready.ts';
 import type { Entry, Message, RaftEvent } from '../../raft/types.ts';
+import type { LogStore } from '../../storage/types.ts';
 import type { MemberRequests } from '../api/json-lines/member-requests.ts';
 import type { JsonRequests } from '../api/json-lines/requests.ts';
 import type { Watches } from '../api/json-lines/watches.ts';
 import type { RespServer } from '../api/redis/server.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { PeerTransport } from '../platform/peers.ts';
 import type { ClientCounters } from '../requests/client-counters.ts';
 import type { ClientPort } from '../requests/client-port.ts';
 import type { ClusterTime } from '../requests/cluster-time.ts';
 import type { RequestQueue } from '../requests/request-queue.ts';
-import type { LogStore } from '../storage/types.ts';
 import type { EntryTimes } from './entry-times.ts';
 import type { EventRecorder } from './event-recorder.ts';
 import type { HistoryCheck } from './history-check.ts';

@@ -1,12 +1,12 @@
 // The addresses of the members, from this node's own settings, the log and what other nodes tell; and to whom this node
 // is connected accordingly. [M10]
 
+import type { PeerAddress, PeerTransport } from '../../platform/peers.ts';
 import { addressParts } from '../../protocol/control/member-address.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { MemberStatus } from '../../protocol/control/node-status.ts';
 import { isVoter, members } from '../../raft/quorum.ts';
 import type { Configuration, MemberAddress, NodeId } from '../../raft/types.ts';
-import type { PeerAddress, PeerTransport } from '../platform/peers.ts';
 
 /** For so long, the members are asked about an unknown node that wants to connect. */
 const ASK_MS = 3000;

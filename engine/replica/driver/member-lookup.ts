@@ -1,12 +1,12 @@
 // Asks other nodes, on their client ports, who the members are. A node needs that when it joins, or when it was down while
 // new members came: it may then not know the leader, and would refuse its connections. [M9] [M10]
 
+import type { Dial } from '../../platform/byte-stream.ts';
+import type { Clock } from '../../platform/clock.ts';
 import { JsonLineSplitter } from '../../protocol/bytes/json-line-splitter.ts';
 import { parseMemberAddress } from '../../protocol/control/member-address.ts';
 import { parseReply } from '../../protocol/json-lines/client.ts';
 import type { MemberAddress } from '../../raft/types.ts';
-import type { Dial } from '../platform/byte-stream.ts';
-import type { Clock } from '../platform/clock.ts';
 
 const ASK_INTERVAL_MS = 500;
 const ANSWER_MS_MAX = 2000;

@@ -1,5 +1,7 @@
 // Keeps the last messages to and from other nodes, and reports those around an event that people want to look at. All
 // others are only counted, in LinkStatus. Messages are kept as numbers in one array, so recording allocates nothing.
+
+import type { Clock } from '../../platform/clock.ts';
 import type { MessagesEvent } from '../../protocol/control/node-status.ts';
 import {
   RECORDED_FIELDS,
@@ -7,7 +9,6 @@ import {
   type RecordedMessage,
 } from '../../protocol/control/recorded-message.ts';
 import { carriesClocks, type Message, type MessageType, type NodeId } from '../../raft/types.ts';
-import type { Clock } from '../platform/clock.ts';
 import { wallOffsetOf } from './wall-offset.ts';
 
 const MESSAGES_MAX = 4096;

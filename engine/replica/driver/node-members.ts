@@ -1,14 +1,14 @@
 // Puts together what a node does about members outside of the core: addresses and connections, clients' commands, and
 // asking other nodes who the members are.
 
+import type { Dial } from '../../platform/byte-stream.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { PeerTransport } from '../../platform/peers.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { MemberForwarder } from '../api/json-lines/member-forwarder.ts';
 import { MemberRequests } from '../api/json-lines/member-requests.ts';
-import type { Dial } from '../platform/byte-stream.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { PeerTransport } from '../platform/peers.ts';
 import { MemberAddresses } from './member-addresses.ts';
 import { MemberLookup } from './member-lookup.ts';
 

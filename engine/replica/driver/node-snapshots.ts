@@ -1,15 +1,15 @@
 // Puts together what a node does with snapshots: snapshot-taker.ts takes them of its own state, snapshot-sender.ts sends
 // them to followers, snapshot-receiver.ts installs one from the leader.
 
+import type { Keyspace } from '../../kv/keyspace.ts';
+import type { Clock } from '../../platform/clock.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { DiskSnapshot, HostEvent, SnapshotStatus } from '../../protocol/control/node-status.ts';
 import { snapshotIntervalOf } from '../../protocol/control/snapshot-settings.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { InstallSnapshot, InstallSnapshotResponse, Message, NodeId } from '../../raft/types.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
-import type { LogStore } from '../storage/types.ts';
+import type { SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
+import type { LogStore } from '../../storage/types.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { type SnapshotProgress, SnapshotSender } from './snapshot-sender.ts';
 import { SnapshotTaker } from './snapshot-taker.ts';

@@ -1,7 +1,8 @@
 // Times the intervals of raft/pacing.ts. An interval starts with the first entry after the previous one has ended, so
 // under light load every entry goes to all followers immediately, and no timer runs. [L13]
+
+import type { Clock } from '../../platform/clock.ts';
 import type { Raft } from '../../raft/raft.ts';
-import type { Clock } from '../platform/clock.ts';
 
 /** The longest delay of an entry to a follower that the quorum does not need. */
 const INTERVAL_MS = 5;

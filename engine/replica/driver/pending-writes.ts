@@ -4,7 +4,7 @@
 import type { Raft } from '../../raft/raft.ts';
 import type { Ready } from '../../raft/ready.ts';
 import type { HardState, Message } from '../../raft/types.ts';
-import type { LogStore } from '../storage/types.ts';
+import type { LogStore } from '../../storage/types.ts';
 import type { EntryTimes } from './entry-times.ts';
 
 /** Above this many messages for one batch, only the newest of each type and recipient is kept. Raft tolerates the loss. */

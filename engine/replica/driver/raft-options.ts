@@ -1,11 +1,11 @@
 // Translates a node's configuration, in milliseconds, into the options of the core, in ticks.
 
+import type { Clock } from '../../platform/clock.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import { configurationCodec } from '../../protocol/operations/configuration-codec.ts';
 import { ALL_EXTENSIONS } from '../../raft/extensions.ts';
 import { DEFAULT_RAFT_OPTIONS, type RaftOptions } from '../../raft/options.ts';
 import type { Configuration, NodeId } from '../../raft/types.ts';
-import type { Clock } from '../platform/clock.ts';
 import { createLeaseClock } from './lease-clock.ts';
 
 /** At least this many heartbeats of an idle leader fit in the time for which a follower tolerates silence. */

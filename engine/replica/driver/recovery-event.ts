@@ -1,5 +1,5 @@
 import type { HostEvent } from '../../protocol/control/node-status.ts';
-import type { RecoveryVerdict } from '../storage/types.ts';
+import type { RecoveryVerdict } from '../../storage/types.ts';
 
 /** The rule of docs/internals/rules.md behind each verdict. */
 const RULES: Record<RecoveryVerdict['kind'], string> = {

@@ -1,14 +1,14 @@
 // A follower's side of InstallSnapshot: writes the chunks into a file, checks it, builds the state from it, and then
 // replaces core, log and keyspace in one step. One snapshot at a time. [S8]
 
+import { KeyspaceRestorer } from '../../kv/keyspace-dump.ts';
+import type { KeyspaceState } from '../../kv/keyspace-state.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { InstallSnapshot, Message, NodeId } from '../../raft/types.ts';
-import { KeyspaceRestorer } from '../kv/keyspace-dump.ts';
-import type { KeyspaceState } from '../kv/keyspace-state.ts';
-import type { SnapshotIntake } from '../storage/snapshots/snapshot-intake.ts';
-import type { SnapshotReader } from '../storage/snapshots/snapshot-reader.ts';
-import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
-import type { LogStore } from '../storage/types.ts';
+import type { SnapshotIntake } from '../../storage/snapshots/snapshot-intake.ts';
+import type { SnapshotReader } from '../../storage/snapshots/snapshot-reader.ts';
+import type { SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
+import type { LogStore } from '../../storage/types.ts';
 
 export interface SnapshotReceiverOptions {
   nodeId: NodeId;

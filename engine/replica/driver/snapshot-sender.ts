@@ -2,10 +2,10 @@
 // before. When the answer is late, the follower is asked how far it is, and only a chunk that was lost is sent again: a slow
 // link has no room for copies. Before a snapshot is sent, its file is checked. [S7] [S3]
 
+import type { Clock } from '../../platform/clock.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { InstallSnapshotResponse, Message, NodeId } from '../../raft/types.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { SnapshotOnDisk, SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
+import type { SnapshotOnDisk, SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
 
 export interface SnapshotSenderOptions {
   clock: Clock;

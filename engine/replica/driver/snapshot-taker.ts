@@ -1,14 +1,14 @@
 // Takes snapshots while the node works: writes an unchanging view of the state, a little at a time, and then removes the
 // entries that the snapshot covers from the log. If it fails, everything stays as it was. [S1] [S9]
 
+import type { Keyspace } from '../../kv/keyspace.ts';
+import { dumpKeyspace } from '../../kv/keyspace-dump.ts';
+import type { KeyspaceView } from '../../kv/keyspace-state.ts';
+import { type Clock, wait } from '../../platform/clock.ts';
 import type { Raft } from '../../raft/raft.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
-import { dumpKeyspace } from '../kv/keyspace-dump.ts';
-import type { KeyspaceView } from '../kv/keyspace-state.ts';
-import { type Clock, wait } from '../platform/clock.ts';
-import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
-import type { SnapshotWriter } from '../storage/snapshots/snapshot-writer.ts';
-import type { LogStore } from '../storage/types.ts';
+import type { SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
+import type { SnapshotWriter } from '../../storage/snapshots/snapshot-writer.ts';
+import type { LogStore } from '../../storage/types.ts';
 
 export interface SnapshotTakerOptions {
   clock: Clock;

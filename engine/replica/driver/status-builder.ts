@@ -1,5 +1,7 @@
 // Builds a NodeStatus from the figures of a node's parts. Runs several times a second, never for each request.
 
+import type { Clock } from '../../platform/clock.ts';
+import type { ProcessFacts } from '../../platform/process-facts.ts';
 import type { NodeFaults } from '../../protocol/control/faults.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import {
@@ -15,10 +17,8 @@ import { VERSION } from '../../protocol/control/version.ts';
 import type { RequestId } from '../../protocol/json-lines/line.ts';
 import { type StatusReply, statusReply } from '../../protocol/json-lines/reply.ts';
 import type { CoreStatus } from '../../raft/status.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { ProcessFacts } from '../platform/process-facts.ts';
+import type { LogStoreStatus } from '../../storage/types.ts';
 import type { ClientCounters } from '../requests/client-counters.ts';
-import type { LogStoreStatus } from '../storage/types.ts';
 import type { FollowerLag } from './follower-lag.ts';
 import type { NodeSnapshots } from './node-snapshots.ts';
 

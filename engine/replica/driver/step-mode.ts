@@ -1,11 +1,12 @@
 // Step mode in one replica: no ticks reach the core, and peer messages go to a holder instead of the network.
+
+import { type Clock, wait } from '../../platform/clock.ts';
 import { diskFaultCost, type NodeFaults } from '../../protocol/control/faults.ts';
 import type { NodeEvent } from '../../protocol/control/node-status.ts';
 import type { Explanation } from '../../protocol/control/step-request.ts';
 import type { RuleDecision } from '../../protocol/control/stepping.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { Message, NodeId } from '../../raft/types.ts';
-import { type Clock, wait } from '../platform/clock.ts';
 import type { EventRecorder } from './event-recorder.ts';
 import type { HostLoop } from './host-loop.ts';
 import type { NodeSnapshots } from './node-snapshots.ts';

@@ -1,7 +1,7 @@
 // Delivers ticks to the core. Waking a process costs far more than a tick, so the timer fires only when a tick can have an
 // effect, and the node catches up before it handles any input. Ticks missed during a pause of the process are not delivered:
 // the node would mistake its own pause for the leader's silence and campaign.
-import type { Clock } from '../platform/clock.ts';
+import type { Clock } from '../../platform/clock.ts';
 
 export interface TickerOptions {
   clock: Clock;

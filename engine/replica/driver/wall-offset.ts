@@ -1,5 +1,5 @@
 // Turns times of the monotonic clock into those of the wall clock.
-import type { Clock } from '../platform/clock.ts';
+import type { Clock } from '../../platform/clock.ts';
 
 /** Two looks at a clock that are further apart had something between them. */
 const APART_MS_MAX = 0.2;

@@ -1,12 +1,12 @@
 // Watches the node's own health: raises and clears alarms, and gives leadership away when the disk hangs or is full.
 
+import type { Keyspace } from '../../kv/keyspace.ts';
+import type { Logger } from '../../platform/log.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import { isOnlyVoter, members } from '../../raft/quorum.ts';
 import type { Raft } from '../../raft/raft.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
-import type { Logger } from '../platform/log.ts';
+import type { LogStore } from '../../storage/types.ts';
 import { KEYSPACE_FULL } from '../requests/requester.ts';
-import type { LogStore } from '../storage/types.ts';
 import type { Alarms } from './alarms.ts';
 
 export interface WatchdogOptions {

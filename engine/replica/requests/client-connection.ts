@@ -1,7 +1,7 @@
 // One connection on the client port: reads with backpressure, sends replies in the order of the requests, and closes. Its
 // ProtocolHandler reads the requests.
-import type { ByteStream } from '../platform/byte-stream.ts';
-import type { Clock } from '../platform/clock.ts';
+import type { ByteStream } from '../../platform/byte-stream.ts';
+import type { Clock } from '../../platform/clock.ts';
 import type { ClientLimits } from './client-limits.ts';
 import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';
 import { Inflow } from './inflow.ts';

@@ -1,8 +1,8 @@
 // All connections to a node's client port: their number, the memory that they take, and when their replies are written.
 // The first bytes of a connection tell its protocol.
-import type { ByteStream } from '../platform/byte-stream.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { Logger } from '../platform/log.ts';
+import type { ByteStream } from '../../platform/byte-stream.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/log.ts';
 import { ClientConnection, type ConnectionHost, type CutReason } from './client-connection.ts';
 import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './client-limits.ts';
 import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';

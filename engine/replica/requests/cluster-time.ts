@@ -2,13 +2,13 @@
 // key's end has come, the leader proposes an entry with the time: keys end by what the log says, never by a clock alone,
 // so that they end alike on all nodes. [K7] [K8]
 
+import { ClusterClock, datesAheadOf } from '../../kv/cluster-clock.ts';
+import type { Keyspace } from '../../kv/keyspace.ts';
+import type { Clock } from '../../platform/clock.ts';
 import type { CommandResult, OperationResult } from '../../protocol/operations/command.ts';
 import { decodeProposal, encodeProposal, restamp } from '../../protocol/operations/command-codec.ts';
 import type { Raft } from '../../raft/raft.ts';
 import { carriesClocks, type Entry, type Message } from '../../raft/types.ts';
-import { ClusterClock, datesAheadOf } from '../kv/cluster-clock.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
-import type { Clock } from '../platform/clock.ts';
 import { asDate, asDates, inClusterTime } from './expiry-translation.ts';
 
 export interface ClusterTimeOptions {

@@ -1,6 +1,6 @@
 // The bytes that a client sends, handed on unless its connection is paused. Many clients send a whole pipeline before they read
 // any reply. Paused because they do not read, they would wait for ever: so their bytes can be taken meanwhile, and kept as they are.
-import type { ByteStream } from '../platform/byte-stream.ts';
+import type { ByteStream } from '../../platform/byte-stream.ts';
 
 export interface InflowOptions {
   onBytes(bytes: Uint8Array): void;

@@ -1,7 +1,7 @@
 // Answers reads from the present state. A read is postponed while its client has no room for the reply, or when reads have
 // taken too much of this turn. It is answered at the latest before the next write of its connection is applied, so that it
 // never sees that write.
-import type { Keyspace } from '../kv/keyspace.ts';
+import type { Keyspace } from '../../kv/keyspace.ts';
 import type { ClientCounters } from './client-counters.ts';
 import type { AnyServe, Requester } from './requester.ts';
 

@@ -1,8 +1,8 @@
 // Estimates the size of replies that hold values: see pending-replies.ts.
 
+import type { Keyspace } from '../../kv/keyspace.ts';
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
 import type { Command } from '../../protocol/operations/command.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
 
 /** Taken for the size of a reply that may have any, such as a page of a scan. */
 export const ANY_REPLY_BYTES = 1024 * 1024;

@@ -9,13 +9,13 @@
 //   - A write that follows an unanswered read is applied after that read was served. [R8]
 //   - All other reads only wait for the read round of their turn.
 
+import type { Keyspace } from '../../kv/keyspace.ts';
 import type { CommandResult } from '../../protocol/operations/command.ts';
 import { discardEntry, FramedEntry } from '../../protocol/operations/entry-frame.ts';
 import { entryBytes } from '../../raft/log.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { ProposedState, ReadState } from '../../raft/ready.ts';
 import { type Entry, EntryKind } from '../../raft/types.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
 import type { ClientCounters } from './client-counters.ts';
 import type { ClusterTime } from './cluster-time.ts';
 import { ReadRounds, serveAt } from './read-rounds.ts';

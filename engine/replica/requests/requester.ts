@@ -1,7 +1,7 @@
 // What the request queue needs of a client's connection, and the functions that make the replies.
 
+import type { Keyspace } from '../../kv/keyspace.ts';
 import type { CommandResult } from '../../protocol/operations/command.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
 
 /** Why a request failed. After `writeLost` and `writeLate`, the write may have been applied or may be applied later. */
 export type RequestFailure =

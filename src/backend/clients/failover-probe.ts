@@ -1,12 +1,12 @@
 // Finds out for the failover stopwatch whether the cluster works again, without writing to it.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { sleep } from '../../../engine/client/timer.ts';
-import type { ProbeAnswer } from '../../../engine/cluster/failover/failover-stopwatch.ts';
 import type { EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import type { ProbeAnswer } from '../../cluster/failover/failover-stopwatch.ts';
 
 const LOOK_INTERVAL_MS = 20;
 /** By then a new leader has committed an entry, over a slow link too. */

@@ -1,16 +1,17 @@
 // The command "Kill leader": an ordinary kill with a writer that runs before and after it. The fault tracker produces the
 // verdict. This file records the progress as `experiment`, and removes the writer's keys.
+
+import { sleep } from '../../../engine/client/timer.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 import {
   type ClusterView,
   type FailoverExperiment,
   type FailoverFindings,
   paceOf,
   timingOf,
-} from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { votingSides } from '../../../engine/analysis/model/membership.ts';
-import { sleep } from '../../../engine/client/timer.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
+} from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { votingSides } from '../../analysis/model/membership.ts';
 import { findingsWords, killLeaderRefusal } from '../../shared/failover-experiment.ts';
 import type { FaultTracker } from '../faults/fault-tracker.ts';
 import { DEMO_RATE_PER_SECOND } from './demo-load.ts';

@@ -1,6 +1,7 @@
 // Tracks which node acknowledges the requests of a group of clients.
-import type { ClientRoute } from '../../../engine/analysis/model/cluster-view.ts';
+
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClientRoute } from '../../analysis/model/cluster-view.ts';
 
 const WAITING_MS_MIN = 500;
 

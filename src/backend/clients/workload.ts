@@ -1,13 +1,14 @@
 // The load generator: clients that write and read at a given rate. Counts which operations succeeded, failed or have an
 // unknown outcome.
-import type { WorkloadStatus } from '../../../engine/analysis/model/cluster-view.ts';
+
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { ClusterClient } from '../../../engine/client/cluster-client.ts';
 import type { Dial } from '../../../engine/client/dial.ts';
 import { sleep, type Timer } from '../../../engine/client/timer.ts';
-import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { WorkloadStatus } from '../../analysis/model/cluster-view.ts';
+import type { Acknowledgement } from '../../cluster/failover/failover-stopwatch.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
 import { loadKey, loadKeysCount } from './load-keys.ts';
 import type { OwnCluster } from './panel-clients.ts';

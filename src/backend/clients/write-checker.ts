@@ -3,8 +3,8 @@
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { sleep } from '../../../engine/client/timer.ts';
-import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { Acknowledgement } from '../../cluster/failover/failover-stopwatch.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 
 const WRITERS_COUNT = 4;
 const WRITE_INTERVAL_MS = 15;

@@ -1,9 +1,5 @@
 // Attaches to a running cluster, and reads its certificate files with the shared text reader.
-import {
-  type Attached,
-  type AttachTarget,
-  openAttached,
-} from '../../../engine/cluster/attach/open-attached.ts';
+import { type Attached, type AttachTarget, openAttached } from '../../cluster/attach/open-attached.ts';
 import { readPemText, rethrowFileError } from './certificate-files.ts';
 
 /** Like `openAttached`, but rejects with a UsageError if a certificate or key file is unusable. */

@@ -1,10 +1,10 @@
 // Starts an election when the user asks for one. While there is a leader that works, the others refuse their votes. Then the
 // user gets an error that says so.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import type { Supervisor } from './supervisor.ts';
 
 /** A successful election takes much less time. */

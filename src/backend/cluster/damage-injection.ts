@@ -1,9 +1,9 @@
 // Damages a node's files on request: corrupts a log record, or empties the data directory.
 
-import type { CorruptedRecord } from '../../../engine/cluster/local/corrupt-record.ts';
-import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
-import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
+import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
+import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
+import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import type { DamageTracker } from './damage-tracker.ts';
 import type { FaultInjection, FaultListener } from './fault-injection.ts';
 import type { NodeChanges } from './node-changes.ts';

@@ -1,10 +1,11 @@
 // Repairs damaged nodes: from the leader while a majority can vote, and otherwise from the most complete log on disk.
-import { needsNewTerm } from '../../../engine/analysis/model/quorum.ts';
-import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
-import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
-import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
+
 import type { RepairedLogs } from '../../../engine/protocol/control/control.ts';
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
+import { needsNewTerm } from '../../analysis/model/quorum.ts';
+import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
+import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/managed-node.ts';
+import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
 import type { DamageTracker } from './damage-tracker.ts';
 import { pacedDeadlineMs, type Timing, withoutPace } from './timing.ts';
 

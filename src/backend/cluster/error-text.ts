@@ -1,7 +1,8 @@
 // The client's errors in the panel's words. The client knows addresses, and those of nodes that have left too; here nodes
 // have names.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+
 import { withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 
 export function errorWords(error: unknown, { nodes }: Pick<ClusterView, 'nodes'>): string {
   const states = nodes.map(({ process }) => `n${process.nodeId} ${process.state}`).join(', ');

@@ -1,9 +1,10 @@
 // Applies and removes the disk and link faults of the supervisor's nodes, and reports every fault that is injected.
-import type { FaultAction } from '../../../engine/analysis/model/fault-result.ts';
-import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
+
 import { type DiskFault, diskFaultWords, type LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { FaultAction } from '../../analysis/model/fault-result.ts';
+import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import type { FaultOutcome } from '../faults/incident.ts';
 import { linkWords } from './action-text.ts';
 import { throwFailures } from './error-text.ts';

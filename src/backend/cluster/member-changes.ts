@@ -1,26 +1,22 @@
 // Adds and removes members of the panel's cluster, one at a time. Adding a node has several steps: it is started, becomes a
 // learner, catches up, and gets a vote. A leader that is removed hands leadership over first. Each step is shown in the panel.
 
-import type {
-  ClusterView,
-  MemberChangeView,
-  MemberStage,
-} from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
+import type { Members } from '../../../engine/client/members.ts';
+import { sleep } from '../../../engine/client/timer.ts';
+import type { FolderFate, ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { ListedMember } from '../../../engine/protocol/json-lines/members.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView, MemberChangeView, MemberStage } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import {
   forecastRemoval,
   membershipOf,
   membersOf,
   NODES_MAX,
   nextNodeId,
-} from '../../../engine/analysis/model/membership.ts';
-import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
-import type { Members } from '../../../engine/client/members.ts';
-import { sleep } from '../../../engine/client/timer.ts';
-import type { ClusterFolder, NodePorts } from '../../../engine/cluster/local/cluster-host.ts';
-import type { FolderFate, ProcessView } from '../../../engine/protocol/control/process-view.ts';
-import type { ListedMember } from '../../../engine/protocol/json-lines/members.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
+} from '../../analysis/model/membership.ts';
+import type { ClusterFolder, NodePorts } from '../../cluster/local/cluster-host.ts';
 import { errorWords } from './error-text.ts';
 import type { Supervisor } from './supervisor.ts';
 

@@ -1,13 +1,13 @@
 // The process host: opens the directory of the backend's cluster, and chooses the ports of its nodes.
 
-import { CLUSTER_ENGINES, ENGINES } from '../../../engine/cluster/engines.ts';
-import { FolderInUse, openClusterFolder, panelFolder } from '../../../engine/cluster/local/cluster-folder.ts';
-import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
-import { openDirectoryReader } from '../../../engine/cluster/local/directory-reader.ts';
-import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
-import { chooseNodePorts, choosePorts, type NodePorts } from '../../../engine/cluster/local/node-ports.ts';
 import type { ClusterEngine, EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { CLUSTER_ENGINES, ENGINES } from '../../cluster/engines.ts';
+import { FolderInUse, openClusterFolder, panelFolder } from '../../cluster/local/cluster-folder.ts';
+import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
+import { openDirectoryReader } from '../../cluster/local/directory-reader.ts';
+import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
+import { chooseNodePorts, choosePorts, type NodePorts } from '../../cluster/local/node-ports.ts';
 import { ANOTHER_FOLDER } from '../app-paths.ts';
 
 export interface WantedCluster {

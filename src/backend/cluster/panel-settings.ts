@@ -1,6 +1,7 @@
 // The settings in which the panel's nodes differ from the defaults.
-import type { Stepper } from '../../../engine/cluster/local/stepper.ts';
+
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Stepper } from '../../cluster/local/stepper.ts';
 import { type Timing, timingSettings } from './timing.ts';
 
 /** A quarter of the default, because a new node fills two segments with zeros while the window loads. */

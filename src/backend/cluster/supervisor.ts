@@ -1,10 +1,5 @@
 // Starts and stops the panel's nodes, makes and ends faults, and reports each user action to the feed.
 
-import type { ClusterHost, NodePorts } from '../../../engine/cluster/local/cluster-host.ts';
-import type { CorruptedRecord } from '../../../engine/cluster/local/corrupt-record.ts';
-import { LocalCluster, type LocalClusterOptions } from '../../../engine/cluster/local/local-cluster.ts';
-import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
-import { Stepper } from '../../../engine/cluster/local/stepper.ts';
 import type { NodeAction } from '../../../engine/protocol/control/control.ts';
 import { DEFAULT_TIMING, timingError } from '../../../engine/protocol/control/election-timing.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
@@ -17,6 +12,11 @@ import {
 } from '../../../engine/protocol/control/process-view.ts';
 import type { RuleEdits, SandboxRules } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterHost, NodePorts } from '../../cluster/local/cluster-host.ts';
+import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
+import { LocalCluster, type LocalClusterOptions } from '../../cluster/local/local-cluster.ts';
+import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/managed-node.ts';
+import { Stepper } from '../../cluster/local/stepper.ts';
 import { actionWords } from './action-text.ts';
 import { DamageInjection } from './damage-injection.ts';
 import { DamageRepair } from './damage-repair.ts';

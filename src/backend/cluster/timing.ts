@@ -1,7 +1,6 @@
 // How fast a cluster is. At pace 20 everything between its nodes takes twenty times longer, so that elections can be
 // watched: the settings with which they start, and a delay on every link.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import {
   DEFAULT_TIMING,
   describeTiming,
@@ -13,6 +12,7 @@ import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/nod
 import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 
 export interface Timing {
   /** From 1, which is as fast as the machine, to PACE_MAX. */

@@ -1,11 +1,11 @@
 // Members of the panel's cluster that somebody has started by hand. They are asked like those of an attached cluster, so that
 // the picture has all who vote.
 
-import type { AttachedListener } from '../../../engine/cluster/attach/attached-cluster.ts';
-import type { MemberSource } from '../../../engine/cluster/attach/member-source.ts';
-import { AskedMember } from '../../../engine/cluster/attach/polled-member.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
+import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
+import type { MemberSource } from '../../cluster/attach/member-source.ts';
+import { AskedMember } from '../../cluster/attach/polled-member.ts';
 
 /** When one of the panel's nodes tells one of these, an outsider may have come, gone or been elected. */
 const TIDINGS: readonly NodeEvent['event']['type'][] = [

@@ -1,7 +1,5 @@
 // The console's commands that break, heal and change a cluster of the panel, through the supervisor.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import {
   DEFAULT_TIMING,
   describeTiming,
@@ -11,6 +9,8 @@ import {
   timingWarning,
 } from '../../../engine/protocol/control/election-timing.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';

@@ -1,12 +1,12 @@
 // The console's key commands, through engine/client as any program would send them.
 
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import type {
   TransactionOperation,
   TransactionRequest,
 } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { type Formatted, formatTtlResults, type ReplyFormat } from '../../shared/console/reply-format.ts';

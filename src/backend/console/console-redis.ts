@@ -1,7 +1,8 @@
 // Runs the Redis commands that have no counterpart in the JSON protocol, and formats the node's reply.
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { SendRedis } from '../../../engine/client/redis-request.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { type Answer, shownValue } from './console-values.ts';
 
 export async function answerRedisCommand(

@@ -1,18 +1,18 @@
 // The output of the console commands `status` and `member list`.
 
-import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import { entriesBehind } from '../../../engine/analysis/model/lag.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { entriesBehind } from '../../analysis/model/lag.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import {
   followedLeader,
   majorityWords,
   membershipOf,
   membersOf,
   votingSides,
-} from '../../../engine/analysis/model/membership.ts';
-import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
-import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+} from '../../analysis/model/membership.ts';
 
 export function statusLines(view: ClusterView): ConsoleLine[] {
   const leader = leaderOf(view) ?? followedLeader(view);

@@ -1,9 +1,9 @@
 // An answer of the console, and values and keys as people read them in it.
 
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type { Receipt } from '../../../engine/client/call.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 
 export interface Answer {
   lines: ConsoleLine[];

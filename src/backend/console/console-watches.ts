@@ -1,10 +1,10 @@
 // Runs the console's `watch` commands, and turns their events into lines.
 
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
 import type { Watch, WatchEvent } from '../../../engine/client/watch.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { shownKey, shownValue } from './console-values.ts';
 

@@ -1,15 +1,15 @@
 // Carries out console commands about keys, through engine/client as any program would, and passes on what changes the cluster.
 // Answers in lines for people; every failure says what can be done.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { SendRedis } from '../../../engine/client/redis-request.ts';
-import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { Acknowledgement } from '../../cluster/failover/failover-stopwatch.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import {
   type ConsoleCommand,
   findTarget,

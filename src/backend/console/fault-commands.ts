@@ -1,6 +1,5 @@
 // Performs the commands that apply and remove disk and link faults, and assigns the IDs of those faults.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
+
 import {
   type DiskFault,
   NAMED_DISK_FAULTS,
@@ -8,6 +7,8 @@ import {
   namedDiskFault,
 } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { removesLinkFault } from '../../shared/console/state-obstacle.ts';

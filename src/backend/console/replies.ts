@@ -1,7 +1,7 @@
 // Builds the replies to commands, and routes both command channels to a backend's `perform`.
 
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { prefixOptionHint } from '../../shared/console/dialects.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';

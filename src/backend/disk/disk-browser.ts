@@ -1,13 +1,14 @@
 // Serves the Disk tab from the nodes' files. It reads only on request, takes no lock and runs no timer.
-import type { FaultAction } from '../../../engine/analysis/model/fault-result.ts';
-import type { ClusterHost, DirectoryReader } from '../../../engine/cluster/local/cluster-host.ts';
-import { settingsOf } from '../../../engine/cluster/local/node-settings.ts';
+
 import type { DiskAnchor, DiskPlace, RecordDetail } from '../../../engine/protocol/control/disk-page.ts';
 import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { RecoveryReport } from '../../../engine/protocol/control/recovery-report.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { FaultAction } from '../../analysis/model/fault-result.ts';
+import type { ClusterHost, DirectoryReader } from '../../cluster/local/cluster-host.ts';
+import { settingsOf } from '../../cluster/local/node-settings.ts';
 import type { DiskView } from '../../shared/disk-view.ts';
 import { deriveDurablePosition } from './durable-position.ts';
 

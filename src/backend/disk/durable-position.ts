@@ -1,8 +1,9 @@
 // Derives how much of a log page is durable from the node's reports, its exit and the injected faults.
-import { exitCause } from '../../../engine/analysis/model/exit-cause.ts';
+
 import type { DiskBatch, DiskPage, DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import { exitCause } from '../../analysis/model/exit-cause.ts';
 import type { DurablePosition } from '../../shared/disk-view.ts';
 
 interface DurabilityEvidence {

@@ -1,9 +1,10 @@
 // Detects lost writes of any client: each new leader must have the highest entry that an earlier leader reported as
 // committed. Unlike the safety checker, it starts again after a loss, and allows for terms that a lying fsync let repeat.
-import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
+
 import { reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 
 export class CommitMark {
   /** The highest entry that a leader has reported as committed. */

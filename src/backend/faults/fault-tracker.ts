@@ -1,16 +1,11 @@
 // Produces `faultResult`, `outages` and `dataLoss` of the cluster view. It follows each incident and reads the acknowledged
 // writes back after each phase. It never writes to the cluster, and it runs no timer unless a read-back is due.
-import { isUndisturbed } from '../../../engine/analysis/model/assessment.ts';
-import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type {
-  DataLoss,
-  FaultAction,
-  FaultResult,
-  WriteLoss,
-} from '../../../engine/analysis/model/fault-result.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { quorumState } from '../../../engine/analysis/model/quorum.ts';
-import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
+import { isUndisturbed } from '../../analysis/model/assessment.ts';
+import type { ClusterBatch, ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { DataLoss, FaultAction, FaultResult, WriteLoss } from '../../analysis/model/fault-result.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { quorumState } from '../../analysis/model/quorum.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { CommitMark } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
 import { parseStoredLoss, type StoredLoss } from './stored-loss.ts';

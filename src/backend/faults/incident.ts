@@ -1,13 +1,19 @@
 // Follows one incident: which faults are active, what the nodes did about them, and whether they have recovered.
 
+import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
+import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
+import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
+import type { InjectedPlaces, NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 import {
   type ClusterItem,
   type ClusterView,
   type NodeView,
   paceOf,
   timingOf,
-} from '../../../engine/analysis/model/cluster-view.ts';
-import { exitCause } from '../../../engine/analysis/model/exit-cause.ts';
+} from '../../analysis/model/cluster-view.ts';
+import { exitCause } from '../../analysis/model/exit-cause.ts';
 import {
   type DamagedEntry,
   type FaultAction,
@@ -16,16 +22,10 @@ import {
   type IncidentSetup,
   type InjectedFault,
   OBSERVATIONS_MAX,
-} from '../../../engine/analysis/model/fault-result.ts';
-import { entriesBehind } from '../../../engine/analysis/model/lag.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import type { PowerCutLoss } from '../../../engine/cluster/local/power-cut-report.ts';
-import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
-import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
-import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
-import type { InjectedPlaces, NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
+} from '../../analysis/model/fault-result.ts';
+import { entriesBehind } from '../../analysis/model/lag.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import type { PowerCutLoss } from '../../cluster/local/power-cut-report.ts';
 import { findPlace } from './fault-place.ts';
 
 const LAG_MS_MIN = 150;

@@ -6,14 +6,10 @@ import {
   type FailoverGap,
   outagesOf,
   paceOf,
-} from '../../../engine/analysis/model/cluster-view.ts';
-import {
-  type Outage,
-  STALL_MS_MIN,
-  type WriteAvailability,
-} from '../../../engine/analysis/model/fault-result.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { quorumState } from '../../../engine/analysis/model/quorum.ts';
+} from '../../analysis/model/cluster-view.ts';
+import { type Outage, STALL_MS_MIN, type WriteAvailability } from '../../analysis/model/fault-result.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { quorumState } from '../../analysis/model/quorum.ts';
 
 /** `failed`: the cluster could not commit the write. `dropped`: it ended otherwise, for example because it was invalid. */
 export type WriteStage = 'sent' | 'acknowledged' | 'failed' | 'dropped';

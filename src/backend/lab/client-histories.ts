@@ -1,12 +1,9 @@
 // Checks a growing client history for linearizability, key by key, with bounded memory and time.
-import {
-  canonicalJson,
-  type JsonValue,
-} from '../../../engine/analysis/checks/linearizability/json-values.ts';
-import { judgeClients } from '../../../engine/analysis/checks/recording/clients.ts';
-import type { Finding } from '../../../engine/analysis/checks/recording/rules.ts';
-import type { TapeHeader } from '../../../engine/analysis/model/recording-line.ts';
-import type { NumberedLine } from '../../../engine/analysis/recording/reader.ts';
+import { canonicalJson, type JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
+import { judgeClients } from '../../analysis/checks/recording/clients.ts';
+import type { Finding } from '../../analysis/checks/recording/rules.ts';
+import type { TapeHeader } from '../../analysis/model/recording-line.ts';
+import type { NumberedLine } from '../../analysis/recording/reader.ts';
 
 const KEYS_MAX = 200;
 const KEY_LINES_MAX = 4000;

@@ -1,12 +1,12 @@
 // Applies the rules for recordings to a user's programs while they run.
-import { NodeJudges } from '../../../engine/analysis/checks/recording/check-recording.ts';
-import type { Finding } from '../../../engine/analysis/checks/recording/rules.ts';
-import type { ClusterItem, Judgement } from '../../../engine/analysis/model/cluster-view.ts';
-import type { FindingView } from '../../../engine/analysis/model/finding-view.ts';
-import type { TapeHeader, TapeLine } from '../../../engine/analysis/model/recording-line.ts';
-import { FindingLog } from '../../../engine/analysis/playback/finding-log.ts';
-import type { TapeReader } from '../../../engine/analysis/recording/reader.ts';
-import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
+import { NodeJudges } from '../../analysis/checks/recording/check-recording.ts';
+import type { Finding } from '../../analysis/checks/recording/rules.ts';
+import type { ClusterItem, Judgement } from '../../analysis/model/cluster-view.ts';
+import type { FindingView } from '../../analysis/model/finding-view.ts';
+import type { TapeHeader, TapeLine } from '../../analysis/model/recording-line.ts';
+import { FindingLog } from '../../analysis/playback/finding-log.ts';
+import type { TapeReader } from '../../analysis/recording/reader.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { ClientHistories } from './client-histories.ts';
 
 const AFTER_DISK_LOSS =

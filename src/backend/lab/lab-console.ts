@@ -1,11 +1,11 @@
 // Executes console commands on a user's programs.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
-import type { ClientRequest } from '../../../engine/lab/maelstrom/types.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
+import type { ClientRequest } from '../../lab/maelstrom/types.ts';
 import type { ConsoleCommand, NodeTarget, SteppingCommand } from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
 import { helpLines } from '../../shared/console/help.ts';

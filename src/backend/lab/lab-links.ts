@@ -1,8 +1,9 @@
 // The faults on the links between a user's programs, which the router applies.
-import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
-import type { LinkFaults } from '../../../engine/lab/maelstrom/types.ts';
+
 import type { LinkEffect, LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
+import type { LinkFaults } from '../../lab/maelstrom/types.ts';
 import { cutsBetween } from '../cluster/link-faults.ts';
 
 const DIRECTIONS = ['inbound', 'outbound', 'both'] as const;

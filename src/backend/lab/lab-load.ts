@@ -1,6 +1,6 @@
 // Starts and stops the load on a user's programs, and keeps `workload` in the cluster view current.
-import { IDLE_WORKLOAD, sameJson } from '../../../engine/analysis/reducer/reduce.ts';
-import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
+import { IDLE_WORKLOAD, sameJson } from '../../analysis/reducer/reduce.ts';
+import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
 import { LAB_RATE_MAX } from '../../shared/lab.ts';
 import type { Recorder } from '../recorder/recorder.ts';
 

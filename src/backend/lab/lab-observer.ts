@@ -1,13 +1,13 @@
 // Turns the recording lines of a user's programs into the live cluster view and its timeline.
 
-import type { ClusterItem, ClusterView, RateSample } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import type { TapeLine } from '../../../engine/analysis/model/recording-line.ts';
-import { TapeReader } from '../../../engine/analysis/recording/reader.ts';
-import { ClientLines } from '../../../engine/analysis/timeline/client-operations.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
-import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterItem, ClusterView, RateSample } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import type { TapeLine } from '../../analysis/model/recording-line.ts';
+import { TapeReader } from '../../analysis/recording/reader.ts';
+import { ClientLines } from '../../analysis/timeline/client-operations.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
+import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
 import { Recorder } from '../recorder/recorder.ts';
 import { recordingDirectory } from '../recorder/recording-directory.ts';
 import { TapeRing } from '../recorder/recording-ring.ts';

@@ -1,7 +1,8 @@
 // One attempt at a challenge: the moves since its start, and their repetition with the rule on.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { ComparisonPrompt } from '../../../engine/analysis/model/lesson-view.ts';
+
 import type { SandboxRule } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
 import { finishedBetween, type Reply } from '../../shared/lessons/replies.ts';
 import type { LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
 import type { Instruction } from '../../shared/lessons/script.ts';

@@ -1,10 +1,10 @@
 // Takes a reader through a lesson on real nodes, and restores the cluster afterwards.
 
-import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import type { LessonStall, LessonView } from '../../../engine/analysis/model/lesson-view.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import type { LessonStall, LessonView } from '../../analysis/model/lesson-view.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { plainEvent } from '../../shared/lessons/replied-lines.ts';
 import { isStepping } from '../../shared/lessons/run-lesson.ts';

@@ -1,13 +1,10 @@
 // Compares the results of one move in two runs of a challenge: with its rule off, and with it on.
-import type { NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import type {
-  ComparisonPrompt,
-  RequestReply,
-  StateChange,
-} from '../../../engine/analysis/model/lesson-view.ts';
-import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
+
 import type { RaftStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { HeldMessage, StepOutcome } from '../../../engine/protocol/control/stepping.ts';
+import type { NodeView } from '../../analysis/model/cluster-view.ts';
+import type { ComparisonPrompt, RequestReply, StateChange } from '../../analysis/model/lesson-view.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { finishedBetween } from '../../shared/lessons/replies.ts';
 import { isKeyCommand } from '../console/console-keys.ts';
 import type { MadeMove } from '../steps/sandbox-moves.ts';

@@ -1,8 +1,8 @@
 // Runs lessons on the panel's cluster: step by step for a reader in the window, or without a reader.
 
-import type { LessonView } from '../../../engine/analysis/model/lesson-view.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { LessonView } from '../../analysis/model/lesson-view.ts';
 import type { CallArgument, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { isStepping, type LessonEvent, type StallChoice } from '../../shared/lessons/run-lesson.ts';

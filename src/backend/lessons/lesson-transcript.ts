@@ -5,8 +5,8 @@ import {
   type LessonLine,
   type LessonStop,
   type LessonView,
-} from '../../../engine/analysis/model/lesson-view.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+} from '../../analysis/model/lesson-view.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
 import type { LessonEvent, ScriptStop } from '../../shared/lessons/run-types.ts';

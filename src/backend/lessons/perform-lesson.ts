@@ -1,18 +1,14 @@
 // Runs a lesson on the panel's cluster. The console carries out its commands, and a client of its own writes all the time and
 // counts lost writes.
 
-import {
-  type ClusterView,
-  type LessonTally,
-  outagesOf,
-} from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClusterClient } from '../../../engine/client/cluster-client.ts';
 import type { Dial } from '../../../engine/client/dial.ts';
 import { sleep } from '../../../engine/client/timer.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
+import { type ClusterView, type LessonTally, outagesOf } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import {
   type ClusterRequests,

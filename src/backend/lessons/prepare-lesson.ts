@@ -1,7 +1,7 @@
 // Waits until the cluster is ready for a lesson's first step: all nodes are up, and the lesson's client is writing.
 
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import type { LessonCluster, LessonReader } from '../../shared/lessons/run-lesson.ts';
 import type { WriteChecker } from '../clients/write-checker.ts';
 

@@ -1,5 +1,5 @@
 // Runs a sandbox lesson without a reader.
-import type { ComparisonPrompt } from '../../../engine/analysis/model/lesson-view.ts';
+import type { ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { type LessonCluster, LessonRun, type Tell } from '../../shared/lessons/run-lesson.ts';
 import { challengeEdit, scriptOf } from '../../shared/lessons/script.ts';

@@ -1,8 +1,8 @@
 // Takes a reader through a sandbox lesson. Every stop is a checkpoint to which the sandbox can return.
 
-import type { LessonPrompt, LessonStall, LessonView } from '../../../engine/analysis/model/lesson-view.ts';
-import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { LessonPrompt, LessonStall, LessonView } from '../../analysis/model/lesson-view.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { plainEvent } from '../../shared/lessons/replied-lines.ts';
 import {

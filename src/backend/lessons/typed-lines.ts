@@ -1,10 +1,10 @@
 // Remembers for a while what the user types into the console, so that it can become a lesson.
 
-import { Playback } from '../../../engine/analysis/playback/playback.ts';
-import { excerptOf } from '../../../engine/analysis/playback/trim-recording.ts';
-import { readTape } from '../../../engine/analysis/recording/reader.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import { Playback } from '../../analysis/playback/playback.ts';
+import { excerptOf } from '../../analysis/playback/trim-recording.ts';
+import { readTape } from '../../analysis/recording/reader.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { TypedLine } from '../../shared/lessons/draft-lesson.ts';

@@ -1,10 +1,10 @@
 // The top layer of the local backend: the parts that execute what the user asks for.
 
-import { isUndisturbed } from '../../../engine/analysis/model/assessment.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
-import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { isUndisturbed } from '../../analysis/model/assessment.ts';
+import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { AppInfo } from '../../shared/contract.ts';
 import { modeOf } from '../../shared/mode.ts';
 import { DemoLoad } from '../clients/demo-load.ts';

@@ -1,12 +1,12 @@
 // The second layer of the local backend: the parts that record, check and time what the nodes and the clients do.
 
-import { paceOf } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
-import { FailoverStopwatch } from '../../../engine/cluster/failover/failover-stopwatch.ts';
-import type { ClusterFolder } from '../../../engine/cluster/local/cluster-host.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import { paceOf } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
+import type { ClusterFolder } from '../../cluster/local/cluster-host.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { FailoverProbe } from '../clients/failover-probe.ts';
 import { type OwnCluster, PanelClients } from '../clients/panel-clients.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';

@@ -1,6 +1,6 @@
-import type { MemberSource } from '../../../engine/cluster/attach/member-source.ts';
+import { Random } from '../../../engine/platform/random.ts';
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
-import { Random } from '../../../engine/replica/platform/random.ts';
+import type { MemberSource } from '../../cluster/attach/member-source.ts';
 import type { AppInfo } from '../../shared/contract.ts';
 import type { WorkRecords } from '../lessons/work-record.ts';
 import type { TapeLimits } from '../recorder/recording-ring.ts';

@@ -1,8 +1,8 @@
 // Assembles the three layers of the local backend, and resets and closes their parts.
 
 import { sleep } from '../../../engine/client/timer.ts';
-import type { ClusterFolder, ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { ClusterFolder, ClusterHost } from '../../cluster/local/cluster-host.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { AppInfo } from '../../shared/contract.ts';
 import { type ActionParts, createActionParts } from './action-parts.ts';
 import { createObserverParts, type ObserverParts } from './observer-parts.ts';

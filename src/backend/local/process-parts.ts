@@ -1,10 +1,10 @@
 // The lowest layer of the local backend: the node processes. It reports through events and knows no other part.
 
-import type { FaultAction } from '../../../engine/analysis/model/fault-result.ts';
-import type { AttachedListener } from '../../../engine/cluster/attach/attached-cluster.ts';
-import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
 import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { FaultAction } from '../../analysis/model/fault-result.ts';
+import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
+import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import { Supervisor } from '../cluster/supervisor.ts';
 import { Outsiders } from '../cluster/unmanaged-members.ts';
 import { DiskBrowser } from '../disk/disk-browser.ts';

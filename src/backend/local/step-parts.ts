@@ -1,7 +1,7 @@
 // The parts of the local backend that implement step mode and the sandbox.
 
-import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
 import { initialRules } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import type { DemoLoad } from '../clients/demo-load.ts';
 import type { Workload } from '../clients/workload.ts';
 import type { MemberChanges } from '../cluster/member-changes.ts';

@@ -1,15 +1,15 @@
 // Checks the promises of Raft while the cluster runs: on the reports of its nodes, by the rules for tapes, and on the answers to
 // the panel's own clients. It does not see other clients.
 
-import { NodeJudges } from '../../../engine/analysis/checks/recording/check-recording.ts';
-import type { ClusterItem, Judgement } from '../../../engine/analysis/model/cluster-view.ts';
-import type { TapeLine } from '../../../engine/analysis/model/recording-line.ts';
 import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
-import type { FailoverStopwatch } from '../../../engine/cluster/failover/failover-stopwatch.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import { NodeJudges } from '../../analysis/checks/recording/check-recording.ts';
+import type { ClusterItem, Judgement } from '../../analysis/model/cluster-view.ts';
+import type { TapeLine } from '../../analysis/model/recording-line.ts';
+import type { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { KeyClient } from '../console/console-keys.ts';
 import type { FaultTracker } from '../faults/fault-tracker.ts';
 import { type AnsweredOperation, ClientJudge } from './client-checker.ts';

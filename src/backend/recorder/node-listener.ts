@@ -1,8 +1,8 @@
 // Takes what the nodes of the panel's cluster say, whoever has started them, to the recorder and the stopwatch.
 
-import { quorumState } from '../../../engine/analysis/model/quorum.ts';
-import type { AttachedListener } from '../../../engine/cluster/attach/attached-cluster.ts';
-import type { FailoverStopwatch } from '../../../engine/cluster/failover/failover-stopwatch.ts';
+import { quorumState } from '../../analysis/model/quorum.ts';
+import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
+import type { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
 import type { PanelClients } from '../clients/panel-clients.ts';
 import { eventWithoutPace, statusWithoutPace } from '../cluster/timing.ts';
 import type { Recorder } from './recorder.ts';

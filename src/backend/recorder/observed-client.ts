@@ -3,9 +3,9 @@
 import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { WriteStage } from '../faults/write-stalls.ts';
 import type { AnsweredOperation } from './client-checker.ts';
 import type { EndedOperation } from './slow-operations.ts';

@@ -1,20 +1,20 @@
 // Collects what nodes and clients say, keeps the current ClusterView through the same reducer that the window
 // uses, and hands out batches: one a frame, bounded, counting what was thrown away.
 
-import { isUndisturbed } from '../../../engine/analysis/model/assessment.ts';
+import { type Timer, unref } from '../../../engine/client/timer.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { isUndisturbed } from '../../analysis/model/assessment.ts';
 import type {
   ClusterBatch,
   ClusterItem,
   ClusterView,
   RateSample,
-} from '../../../engine/analysis/model/cluster-view.ts';
-import { inTime } from '../../../engine/analysis/model/recording-line.ts';
-import { RateSampler, SAMPLE_INTERVAL_MS } from '../../../engine/analysis/reducer/rate-sampler.ts';
-import { initialView, reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
-import { type Timer, unref } from '../../../engine/client/timer.ts';
-import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
+} from '../../analysis/model/cluster-view.ts';
+import { inTime } from '../../analysis/model/recording-line.ts';
+import { RateSampler, SAMPLE_INTERVAL_MS } from '../../analysis/reducer/rate-sampler.ts';
+import { initialView, reduceBatch } from '../../analysis/reducer/reduce.ts';
 import { isRoutine, ROUTINE_MS } from '../../shared/routine-items.ts';
 
 const FRAME_MS = 16;

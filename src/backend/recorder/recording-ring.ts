@@ -1,16 +1,16 @@
 // The tape of the panel's cluster: the last two hours or 256 MiB, if nothing else is wanted, and the first broken promise.
 // Each file of it begins with the whole picture, so that any moment is found by reading one of them.
-import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterBatch, ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
 import {
   momentOf,
   TAPE_VERSION,
   type TapeHeader,
   type TapeLine,
   type UnderWay,
-} from '../../../engine/analysis/model/recording-line.ts';
-import type { TapeChunk } from '../../../engine/analysis/playback/trim-recording.ts';
-import { TapeWriter } from '../../../engine/analysis/recording/writer.ts';
-import { type Outline, OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
+} from '../../analysis/model/recording-line.ts';
+import type { TapeChunk } from '../../analysis/playback/trim-recording.ts';
+import { TapeWriter } from '../../analysis/recording/writer.ts';
+import { type Outline, OutlineBuilder } from '../../analysis/timeline/outline.ts';
 import type { RecordingStorage } from './recording-storage.ts';
 
 export interface TapeLimits {

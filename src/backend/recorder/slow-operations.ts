@@ -1,5 +1,5 @@
 // Chooses which operations of the panel's clients are recorded: the slowest of each tenth of a second, which tell most.
-import type { ClientOperation } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClientOperation } from '../../analysis/model/cluster-view.ts';
 
 const INTERVAL_MS = 100;
 const CHOSEN_MAX = 3;

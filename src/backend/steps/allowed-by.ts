@@ -1,6 +1,7 @@
 // Attributes a violation in a sandbox to the safety rules that were turned off or edited.
-import type { BypassedRules } from '../../../engine/cluster/local/cluster-host.ts';
+
 import { SAFETY_RULES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
+import type { BypassedRules } from '../../cluster/local/cluster-host.ts';
 
 export function attributeViolation(
   violated: string,

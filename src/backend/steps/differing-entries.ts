@@ -1,7 +1,8 @@
 // Compares the commands in the logs of a sandbox. The live checkers see only indexes and terms, which identify an entry
 // only while all safety rules hold.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+
 import { ENTRIES_READ_MAX, type EntryView } from '../../../engine/protocol/control/entry-view.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 
 interface Finding {

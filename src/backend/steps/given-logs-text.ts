@@ -1,8 +1,8 @@
 // The replies of the `logs` command.
 
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import type { Leadership } from '../../../engine/sandbox/given-logs/history-search.ts';
-import type { BuiltPlan, Impossibility, LogsPlan } from '../../../engine/sandbox/given-logs/plan-logs.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { Leadership } from '../../sandbox/given-logs/history-search.ts';
+import type { BuiltPlan, Impossibility, LogsPlan } from '../../sandbox/given-logs/plan-logs.ts';
 import { counted } from '../../shared/console/counted.ts';
 
 export function builtSummary({ history, lastTerm }: BuiltPlan): string {

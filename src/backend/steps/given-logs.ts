@@ -1,9 +1,7 @@
 // Executes the `logs` command: resets the sandbox, and takes its nodes through a planned history.
 // docs/guides/step-mode.md defines the resulting state, which must not depend on the plan.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { sleep } from '../../../engine/client/timer.ts';
-import type { Stepper } from '../../../engine/cluster/local/stepper.ts';
 import type { RaftStatus } from '../../../engine/protocol/control/node-status.ts';
 import {
   DEFAULT_RULES,
@@ -12,9 +10,11 @@ import {
   type StepView,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { Leadership } from '../../../engine/sandbox/given-logs/history-search.ts';
-import { type BuiltPlan, planLogs } from '../../../engine/sandbox/given-logs/plan-logs.ts';
-import { type TermLog, termLog } from '../../../engine/sandbox/given-logs/term-log.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { Stepper } from '../../cluster/local/stepper.ts';
+import type { Leadership } from '../../sandbox/given-logs/history-search.ts';
+import { type BuiltPlan, planLogs } from '../../sandbox/given-logs/plan-logs.ts';
+import { type TermLog, termLog } from '../../sandbox/given-logs/term-log.ts';
 import type { LogsCommand } from '../../shared/console/command.ts';
 import { SANDBOX_RULES } from '../../shared/console/step-commands.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';

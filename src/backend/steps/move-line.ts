@@ -1,9 +1,9 @@
 // Writes each move of a sandbox as a canonical console line.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { nextNodeId } from '../../../engine/analysis/model/membership.ts';
 import { LINK_EFFECTS, type LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { MessageChoice } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { nextNodeId } from '../../analysis/model/membership.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { logsLine } from '../../shared/console/logs-grammar.ts';
 import { ruleLine } from '../../shared/console/step-grammar.ts';

@@ -1,7 +1,7 @@
 // Finds the elections, commits and violations among the moves of a sandbox.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { MoveMarker } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 
 /** The markers are sent and recorded with every move, and a slider cannot show more. */
 const MARKERS_PER_KIND_MAX = 100;

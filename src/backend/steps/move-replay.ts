@@ -1,8 +1,8 @@
 // Executes many moves of a sandbox while the windows keep one view, and yields to the event loop between moves.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { ReplayProgress } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { Recorder } from '../recorder/recorder.ts';
 import type { PendingRequests } from './pending-requests.ts';
 

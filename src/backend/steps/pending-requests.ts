@@ -1,15 +1,15 @@
 // Executes the console's reads and writes in step mode, where a request may wait for any number of steps.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { Dial } from '../../../engine/client/dial.ts';
 import { sleep } from '../../../engine/client/timer.ts';
-import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
 import type {
   ClientRequest,
   FinishedRequest,
   RequestResult,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { errorReply } from '../console/replies.ts';
 import { StepConnection } from './step-connection.ts';

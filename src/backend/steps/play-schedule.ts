@@ -1,10 +1,10 @@
 // The scheduler behind Play. It gives each held message a delivery time and each timer a deadline in virtual
 // milliseconds. A schedule is immutable, and depends only on its seed and on the moves so far.
 
-import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import { Random } from '../../../engine/platform/random.ts';
 import type { HeldMessage, MovesView, PlayedMove } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { Random } from '../../../engine/replica/platform/random.ts';
+import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 
 const LATENCY_MS = [10, 21] as const;
 const ELECTION_TIMEOUT_MS = [150, 301] as const;

@@ -1,6 +1,6 @@
 // Makes the moves of a link in a sandbox. The link is untrusted.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';

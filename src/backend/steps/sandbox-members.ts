@@ -1,12 +1,12 @@
 // Membership changes in a sandbox. Each is one request to the leader, and is pending until its last entry is committed.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { NODES_MAX, nextNodeId } from '../../../engine/analysis/model/membership.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
-import type { ClusterHost, NodePorts } from '../../../engine/cluster/local/cluster-host.ts';
 import type { MemberCommand } from '../../../engine/protocol/json-lines/members.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { NODES_MAX, nextNodeId } from '../../analysis/model/membership.ts';
+import type { ClusterHost, NodePorts } from '../../cluster/local/cluster-host.ts';
 import { prematureChange } from '../../shared/console/member-obstacle.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';

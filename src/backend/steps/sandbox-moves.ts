@@ -1,6 +1,5 @@
 // A sandbox as a list of moves. A jump shows the saved view of a position, and the nodes catch up by replaying moves.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type {
   MoveMarker,
   MovesView,
@@ -8,6 +7,7 @@ import type {
   StepOutcome,
   StepView,
 } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';

@@ -1,5 +1,5 @@
 // Describes a move of step mode that delivers no message and fires no timer, such as a kill or a write.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { counted } from '../../shared/console/counted.ts';
 
 /**

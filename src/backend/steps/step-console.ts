@@ -1,7 +1,5 @@
 // Executes console commands on a local cluster with regard to step mode, and formats the replies of its commands.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type {
   HeldMessage,
   SandboxRules,
@@ -9,6 +7,8 @@ import type {
   StepView,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';

@@ -1,10 +1,11 @@
 // The logs of a sandbox as the step view shows them. Terms come from the nodes' statuses, and commands are read once.
-import type { NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+
 import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import type { EntryView } from '../../../engine/protocol/control/entry-view.ts';
 import type { KeyspaceStatus, RaftStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { StepEntry, StepLog } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { NodeView } from '../../analysis/model/cluster-view.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 
 const SHOWN_ENTRIES_MAX = 64;

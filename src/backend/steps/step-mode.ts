@@ -1,8 +1,6 @@
 // Executes the commands of step mode and the sandbox, and keeps `step` in the cluster view current.
 
-import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
-import type { BypassedRules } from '../../../engine/cluster/local/cluster-host.ts';
 import {
   type RuleEdits,
   SAFETY_RULES,
@@ -12,6 +10,8 @@ import {
   type StepOutcome,
   type StepView,
 } from '../../../engine/protocol/control/stepping.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
+import type { BypassedRules } from '../../cluster/local/cluster-host.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
 import type { Recorder } from '../recorder/recorder.ts';

@@ -1,8 +1,8 @@
 // Sends the console's key commands in step mode. In a sandbox, it also retries the last write.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import type { NodeTarget } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';

@@ -1,6 +1,5 @@
 // Replays a finding of the search in a sandbox of its own, and compares it with a run under the paper's rules.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { SearchRequest, StuckFinding, UnsafeFinding } from '../../../engine/protocol/control/search.ts';
+
 import {
   DEFAULT_RULES,
   EDITABLE_RULES,
@@ -8,6 +7,8 @@ import {
   SAFETY_RULES,
 } from '../../../engine/protocol/control/stepping.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { SearchRequest, StuckFinding, UnsafeFinding } from '../../sandbox/search/types.ts';
 import { ruleLine } from '../../shared/console/step-grammar.ts';
 import { encodeSandbox } from '../../shared/link-format.ts';
 import type { Counterexample, Divergence } from '../../shared/what-if/report.ts';

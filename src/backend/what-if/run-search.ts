@@ -1,7 +1,7 @@
 // Searches for a counterexample and confirms it. The search blocks the calling thread.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { SearchRequest } from '../../../engine/protocol/control/search.ts';
-import { searchSchedule } from '../../../engine/sandbox/search/search.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { searchSchedule } from '../../sandbox/search/search.ts';
+import type { SearchRequest } from '../../sandbox/search/types.ts';
 import type { SearchMessage, WhatIfProgress, WhatIfReport } from '../../shared/what-if/report.ts';
 import { confirmFinding } from './confirm-finding.ts';
 import { describeFinding, describeNothingFound, describeSettings, summarySteps } from './summary-text.ts';

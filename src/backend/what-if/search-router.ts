@@ -1,5 +1,5 @@
 // Runs the window's search for a counterexample on another thread, one search at a time.
-import type { SearchRequest } from '../../../engine/protocol/control/search.ts';
+import type { SearchRequest } from '../../sandbox/search/types.ts';
 import { isInChallenge } from '../../shared/console/state-obstacle.ts';
 import {
   type SearchMessage,

@@ -1,14 +1,5 @@
 // The text of a search's report, for the window and the command line.
-import { listed } from '../../../engine/analysis/checks/messages/sentences.ts';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type {
-  ScheduleEntry,
-  ScheduleEvent,
-  SearchRequest,
-  SearchViolation,
-  StuckFinding,
-  UnsafeFinding,
-} from '../../../engine/protocol/control/search.ts';
+
 import {
   DEFAULT_RULES,
   EDITABLE_RULES,
@@ -16,6 +7,16 @@ import {
   SAFETY_RULES,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { listed } from '../../analysis/checks/messages/sentences.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type {
+  ScheduleEntry,
+  ScheduleEvent,
+  SearchRequest,
+  SearchViolation,
+  StuckFinding,
+  UnsafeFinding,
+} from '../../sandbox/search/types.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { SummaryStep, WhatIfReport } from '../../shared/what-if/report.ts';
 

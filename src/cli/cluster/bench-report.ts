@@ -1,14 +1,14 @@
 // Prints the figures of `quorumlab bench` as tables.
-import type { Comparison, ComparisonRow } from '../../../engine/harness/bench/comparison.ts';
-import type { LabResult } from '../../../engine/harness/bench/lab.ts';
-import type { LogPageResult } from '../../../engine/harness/bench/log-pages.ts';
-import type { ProfileRow } from '../../../engine/harness/bench/profile.ts';
-import { STAGES } from '../../../engine/harness/bench/profile-stages.ts';
-import type { RecoveryResult } from '../../../engine/harness/bench/recovery.ts';
-import type { StoreName } from '../../../engine/harness/bench/stores.ts';
-import type { TlsResult, TlsSample } from '../../../engine/harness/bench/tls.ts';
-import type { VolumeResult } from '../../../engine/harness/bench/volume.ts';
-import type { WatchedResult } from '../../../engine/harness/bench/watched.ts';
+import type { Comparison, ComparisonRow } from '../../harness/bench/comparison.ts';
+import type { LabResult } from '../../harness/bench/lab.ts';
+import type { LogPageResult } from '../../harness/bench/log-pages.ts';
+import type { ProfileRow } from '../../harness/bench/profile.ts';
+import { STAGES } from '../../harness/bench/profile-stages.ts';
+import type { RecoveryResult } from '../../harness/bench/recovery.ts';
+import type { StoreName } from '../../harness/bench/stores.ts';
+import type { TlsResult, TlsSample } from '../../harness/bench/tls.ts';
+import type { VolumeResult } from '../../harness/bench/volume.ts';
+import type { WatchedResult } from '../../harness/bench/watched.ts';
 import { type Cell, plainTable } from '../common/plain-table.ts';
 import { printLine, remark } from '../common/terminal.ts';
 

@@ -1,24 +1,24 @@
 // cluster: runs a cluster on this machine without the panel.
 
 import { type Command, Option } from 'commander';
-import { ENGINES } from '../../../engine/cluster/engines.ts';
-import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
+import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
+import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import { ENGINES } from '../../cluster/engines.ts';
+import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
 import {
   type ClusterFolder,
   findAnyClusterIn,
   findClusterIn,
   openClusterFolder,
-} from '../../../engine/cluster/local/cluster-folder.ts';
-import type { LocalTlsSettings } from '../../../engine/cluster/local/cluster-tls.ts';
-import { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
-import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
-import { choosePorts, FIRST_PORT, HOST, type NodePorts } from '../../../engine/cluster/local/node-ports.ts';
-import { TapeFile } from '../../../engine/cluster/local/recording-file.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
-import { SentinelServer } from '../../../engine/cluster/sentinel/sentinel-server.ts';
-import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
-import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
-import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+} from '../../cluster/local/cluster-folder.ts';
+import type { LocalTlsSettings } from '../../cluster/local/cluster-tls.ts';
+import { LocalCluster } from '../../cluster/local/local-cluster.ts';
+import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
+import { choosePorts, FIRST_PORT, HOST, type NodePorts } from '../../cluster/local/node-ports.ts';
+import { TapeFile } from '../../cluster/local/recording-file.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
+import { SentinelServer } from '../../cluster/sentinel/sentinel-server.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
 import { engineOption } from '../common/engine-option.ts';

@@ -1,12 +1,13 @@
 // The output of `quorumlab cluster`.
-import { ENGINES } from '../../../engine/cluster/engines.ts';
-import type { ClusterFolder } from '../../../engine/cluster/local/cluster-folder.ts';
-import type { LocalTlsSettings } from '../../../engine/cluster/local/cluster-tls.ts';
-import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
-import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
+
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { ENGINES } from '../../cluster/engines.ts';
+import type { ClusterFolder } from '../../cluster/local/cluster-folder.ts';
+import type { LocalTlsSettings } from '../../cluster/local/cluster-tls.ts';
+import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
+import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import { pc } from '../common/colours.ts';
 import { plainTable } from '../common/plain-table.ts';
 import { printLine, writeError } from '../common/terminal.ts';

@@ -1,6 +1,6 @@
 // The TLS options of `quorumlab cluster` and `quorumlab testbed`.
 import { type Command, Option } from 'commander';
-import type { LocalTlsSettings } from '../../../engine/cluster/local/cluster-tls.ts';
+import type { LocalTlsSettings } from '../../cluster/local/cluster-tls.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 
 export type ClusterTlsFlags = Partial<LocalTlsSettings>;
@@ -27,7 +27,7 @@ export async function clusterTlsOf(
   if ((tlsCert ?? tlsKey ?? tlsCa ?? tlsClientAuth) === undefined) return undefined;
   if (!tlsCert || !tlsKey || !tlsCa)
     throw new UsageError('TLS requires all of --tls-cert, --tls-key and --tls-ca');
-  const { checkClusterTls } = await import('../../../engine/cluster/local/cluster-tls.ts');
+  const { checkClusterTls } = await import('../../cluster/local/cluster-tls.ts');
   return checkClusterTls(
     { tlsCert, tlsKey, tlsCa, tlsClientAuth: tlsClientAuth ?? 'none' },
     mayBeSingleNode,

@@ -1,9 +1,9 @@
 // Reads and checks the file of `serve --config`.
 import { createReadStream } from 'node:fs';
-import { isRecord } from '../../../engine/analysis/model/message-body.ts';
 import { editDistance } from '../../../engine/protocol/bytes/edit-distance.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { checkSettings, type PartialSettings } from '../../../engine/protocol/control/node-config.ts';
+import { isRecord } from '../../analysis/model/message-body.ts';
 import { readText } from '../../backend/read-lines.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { parseJsonDocument } from '../common/json-document.ts';

@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { findClusterIn } from '../../../engine/cluster/local/cluster-folder.ts';
 import { lockFolderForReading } from '../../../engine/node/disk/folder-lock.ts';
 import { refuseSandboxFolder } from '../../../engine/node/disk/sandbox-folder.ts';
 import { readSurvivor, type Survivor } from '../../../engine/node/disk/survivor.ts';
@@ -10,9 +9,10 @@ import {
   type FileSystem,
   FileSystemError,
   type FolderLock,
-} from '../../../engine/replica/storage/files/file-system.ts';
-import { FILES_OF_A_NODE } from '../../../engine/replica/storage/log/memory-mark.ts';
-import { mostCompleteSurvivor } from '../../../engine/replica/storage/surviving-log.ts';
+} from '../../../engine/storage/files/file-system.ts';
+import { FILES_OF_A_NODE } from '../../../engine/storage/log/memory-mark.ts';
+import { mostCompleteSurvivor } from '../../../engine/storage/surviving-log.ts';
+import { findClusterIn } from '../../cluster/local/cluster-folder.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { lstat, readdir, realpath, rm } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import type { FileSystem } from '../../../engine/replica/storage/files/file-system.ts';
+import type { FileSystem } from '../../../engine/storage/files/file-system.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
 import { removeAtEnd } from '../common/remove-at-end.ts';

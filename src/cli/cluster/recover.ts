@@ -1,13 +1,13 @@
 // Runs `quorumlab recover`: reads the source, reports the plan, asks for confirmation and writes the new directory.
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { openClusterFolder } from '../../../engine/cluster/local/cluster-folder.ts';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
 import { type RecoveredNode, writeRecoveredNode } from '../../../engine/node/disk/recovered-node.ts';
 import { replaySurvivor } from '../../../engine/node/disk/survivor.ts';
 import { installHostCodecs } from '../../../engine/node/process/host-codecs.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
-import type { FileSystem } from '../../../engine/replica/storage/files/file-system.ts';
+import type { FileSystem } from '../../../engine/storage/files/file-system.ts';
+import { openClusterFolder } from '../../cluster/local/cluster-folder.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { CliExitCode } from '../common/exit-code.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';

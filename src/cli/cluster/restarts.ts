@@ -1,6 +1,7 @@
 // For `cluster --restart`.
-import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
+
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 
 const RESTART_MS_MIN = 200;
 const RESTART_MS_MAX = 5_000;

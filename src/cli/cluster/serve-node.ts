@@ -16,7 +16,7 @@ import {
   parseNodeConfig,
 } from '../../../engine/protocol/control/node-config.ts';
 import type { MemberAddress } from '../../../engine/raft/types.ts';
-import { FILES_OF_A_NODE } from '../../../engine/replica/storage/log/memory-mark.ts';
+import { FILES_OF_A_NODE } from '../../../engine/storage/log/memory-mark.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode, startupError } from '../common/exit-code.ts';

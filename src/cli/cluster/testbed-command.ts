@@ -36,7 +36,7 @@ Requests must have the header content-type: application/json. See docs/guides/te
         ca: settings.tlsCa,
         clientAuth: settings.tlsClientAuth,
       };
-      const { TestbedServer } = await import('../../../engine/cluster/testing/http-server.ts');
+      const { TestbedServer } = await import('../../cluster/testing/http-server.ts');
       let stop = (): void => {};
       const stopped = new Promise<void>((resolve) => {
         stop = resolve;

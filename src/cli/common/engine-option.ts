@@ -1,7 +1,7 @@
 // --engine: what the nodes of a cluster are, for each command that starts one.
 
 import { Option } from 'commander';
-import { CLUSTER_ENGINES } from '../../../engine/cluster/engines.ts';
+import { CLUSTER_ENGINES } from '../../cluster/engines.ts';
 
 export function engineOption(usual = 'the engine that created the data directory, or quorumlab'): Option {
   return new Option(

@@ -27,7 +27,7 @@ export async function explainClientError(
     .filter((address) => isForeign(address) || (tls === undefined && reported(address, 'no response')));
   if (suspects.length === 0) return error;
   const { diagnoseAddress, diagnoseSilentAddress, diagnoseTlsAddress } = await import(
-    '../../../engine/cluster/attach/diagnose-address.ts'
+    '../../cluster/attach/diagnose-address.ts'
   );
   const reasons = await Promise.all(
     suspects.map((address) => {

@@ -1,5 +1,5 @@
 // Finds the program of a node, for commands that start nodes.
-import { findNodeEntry as find } from '../../../engine/cluster/local/node-entry.ts';
+import { findNodeEntry as find } from '../../cluster/local/node-entry.ts';
 import { UnavailableError } from './exit-code.ts';
 
 /** Throws an UnavailableError when the program is not built. */

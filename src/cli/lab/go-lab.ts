@@ -1,7 +1,8 @@
 // Runs `quorumlab lab` for a Go lab: progress, signals, the report and the exit code.
-import type { FieldOverride } from '../../../engine/analysis/inference/field-overrides.ts';
-import { type GoLabOptions, runGoLab } from '../../../engine/lab/go/go-lab.ts';
-import { LabError } from '../../../engine/lab/go/lab-error.ts';
+
+import { type GoLabOptions, runGoLab } from '../../lab/go/go-lab.ts';
+import { LabError } from '../../lab/go/lab-error.ts';
+import type { FieldOverride } from '../../lab/inference/field-overrides.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { CliExitCode } from '../common/exit-code.ts';
 import { whenAskedToStop, whenNpmEnds } from '../common/stop-signals.ts';

@@ -1,8 +1,9 @@
 // The text that `quorumlab lab` prints for a Go lab.
-import { RULE_TEXTS, type Rule } from '../../../engine/analysis/checks/recording/rules.ts';
-import type { RunTotals } from '../../../engine/lab/go/go-lab.ts';
-import type { FindingGroup, LabReport } from '../../../engine/lab/go/summary.ts';
+
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { RULE_TEXTS, type Rule } from '../../analysis/checks/recording/rules.ts';
+import type { RunTotals } from '../../lab/go/go-lab.ts';
+import type { FindingGroup, LabReport } from '../../lab/go/summary.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { pc } from '../common/colours.ts';
 import { describeFailedTest, RESULTS } from './failure-text.ts';

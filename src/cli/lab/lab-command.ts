@@ -1,11 +1,11 @@
 // lab: records and checks a user's own Raft. The code that runs it is loaded only when the command is used.
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { programFiles } from '../../backend/app-paths.ts';
 import {
   type FieldOverride,
   parseCallOverride,
   parseFieldOverride,
-} from '../../../engine/analysis/inference/field-overrides.ts';
-import { programFiles } from '../../backend/app-paths.ts';
+} from '../../lab/inference/field-overrides.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
 import type { GoLabFlags } from './go-lab.ts';

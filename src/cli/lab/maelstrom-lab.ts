@@ -1,10 +1,10 @@
 // Runs `quorumlab lab` for Maelstrom nodes, with or without the window, and reports the verdict.
 import { randomInt } from 'node:crypto';
-import { LabError } from '../../../engine/lab/go/lab-error.ts';
-import { RunDirectory, requireWritable } from '../../../engine/lab/go/recording-store.ts';
-import { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
-import { runTimed } from '../../../engine/lab/maelstrom/timed-run.ts';
 import type { programFiles } from '../../backend/app-paths.ts';
+import { LabError } from '../../lab/go/lab-error.ts';
+import { RunDirectory, requireWritable } from '../../lab/go/recording-store.ts';
+import { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
+import { runTimed } from '../../lab/maelstrom/timed-run.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { describeDuration } from '../../shared/console/durations.ts';
 import { UsageError } from '../../shared/usage-error.ts';

@@ -1,7 +1,7 @@
 // The options of `quorumlab lab` for Maelstrom nodes.
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { FieldOverride } from '../../../engine/analysis/inference/field-overrides.ts';
-import { FAULT_KINDS, type FaultKind } from '../../../engine/lab/maelstrom/types.ts';
+import type { FieldOverride } from '../../lab/inference/field-overrides.ts';
+import { FAULT_KINDS, type FaultKind } from '../../lab/maelstrom/types.ts';
 import { parseDuration } from '../../shared/console/durations.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';

@@ -1,19 +1,14 @@
 // Checks the recording of a run of Maelstrom nodes and decides the verdict.
 import { createReadStream } from 'node:fs';
-import { judgeTape, type TapeVerdict } from '../../../engine/analysis/checks/recording/check-recording.ts';
-import {
-  type Finding,
-  type Hint,
-  RULE_TEXTS,
-  type Rule,
-} from '../../../engine/analysis/checks/recording/rules.ts';
-import { diagnose } from '../../../engine/analysis/diagnosis/diagnose.ts';
-import type { Diagnosis } from '../../../engine/analysis/diagnosis/diagnosis.ts';
-import { TapeParser } from '../../../engine/analysis/recording/reader.ts';
-import { TapeError } from '../../../engine/analysis/recording/recording-error.ts';
-import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
-import type { Notice } from '../../../engine/lab/maelstrom/types.ts';
+import { judgeTape, type TapeVerdict } from '../../analysis/checks/recording/check-recording.ts';
+import { type Finding, type Hint, RULE_TEXTS, type Rule } from '../../analysis/checks/recording/rules.ts';
+import { diagnose } from '../../analysis/diagnosis/diagnose.ts';
+import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts';
+import { TapeParser } from '../../analysis/recording/reader.ts';
+import { TapeError } from '../../analysis/recording/recording-error.ts';
 import { readLines } from '../../backend/read-lines.ts';
+import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
+import type { Notice } from '../../lab/maelstrom/types.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { readRecords } from '../recordings/read-records.ts';
 

@@ -1,8 +1,9 @@
 // Runs a user's Maelstrom programs with the window open on them.
-import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
+
 import { type programFiles, readVersion } from '../../backend/app-paths.ts';
 import { createLabHost } from '../../backend/lab-backend.ts';
 import { type PanelServer, startPanelServer } from '../../backend/web/panel-server.ts';
+import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
 import { UnavailableError } from '../common/exit-code.ts';
 import { openBrowser } from '../common/open-browser.ts';
 import { whenAskedToStop, whenNpmEnds } from '../common/stop-signals.ts';

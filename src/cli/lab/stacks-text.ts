@@ -1,5 +1,5 @@
 // Describes a hang or a panic by the user's own goroutines.
-import type { Explanation, NodeMessage } from '../../../engine/lab/go/explain-test.ts';
+import type { Explanation, NodeMessage } from '../../lab/go/explain-test.ts';
 import {
   ACTIVITIES,
   type Activity,
@@ -7,7 +7,7 @@ import {
   type HangStacks,
   type PanicStacks,
   type StackGroup,
-} from '../../../engine/lab/go/goroutine-dump.ts';
+} from '../../lab/go/goroutine-dump.ts';
 import { counted } from '../../shared/console/counted.ts';
 
 const GROUPS_SHOWN_MAX = 7;

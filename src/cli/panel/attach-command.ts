@@ -1,10 +1,10 @@
 // attach: the window, or a table, over a cluster that somebody else has started.
 import type { Command } from 'commander';
-import type { NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { followedLeader } from '../../../engine/analysis/model/membership.ts';
 import { listedAddresses } from '../../../engine/client/dial.ts';
 import { isTlsAddress } from '../../../engine/client/tls/tls-options.ts';
+import type { NodeView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { followedLeader } from '../../analysis/model/membership.ts';
 import { programFiles } from '../../backend/app-paths.ts';
 import type { AttachRequest } from '../../shared/contract.ts';
 import { UsageError } from '../../shared/usage-error.ts';

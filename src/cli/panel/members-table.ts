@@ -1,12 +1,12 @@
 // The members of a cluster as each of them sees it, for a terminal.
 
-import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import { otherLeaderOf } from '../../../engine/analysis/model/disagreement.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { followedLeader, votingSides } from '../../../engine/analysis/model/membership.ts';
-import { spareVoters } from '../../../engine/analysis/model/quorum.ts';
-import { reportedFigures } from '../../../engine/analysis/model/reported.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
+import { otherLeaderOf } from '../../analysis/model/disagreement.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { followedLeader, votingSides } from '../../analysis/model/membership.ts';
+import { spareVoters } from '../../analysis/model/quorum.ts';
+import { reportedFigures } from '../../analysis/model/reported.ts';
 import { pc } from '../common/colours.ts';
 import { type Cell, plainTable } from '../common/plain-table.ts';
 

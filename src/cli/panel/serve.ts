@@ -2,7 +2,6 @@
 // started. For machines without a display or without Electron.
 
 import { resolve } from 'node:path';
-import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import {
   clusterDirIn,
@@ -17,6 +16,7 @@ import { createPanelHost } from '../../backend/local-backend.ts';
 import { createSwitchableHost } from '../../backend/switchable-backend.ts';
 import { type PanelServer, startPanelServer } from '../../backend/web/panel-server.ts';
 import { searchThread } from '../../backend/what-if/search-thread.ts';
+import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
 import type { AppInfo, AttachRequest } from '../../shared/contract.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';

@@ -1,7 +1,7 @@
 // Runs the search of `quorumlab what-if` and prints its report.
 import { writeFile } from 'node:fs/promises';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { DEFAULT_RULES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { UnconfirmedError } from '../../backend/what-if/confirm-finding.ts';
 import { runSearch } from '../../backend/what-if/run-search.ts';
 import { counted } from '../../shared/console/counted.ts';

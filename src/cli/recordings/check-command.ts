@@ -1,13 +1,10 @@
-// check: tells whether a recorded history is linearizable. engine/analysis/checks/linearizability does the work.
+// check: tells whether a recorded history is linearizable. src/analysis/checks/linearizability does the work.
 import { createReadStream } from 'node:fs';
 import { basename } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { checkToJson, describeCheck } from '../../../engine/analysis/checks/linearizability/check-text.ts';
-import {
-  findUnsafePart,
-  type JsonValue,
-} from '../../../engine/analysis/checks/linearizability/json-values.ts';
-import { checkedTape } from '../../../engine/analysis/checks/recording/history-recording.ts';
+import { checkToJson, describeCheck } from '../../analysis/checks/linearizability/check-text.ts';
+import { findUnsafePart, type JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
+import { checkedTape } from '../../analysis/checks/recording/history-recording.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';

@@ -2,8 +2,8 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { TapeIndex } from '../../../engine/analysis/playback/recording-index.ts';
-import { TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { TapeIndex } from '../../analysis/playback/recording-index.ts';
+import { TapeParser } from '../../analysis/recording/reader.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { remark } from '../common/terminal.ts';

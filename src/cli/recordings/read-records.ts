@@ -1,11 +1,7 @@
 // Reads all records of a recording into memory, within the limits.
-import type { TapeLine } from '../../../engine/analysis/model/recording-line.ts';
-import type { NumberedLine, Tape, TapeParser } from '../../../engine/analysis/recording/reader.ts';
-import {
-  pastLimit,
-  RECORDING_LIMITS,
-  TapeError,
-} from '../../../engine/analysis/recording/recording-error.ts';
+import type { TapeLine } from '../../analysis/model/recording-line.ts';
+import type { NumberedLine, Tape, TapeParser } from '../../analysis/recording/reader.ts';
+import { pastLimit, RECORDING_LIMITS, TapeError } from '../../analysis/recording/recording-error.ts';
 import { doesNotFit, HeapGuard } from './heap-guard.ts';
 
 /** `keep` returns the part of a record that is needed. Throws a TapeError. */

@@ -1,12 +1,13 @@
-// tape: judges the recording of a cluster. engine/analysis does the work.
+// tape: judges the recording of a cluster. src/analysis does the work.
 
 import { createReadStream } from 'node:fs';
 import type { Command } from 'commander';
+import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import {
   judgeTape,
   partForJudges,
   type TapeVerdict,
-} from '../../../engine/analysis/checks/recording/check-recording.ts';
+} from '../../analysis/checks/recording/check-recording.ts';
 import {
   APPLY_RULES,
   type Finding,
@@ -14,15 +15,14 @@ import {
   MESSAGE_RULES,
   RULE_TEXTS,
   RULES,
-} from '../../../engine/analysis/checks/recording/rules.ts';
-import { isShownBy } from '../../../engine/analysis/diagnosis/cause.ts';
-import { diagnose } from '../../../engine/analysis/diagnosis/diagnose.ts';
-import type { Diagnosis } from '../../../engine/analysis/diagnosis/diagnosis.ts';
-import type { TestOutcome } from '../../../engine/analysis/model/recording-line.ts';
-import { mayNeedDiagnosis } from '../../../engine/analysis/playback/diagnosis-view.ts';
-import { TapeError } from '../../../engine/analysis/recording/parse-line.ts';
-import { type Tape, TapeParser } from '../../../engine/analysis/recording/reader.ts';
-import { printable } from '../../../engine/protocol/bytes/printable.ts';
+} from '../../analysis/checks/recording/rules.ts';
+import { isShownBy } from '../../analysis/diagnosis/cause.ts';
+import { diagnose } from '../../analysis/diagnosis/diagnose.ts';
+import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts';
+import type { TestOutcome } from '../../analysis/model/recording-line.ts';
+import { mayNeedDiagnosis } from '../../analysis/playback/diagnosis-view.ts';
+import { TapeError } from '../../analysis/recording/parse-line.ts';
+import { type Tape, TapeParser } from '../../analysis/recording/reader.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';

@@ -9,18 +9,18 @@ import {
   FileSystemError,
   type FolderLock,
   joinPath,
-} from '../../../engine/replica/storage/files/file-system.ts';
-import { sequenceOfSegmentName } from '../../../engine/replica/storage/log/segment-format.ts';
+} from '../../../engine/storage/files/file-system.ts';
+import { sequenceOfSegmentName } from '../../../engine/storage/log/segment-format.ts';
 import {
   isSnapshotName,
   pointOfName,
   snapshotName,
-} from '../../../engine/replica/storage/snapshots/snapshot-format.ts';
+} from '../../../engine/storage/snapshots/snapshot-format.ts';
 import {
   inspectSnapshot,
   type SnapshotInspection,
-} from '../../../engine/replica/storage/snapshots/snapshot-inspect.ts';
-import { LogStoreError } from '../../../engine/replica/storage/types.ts';
+} from '../../../engine/storage/snapshots/snapshot-inspect.ts';
+import { LogStoreError } from '../../../engine/storage/types.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
 

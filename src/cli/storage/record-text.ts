@@ -5,8 +5,8 @@ import type { Proposal } from '../../../engine/protocol/operations/command.ts';
 import { decodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
 import { commandMembers, describeCommand } from '../../../engine/protocol/operations/command-text.ts';
 import { sessionName } from '../../../engine/protocol/operations/session-name.ts';
-import { describeEntry } from '../../../engine/replica/storage/log/entry-text.ts';
-import { hexView, type InspectedRecord } from '../../../engine/replica/storage/log/log-inspect.ts';
+import { describeEntry } from '../../../engine/storage/log/entry-text.ts';
+import { hexView, type InspectedRecord } from '../../../engine/storage/log/log-inspect.ts';
 import { pc } from '../common/colours.ts';
 
 type Kind = InspectedRecord['kind'];

@@ -1,7 +1,7 @@
 // snapshot inspect: checks the snapshots of a stopped node, and tells what they contain.
 import type { Command } from 'commander';
-import { type FileSystem, joinPath } from '../../../engine/replica/storage/files/file-system.ts';
-import { hexView } from '../../../engine/replica/storage/log/log-inspect.ts';
+import { type FileSystem, joinPath } from '../../../engine/storage/files/file-system.ts';
+import { hexView } from '../../../engine/storage/log/log-inspect.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode } from '../common/exit-code.ts';

@@ -1,6 +1,6 @@
 // wal: the commands on a stopped node's log. `wal dump` is here, the others are in wal-verify.ts and wal-repair.ts.
 import type { Command } from 'commander';
-import { type InspectedRecord, inspectLog } from '../../../engine/replica/storage/log/log-inspect.ts';
+import { type InspectedRecord, inspectLog } from '../../../engine/storage/log/log-inspect.ts';
 import { integer } from '../common/client-options.ts';
 import { CliExitCode } from '../common/exit-code.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';

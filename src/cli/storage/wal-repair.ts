@@ -2,9 +2,9 @@
 import type { Command } from 'commander';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
-import { joinPath } from '../../../engine/replica/storage/files/file-system.ts';
-import { type Repair, repairLog } from '../../../engine/replica/storage/log/log-repair.ts';
-import type { RecoveryVerdict } from '../../../engine/replica/storage/types.ts';
+import { joinPath } from '../../../engine/storage/files/file-system.ts';
+import { type Repair, repairLog } from '../../../engine/storage/log/log-repair.ts';
+import type { RecoveryVerdict } from '../../../engine/storage/types.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';

@@ -5,8 +5,8 @@ import {
   inspectLog,
   type LogVerification,
   verifyLog,
-} from '../../../engine/replica/storage/log/log-inspect.ts';
-import type { RecoveryVerdict } from '../../../engine/replica/storage/types.ts';
+} from '../../../engine/storage/log/log-inspect.ts';
+import type { RecoveryVerdict } from '../../../engine/storage/types.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';

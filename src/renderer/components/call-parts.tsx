@@ -1,5 +1,5 @@
 // The parts of a call that the message table and the list of witnesses share.
-import type { Call, CallField, StateSummary } from '../../../engine/analysis/model/call.ts';
+import type { Call, CallField, StateSummary } from '../../analysis/model/call.ts';
 import { briefName, nodeName } from '../model/text/appearance.ts';
 
 export function routeOf({ from, to }: Call): string {

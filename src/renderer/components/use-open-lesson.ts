@@ -1,5 +1,5 @@
 // Returns the lesson that has the right column.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { useCluster, usePanel, useView } from '../store/panel-context.tsx';
 
 /** A past view may contain a lesson that has been closed since, for which this returns null. */

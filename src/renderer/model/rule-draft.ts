@@ -6,7 +6,7 @@ import {
   type SafetyRule,
   type SandboxRule,
 } from '../../../engine/protocol/control/stepping.ts';
-import { RULE_DEFINITIONS } from '../../../engine/sandbox/rule-language/editable-rules.ts';
+import { RULE_DEFINITIONS } from '../../sandbox/rule-language/editable-rules.ts';
 import { SANDBOX_RULES } from '../../shared/console/step-commands.ts';
 import type { WhatIfRequest } from '../../shared/what-if/report.ts';
 

@@ -1,9 +1,9 @@
 // What the animations of the topology need, and the ClusterView does not keep: each node's last two statuses, when the newest one
 // was sent, and the rates on its links.
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
-import { momentOf } from '../../../engine/analysis/model/recording-line.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
+import { momentOf } from '../../analysis/model/recording-line.ts';
 import type { StatusPair } from '../model/cluster/countdown.ts';
 import { type LaneTraffic, laneTraffic } from '../model/cluster/traffic.ts';
 import type { ClusterFeed } from './cluster-store.ts';

@@ -1,12 +1,12 @@
 // Keeps the chunks of a tape that were read last, so that their moments can be shown at once.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { momentOf, type TimedItem } from '../../../engine/analysis/model/recording-line.ts';
-import { Playback } from '../../../engine/analysis/playback/playback.ts';
-import type { TapeChunk } from '../../../engine/analysis/playback/trim-recording.ts';
-import { readTape } from '../../../engine/analysis/recording/reader.ts';
-import { reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
-import type { Outline } from '../../../engine/analysis/timeline/outline.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { momentOf, type TimedItem } from '../../analysis/model/recording-line.ts';
+import { Playback } from '../../analysis/playback/playback.ts';
+import type { TapeChunk } from '../../analysis/playback/trim-recording.ts';
+import { readTape } from '../../analysis/recording/reader.ts';
+import { reduceBatch } from '../../analysis/reducer/reduce.ts';
+import type { Outline } from '../../analysis/timeline/outline.ts';
 
 /** Where a tape is read from: the host of the live cluster, or a file that was opened. */
 export interface TapeSource {

@@ -1,17 +1,12 @@
 // The window's copy of the cluster: one ClusterView, into which batches are reduced once a frame. Asks for a new view when
 // batches are missing, when too many are waiting, and when none has come for a while.
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type {
-  ClusterBatch,
-  ClusterItem,
-  ClusterView,
-  Judgement,
-} from '../../../engine/analysis/model/cluster-view.ts';
-import type { FindingView } from '../../../engine/analysis/model/finding-view.ts';
-import { withCommitOnMajority } from '../../../engine/analysis/model/log-progress.ts';
-import { momentOf, type TimedItem } from '../../../engine/analysis/model/recording-line.ts';
-import { CommandLog } from '../../../engine/analysis/playback/command-log.ts';
-import { follows, reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
+import type { ClusterBatch, ClusterItem, ClusterView, Judgement } from '../../analysis/model/cluster-view.ts';
+import type { FindingView } from '../../analysis/model/finding-view.ts';
+import { withCommitOnMajority } from '../../analysis/model/log-progress.ts';
+import { momentOf, type TimedItem } from '../../analysis/model/recording-line.ts';
+import { CommandLog } from '../../analysis/playback/command-log.ts';
+import { follows, reduceBatch } from '../../analysis/reducer/reduce.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
 import { isRoutine, ROUTINE_MS } from '../../shared/routine-items.ts';
 import { nameNodes, namesIn } from '../model/text/appearance.ts';

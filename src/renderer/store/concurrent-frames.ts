@@ -1,5 +1,5 @@
 // Combines the frames of sandbox moves that deliver concurrent messages.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 
 /**
  * Returns one frame for each run of moves whose messages were all in flight when the run began, with the outcomes of

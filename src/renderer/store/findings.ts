@@ -1,10 +1,6 @@
 // The findings of the recording or the live cluster that is shown, and the selection among them.
-import {
-  brokenLinkOf,
-  type DiagnosisView,
-  type FindingView,
-} from '../../../engine/analysis/model/finding-view.ts';
-import { profilesIn } from '../../../engine/analysis/model/reported.ts';
+import { brokenLinkOf, type DiagnosisView, type FindingView } from '../../analysis/model/finding-view.ts';
+import { profilesIn } from '../../analysis/model/reported.ts';
 import { useCluster, useInterface, useTape, useView } from './panel-context.tsx';
 
 /** Violations first, then hints, each in order of time. The list does not depend on the moment that is shown. */

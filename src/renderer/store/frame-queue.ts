@@ -1,8 +1,8 @@
 // Plays the views of step mode in order. Each frame has two phases: the messages that it no longer holds travel to
 // their receivers, and then the frame is shown and its new messages leave their senders.
 import type { StoreApi } from 'zustand/vanilla';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { HeldMessage } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { mergeConcurrent, withMergedOutcomes } from './concurrent-frames.ts';
 import type { Fate, MotionState } from './motion-store.ts';
 

@@ -1,9 +1,9 @@
 // The state of the window itself: what is selected, open and typed. Nothing here comes from the cluster.
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import type { DiskAnchor } from '../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { LOAD_DEFAULTS } from '../../shared/console/commands.ts';
 import type { CallResult, ConsoleReply, WorkloadRequest } from '../../shared/contract.ts';
 import type { Action } from '../model/actions/action.ts';

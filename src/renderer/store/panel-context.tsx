@@ -3,7 +3,7 @@ import { createContext, type ReactNode, useContext } from 'react';
 import { useStore } from 'zustand';
 import { useShallow } from 'zustand/react/shallow';
 import type { StoreApi } from 'zustand/vanilla';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { type Refusal, refusalOf } from '../../shared/console/refusal.ts';
 import type { AttachedTo } from '../../shared/contract.ts';

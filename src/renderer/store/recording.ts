@@ -1,26 +1,21 @@
 // A tape in a file that somebody opened. Its text is kept in blobs, and a part is parsed when it is shown.
 
-import type { ClientsVerdict } from '../../../engine/analysis/checks/recording/recorded-clients.ts';
-import { RULE_TEXTS } from '../../../engine/analysis/checks/recording/rules.ts';
-import type { ClusterView, Judgement, LessonView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { DiagnosisView, FindingView } from '../../../engine/analysis/model/finding-view.ts';
-import type { TapeHeader, TapeVerdict, TestOutcome } from '../../../engine/analysis/model/recording-line.ts';
-import { profilesIn } from '../../../engine/analysis/model/reported.ts';
-import { CommandLog } from '../../../engine/analysis/playback/command-log.ts';
-import { mayNeedDiagnosis, viewDiagnosis } from '../../../engine/analysis/playback/diagnosis-view.ts';
-import { TapeIndex, type TapePlace } from '../../../engine/analysis/playback/recording-index.ts';
-import type { TapeChunk } from '../../../engine/analysis/playback/trim-recording.ts';
-import {
-  type NumberedLine,
-  ownNames,
-  type Tape,
-  TapeParser,
-} from '../../../engine/analysis/recording/reader.ts';
-import { pastLimit, RECORDING_LIMITS } from '../../../engine/analysis/recording/recording-error.ts';
-import { operationsOfLines } from '../../../engine/analysis/timeline/client-operations.ts';
-import { type Outline, OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
 import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClientsVerdict } from '../../analysis/checks/recording/recorded-clients.ts';
+import { RULE_TEXTS } from '../../analysis/checks/recording/rules.ts';
+import type { ClusterView, Judgement, LessonView } from '../../analysis/model/cluster-view.ts';
+import type { DiagnosisView, FindingView } from '../../analysis/model/finding-view.ts';
+import type { TapeHeader, TapeVerdict, TestOutcome } from '../../analysis/model/recording-line.ts';
+import { profilesIn } from '../../analysis/model/reported.ts';
+import { CommandLog } from '../../analysis/playback/command-log.ts';
+import { mayNeedDiagnosis, viewDiagnosis } from '../../analysis/playback/diagnosis-view.ts';
+import { TapeIndex, type TapePlace } from '../../analysis/playback/recording-index.ts';
+import type { TapeChunk } from '../../analysis/playback/trim-recording.ts';
+import { type NumberedLine, ownNames, type Tape, TapeParser } from '../../analysis/recording/reader.ts';
+import { pastLimit, RECORDING_LIMITS } from '../../analysis/recording/recording-error.ts';
+import { operationsOfLines } from '../../analysis/timeline/client-operations.ts';
+import { type Outline, OutlineBuilder } from '../../analysis/timeline/outline.ts';
 import { tapeInPage } from '../../shared/tape-page.ts';
 import { namesIn } from '../model/text/appearance.ts';
 import type { TapeSource } from './chunk-cache.ts';

@@ -1,5 +1,5 @@
 // Moves the window to a finding.
-import type { FindingView } from '../../../engine/analysis/model/finding-view.ts';
+import type { FindingView } from '../../analysis/model/finding-view.ts';
 import type { InterfaceStore } from './interface-store.ts';
 import type { TapeCursor } from './tape-cursor.ts';
 

@@ -1,16 +1,16 @@
 // Decides which moment the whole window shows: live, or a moment of the past, which is read from the tape. The cluster goes on
 // meanwhile.
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import { brokenLinkOf } from '../../../engine/analysis/model/finding-view.ts';
-import type { TimedItem } from '../../../engine/analysis/model/recording-line.ts';
+import type { NodeView } from '../../analysis/model/cluster-view.ts';
+import { brokenLinkOf } from '../../analysis/model/finding-view.ts';
+import type { TimedItem } from '../../analysis/model/recording-line.ts';
 import {
   firstLedAt,
   type Outline,
   OutlineBuilder,
   type OutlineGap,
   type OutlineMark,
-} from '../../../engine/analysis/timeline/outline.ts';
+} from '../../analysis/timeline/outline.ts';
 import type { Bridge } from '../../shared/contract.ts';
 import { beginOf, failoversAt } from '../model/playback/failovers-at.ts';
 import { nodesAt } from '../model/playback/logs-at.ts';

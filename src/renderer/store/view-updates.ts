@@ -1,7 +1,7 @@
 // Separates changes of state, which are shown immediately, from changes of metrics, which are shown together.
 import { shallow } from 'zustand/shallow';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { SAMPLE_INTERVAL_MS } from '../../../engine/analysis/reducer/rate-sampler.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { SAMPLE_INTERVAL_MS } from '../../analysis/reducer/rate-sampler.ts';
 import { clientRouteOf } from '../model/cluster/clients-place.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 

@@ -1,6 +1,6 @@
 // Reports to the backend whether this window is visible, so that the demo load runs only while it can be seen.
 // Until it has drawn its first leader, the window counts as hidden, so that the load does not slow the launch.
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import type { Bridge } from '../../shared/contract.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 

@@ -1,5 +1,5 @@
 // Puts the lines of watches into the console, at the entry that began the watch. They may arrive a moment before its reply.
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 import { type ConsoleEntry, type InterfaceStore, WATCH_LINES_MAX } from './interface-store.ts';
 

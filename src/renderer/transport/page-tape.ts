@@ -1,6 +1,6 @@
 // Finds the recording in a page that `quorumlab tape html` has made. Such a page has no host, so its bridge answers a few calls
 // by itself.
-import { initialView } from '../../../engine/analysis/reducer/reduce.ts';
+import { initialView } from '../../analysis/reducer/reduce.ts';
 import type { AppInfo, Bridge, CallChannel, CallResult } from '../../shared/contract.ts';
 
 export interface PageTape {

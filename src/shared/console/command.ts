@@ -1,7 +1,5 @@
 // Parsed console commands, and the type of the table that describes them.
 
-import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
 import type { DiskFault, LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
@@ -11,6 +9,8 @@ import type {
   TransactionRequest,
 } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 
 /** One node, or the leader or a follower at the moment in which the command is carried out. */
 export type NodeTarget = { kind: 'node'; nodeId: NodeId } | { kind: 'leader' | 'follower' };

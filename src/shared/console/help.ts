@@ -1,6 +1,6 @@
 // Writes the text of the console's `help` command.
 
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { CommandHelp } from './command.ts';
 import { COMMAND_HELP, signatureOf } from './commands.ts';
 import { DIALECT_HELP, findAnyCommand } from './dialects.ts';

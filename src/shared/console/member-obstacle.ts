@@ -1,9 +1,10 @@
 // Predicts why the leader would reject a membership change. [M3] [M5] [M8]
-import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { forecastRemoval, majorityOf } from '../../../engine/analysis/model/membership.ts';
-import { isIdle, quorumState, reaches } from '../../../engine/analysis/model/quorum.ts';
+
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { forecastRemoval, majorityOf } from '../../analysis/model/membership.ts';
+import { isIdle, quorumState, reaches } from '../../analysis/model/quorum.ts';
 import type { Mode } from '../mode.ts';
 
 /** Names the moves that the leader of a sandbox needs before it accepts any change. */

@@ -1,11 +1,11 @@
 // Decides whether a command can run, for the backend and the window alike.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import {
   type ClusterEngine,
   linkRefusal,
   PROFILES,
 } from '../../../engine/protocol/control/engine-profile.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { LAB_LIMITS } from '../lab.ts';
 import type { Mode } from '../mode.ts';
 import type { ConsoleCommand } from './command.ts';

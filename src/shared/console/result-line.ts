@@ -1,9 +1,9 @@
 // What an operation on keys gave, in words: alone or in a transaction, on the command line or in the console.
 
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { describeDuration } from './durations.ts';
 
 /** A note says that there was nothing to read, or that nothing was done. `operation`: what was asked for, if that is known. */

@@ -1,21 +1,16 @@
 // Finds what prevents a command in the present state of the nodes.
 
 import {
-  type ClusterView,
-  type NodeView,
-  paceOf,
-  timingOf,
-} from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { NODES_MAX } from '../../../engine/analysis/model/membership.ts';
-import { damagesMajority, needsRepair } from '../../../engine/analysis/model/quorum.ts';
-import {
   DEFAULT_TIMING,
   isSameTiming,
   timingError,
 } from '../../../engine/protocol/control/election-timing.ts';
 import { diskFaultCost, type LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { type ClusterView, type NodeView, paceOf, timingOf } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import { NODES_MAX } from '../../analysis/model/membership.ts';
+import { damagesMajority, needsRepair } from '../../analysis/model/quorum.ts';
 import { killLeaderRefusal } from '../failover-experiment.ts';
 import type { Mode } from '../mode.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from './command.ts';

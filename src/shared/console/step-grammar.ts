@@ -5,7 +5,7 @@ import {
   type MessageChoice,
   type SandboxRule,
 } from '../../../engine/protocol/control/stepping.ts';
-import { findRuleError } from '../../../engine/sandbox/rule-language/compile-rule.ts';
+import { findRuleError } from '../../sandbox/rule-language/compile-rule.ts';
 import { checkCount, nodeOf, refuse, targetOf, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, SteppingCommand } from './command.ts';
 import type { Word } from './line.ts';

@@ -1,6 +1,7 @@
 // Describes a value that differs between the two runs of a challenge, for the window and the CLI.
-import type { StateChange } from '../../../engine/analysis/model/lesson-view.ts';
+
 import type { HeldMessage } from '../../../engine/protocol/control/stepping.ts';
+import type { StateChange } from '../../analysis/model/lesson-view.ts';
 
 const VALUE_NAMES = {
   process: 'state',

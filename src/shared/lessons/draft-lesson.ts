@@ -1,8 +1,8 @@
 // Makes a lesson from what was typed into the console: the same commands, each with the expectations that came true after it.
 
 import { stringify } from 'yaml';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import type { ConsoleCommand } from '../console/command.ts';
 import { COMMAND_TABLE } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';

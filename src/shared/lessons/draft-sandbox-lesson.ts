@@ -1,8 +1,8 @@
 // Writes the moves of a sandbox as a lesson that expects the state in which they ended.
 
 import { stringify } from 'yaml';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { parseLesson } from './parse-lesson.ts';
 import { sampleText } from './texts.ts';
 

@@ -1,12 +1,12 @@
 // What a step of a lesson expects of the cluster, such as `new leader within 1s` or `no election for 3s`. This is checked on the
 // ClusterView that the window draws, and on what a client sees that writes all the time.
 
-import { RULES } from '../../../engine/analysis/checks/recording/rules.ts';
-import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import { STALL_MS_MIN } from '../../../engine/analysis/model/fault-result.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
+import { RULES } from '../../analysis/checks/recording/rules.ts';
+import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
+import { STALL_MS_MIN } from '../../analysis/model/fault-result.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import { unitMs } from '../console/durations.ts';
 import { normalizeSpaces, STORES_PATTERN, unquote } from './expected-values.ts';
 import { describeReply, type Reply, repliesIn } from './replies.ts';

@@ -1,8 +1,8 @@
 // Who leads, who led before, and which node was added last, from pictures of a cluster in their order.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 
 export class NodeHistory {
   /** Who leads, or led last. Null before the first leader. */

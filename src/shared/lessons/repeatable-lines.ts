@@ -1,8 +1,8 @@
 // Typed lines for a cluster in which other nodes lead and follow: `kill n1` becomes `kill leader` if n1 led at that moment.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import { findCommand } from '../console/commands.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { NodeHistory } from './node-history.ts';

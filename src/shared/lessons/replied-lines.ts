@@ -1,6 +1,6 @@
 // What a lesson shows of a command's reply.
 
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { isSteppingCommand, readsOnly } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import type { ConsoleReply } from '../contract.ts';

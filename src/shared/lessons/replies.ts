@@ -1,7 +1,8 @@
 // The replies that a step of a lesson can expect: that of its last command, and those of requests that were pending.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+
 import type { FinishedRequest } from '../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 
 export interface Reply {
   ok: boolean;

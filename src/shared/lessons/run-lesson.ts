@@ -1,8 +1,8 @@
 // Runs the steps of a lesson on a cluster, and reports what happens.
 
-import type { ClusterView, LessonStall } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import type { LessonPrompt } from '../../../engine/analysis/model/lesson-view.ts';
+import type { ClusterView, LessonStall } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
+import type { LessonPrompt } from '../../analysis/model/lesson-view.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { type Expectation, highestTerm, type Observation, parseExpectation } from './expectation.ts';
 import type { Lesson, Question } from './lesson.ts';

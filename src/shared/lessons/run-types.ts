@@ -1,7 +1,7 @@
 // The interfaces between a running lesson, its cluster and its reader.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import type { LessonStall, LessonStop } from '../../../engine/analysis/model/lesson-view.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { LessonStall, LessonStop } from '../../analysis/model/lesson-view.ts';
 import type { ClusterRequests, WriteReport } from './expectation.ts';
 import type { Question } from './lesson.ts';
 

@@ -1,5 +1,5 @@
 // Expectations about throughput and latency.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { Condition } from './state-expectations.ts';
 
 interface Timed {

@@ -1,8 +1,9 @@
 // Expectations about the state of Figure 2 of the Raft paper, pending requests and the checkers' findings.
-import { RULES } from '../../../engine/analysis/checks/recording/rules.ts';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+
 import type { NodeStatus, RaftStatus } from '../../../engine/protocol/control/node-status.ts';
 import { HOLDABLE_TYPES } from '../../../engine/protocol/control/stepping.ts';
+import { RULES } from '../../analysis/checks/recording/rules.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { counted } from '../console/counted.ts';
 
 /** One form of expectation, which is evaluated on a `Seen`. */

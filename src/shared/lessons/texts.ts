@@ -1,12 +1,12 @@
 // The names such as `$leader` that the texts of a lesson may have. They are replaced by what really happened.
 
-import { listed } from '../../../engine/analysis/checks/messages/sentences.ts';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessState } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { listed } from '../../analysis/checks/messages/sentences.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../analysis/model/leader.ts';
 import { highestTerm, type Observation, roleOf } from './expectation.ts';
 import { writeRate } from './speed-expectations.ts';
 

@@ -1,11 +1,12 @@
 // The result of a search for a counterexample, as the window and the command line receive it.
+
+import type { StepOutcome } from '../../../engine/protocol/control/stepping.ts';
 import {
   SEARCH_BUDGET_MOVES,
   SEARCH_SIZES,
   type SearchProgress,
   type SearchRequest,
-} from '../../../engine/protocol/control/search.ts';
-import type { StepOutcome } from '../../../engine/protocol/control/stepping.ts';
+} from '../../sandbox/search/types.ts';
 
 export const SEARCH_SEED_MAX = 2 ** 31;
 

@@ -13,6 +13,8 @@ import {
 import type { BackupPage, Client } from '../../../engine/client/client.ts';
 import { refusedLocally } from '../../../engine/client/client-error.ts';
 import { type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
+import { Keyspace } from '../../../engine/kv/keyspace.ts';
+import type { ScanItem } from '../../../engine/kv/records/key-record.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import { encodeRequest, type OkReply, parseReply } from '../../../engine/protocol/json-lines/client.ts';
 import { valueFields } from '../../../engine/protocol/json-lines/client-value.ts';
@@ -22,10 +24,8 @@ import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
 import type { Expiry, Operation, StoredValue } from '../../../engine/protocol/operations/command.ts';
 import { encodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
 import { Backups } from '../../../engine/replica/api/json-lines/backups.ts';
-import { Keyspace } from '../../../engine/replica/kv/keyspace.ts';
-import type { ScanItem } from '../../../engine/replica/kv/records/key-record.ts';
 import { byteString } from '../protocol/operations/arbitraries.ts';
-import { checkProperty } from '../replica/storage/check-property.ts';
+import { checkProperty } from '../storage/check-property.ts';
 
 const OPEN = { closed: false };
 

@@ -2,8 +2,8 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { ClusterClient } from '../../../engine/client/cluster-client.ts';
 import { streamDial } from '../../../engine/client/stream-dial.ts';
-import { createMemoryHost } from '../../../engine/memory/memory-host.ts';
-import { addressOf, MemoryCluster } from '../memory/memory-cluster.ts';
+import { createMemoryHost } from '../../../src/sandbox/memory/memory-host.ts';
+import { addressOf, MemoryCluster } from '../../src/sandbox/memory/memory-cluster.ts';
 
 async function connect(nodeId: number) {
   const { host } = await new MemoryCluster(createMemoryHost()).start();

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createClient } from '../../../engine/client/client.ts';
-import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
 import { createPanelHost, type PanelHost } from '../../../src/backend/local-backend.ts';
+import { createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
 import { freeFirstPort } from '../../support/free-ports.ts';
 import { program } from './harness.ts';
 

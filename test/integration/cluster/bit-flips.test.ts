@@ -4,7 +4,7 @@ import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
-import { inspectLog } from '../../../engine/replica/storage/log/log-inspect.ts';
+import { inspectLog } from '../../../engine/storage/log/log-inspect.ts';
 import { VOLUME } from '../../support/randomised.ts';
 import { LARGE_SEGMENTS, TestCluster, type TestNode } from './harness.ts';
 import { staleView } from './load.ts';

@@ -3,15 +3,15 @@
 import { join, resolve } from 'node:path';
 import { type Client, createClient } from '../../../engine/client/client.ts';
 import type { ClientOptions } from '../../../engine/client/options.ts';
-import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
-import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
-import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
-import { startLocalCluster } from '../../../engine/cluster/local/start-local-cluster.ts';
 import { ExitCode, type NodeAction } from '../../../engine/protocol/control/control.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
 import { NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { ensureBuild } from '../../../scripts/lib/prepare.mjs';
+import { createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
+import type { LocalCluster } from '../../../src/cluster/local/local-cluster.ts';
+import type { ManagedNode } from '../../../src/cluster/local/managed-node.ts';
+import { startLocalCluster } from '../../../src/cluster/local/start-local-cluster.ts';
 import { freeBlock, freeFirstPort } from '../../support/free-ports.ts';
 
 /** Generous: two busy cores may be slow, and nothing waits longer than it must. */

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { TapeLine } from '../../../engine/analysis/model/recording-line.ts';
-import { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
-import type { ClientRequest, ClusterOptions } from '../../../engine/lab/maelstrom/types.ts';
+import type { TapeLine } from '../../../src/analysis/model/recording-line.ts';
 import { checkRun } from '../../../src/cli/lab/maelstrom-verdict.ts';
+import { MaelstromCluster } from '../../../src/lab/maelstrom/cluster.ts';
+import type { ClientRequest, ClusterOptions } from '../../../src/lab/maelstrom/types.ts';
 
 export const NO_TIMEOUT_MS = 600_000;
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
-import { verifyLog } from '../../../engine/replica/storage/log/log-inspect.ts';
+import { verifyLog } from '../../../engine/storage/log/log-inspect.ts';
 import { exploreCases } from './explore-only.ts';
 import { eventually, TestCluster, type TestNode } from './harness.ts';
 import { ask } from './raw-connection.ts';

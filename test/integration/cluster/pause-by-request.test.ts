@@ -2,11 +2,11 @@
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
-import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
-import { settingsOf } from '../../../engine/cluster/local/node-settings.ts';
-import { controlProcess } from '../../../engine/cluster/local/process-control.ts';
-import { startLocalCluster } from '../../../engine/cluster/local/start-local-cluster.ts';
+import { createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
+import type { LocalCluster } from '../../../src/cluster/local/local-cluster.ts';
+import { settingsOf } from '../../../src/cluster/local/node-settings.ts';
+import { controlProcess } from '../../../src/cluster/local/process-control.ts';
+import { startLocalCluster } from '../../../src/cluster/local/start-local-cluster.ts';
 import { JsonClient } from '../../engine/node/json-client.ts';
 import { program } from './harness.ts';
 

@@ -4,15 +4,15 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { openClusterFolder } from '../../../engine/cluster/local/cluster-folder.ts';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
 import { markersOf } from '../../../engine/node/disk/node-owner.ts';
 import { readSurvivor, replaySurvivor } from '../../../engine/node/disk/survivor.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { encodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
 import { encodeConfiguration } from '../../../engine/protocol/operations/configuration-codec.ts';
-import { claimFolder } from '../../../engine/replica/node/folder-owner.ts';
-import { openFileLog } from '../../../engine/replica/storage/log/file-log-store.ts';
+import { claimFolder } from '../../../engine/replica/runtime/folder-owner.ts';
+import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
+import { openClusterFolder } from '../../../src/cluster/local/cluster-folder.ts';
 import {
   ARCHIVE_SUFFIX,
   FIXTURES,

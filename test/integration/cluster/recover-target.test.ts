@@ -3,10 +3,10 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { Keyspace } from '../../../engine/kv/keyspace.ts';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
 import { writeRecoveredNode } from '../../../engine/node/disk/recovered-node.ts';
 import { readSurvivor } from '../../../engine/node/disk/survivor.ts';
-import { Keyspace } from '../../../engine/replica/kv/keyspace.ts';
 import { runHere } from './run-here.ts';
 
 const disk = createNodeFileSystem();

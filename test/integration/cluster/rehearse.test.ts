@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readTape } from '../../../engine/analysis/recording/reader.ts';
+import { readTape } from '../../../src/analysis/recording/reader.ts';
 import { documentedLessons } from '../../src/shared/lessons/documented-lessons.ts';
 import { VOLUME } from '../../support/randomised.ts';
 import { cli } from './run-cli.ts';

@@ -3,11 +3,11 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { tcpDial } from '../../../engine/client/tcp-dial.ts';
-import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
-import { findNodeEntry } from '../../../engine/cluster/local/node-entry.ts';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
 import { readSurvivor } from '../../../engine/node/disk/survivor.ts';
 import { openCluster } from '../../../src/backend/cluster/open-cluster.ts';
+import { createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
+import { findNodeEntry } from '../../../src/cluster/local/node-entry.ts';
 import { supervise } from '../../src/backend/cluster/supervised-cluster.ts';
 
 test('Repair and Start over replace files only after they have copied them', async () => {

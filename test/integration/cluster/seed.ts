@@ -1,5 +1,5 @@
 // What a test with real processes draws: the choices follow from the seed, the timing is the machine's.
-import { seededRandom } from '../../../engine/replica/storage/files/seeded-random.ts';
+import { seededRandom } from '../../../engine/storage/files/seeded-random.ts';
 import { SEED } from '../../support/randomised.ts';
 
 export interface SeededChoice {

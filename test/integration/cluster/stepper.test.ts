@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
-import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { openCluster } from '../../../src/backend/cluster/open-cluster.ts';
 import { Supervisor } from '../../../src/backend/cluster/supervisor.ts';
+import { createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
+import type { NodeLauncher } from '../../../src/cluster/local/node-launcher.ts';
 import { JsonClient } from '../../engine/node/json-client.ts';
 import { eventually, program } from './harness.ts';
 

@@ -6,13 +6,13 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
-import { type ClusterFolder, openClusterFolder } from '../../../engine/cluster/local/cluster-folder.ts';
-import { chooseNodePorts, HOST } from '../../../engine/cluster/local/node-ports.ts';
-import { guardProcess } from '../../../engine/cluster/local/process-guard.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import { ANOTHER_FOLDER } from '../../../src/backend/app-paths.ts';
 import { Supervisor } from '../../../src/backend/cluster/supervisor.ts';
+import { createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
+import { type ClusterFolder, openClusterFolder } from '../../../src/cluster/local/cluster-folder.ts';
+import { chooseNodePorts, HOST } from '../../../src/cluster/local/node-ports.ts';
+import { guardProcess } from '../../../src/cluster/local/process-guard.ts';
 import { freeFirstPort } from '../../support/free-ports.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -184,7 +184,7 @@ describe.skipIf(process.platform === 'win32')('pausing', () => {
 
   it('a paused process is woken when its panel is killed, and left alone when it was resumed', async () => {
     // A panel of its own: this test cannot kill the process that it runs in.
-    const guardPath = resolve(import.meta.dirname, '../../../engine/cluster/local/process-guard.ts');
+    const guardPath = resolve(import.meta.dirname, '../../../src/cluster/local/process-guard.ts');
     const panelScript = `
       const { guardProcess } = await import(process.argv[1]);
       guardProcess(Number(process.argv[2]), 'CONT');

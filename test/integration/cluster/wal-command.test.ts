@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
-import { SnapshotStore } from '../../../engine/replica/storage/snapshots/snapshot-store.ts';
+import { SnapshotStore } from '../../../engine/storage/snapshots/snapshot-store.ts';
 import { eventually, TestCluster, type TestNode } from './harness.ts';
 import { staleView } from './load.ts';
 import type { Finished } from './run-cli.ts';

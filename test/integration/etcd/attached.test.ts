@@ -1,16 +1,16 @@
 // The window's host over an etcd cluster that somebody else has started, with certificates that the test makes.
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
 import { itemsOf, takeBackup } from '../../../engine/client/backup-file.ts';
 import { createClient } from '../../../engine/client/client.ts';
 import { restoreItems } from '../../../engine/client/restore.ts';
-import { openAttached } from '../../../engine/cluster/attach/open-attached.ts';
+import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../src/analysis/model/leader.ts';
+import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import { createAttachedHost } from '../../../src/backend/attached-backend.ts';
 import type { WindowHost } from '../../../src/backend/backend.ts';
 import { membersTable } from '../../../src/cli/panel/members-table.ts';
+import { openAttached } from '../../../src/cluster/attach/open-attached.ts';
 import { startCluster } from '../../engine/node/in-process-cluster.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { type EtcdCluster, startEtcdCluster } from './etcd-cluster.ts';

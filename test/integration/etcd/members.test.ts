@@ -1,9 +1,9 @@
 // Members of a real etcd, as our clients, the command line and the panel deal with them.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Client, createClient } from '../../../engine/client/client.ts';
-import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
-import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
-import { startLocalCluster } from '../../../engine/cluster/local/start-local-cluster.ts';
+import { createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
+import type { LocalCluster } from '../../../src/cluster/local/local-cluster.ts';
+import { startLocalCluster } from '../../../src/cluster/local/start-local-cluster.ts';
 import { DEADLINE_MS, eventually, program } from '../cluster/harness.ts';
 
 describe('three members of etcd', () => {

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { SentinelServer } from '../../../engine/cluster/sentinel/sentinel-server.ts';
+import { SentinelServer } from '../../../src/cluster/sentinel/sentinel-server.ts';
 import { exploreCases, IS_EXPLORING } from '../cluster/explore-only.ts';
 import { eventually, TestCluster } from '../cluster/harness.ts';
 import { RawRespClient } from './raw-client.ts';

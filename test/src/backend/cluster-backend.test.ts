@@ -1,7 +1,7 @@
 // The backend of production nodes on the memory host: the console, the recorder and the failover stopwatch.
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
+import { leaderOf } from '../../../src/analysis/model/leader.ts';
+import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { openMemoryBackend } from './memory-launches.ts';
 import { allUp, batches, host, run, view, watch } from './watch-backend.ts';

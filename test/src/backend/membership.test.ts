@@ -1,9 +1,9 @@
 // Membership changes through the backend, on the memory host. test/integration/cluster/backend-processes.test.ts covers
 // directories, ports and members that were started elsewhere.
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { MemberStage } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { membersOf } from '../../../engine/analysis/model/membership.ts';
+import type { MemberStage } from '../../../src/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../src/analysis/model/leader.ts';
+import { membersOf } from '../../../src/analysis/model/membership.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { persistentMemoryCluster } from './memory-launches.ts';
 import { allUp, batches, host, leaderId, node, nodeIds, run, view, watch } from './watch-backend.ts';

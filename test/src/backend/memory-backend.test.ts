@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import { lessonFiles } from '../../../src/backend/lessons/lesson-files.ts';
 import { createMemoryBackend } from '../../../src/backend/memory-backend.ts';
 import { parseLesson } from '../../../src/shared/lessons/parse-lesson.ts';

@@ -1,9 +1,10 @@
 // Backends of production nodes on the memory host.
-import { openMemoryCluster } from '../../../engine/cluster/local/memory-cluster.ts';
+
 import { createClusterBackend, type PanelHost } from '../../../src/backend/cluster-backend.ts';
 import { lessonFiles } from '../../../src/backend/lessons/lesson-files.ts';
 import { type BackendPlatform, memoryPlatform } from '../../../src/backend/local/platform.ts';
 import { createMemoryBackend } from '../../../src/backend/memory-backend.ts';
+import { openMemoryCluster } from '../../../src/cluster/local/memory-cluster.ts';
 
 const OPTIONS = {
   host: 'browser',

@@ -1,9 +1,9 @@
 // Statuses and processes with every field filled, for tests that care about a few of them.
 
-import type { ClusterBatch, ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessState, ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { Role } from '../../../engine/raft/types.ts';
+import type { ClusterBatch, ClusterItem } from '../../../src/analysis/model/cluster-view.ts';
 
 export function sampleProcess(
   nodeId: number,

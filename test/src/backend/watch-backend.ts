@@ -1,7 +1,7 @@
 // Follows a backend as a window does, and runs console commands on it.
-import type { ClusterBatch, ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
+import type { ClusterBatch, ClusterView, NodeView } from '../../../src/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../src/analysis/model/leader.ts';
+import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import type { PanelHost } from '../../../src/backend/cluster-backend.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 

@@ -1,7 +1,7 @@
 // The console under large input, and a window that was away: nothing gets slow for good, nothing is lost in silence.
 import { fireEvent, screen } from '@testing-library/react';
 import { expect, test } from 'vitest';
-import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterItem } from '../../../src/analysis/model/cluster-view.ts';
 import { ConsolePanel } from '../../../src/renderer/features/console/console-panel.tsx';
 import { ConsolePrompt } from '../../../src/renderer/features/console/console-prompt.tsx';
 import { HISTORY_LINE_CHARS_MAX } from '../../../src/renderer/model/console/console-history.ts';

@@ -1,9 +1,9 @@
 // A bridge to a cluster that a test tells what happens: the contract over memory, with the real reducer behind
 // `cluster:view`. Calls are kept for the test to look at and answered by what it registered.
 
-import type { ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
-import { OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
+import type { ClusterItem, ClusterView } from '../../../src/analysis/model/cluster-view.ts';
+import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
+import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
 import type {
   AppInfo,
   Bridge,

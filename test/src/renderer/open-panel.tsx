@@ -1,7 +1,7 @@
 // Draws the window, or a part of it, in jsdom over a bridge in memory.
 import { act, cleanup, render } from '@testing-library/react';
 import type { ReactNode } from 'react';
-import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterItem } from '../../../src/analysis/model/cluster-view.ts';
 import { nameNodes } from '../../../src/renderer/model/text/appearance.ts';
 import { createActions } from '../../../src/renderer/store/actions.ts';
 import { createActivityStore } from '../../../src/renderer/store/activity-store.ts';

@@ -1,7 +1,5 @@
 // Views, processes and statuses as nodes would say them, with only what a test cares about spelled out.
 
-import type { ClusterItem, ClusterView, FailoverGap } from '../../../engine/analysis/model/cluster-view.ts';
-import { initialView, reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
 import { NO_FAULTS } from '../../../engine/protocol/control/faults.ts';
 import type {
   FollowerProgress,
@@ -10,6 +8,8 @@ import type {
 } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterItem, ClusterView, FailoverGap } from '../../../src/analysis/model/cluster-view.ts';
+import { initialView, reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 
 export const NODES: readonly NodeId[] = [1, 2, 3];
 export const START = 1_800_000_000_000;

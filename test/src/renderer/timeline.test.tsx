@@ -2,9 +2,9 @@
 import { act, fireEvent, screen, waitFor, within } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
-import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
-import { TapeWriter } from '../../../engine/analysis/recording/writer.ts';
-import { OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
+import type { ClusterItem } from '../../../src/analysis/model/cluster-view.ts';
+import { TapeWriter } from '../../../src/analysis/recording/writer.ts';
+import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
 import { App } from '../../../src/renderer/app.tsx';
 import { Timeline } from '../../../src/renderer/features/timeline/timeline.tsx';
 import { JudgementBadge } from '../../../src/renderer/features/top-bar/judgement-badge.tsx';

@@ -1,10 +1,10 @@
 // Reads the memory disks directly, and remembers which entries were committed.
 import { crc32 } from '../../../engine/protocol/bytes/crc32.ts';
-import { folderOf } from '../../../engine/replica/storage/files/file-system.ts';
-import type { MemoryFileSystem } from '../../../engine/replica/storage/files/memory-file-system.ts';
-import { inspectLog } from '../../../engine/replica/storage/log/log-inspect.ts';
-import { recoverLog } from '../../../engine/replica/storage/log/recovery.ts';
-import { inspectSnapshot } from '../../../engine/replica/storage/snapshots/snapshot-inspect.ts';
+import { folderOf } from '../../../engine/storage/files/file-system.ts';
+import type { MemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
+import { inspectLog } from '../../../engine/storage/log/log-inspect.ts';
+import { recoverLog } from '../../../engine/storage/log/recovery.ts';
+import { inspectSnapshot } from '../../../engine/storage/snapshots/snapshot-inspect.ts';
 
 interface StoredEntry {
   index: number;

@@ -1,8 +1,9 @@
 // The window without React: it follows a backend, lists the enabled actions, and derives the texts. It does not
 // report itself as visible, so the demo load stays paused. Plans use a lighter load.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
+
 import { sleep } from '../../../engine/client/timer.ts';
+import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
+import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import type { WindowHost } from '../../../src/backend/backend.ts';
 import type { PanelHost } from '../../../src/backend/cluster-backend.ts';
 import { createSwitchableHost } from '../../../src/backend/switchable-backend.ts';

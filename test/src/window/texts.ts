@@ -1,5 +1,5 @@
 // Collects the texts that the window derives from a view, and finds those with a missing part.
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../src/renderer/features/topology/card-content.ts';
 import { allActions } from '../../../src/renderer/model/actions/cluster-actions.ts';

@@ -1,7 +1,8 @@
 // One run of the user's cluster. It compares the window with the witness after each step. truth.test.ts numbers the properties.
-import { outagesOf } from '../../../engine/analysis/model/cluster-view.ts';
+
 import { sleep } from '../../../engine/client/timer.ts';
-import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import { outagesOf } from '../../../src/analysis/model/cluster-view.ts';
+import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { confirmationOf } from '../../../src/renderer/model/actions/confirmation.ts';

@@ -1,7 +1,8 @@
 // Replaces the global clocks, timers and Math.random, so that a whole backend runs deterministically and without waiting.
 // Vitest's asynchronous fake timers take an event-loop iteration for each timer, and a run has thousands.
-import { EventQueue } from '../../../engine/memory/event-queue.ts';
-import { Random } from '../../../engine/replica/platform/random.ts';
+
+import { Random } from '../../../engine/platform/random.ts';
+import { EventQueue } from '../../../src/sandbox/memory/event-queue.ts';
 
 const EPOCH_MS = Date.UTC(2025, 0, 1);
 const DURATION_MS_MAX = 900_000;

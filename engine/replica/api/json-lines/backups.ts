@@ -1,15 +1,16 @@
 // Backups in progress: each reads a view of all keys as of one entry, page by page as its client asks for them, while
 // writes go on. A view costs a copy of every record that changes before it is read, so their number and the time
 // between two pages are bounded. [K6, K11]
+
+import type { Keyspace } from '../../../kv/keyspace.ts';
+import type { ScanItem } from '../../../kv/records/key-record.ts';
+import { emptyFields, readRecord } from '../../../kv/records/record-bytes.ts';
+import type { RecordsView } from '../../../kv/records/records-view.ts';
 import { readByteString } from '../../../protocol/bytes/byte-string.ts';
 import { ByteWriter } from '../../../protocol/bytes/byte-writer.ts';
 import type { RequestId } from '../../../protocol/json-lines/line.ts';
 import { backupReply, errorReply } from '../../../protocol/json-lines/reply.ts';
 import { ValueKind } from '../../../protocol/operations/command.ts';
-import type { Keyspace } from '../../kv/keyspace.ts';
-import type { ScanItem } from '../../kv/records/key-record.ts';
-import { emptyFields, readRecord } from '../../kv/records/record-bytes.ts';
-import type { RecordsView } from '../../kv/records/records-view.ts';
 
 interface BackupClient {
   readonly closed: boolean;

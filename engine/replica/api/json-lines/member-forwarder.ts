@@ -1,10 +1,11 @@
 // Forwards membership changes to the leader's client port and relays the replies. Changes are rare, so each one uses a
 // connection of its own.
+
+import type { Dial } from '../../../platform/byte-stream.ts';
+import type { Clock } from '../../../platform/clock.ts';
 import { JsonLineSplitter } from '../../../protocol/bytes/json-line-splitter.ts';
 import { parseReply } from '../../../protocol/json-lines/client.ts';
 import { errorReply } from '../../../protocol/json-lines/reply.ts';
-import type { Dial } from '../../platform/byte-stream.ts';
-import type { Clock } from '../../platform/clock.ts';
 import { type ReplyTo, sendReply } from './session.ts';
 
 export interface MemberForwarderOptions {

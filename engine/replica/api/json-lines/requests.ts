@@ -1,5 +1,7 @@
 // Carries out requests in JSON lines: puts reads and writes into the queue, and answers everything else at once.
 
+import type { Keyspace } from '../../../kv/keyspace.ts';
+import type { Clock } from '../../../platform/clock.ts';
 import type {
   AuthRequest,
   Request,
@@ -21,8 +23,6 @@ import {
 import { encodeProposal } from '../../../protocol/operations/command-codec.ts';
 import type { Raft } from '../../../raft/raft.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import type { Keyspace } from '../../kv/keyspace.ts';
-import type { Clock } from '../../platform/clock.ts';
 import type { ClientCounters } from '../../requests/client-counters.ts';
 import type { ClusterTime } from '../../requests/cluster-time.ts';
 import { OwedReplies } from '../../requests/pending-replies.ts';

@@ -2,6 +2,8 @@
 // All watches read from one history of changes, each at its own position. So nothing is queued for a client that reads
 // slowly: it goes on where it was, as long as the history still reaches back that far.
 
+import type { Change, ChangeHistory } from '../../../kv/change-history.ts';
+import type { Keyspace } from '../../../kv/keyspace.ts';
 import { bytesFromByteString } from '../../../protocol/bytes/byte-string.ts';
 import type { UnwatchRequest, WatchRequest } from '../../../protocol/json-lines/line.ts';
 import { errorReply } from '../../../protocol/json-lines/reply.ts';
@@ -16,8 +18,6 @@ import {
   watchEndLine,
   watchReply,
 } from '../../../protocol/json-lines/watch.ts';
-import type { Change, ChangeHistory } from '../../kv/change-history.ts';
-import type { Keyspace } from '../../kv/keyspace.ts';
 
 /** What is needed of a connection to send events on it. */
 export interface WatchConnection {

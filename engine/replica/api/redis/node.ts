@@ -1,5 +1,8 @@
 // What Redis commands need of the node that they run on.
 
+import type { Keyspace } from '../../../kv/keyspace.ts';
+import type { Clock } from '../../../platform/clock.ts';
+import type { ProcessFacts } from '../../../platform/process-facts.ts';
 import { byteStringFromText } from '../../../protocol/bytes/byte-string.ts';
 import type { NodeAction } from '../../../protocol/control/control.ts';
 import type { NodeConfig } from '../../../protocol/control/node-config.ts';
@@ -8,9 +11,6 @@ import type { Proposal } from '../../../protocol/operations/command.ts';
 import { encodeProposal } from '../../../protocol/operations/command-codec.ts';
 import type { FramedEntry } from '../../../protocol/operations/entry-frame.ts';
 import type { Raft } from '../../../raft/raft.ts';
-import type { Keyspace } from '../../kv/keyspace.ts';
-import type { Clock } from '../../platform/clock.ts';
-import type { ProcessFacts } from '../../platform/process-facts.ts';
 import type { ClientCounters } from '../../requests/client-counters.ts';
 import type { ClientPortStatus } from '../../requests/client-port.ts';
 import type { ClusterTime } from '../../requests/cluster-time.ts';

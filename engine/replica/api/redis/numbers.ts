@@ -1,6 +1,7 @@
 // Numbers in the arguments of RESP commands, as strict as Redis: no white space, no plus, no leading zero.
+
+import { isDecimal } from '../../../kv/decimal.ts';
 import type { ByteString } from '../../../protocol/bytes/byte-string.ts';
-import { isDecimal } from '../../kv/decimal.ts';
 
 /** A signed number of 64 bits, or null. */
 export function parseInt64(text: ByteString): bigint | null {

@@ -1,7 +1,8 @@
 // Estimates the size of the reply to a read, from the values that its keys have now: see replica/requests/pending-replies.ts.
+
+import type { Keyspace } from '../../../kv/keyspace.ts';
 import type { ByteString } from '../../../protocol/bytes/byte-string.ts';
 import { keyPositions, RESP_COMMANDS } from '../../../protocol/redis/command-table.ts';
-import type { Keyspace } from '../../kv/keyspace.ts';
 import { ANY_REPLY_BYTES, valueBytesOf } from '../../requests/reply-size.ts';
 
 /** `argv` begins with the command's name in lower case. */

@@ -1,7 +1,8 @@
 // The entries of SLOWLOG: commands that blocked this node's event loop. As in Redis, time spent waiting for disks and
 // peers does not count.
+
+import type { Clock } from '../../../platform/clock.ts';
 import type { ByteString } from '../../../protocol/bytes/byte-string.ts';
-import type { Clock } from '../../platform/clock.ts';
 import { array, bulk, bulks, integer } from './reply.ts';
 import type { RespSettings } from './settings.ts';
 

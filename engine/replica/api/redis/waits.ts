@@ -1,8 +1,9 @@
 // WAIT: replies when a given number of followers have the connection's last write on disk, or when its time is over. An
 // acknowledged write is on a majority anyway; WAIT can ask for more.
+
+import type { Clock } from '../../../platform/clock.ts';
 import type { ByteString } from '../../../protocol/bytes/byte-string.ts';
 import type { Raft } from '../../../raft/raft.ts';
-import type { Clock } from '../../platform/clock.ts';
 import { NOT_INTEGER } from './errors.ts';
 import { parseWhole } from './numbers.ts';
 import { error, integer } from './reply.ts';

@@ -1,10 +1,7 @@
 // Reads the EDN histories of Jepsen and Knossos. The edn-data package parses each operation. It reports no line numbers
 // and accepts unbalanced brackets, so EdnSplitter first finds the operations and checks their structure.
 import { parseEDNString } from 'edn-data';
-import {
-  canonicalJson,
-  type JsonValue,
-} from '../../../../engine/analysis/checks/linearizability/json-values.ts';
+import { canonicalJson, type JsonValue } from '../../../analysis/checks/linearizability/json-values.ts';
 import { type Fields, grouped, isFields, LineError, type Source } from './entries.ts';
 
 const DEPTH_MAX = 200;

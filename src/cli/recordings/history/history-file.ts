@@ -1,6 +1,6 @@
 // Collects the entries of a history in JSON, EDN or Jepsen's text format.
-import { hasTooManyValues, tooManyValuesText } from '../../../../engine/analysis/recording/json-size.ts';
-import { syntaxAdvice } from '../../../../engine/analysis/recording/row-object.ts';
+import { hasTooManyValues, tooManyValuesText } from '../../../analysis/recording/json-size.ts';
+import { syntaxAdvice } from '../../../analysis/recording/row-object.ts';
 import { EdnSplitter, parseEdnOperation } from './edn.ts';
 import { type Entry, type Fields, grouped, isFields, LineError, SizeLimit, type Source } from './entries.ts';
 import { isLogOperation, parseLogOperation, startsLogOperation } from './jepsen-log.ts';

@@ -1,6 +1,6 @@
 // Rewrites the entries of other tools in the vocabulary of docs/reference/history-format.md.
-import { HISTORY_FUNCTIONS } from '../../../../engine/analysis/checks/linearizability/history.ts';
-import { quoted } from '../../../../engine/analysis/recording/recording-error.ts';
+import { HISTORY_FUNCTIONS } from '../../../analysis/checks/linearizability/history.ts';
+import { quoted } from '../../../analysis/recording/recording-error.ts';
 import { type Entry, type Fields, LineError } from './entries.ts';
 
 const FUNCTIONS = new Map<unknown, string>([

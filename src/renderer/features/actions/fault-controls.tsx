@@ -1,8 +1,8 @@
 // The top bar's controls that inject and heal faults.
 
 import { ChevronDown } from 'lucide-react';
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { currentLeader } from '../../../../engine/analysis/model/membership.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { currentLeader } from '../../../analysis/model/membership.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { wayOutOf } from '../../../shared/way-out.ts';
 import { ActionButton } from '../../components/action-button.tsx';

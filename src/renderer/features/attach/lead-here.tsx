@@ -1,9 +1,9 @@
 // Moves the leadership of an attached cluster to one of its members, and measures how long nothing can be written meanwhile.
 import { Crown } from 'lucide-react';
 import { useState } from 'react';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
-import { membersOf } from '../../../../engine/analysis/model/membership.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
+import { membersOf } from '../../../analysis/model/membership.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { nodeName } from '../../model/text/appearance.ts';

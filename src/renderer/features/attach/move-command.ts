@@ -1,9 +1,9 @@
 // How a person would move leadership from a terminal.
 
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
 import type { AttachedTo } from '../../../shared/contract.ts';
 
 export function moveCommand(

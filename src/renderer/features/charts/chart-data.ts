@@ -1,8 +1,8 @@
 // Converts samples into the rows that the charts draw.
 
-import type { RateSample } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { Outage } from '../../../../engine/analysis/model/fault-result.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { RateSample } from '../../../analysis/model/cluster-view.ts';
+import type { Outage } from '../../../analysis/model/fault-result.ts';
 
 /** Figures with a line for each node. */
 const NODE_SERIES = ['lag', 'sync'] as const;

@@ -1,7 +1,5 @@
 // The markers of the charts: which events get one, and where their labels go.
 
-import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import { exitCause } from '../../../../engine/analysis/model/exit-cause.ts';
 import {
   diskFaultName,
   LINK_EFFECTS,
@@ -14,6 +12,8 @@ import {
   type ProcessView,
 } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { exitCause } from '../../../analysis/model/exit-cause.ts';
 import { fittingName } from '../../model/text/appearance.ts';
 
 export interface ChartMarker {

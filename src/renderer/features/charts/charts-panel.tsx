@@ -1,6 +1,7 @@
 // The Metrics tab: throughput, write latency, replication lag and fsync time over the last minutes.
-import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
+
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
+import { profilesIn } from '../../../analysis/model/reported.ts';
 import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { axisCount, milliseconds, shortCount, UNKNOWN } from '../../model/text/format.ts';

@@ -1,6 +1,6 @@
 // Keeps the incident of the result strip in the charts, also after the view has evicted its samples.
-import type { ClusterView, RateSample } from '../../../../engine/analysis/model/cluster-view.ts';
-import { SAMPLE_INTERVAL_MS } from '../../../../engine/analysis/reducer/rate-sampler.ts';
+import type { ClusterView, RateSample } from '../../../analysis/model/cluster-view.ts';
+import { SAMPLE_INTERVAL_MS } from '../../../analysis/reducer/rate-sampler.ts';
 import { latestResult } from '../results/latest-result.ts';
 import { type ChartRow, chartRows, ROWS_MAX, thinned } from './chart-data.ts';
 import { chartMarkers } from './chart-markers.ts';

@@ -1,8 +1,8 @@
 // The charts of the right column: throughput and replication lag over the last seconds, or since the latest incident.
 
 import { memo } from 'react';
-import { assess } from '../../../../engine/analysis/model/assessment.ts';
-import { type ClusterView, paceOf } from '../../../../engine/analysis/model/cluster-view.ts';
+import { assess } from '../../../analysis/model/assessment.ts';
+import { type ClusterView, paceOf } from '../../../analysis/model/cluster-view.ts';
 import { fittingName } from '../../model/text/appearance.ts';
 import { axisCount, count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { useIsSimulated, useView } from '../../store/panel-context.tsx';

@@ -1,12 +1,12 @@
 // Selects the data that a group of charts shares.
 
 import { useMemo } from 'react';
-import { type ClusterView, outagesOf } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { Outage } from '../../../../engine/analysis/model/fault-result.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
-import { followedLeader } from '../../../../engine/analysis/model/membership.ts';
-import { SAMPLE_INTERVAL_MS } from '../../../../engine/analysis/reducer/rate-sampler.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
+import type { Outage } from '../../../analysis/model/fault-result.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
+import { followedLeader } from '../../../analysis/model/membership.ts';
+import { SAMPLE_INTERVAL_MS } from '../../../analysis/reducer/rate-sampler.ts';
 import { useCluster, useInterface, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { type ChartRow, chartRows, chartSpanMs, currentRow, ROWS_MAX, thinned } from './chart-data.ts';
 import { type ChartMarker, chartMarkers } from './chart-markers.ts';

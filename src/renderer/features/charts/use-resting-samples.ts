@@ -1,6 +1,6 @@
 // Stops the charts while the cluster is idle, so that an idle window does not redraw.
 import { useRef } from 'react';
-import type { ClusterView, RateSample } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView, RateSample } from '../../../analysis/model/cluster-view.ts';
 import { useCluster } from '../../store/panel-context.tsx';
 
 /** The charts stop after this long without an operation, an event or a change of lag. */

@@ -2,8 +2,8 @@
 
 import { ChevronRight } from 'lucide-react';
 import { type CSSProperties, memo, useState } from 'react';
-import type { ConsoleLine } from '../../../../engine/analysis/model/console-line.ts';
-import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
+import type { ConsoleLine } from '../../../analysis/model/console-line.ts';
+import { profilesIn } from '../../../analysis/model/reported.ts';
 import type { ConsoleReply } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
 import { namesIn } from '../../model/text/appearance.ts';

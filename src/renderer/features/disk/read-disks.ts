@@ -1,5 +1,5 @@
 // Reads the content of the Disk tab: a page of each node's log, and the bytes of the selected record.
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+
 import type {
   DiskAnchor,
   DiskPlace,
@@ -8,6 +8,7 @@ import type {
 } from '../../../../engine/protocol/control/disk-page.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import type { DiskView } from '../../../shared/disk-view.ts';
 import { isDown } from '../../model/text/appearance.ts';
 import type { Actions } from '../../store/actions.ts';

@@ -1,7 +1,7 @@
 // What the next start of a node that is down will do, or what the start of a running node did.
 import { type ReactNode, useEffect, useId, useState } from 'react';
-import { sameJson } from '../../../../engine/analysis/reducer/reduce.ts';
 import type { RecoveryReport, RecoveryStatus } from '../../../../engine/protocol/control/recovery-report.ts';
+import { sameJson } from '../../../analysis/reducer/reduce.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { describePrediction, describeRecovery, type RecoveryLine } from '../../model/text/recovery-steps.ts';
 import { usePanel } from '../../store/panel-context.tsx';

@@ -1,9 +1,9 @@
 // The rows of the event log, newest first. An incident is one row, which expands to show its events.
 
-import type { FeedItem, Judgement } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { FindingView } from '../../../../engine/analysis/model/finding-view.ts';
-import type { EpisodeKind } from '../../../../engine/analysis/timeline/episode-draft.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import type { FeedItem, Judgement } from '../../../analysis/model/cluster-view.ts';
+import type { FindingView } from '../../../analysis/model/finding-view.ts';
+import type { EpisodeKind } from '../../../analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
 import { type EventKind, isEcho, type Sentence, sentenceOf } from '../../model/text/events.ts';

@@ -2,7 +2,7 @@
 import { ArrowUp, ListFilter } from 'lucide-react';
 import { memo, useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import { useShallow } from 'zustand/react/shallow';
-import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';

@@ -1,11 +1,7 @@
 // The report of a check: the outcome of the test, the violations and hints, and the evidence for the selected one.
 import { ChevronRight, Lightbulb, ListChecks, ShieldAlert } from 'lucide-react';
-import {
-  brokenLinkOf,
-  type DiagnosisView,
-  type FindingView,
-} from '../../../../engine/analysis/model/finding-view.ts';
-import type { TestOutcome } from '../../../../engine/analysis/model/recording-line.ts';
+import { brokenLinkOf, type DiagnosisView, type FindingView } from '../../../analysis/model/finding-view.ts';
+import type { TestOutcome } from '../../../analysis/model/recording-line.ts';
 import { Moment } from '../../components/moment.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { nodeName } from '../../model/text/appearance.ts';

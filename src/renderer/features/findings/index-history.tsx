@@ -1,5 +1,5 @@
 // What a node did with the index of a failure. A click on an event shows its moment.
-import type { HistoryView, LinkView } from '../../../../engine/analysis/model/finding-view.ts';
+import type { HistoryView, LinkView } from '../../../analysis/model/finding-view.ts';
 import { clockTime } from '../../model/text/format.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { showFinding } from '../../store/show-finding.ts';

@@ -1,7 +1,7 @@
 // The links between an election and an apply, up to the one that broke. A click on a link shows its evidence.
 
 import { Check, CircleHelp, Minus, X } from 'lucide-react';
-import type { DiagnosisView, FindingView, LinkView } from '../../../../engine/analysis/model/finding-view.ts';
+import type { DiagnosisView, FindingView, LinkView } from '../../../analysis/model/finding-view.ts';
 import { scrollInPage } from '../../components/host-page.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { showFinding } from '../../store/show-finding.ts';

@@ -1,6 +1,6 @@
 // The messages and states that prove a finding. A click on a row shows its moment.
-import type { Call } from '../../../../engine/analysis/model/call.ts';
-import type { FindingView, Witness } from '../../../../engine/analysis/model/finding-view.ts';
+import type { Call } from '../../../analysis/model/call.ts';
+import type { FindingView, Witness } from '../../../analysis/model/finding-view.ts';
 import { Fields, ReceiverState, Reply, routeOf } from '../../components/call-parts.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { clockTime } from '../../model/text/format.ts';

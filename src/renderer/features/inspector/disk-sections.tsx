@@ -1,7 +1,7 @@
 // The node's disk in the inspector: what is wrong with it, its log, its snapshots, and what its last start found.
 
-import type { NodeView, RecoveryNote } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { DiskStatus, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
+import type { NodeView, RecoveryNote } from '../../../analysis/model/cluster-view.ts';
 import { TableHead } from '../../components/table-head.tsx';
 import { target } from '../../model/actions/action.ts';
 import { alarmAdvice, alarmSentence } from '../../model/text/alarms.ts';

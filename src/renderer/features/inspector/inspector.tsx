@@ -2,9 +2,9 @@
 
 import { Radio, X } from 'lucide-react';
 import { useRef } from 'react';
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { profileOf, reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { IconButton } from '../../components/button.tsx';
 import { EmptyState } from '../../components/empty-state.tsx';
 import { RoleGlyph } from '../../components/role-glyph.tsx';

@@ -1,9 +1,9 @@
 // What surrounds the node's Raft: its links, its faults and its process. Its disk is in disk-sections.tsx.
 import { X } from 'lucide-react';
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { LinkStatus, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
+import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { TableHead } from '../../components/table-head.tsx';
 import { target } from '../../model/actions/action.ts';

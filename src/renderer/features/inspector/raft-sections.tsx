@@ -1,7 +1,5 @@
 // The Raft state of a node, grouped as in Figure 2 of the paper.
 
-import { entriesBehind } from '../../../../engine/analysis/model/lag.ts';
-import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
 import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
 import type {
   FollowerProgress,
@@ -9,6 +7,8 @@ import type {
   RaftStatus,
 } from '../../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { entriesBehind } from '../../../analysis/model/lag.ts';
+import { reportedFigures } from '../../../analysis/model/reported.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { TableHead } from '../../components/table-head.tsx';
 import { briefName, nodeName } from '../../model/text/appearance.ts';

@@ -2,7 +2,7 @@
 
 import { Lightbulb, Play, RotateCcw } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
-import type { ChallengePrompt } from '../../../../engine/analysis/model/lesson-view.ts';
+import type { ChallengePrompt } from '../../../analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
 import { scrollInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';

@@ -1,7 +1,7 @@
 // The moves of a solved challenge with the rule on, and the move at which the two runs differ.
 
-import type { ComparisonPrompt } from '../../../../engine/analysis/model/lesson-view.ts';
 import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
+import type { ComparisonPrompt } from '../../../analysis/model/lesson-view.ts';
 import { changeRow } from '../../../shared/lessons/change-row.ts';
 import { Prose } from '../../components/prose.tsx';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';

@@ -2,8 +2,8 @@
 
 import { ArrowRight, History } from 'lucide-react';
 import { useState } from 'react';
-import { tallyWords } from '../../../../engine/analysis/model/lesson-text.ts';
-import type { LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
+import { tallyWords } from '../../../analysis/model/lesson-text.ts';
+import type { LessonView } from '../../../analysis/model/lesson-view.ts';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
 import { Prose } from '../../components/prose.tsx';

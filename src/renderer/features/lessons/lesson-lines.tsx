@@ -1,7 +1,7 @@
 // The lines of a lesson: texts, questions, commands and checked expectations.
 
 import { Check, SkipForward, TriangleAlert, X } from 'lucide-react';
-import type { LessonLine } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { LessonLine } from '../../../analysis/model/cluster-view.ts';
 import { parseExpectation } from '../../../shared/lessons/expectation.ts';
 import { Prose } from '../../components/prose.tsx';
 import { milliseconds } from '../../model/text/format.ts';

@@ -2,7 +2,7 @@
 
 import { ArrowLeft, ArrowRight, LoaderCircle, SkipForward, Undo2 } from 'lucide-react';
 import { type ComponentProps, Fragment, type RefObject, useEffect, useRef } from 'react';
-import type { LessonStop, LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
+import type { LessonStop, LessonView } from '../../../analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
 import { focusInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';

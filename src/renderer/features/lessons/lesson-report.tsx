@@ -1,7 +1,7 @@
 // A rehearsal in a recording: its verdict and each step with its time. A click shows the cluster at that moment.
 import { X } from 'lucide-react';
-import type { LessonView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { tallyWords } from '../../../../engine/analysis/model/lesson-text.ts';
+import type { LessonView } from '../../../analysis/model/cluster-view.ts';
+import { tallyWords } from '../../../analysis/model/lesson-text.ts';
 import { successText } from '../../../shared/lessons/success-text.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';

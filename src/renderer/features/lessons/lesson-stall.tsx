@@ -1,6 +1,6 @@
 // Explains why a lesson cannot continue by itself. The panel's footer holds Retry and Skip.
 
-import type { LessonStall } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { LessonStall } from '../../../analysis/model/cluster-view.ts';
 import { Prose } from '../../components/prose.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { expectationLabel } from './lesson-lines.tsx';

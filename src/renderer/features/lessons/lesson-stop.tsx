@@ -1,6 +1,6 @@
 // The text of one stop: what happened, and then the prediction or the next action.
 
-import type { LessonPrompt, LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
+import type { LessonPrompt, LessonView } from '../../../analysis/model/lesson-view.ts';
 import { Prose } from '../../components/prose.tsx';
 import { comparedStates } from '../../model/text/sandbox-rules.ts';
 import { useMode } from '../../store/panel-context.tsx';

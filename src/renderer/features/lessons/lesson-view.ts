@@ -1,6 +1,6 @@
 // Opens the view that a step of a lesson asks for with its `show` key.
 import { useEffect } from 'react';
-import type { LessonView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { LessonView } from '../../../analysis/model/cluster-view.ts';
 import { VIEWS } from '../../../shared/lessons/lesson.ts';
 import { closeInspector, type InterfaceStore, openTab, showOnDisk } from '../../store/interface-store.ts';
 import { usePanel } from '../../store/panel-context.tsx';

@@ -1,7 +1,7 @@
 // On a phone, repeats the question or the goal above the lesson's buttons while the original is below the screen.
 import { ChevronDown } from 'lucide-react';
 import { type RefObject, useEffect, useState } from 'react';
-import type { LessonPrompt } from '../../../../engine/analysis/model/lesson-view.ts';
+import type { LessonPrompt } from '../../../analysis/model/lesson-view.ts';
 import { focusInPage, scrollInPage } from '../../components/host-page.ts';
 import { useLayout } from '../../components/use-layout.ts';
 

@@ -1,10 +1,6 @@
 // Moves through a lesson with buttons and keys. In a sandbox, Back undoes moves; on real nodes, it replays the recording.
 import { useEffect, useRef, useState } from 'react';
-import {
-  BEFORE_FIRST_STOP,
-  type LessonStop,
-  type LessonView,
-} from '../../../../engine/analysis/model/lesson-view.ts';
+import { BEFORE_FIRST_STOP, type LessonStop, type LessonView } from '../../../analysis/model/lesson-view.ts';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-store.ts';
 import { useActions, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 import { pause } from '../step/play.ts';

@@ -1,5 +1,5 @@
 // What an entry is and what has become of it, node by node.
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';

@@ -1,8 +1,8 @@
 // Combines what the nodes report about one entry.
 
-import type { NodeLife } from '../../../../engine/analysis/timeline/entry-timings.ts';
 import type { EntriesRead, EntryMoment, EntryView } from '../../../../engine/protocol/control/entry-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { NodeLife } from '../../../analysis/timeline/entry-timings.ts';
 
 export interface LifeRow {
   nodeId: NodeId;

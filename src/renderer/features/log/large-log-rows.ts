@@ -1,7 +1,8 @@
 // Computes the cells of a sandbox's large logs.
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
+
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { stateText } from '../../model/text/state-text.ts';
 import { type RiskKind, riskAt, riskText } from './durability.ts';

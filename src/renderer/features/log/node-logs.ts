@@ -1,13 +1,13 @@
 // Compares the logs of the nodes. Two logs are equal up to the last index at which both have the same term [L2]. So it is enough
 // to compare runs of terms, and long logs cost no more than short ones.
 
-import { damageOf } from '../../../../engine/analysis/model/assessment.ts';
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
-import { membershipOf, membersOf } from '../../../../engine/analysis/model/membership.ts';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { type NodeDamage, WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { damageOf } from '../../../analysis/model/assessment.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
+import { membershipOf, membersOf } from '../../../analysis/model/membership.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
 import { type RiskRange, riskAt, risksOf, riskText } from './durability.ts';

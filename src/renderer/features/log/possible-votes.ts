@@ -1,10 +1,11 @@
 // Computes the votes that each node of a sandbox would get in a new term, if all nodes ran with their last known logs.
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+
 import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import type { LogTerms } from '../../../../engine/raft/safety-rules.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { compileEdits } from '../../../../engine/sandbox/rule-language/compile-rule.ts';
-import { switchedSafetyRules } from '../../../../engine/sandbox/rules.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { compileEdits } from '../../../sandbox/rule-language/compile-rule.ts';
+import { switchedSafetyRules } from '../../../sandbox/rules.ts';
 import { type Logs, termAt } from './node-logs.ts';
 
 export interface PossibleVotes {

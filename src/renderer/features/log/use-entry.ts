@@ -1,7 +1,7 @@
 // What is known of an entry: from the nodes, and in the past also from the tape.
 import { useEffect, useState } from 'react';
-import { entryLives } from '../../../../engine/analysis/timeline/entry-timings.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { entryLives } from '../../../analysis/timeline/entry-timings.ts';
 import { useActions, useCluster, useView } from '../../store/panel-context.tsx';
 import { useReadItems } from '../messages/use-messages.ts';
 import { type EntryHistory, historyOf, type KnownEntry, knownEntry } from './entry-life.ts';

@@ -1,9 +1,9 @@
 // The logs of the nodes at the moment that is shown.
 
 import { useMemo, useSyncExternalStore } from 'react';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
 import { SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { profilesIn } from '../../../analysis/model/reported.ts';
 import type { ClusterFeed } from '../../store/cluster-store.ts';
 import { usePanel, useView } from '../../store/panel-context.tsx';
 import { subscribeThrottled } from '../../store/view-updates.ts';

@@ -1,6 +1,6 @@
 // Shows beside each log whether its node could win an election, and with whose votes.
 import { Check, X } from 'lucide-react';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import type { Logs } from './node-logs.ts';
 import { possibleVotes } from './possible-votes.ts';

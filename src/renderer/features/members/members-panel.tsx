@@ -1,10 +1,10 @@
 // The cluster as each member sees it, side by side: whom it follows, and how far it is. What differs from the leader stands out.
 
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { otherLeaderOf } from '../../../../engine/analysis/model/disagreement.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
-import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { otherLeaderOf } from '../../../analysis/model/disagreement.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
+import { reportedFigures } from '../../../analysis/model/reported.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { alarmWords } from '../../model/text/alarms.ts';

@@ -1,5 +1,5 @@
 // Selects the rows of the message table.
-import type { Call } from '../../../../engine/analysis/model/call.ts';
+import type { Call } from '../../../analysis/model/call.ts';
 
 /** Each field holds the text of a control. An empty text matches every call. */
 export interface CallFilter {

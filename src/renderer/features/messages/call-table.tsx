@@ -1,6 +1,6 @@
 // The calls between third-party nodes as rows: the request, the reply, and the receiver's state before and after.
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
-import type { Call } from '../../../../engine/analysis/model/call.ts';
+import type { Call } from '../../../analysis/model/call.ts';
 import { Button } from '../../components/button.tsx';
 import { Fields, ReceiverState, Reply, routeOf } from '../../components/call-parts.tsx';
 import { scrollInPage } from '../../components/host-page.ts';

@@ -1,11 +1,7 @@
 // Which moments the diagram shows: an election from its cause to its leader's first words, or the surroundings of the
 // cursor, until somebody looks elsewhere. Times are milliseconds since 1970.
-import type { FindingView } from '../../../../engine/analysis/model/finding-view.ts';
-import {
-  type Outline,
-  type OutlineSpan,
-  wonElections,
-} from '../../../../engine/analysis/timeline/outline.ts';
+import type { FindingView } from '../../../analysis/model/finding-view.ts';
+import { type Outline, type OutlineSpan, wonElections } from '../../../analysis/timeline/outline.ts';
 import type { Edges } from '../../model/playback/time-range.ts';
 
 export interface ShownRange extends Edges {

@@ -1,7 +1,7 @@
 // The calls between third-party nodes around the moment that is shown.
 import { useEffect, useMemo, useState } from 'react';
-import { type Call, updateCall } from '../../../../engine/analysis/model/call.ts';
-import type { TimedItem } from '../../../../engine/analysis/model/recording-line.ts';
+import { type Call, updateCall } from '../../../analysis/model/call.ts';
+import type { TimedItem } from '../../../analysis/model/recording-line.ts';
 import { usePanel, useTape } from '../../store/panel-context.tsx';
 
 /** The calls of at least this time before and after a past moment are read. Most tests are shorter. */

@@ -1,10 +1,10 @@
 // The messages and the operations of clients between two moments: read from the tape where they are past, and taken as they come while it is live.
 import { useEffect, useMemo, useReducer, useRef, useState } from 'react';
-import type { ClientOperation, ClusterItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { TimedItem } from '../../../../engine/analysis/model/recording-line.ts';
-import { operationsIn } from '../../../../engine/analysis/timeline/client-operations.ts';
-import { delayMsMax, linkTroublesIn } from '../../../../engine/analysis/timeline/link-faults.ts';
-import { messagesIn, type TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+import type { ClientOperation, ClusterItem } from '../../../analysis/model/cluster-view.ts';
+import type { TimedItem } from '../../../analysis/model/recording-line.ts';
+import { operationsIn } from '../../../analysis/timeline/client-operations.ts';
+import { delayMsMax, linkTroublesIn } from '../../../analysis/timeline/link-faults.ts';
+import { messagesIn, type TapeMessage } from '../../../analysis/timeline/messages.ts';
 import type { Edges } from '../../model/playback/time-range.ts';
 import { useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 

@@ -1,6 +1,6 @@
 // What the diagram shows, and the ways to look elsewhere.
 import { useMemo, useState } from 'react';
-import { wonElections } from '../../../../engine/analysis/timeline/outline.ts';
+import { wonElections } from '../../../analysis/timeline/outline.ts';
 import { useSelectedFinding } from '../../store/findings.ts';
 import { useCluster, usePanel, useTape } from '../../store/panel-context.tsx';
 import { automaticRange, evidenceRange, movedRange, type ShownRange, zoomedRange } from './shown-range.ts';

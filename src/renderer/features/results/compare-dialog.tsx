@@ -1,7 +1,7 @@
 // Lists the results of this launch with the settings under which they were measured.
 import { Dialog } from 'radix-ui';
-import { RESULTS_MAX, type ResultSummary } from '../../../../engine/analysis/model/result-history.ts';
 import { describeTiming, presetOf } from '../../../../engine/protocol/control/election-timing.ts';
+import { RESULTS_MAX, type ResultSummary } from '../../../analysis/model/result-history.ts';
 import { counted } from '../../../shared/console/counted.ts';
 import { Button } from '../../components/button.tsx';
 import { Modal } from '../../components/modal.tsx';

@@ -1,8 +1,8 @@
 // Draws an election from its recorded messages, because the election itself is too fast to watch.
 import { type MouseEvent, memo, useEffect, useMemo, useState } from 'react';
-import { drawElection, type ElectionDiagram } from '../../../../engine/analysis/diagram/election-diagram.ts';
-import { nearestOf } from '../../../../engine/analysis/diagram/message-arrows.ts';
-import { messagesIn } from '../../../../engine/analysis/timeline/messages.ts';
+import { drawElection, type ElectionDiagram } from '../../../analysis/diagram/election-diagram.ts';
+import { nearestOf } from '../../../analysis/diagram/message-arrows.ts';
+import { messagesIn } from '../../../analysis/timeline/messages.ts';
 import { useCanvas } from '../../components/use-canvas.ts';
 import { useSize } from '../../components/use-size.ts';
 import type { Size } from '../../model/cluster/topology-layout.ts';

@@ -1,7 +1,7 @@
 // Selects the recorded messages that explain an election, and captions its steps and rounds.
-import type { Caption } from '../../../../engine/analysis/diagram/election-diagram.ts';
-import { CLOCK_MS } from '../../../../engine/analysis/timeline/entry-timings.ts';
-import { beginOf, type TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+import type { Caption } from '../../../analysis/diagram/election-diagram.ts';
+import { CLOCK_MS } from '../../../analysis/timeline/entry-timings.ts';
+import { beginOf, type TapeMessage } from '../../../analysis/timeline/messages.ts';
 import { spanWords } from '../../model/text/episodes.ts';
 import { count } from '../../model/text/format.ts';
 import type { RecordedElection } from './election-steps.ts';

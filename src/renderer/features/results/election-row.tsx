@@ -2,8 +2,8 @@
 
 import { Play } from 'lucide-react';
 import { useLayoutEffect, useMemo, useRef } from 'react';
-import type { ClusterView, FailoverGap } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import type { ClusterView, FailoverGap } from '../../../analysis/model/cluster-view.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { deferred } from '../../components/deferred.tsx';
 import { briefName } from '../../model/text/appearance.ts';
 import { usePanel } from '../../store/panel-context.tsx';

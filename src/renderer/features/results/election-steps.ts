@@ -1,17 +1,17 @@
 // Reduces the election that ended a failover to its recorded steps and their times.
 
-import type { FailoverGap, FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { TimedItem } from '../../../../engine/analysis/model/recording-line.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { FailoverGap, FeedItem } from '../../../analysis/model/cluster-view.ts';
+import type { TimedItem } from '../../../analysis/model/recording-line.ts';
 import {
   type Campaign,
   type ElectionFacts,
   electionFacts,
   winsIn,
-} from '../../../../engine/analysis/timeline/election-facts.ts';
-import { CLOCK_MS } from '../../../../engine/analysis/timeline/entry-timings.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
-import type { OutlineSpan } from '../../../../engine/analysis/timeline/outline.ts';
-import type { NodeId } from '../../../../engine/raft/types.ts';
+} from '../../../analysis/timeline/election-facts.ts';
+import { CLOCK_MS } from '../../../analysis/timeline/entry-timings.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import type { OutlineSpan } from '../../../analysis/timeline/outline.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { electionSteps } from '../../model/why/election-steps.ts';

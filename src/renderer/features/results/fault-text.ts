@@ -1,14 +1,5 @@
 // Turns the result of injected faults into the text of the result strip.
 
-import { assess } from '../../../../engine/analysis/model/assessment.ts';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { exitCause } from '../../../../engine/analysis/model/exit-cause.ts';
-import type {
-  FaultObservation,
-  FaultResult,
-  InjectedFault,
-} from '../../../../engine/analysis/model/fault-result.ts';
-import { quorumState } from '../../../../engine/analysis/model/quorum.ts';
 import {
   diskFaultCost,
   diskFaultName,
@@ -16,6 +7,11 @@ import {
   linkEffectWords,
 } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { assess } from '../../../analysis/model/assessment.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { exitCause } from '../../../analysis/model/exit-cause.ts';
+import type { FaultObservation, FaultResult, InjectedFault } from '../../../analysis/model/fault-result.ts';
+import { quorumState } from '../../../analysis/model/quorum.ts';
 import { alarmSentence } from '../../model/text/alarms.ts';
 import { isDown, isUp, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';

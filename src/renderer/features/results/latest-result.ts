@@ -1,12 +1,12 @@
 // Chooses the result that the strip shows.
-import { assess, lossIn } from '../../../../engine/analysis/model/assessment.ts';
+import { assess, lossIn } from '../../../analysis/model/assessment.ts';
 import {
   type ClusterView,
   type FailoverGap,
   type FeedItem,
   outagesOf,
-} from '../../../../engine/analysis/model/cluster-view.ts';
-import type { FaultVerdict, WriteAvailability } from '../../../../engine/analysis/model/fault-result.ts';
+} from '../../../analysis/model/cluster-view.ts';
+import type { FaultVerdict, WriteAvailability } from '../../../analysis/model/fault-result.ts';
 import { linkStates } from '../../model/cluster/links.ts';
 import { partitionSides } from '../../model/cluster/partition-sides.ts';
 import { nodeName } from '../../model/text/appearance.ts';

@@ -1,7 +1,7 @@
 // The strip above the nodes. It shows the outcome of the last fault, or else the cluster's state, and the next step.
 import { CircleAlert, CircleCheck, TriangleAlert, X } from 'lucide-react';
 import { type MouseEvent, useEffect, useState } from 'react';
-import { type ClusterView, outagesOf } from '../../../../engine/analysis/model/cluster-view.ts';
+import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, IconButton } from '../../components/button.tsx';

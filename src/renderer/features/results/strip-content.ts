@@ -1,8 +1,9 @@
 // Combines the latest result with the assessment into everything that the result strip shows.
-import { type Assessment, assess, lossIn } from '../../../../engine/analysis/model/assessment.ts';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+
 import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { type Assessment, assess, lossIn } from '../../../analysis/model/assessment.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { type Remedy, wayOutOf } from '../../../shared/way-out.ts';
 import { describeProblems } from '../../model/cluster/health.ts';

@@ -1,6 +1,6 @@
 // The two measured values of the result strip.
-import type { Assessment } from '../../../../engine/analysis/model/assessment.ts';
-import type { WriteAvailability, WriteLoss } from '../../../../engine/analysis/model/fault-result.ts';
+import type { Assessment } from '../../../analysis/model/assessment.ts';
+import type { WriteAvailability, WriteLoss } from '../../../analysis/model/fault-result.ts';
 import { count, milliseconds } from '../../model/text/format.ts';
 
 export interface Figure {

@@ -2,8 +2,8 @@
 
 import { ChevronDown, ShieldAlert } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { StepView } from '../../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { MenuButton } from '../../components/menu.tsx';

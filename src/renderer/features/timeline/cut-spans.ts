@@ -1,7 +1,8 @@
 // The times at which the nodes of a third-party recording were partitioned.
-import { isRecordedCut, linkFaultsAfter } from '../../../../engine/analysis/timeline/link-faults.ts';
-import type { OutlineMark } from '../../../../engine/analysis/timeline/outline.ts';
+
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { isRecordedCut, linkFaultsAfter } from '../../../analysis/timeline/link-faults.ts';
+import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
 
 export interface CutSpan {
   nodeId: NodeId;

@@ -1,8 +1,8 @@
 // The marks of the timeline in a few words, and in the colours and shapes that tell them apart.
 
-import { isRecordedCut } from '../../../../engine/analysis/timeline/link-faults.ts';
-import type { MarkKind, OutlineMark } from '../../../../engine/analysis/timeline/outline.ts';
 import type { NodeEvent } from '../../../../engine/protocol/control/node-status.ts';
+import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
+import type { MarkKind, OutlineMark } from '../../../analysis/timeline/outline.ts';
 import { alarmWords } from '../../model/text/alarms.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 

@@ -1,10 +1,10 @@
 // Paints the strips on a canvas. A role is told by the height and the texture of its strip as well as by its colour: a
 // leader fills it, a follower is a narrow band, a candidate is striped, a dead node is a broken line.
 
-import { ROLE_COLOURS } from '../../../../engine/analysis/diagram/space-time-scale.ts';
-import type { Outage } from '../../../../engine/analysis/model/fault-result.ts';
-import type { OutlineSpan } from '../../../../engine/analysis/timeline/outline.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { ROLE_COLOURS } from '../../../analysis/diagram/space-time-scale.ts';
+import type { Outage } from '../../../analysis/model/fault-result.ts';
+import type { OutlineSpan } from '../../../analysis/timeline/outline.ts';
 import { CANVAS_FONT } from '../../components/use-canvas.ts';
 import { type Edges, ticksOf } from '../../model/playback/time-range.ts';
 import { briefName } from '../../model/text/appearance.ts';

@@ -1,8 +1,8 @@
 // Where everything stands on the strips: moments across, nodes down. Pixels.
 
-import type { MarkFacts } from '../../../../engine/analysis/timeline/filter.ts';
-import type { Outline, OutlineSpan } from '../../../../engine/analysis/timeline/outline.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { MarkFacts } from '../../../analysis/timeline/filter.ts';
+import type { Outline, OutlineSpan } from '../../../analysis/timeline/outline.ts';
 import type { Edges } from '../../model/playback/time-range.ts';
 import { markStyle } from './mark-text.ts';
 

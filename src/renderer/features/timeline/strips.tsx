@@ -1,7 +1,7 @@
 // The strips under the window, and the pointer on them: drag to go back, turn the wheel to see less or more, drag the
 // axis to move it.
 import { type PointerEvent, useMemo, useRef, useState } from 'react';
-import type { MarkFacts } from '../../../../engine/analysis/timeline/filter.ts';
+import type { MarkFacts } from '../../../analysis/timeline/filter.ts';
 import { useCanvas } from '../../components/use-canvas.ts';
 import { useSize } from '../../components/use-size.ts';
 import { useWheel } from '../../components/use-wheel.ts';

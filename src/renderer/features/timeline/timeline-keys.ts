@@ -1,6 +1,6 @@
 // The keys of the timeline. They work while it has the focus; anywhere else letters are for the console.
 import type { KeyboardEvent } from 'react';
-import type { OutlineMark } from '../../../../engine/analysis/timeline/outline.ts';
+import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
 import { zoomed } from '../../model/playback/time-range.ts';
 import type { TapeCursor } from '../../store/tape-cursor.ts';
 

@@ -1,7 +1,7 @@
 // The marks that fit the condition in the timeline's filter.
 import { useMemo, useState } from 'react';
-import { type MarkFacts, markFacts, parseCondition } from '../../../../engine/analysis/timeline/filter.ts';
-import type { OutlineMark } from '../../../../engine/analysis/timeline/outline.ts';
+import { type MarkFacts, markFacts, parseCondition } from '../../../analysis/timeline/filter.ts';
+import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
 import { useTape } from '../../store/panel-context.tsx';
 
 export interface Marks {

@@ -2,8 +2,8 @@
 import { ChevronDown } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { useRef, useState } from 'react';
-import { paceOf, timingOf } from '../../../../engine/analysis/model/cluster-view.ts';
 import { describeTiming, presetOf } from '../../../../engine/protocol/control/election-timing.ts';
+import { paceOf, timingOf } from '../../../analysis/model/cluster-view.ts';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { useView } from '../../store/panel-context.tsx';

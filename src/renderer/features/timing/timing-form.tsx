@@ -1,6 +1,5 @@
 // Edits the speed and the election settings, and applies them with one restart. Step mode needs no restart.
 import { useState } from 'react';
-import { paceOf, timingOf } from '../../../../engine/analysis/model/cluster-view.ts';
 import {
   DEFAULT_TIMING,
   type ElectionTiming,
@@ -8,6 +7,7 @@ import {
   timingError,
   timingWarning,
 } from '../../../../engine/protocol/control/election-timing.ts';
+import { paceOf, timingOf } from '../../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { Button } from '../../components/button.tsx';
 import { useActions, useRefusal, useView } from '../../store/panel-context.tsx';

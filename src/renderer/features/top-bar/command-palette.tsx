@@ -3,7 +3,7 @@
 import { Command } from 'cmdk';
 import { Dialog } from 'radix-ui';
 import { useState } from 'react';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { Modal } from '../../components/modal.tsx';
 import { allActions } from '../../model/actions/cluster-actions.ts';

@@ -1,6 +1,6 @@
 // Shows whether the cluster has broken a promise of Raft so far. A click on a broken one shows the moment.
 import { Shield, ShieldAlert, ShieldCheck } from 'lucide-react';
-import type { Judgement } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { Judgement } from '../../../analysis/model/cluster-view.ts';
 import { Button } from '../../components/button.tsx';
 import { Hint } from '../../components/hint.tsx';
 import { count, shortCount } from '../../model/text/format.ts';

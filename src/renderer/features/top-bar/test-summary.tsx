@@ -1,5 +1,5 @@
 // The name and the outcome of a recorded test. They replace the health, because a test injects faults all the time.
-import type { TestOutcome } from '../../../../engine/analysis/model/recording-line.ts';
+import type { TestOutcome } from '../../../analysis/model/recording-line.ts';
 
 const COLORS: Record<TestOutcome['result'], string> = {
   passed: 'text-good',

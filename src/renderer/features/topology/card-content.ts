@@ -1,12 +1,5 @@
 // Computes the metrics and the vote tally that a node's card shows.
 
-import { assess, damageOf } from '../../../../engine/analysis/model/assessment.ts';
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { otherLeaderOf } from '../../../../engine/analysis/model/disagreement.ts';
-import { type ExitCause, exitCause } from '../../../../engine/analysis/model/exit-cause.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
-import { membersOf } from '../../../../engine/analysis/model/membership.ts';
-import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
 import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import {
@@ -14,6 +7,13 @@ import {
   type ProcessView,
   WIPED,
 } from '../../../../engine/protocol/control/process-view.ts';
+import { assess, damageOf } from '../../../analysis/model/assessment.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { otherLeaderOf } from '../../../analysis/model/disagreement.ts';
+import { type ExitCause, exitCause } from '../../../analysis/model/exit-cause.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
+import { membersOf } from '../../../analysis/model/membership.ts';
+import { reportedFigures } from '../../../analysis/model/reported.ts';
 import { briefName, isDown } from '../../model/text/appearance.ts';
 import { count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { stateText } from '../../model/text/state-text.ts';

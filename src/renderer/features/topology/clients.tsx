@@ -1,6 +1,6 @@
 // The app's clients on the stage, with an arrow to the node that acknowledges their requests.
 import { memo } from 'react';
-import type { ClientRoute } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClientRoute } from '../../../analysis/model/cluster-view.ts';
 import type { ClientsPlace } from '../../model/cluster/clients-place.ts';
 import type { LinkPath } from '../../model/cluster/topology-layout.ts';
 import { nodeName } from '../../model/text/appearance.ts';

@@ -1,6 +1,5 @@
 // The line below the nodes: the quorum, and the rules of a sandbox that were changed.
 
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import {
   DEFAULT_RULES,
@@ -10,6 +9,7 @@ import {
   SAFETY_RULES,
   type StepView,
 } from '../../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { quorumSentence } from './member-text.ts';
 

@@ -2,7 +2,7 @@
 // render. Their number is limited, and there are none when the user wants less motion. A message disappears as soon as the
 // cards have moved past its phase of the election.
 import { useEffect, useRef } from 'react';
-import type { ClusterItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterItem } from '../../../analysis/model/cluster-view.ts';
 import { useReducedMotion } from '../../components/media-queries.ts';
 import { linkStates } from '../../model/cluster/links.ts';
 import { messagePath } from '../../model/cluster/message-path.ts';

@@ -1,9 +1,9 @@
 // Election messages as flights along links. Real ones take well under a millisecond, so they are slowed down;
 // their causal order is kept: no node is seen answering before the question has reached it.
 
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { HostEvent, NodeEvent } from '../../../../engine/protocol/control/node-status.ts';
 import type { MessageType, NodeId, RaftEvent } from '../../../../engine/raft/types.ts';
+import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 
 const ELECTION_MESSAGES = [
   'PreVote',

@@ -1,7 +1,7 @@
 // The links between the nodes. Each has one label, which shrinks to a dot if it would cover anything.
 import { ArrowRight, Scissors } from 'lucide-react';
 import { memo, useRef, useState } from 'react';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { type LinkCondition, type LinkState, linkCondition } from '../../model/cluster/links.ts';
 import {
   type Box,

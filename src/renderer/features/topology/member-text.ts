@@ -1,11 +1,8 @@
 // What is being done about a member, and what removing one means, in words.
 
-import type {
-  ClusterView,
-  MemberChangeView,
-  NodeView,
-} from '../../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClusterView, MemberChangeView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
 import {
   forecastRemoval,
   type Membership,
@@ -13,9 +10,8 @@ import {
   membershipOf,
   membersOf,
   votingSides,
-} from '../../../../engine/analysis/model/membership.ts';
-import { quorumState, spareVoters } from '../../../../engine/analysis/model/quorum.ts';
-import type { NodeId } from '../../../../engine/raft/types.ts';
+} from '../../../analysis/model/membership.ts';
+import { quorumState, spareVoters } from '../../../analysis/model/quorum.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count } from '../../model/text/format.ts';
 

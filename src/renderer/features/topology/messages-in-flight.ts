@@ -1,11 +1,6 @@
 // Which messages are between two nodes at one moment of the past, and how far they have come.
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import {
-  beginOf,
-  endOf,
-  isLostOnWay,
-  type TapeMessage,
-} from '../../../../engine/analysis/timeline/messages.ts';
+import type { NodeView } from '../../../analysis/model/cluster-view.ts';
+import { beginOf, endOf, isLostOnWay, type TapeMessage } from '../../../analysis/timeline/messages.ts';
 import { isOutdated } from './flights.ts';
 
 export interface MessageUnderWay {

@@ -2,10 +2,10 @@
 
 import { Play, X } from 'lucide-react';
 import type { ReactNode } from 'react';
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { isRecordedCut } from '../../../../engine/analysis/timeline/link-faults.ts';
 import { diskFaultName, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { NodeView } from '../../../analysis/model/cluster-view.ts';
+import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
 import { useToldFaults } from '../../components/use-told-faults.ts';
 import { target } from '../../model/actions/action.ts';
 import { alarmWords } from '../../model/text/alarms.ts';

@@ -1,7 +1,7 @@
 // The card of one node: its role, its metrics and the buttons that inject faults.
 import type { MouseEvent } from 'react';
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { MenuArea } from '../../components/menu.tsx';
 import {
   type CardSize,

@@ -1,7 +1,7 @@
 // The menus of a node's card. In step mode, they begin with the node's client requests and its timer.
 import { Repeat } from 'lucide-react';
 import { useMemo } from 'react';
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import type { MenuEntry } from '../../components/menu.tsx';
 import { type ActionList, target } from '../../model/actions/action.ts';
 import { diskActions } from '../../model/actions/disk-actions.ts';

@@ -1,5 +1,5 @@
 // The sides of a partition and the walls between them.
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { quorumOf, type Sides } from '../../model/cluster/partition-sides.ts';
 import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
 

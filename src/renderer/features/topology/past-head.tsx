@@ -1,7 +1,7 @@
 // In place of the first button while the past is shown: that it is the past, and what has just happened in it.
 import { History } from 'lucide-react';
 import { useMemo } from 'react';
-import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { Button } from '../../components/button.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { isEcho, sentenceOf } from '../../model/text/events.ts';

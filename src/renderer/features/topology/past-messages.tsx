@@ -1,5 +1,5 @@
 // The messages between the nodes as they were at the moment that is shown. Live ones are flight-layer.tsx's.
-import type { TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+import type { TapeMessage } from '../../../analysis/timeline/messages.ts';
 import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
 import { useCluster, useTape, useView } from '../../store/panel-context.tsx';
 import { useMessages } from '../messages/use-messages.ts';

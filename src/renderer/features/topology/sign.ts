@@ -1,5 +1,5 @@
 // The labels of messages on the stage.
-import type { TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+import type { TapeMessage } from '../../../analysis/timeline/messages.ts';
 import { messagePath } from '../../model/cluster/message-path.ts';
 import {
   type Box,

@@ -1,6 +1,6 @@
 // Limits how often the stage renders.
 import { useEffect, useState } from 'react';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { subscribeThrottled } from '../../store/view-updates.ts';
 

@@ -2,8 +2,8 @@
 import { ChevronDown } from 'lucide-react';
 import { useId } from 'react';
 import type { EditableRule } from '../../../../engine/protocol/control/stepping.ts';
-import type { RuleError } from '../../../../engine/sandbox/rule-language/compile-rule.ts';
-import { inputsOf, RULE_DEFINITIONS } from '../../../../engine/sandbox/rule-language/editable-rules.ts';
+import type { RuleError } from '../../../sandbox/rule-language/compile-rule.ts';
+import { inputsOf, RULE_DEFINITIONS } from '../../../sandbox/rule-language/editable-rules.ts';
 import { Button } from '../../components/button.tsx';
 import { MenuButton } from '../../components/menu.tsx';
 

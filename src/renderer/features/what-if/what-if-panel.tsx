@@ -8,7 +8,7 @@ import {
   SAFETY_RULES,
   type SafetyRule,
 } from '../../../../engine/protocol/control/stepping.ts';
-import { findRuleError } from '../../../../engine/sandbox/rule-language/compile-rule.ts';
+import { findRuleError } from '../../../sandbox/rule-language/compile-rule.ts';
 import type { WhatIfProgress } from '../../../shared/what-if/report.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, dropSecondClick, IconButton } from '../../components/button.tsx';

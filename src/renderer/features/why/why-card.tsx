@@ -4,9 +4,9 @@
 import { ArrowLeft, RotateCcw } from 'lucide-react';
 import { type ReactNode, useRef } from 'react';
 import { useShallow } from 'zustand/react/shallow';
-import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import { winsIn } from '../../../../engine/analysis/timeline/election-facts.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { winsIn } from '../../../analysis/timeline/election-facts.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { headlineOf } from '../../model/text/episodes.ts';

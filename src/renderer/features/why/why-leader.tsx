@@ -1,8 +1,8 @@
 // From a node that leads to the election that it won.
 
-import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import { winsIn } from '../../../../engine/analysis/timeline/election-facts.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { winsIn } from '../../../analysis/timeline/election-facts.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { usePanel, useView } from '../../store/panel-context.tsx';

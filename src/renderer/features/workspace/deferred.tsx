@@ -1,6 +1,6 @@
 // Loads the components that the first paint does not need.
 import { useEffect } from 'react';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
 import { useParts } from '../../components/deferred.tsx';
 import { useActions, useCluster } from '../../store/panel-context.tsx';
 

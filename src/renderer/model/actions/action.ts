@@ -1,6 +1,7 @@
 // An action is a labelled command. Buttons, menus and the palette display actions, and `refusalOf` enables them.
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand, NodeTarget } from '../../../shared/console/command.ts';
 import { refusalOf } from '../../../shared/console/refusal.ts';
 import type { Mode } from '../../../shared/mode.ts';

@@ -1,7 +1,7 @@
 // The actions on the whole cluster, and the list of all actions.
 
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { currentLeader, membersOf } from '../../../../engine/analysis/model/membership.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { currentLeader, membersOf } from '../../../analysis/model/membership.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { linkStates } from '../cluster/links.ts';
 import { nodeName } from '../text/appearance.ts';

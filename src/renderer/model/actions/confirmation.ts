@@ -1,6 +1,6 @@
 // Decides which commands the window confirms first, and states what each of them can lose.
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { damagesMajority } from '../../../../engine/analysis/model/quorum.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { damagesMajority } from '../../../analysis/model/quorum.ts';
 import { type ConsoleCommand, findTarget } from '../../../shared/console/command.ts';
 import { isDown, nodeName } from '../text/appearance.ts';
 import { listed } from '../text/format.ts';

@@ -1,5 +1,5 @@
 // The actions on a node's disk.
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+
 import {
   figureOfFault,
   NAMED_DISK_FAULTS,
@@ -7,6 +7,7 @@ import {
   namedDiskFault,
 } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { modeRefusalOf } from '../../../shared/console/refusal.ts';
 import type { Mode } from '../../../shared/mode.ts';

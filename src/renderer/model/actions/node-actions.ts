@@ -1,8 +1,9 @@
 // The actions on one node.
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
-import { membershipOf } from '../../../../engine/analysis/model/membership.ts';
+
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
+import { membershipOf } from '../../../analysis/model/membership.ts';
 import { RESTART_LOSES_DISK } from '../../../shared/lab.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { nodeName } from '../text/appearance.ts';

@@ -1,6 +1,7 @@
 // Describes the number that completes a command.
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+
 import { DISK_EFFECTS, diskFaultName, LINK_EFFECTS } from '../../../../engine/protocol/control/faults.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from '../../../shared/console/command.ts';
 import { nodeName } from '../text/appearance.ts';
 

@@ -1,8 +1,8 @@
 // The `fault` lines of other programs' tapes. One lasts until the line that says it is over, and without such a line it is a moment.
 // So only the whole tape tells what is in force.
 
-import type { OutlineMark } from '../../../../engine/analysis/timeline/outline.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
 
 export interface LastingFault {
   nodeId: NodeId | null;

@@ -1,6 +1,7 @@
 // Chooses the node at which the app's clients point, and their place on the stage.
-import type { ClientRoute, ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClientRoute, ClusterView } from '../../../analysis/model/cluster-view.ts';
 import {
   type Box,
   coversCard,

@@ -1,9 +1,9 @@
 // Turns the assessment into the text of the header.
 
-import { assess } from '../../../../engine/analysis/model/assessment.ts';
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { membersOf } from '../../../../engine/analysis/model/membership.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { assess } from '../../../analysis/model/assessment.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { membersOf } from '../../../analysis/model/membership.ts';
 import { alarmSentence } from '../text/alarms.ts';
 import { nodeName } from '../text/appearance.ts';
 import { describeDamage } from '../text/damage.ts';

@@ -1,6 +1,5 @@
 // The state of the link between two nodes, put together from the faults that each end says it has.
 
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import {
   type LinkEffect,
@@ -9,6 +8,7 @@ import {
   sumOfLinkEffects,
 } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 
 /** One direction of a link, as the faults on both of its ends shape it. */
 export interface LaneState {

@@ -1,9 +1,9 @@
 // Derives the sides of a network partition from the links that are cut.
 
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { isVoterUp, membersOf } from '../../../../engine/analysis/model/membership.ts';
-import { quorumState } from '../../../../engine/analysis/model/quorum.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { isVoterUp, membersOf } from '../../../analysis/model/membership.ts';
+import { quorumState } from '../../../analysis/model/quorum.ts';
 import { isDown } from '../text/appearance.ts';
 import { cutPairs, type LinkState } from './links.ts';
 

@@ -1,11 +1,7 @@
 // How long clients could not write, at a moment of the past: it is reported later than it happened.
 
-import type { FailoverGap } from '../../../../engine/analysis/model/cluster-view.ts';
-import {
-  isSameFailover,
-  type OutlineGap,
-  type OutlineSpan,
-} from '../../../../engine/analysis/timeline/outline.ts';
+import type { FailoverGap } from '../../../analysis/model/cluster-view.ts';
+import { isSameFailover, type OutlineGap, type OutlineSpan } from '../../../analysis/timeline/outline.ts';
 
 const UNFINISHED = { firstAcknowledgedAt: null, gapMs: null, toLeader: null, toTerm: null };
 

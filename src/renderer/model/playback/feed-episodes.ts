@@ -1,7 +1,7 @@
 // Computes the episodes of a feed only once, because several parts of the window need them.
 
-import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import { type Episode, episodesOf } from '../../../../engine/analysis/timeline/episodes.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { type Episode, episodesOf } from '../../../analysis/timeline/episodes.ts';
 
 const known = new WeakMap<readonly FeedItem[], readonly Episode[]>();
 

@@ -1,12 +1,8 @@
 // How far the logs had come at a moment of the past: nodes tell it up to a quarter of a second later.
 
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import {
-  reconciled,
-  withCommitOnMajority,
-  withTold,
-} from '../../../../engine/analysis/model/log-progress.ts';
-import type { TimedItem } from '../../../../engine/analysis/model/recording-line.ts';
+import type { NodeView } from '../../../analysis/model/cluster-view.ts';
+import { reconciled, withCommitOnMajority, withTold } from '../../../analysis/model/log-progress.ts';
+import type { TimedItem } from '../../../analysis/model/recording-line.ts';
 
 /** `nodes`: as they were at `at`, each with its last status. `items`: what happened around that time. */
 export function nodesAt(

@@ -1,10 +1,10 @@
 // How a node looks: its Raft role while its process runs, the state of its process otherwise. Each appearance
 // has a word, a letter, a shape and a colour, so that none of them carries the meaning alone.
 
-import { shortNames } from '../../../../engine/analysis/diagram/short-names.ts';
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { membershipOf } from '../../../../engine/analysis/model/membership.ts';
 import type { NodeId, Role } from '../../../../engine/raft/types.ts';
+import { shortNames } from '../../../analysis/diagram/short-names.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { membershipOf } from '../../../analysis/model/membership.ts';
 
 /** `learner`: follows, and has no vote. `outside`: runs, and is no member. */
 export type Appearance =

@@ -1,6 +1,10 @@
 // Describes an episode in one line: its result, or what is happening while it has not ended.
 
-import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
+import { exitedForTiming, WIPED } from '../../../../engine/protocol/control/process-view.ts';
+import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
+import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import {
   type ElectionFacts,
   electionFacts,
@@ -9,14 +13,10 @@ import {
   type LeaderEnd,
   type Win,
   winsIn,
-} from '../../../../engine/analysis/timeline/election-facts.ts';
-import { isUndoing } from '../../../../engine/analysis/timeline/episode-draft.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
-import { isRecordedCut } from '../../../../engine/analysis/timeline/link-faults.ts';
-import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
-import { exitedForTiming, WIPED } from '../../../../engine/protocol/control/process-view.ts';
-import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
-import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
+} from '../../../analysis/timeline/election-facts.ts';
+import { isUndoing } from '../../../analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
 import { alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
 import { lostContactText, type Sentence, sentenceOf } from './events.ts';

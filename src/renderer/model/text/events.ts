@@ -1,12 +1,12 @@
 // The feed in plain words: what happened, who says so, under which rule, and how much it matters.
 
-import type { FailoverGap, FeedEvent, FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import { isRecordedCut } from '../../../../engine/analysis/timeline/link-faults.ts';
 import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { HostEvent } from '../../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { Configuration, NodeId, RaftEvent } from '../../../../engine/raft/types.ts';
+import type { FailoverGap, FeedEvent, FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
 import { ALARMS_OVER, alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
 import { linkFaultWords } from './faults.ts';

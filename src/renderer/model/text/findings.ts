@@ -1,5 +1,5 @@
 // Describes a finding in one line.
-import type { FindingView } from '../../../../engine/analysis/model/finding-view.ts';
+import type { FindingView } from '../../../analysis/model/finding-view.ts';
 import { nodeName } from './appearance.ts';
 
 /** `S3: A node granted a vote that it had not saved (Figure 2)` */

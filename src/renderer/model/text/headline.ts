@@ -1,6 +1,7 @@
 // Chooses the most important outcome of the latest move in step mode.
-import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+
 import type { StepEffect, StepOutcome, StepView } from '../../../../engine/protocol/control/stepping.ts';
+import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { nodeName } from './appearance.ts';
 import { listed } from './format.ts';
 

@@ -1,9 +1,10 @@
 // Describes why no write can commit, for the header, the result strip and Why?.
-import { assess } from '../../../../engine/analysis/model/assessment.ts';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { Obstacle } from '../../../../engine/analysis/model/quorum.ts';
-import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
+
 import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
+import { assess } from '../../../analysis/model/assessment.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import type { Obstacle } from '../../../analysis/model/quorum.ts';
+import { profilesIn } from '../../../analysis/model/reported.ts';
 import { nodeName } from './appearance.ts';
 import { listed } from './format.ts';
 

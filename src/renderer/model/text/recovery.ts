@@ -1,5 +1,5 @@
 // What a node has found on its disk at its start: a short headline, and the details.
-import type { FeedItem, RecoveryNote } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { FeedItem, RecoveryNote } from '../../../analysis/model/cluster-view.ts';
 import { bytes, count } from './format.ts';
 
 /** By the rule of docs/internals/rules.md that decided. */

@@ -1,7 +1,7 @@
 // What clients noticed of an election.
 
-import type { FailoverFindings, FailoverGap } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { ElectionFacts } from '../../../../engine/analysis/timeline/election-facts.ts';
+import type { FailoverFindings, FailoverGap } from '../../../analysis/model/cluster-view.ts';
+import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import { counted } from '../../../shared/console/counted.ts';
 import { spanWords } from '../text/episodes.ts';
 import { atPace, count } from '../text/format.ts';

@@ -1,7 +1,7 @@
 // Explains an election that produced more than one leader in one term.
 
-import { winsIn } from '../../../../engine/analysis/timeline/election-facts.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import { winsIn } from '../../../analysis/timeline/election-facts.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { nodeName } from '../text/appearance.ts';
 import { leadersWords } from '../text/episodes.ts';
 import { listed } from '../text/format.ts';

@@ -1,10 +1,10 @@
 // The statements that Why? makes about a won election, as values. The text is made from them, and a test checks them against
 // the simulator's trace.
 
-import type { ElectionFacts } from '../../../../engine/analysis/timeline/election-facts.ts';
-import type { Leadership } from '../../../../engine/analysis/timeline/episode-draft.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
+import type { Leadership } from '../../../analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { compareLogs } from './election-steps.ts';
 import type { CampaignOrder, Context, ElectionClaims } from './explanation.ts';
 

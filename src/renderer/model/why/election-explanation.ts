@@ -1,16 +1,16 @@
 // Explains why this node became leader and not another one, from the votes and the logs.
 
+import { type DiskFault, diskFaultCost } from '../../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
 import {
   type ElectionFacts,
   electionFacts,
   failedSuccessorIn,
   isHandingOver,
   winsIn,
-} from '../../../../engine/analysis/timeline/election-facts.ts';
-import { NEAR_MS } from '../../../../engine/analysis/timeline/episode-draft.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
-import { type DiskFault, diskFaultCost } from '../../../../engine/protocol/control/faults.ts';
-import type { NodeId } from '../../../../engine/raft/types.ts';
+} from '../../../analysis/timeline/election-facts.ts';
+import { NEAR_MS } from '../../../analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { nodeName } from '../text/appearance.ts';
 import { headlineOf, isChallenge, outageBegin } from '../text/episodes.ts';
 import { count, listed } from '../text/format.ts';

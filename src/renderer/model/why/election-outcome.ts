@@ -1,7 +1,7 @@
 // Explains why the winner of an election won and its rival did not.
 
-import type { Answer, Campaign, ElectionFacts } from '../../../../engine/analysis/timeline/election-facts.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { Answer, Campaign, ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import { nodeName } from '../text/appearance.ts';
 import { count, listed } from '../text/format.ts';
 import { compareLogs, moreWords, refusalWords } from './election-steps.ts';

@@ -1,5 +1,7 @@
 // Describes an election step by step: how the old leader was lost, who asked for votes, what the others answered, and who won.
 
+import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
+import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
 import {
   type Answer,
   type Campaign,
@@ -7,10 +9,8 @@ import {
   failedSuccessorIn,
   type LeaderEnd,
   winsIn,
-} from '../../../../engine/analysis/timeline/election-facts.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
-import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
-import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
+} from '../../../analysis/timeline/election-facts.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { nodeName } from '../text/appearance.ts';
 import { endWords, spanWords, troubleWords } from '../text/episodes.ts';
 import { sentenceOf } from '../text/events.ts';

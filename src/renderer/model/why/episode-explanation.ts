@@ -1,10 +1,10 @@
 // Explains an outage, a fault or a change of members: what followed from it, and why the others could go on.
 
-import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import { electionFacts } from '../../../../engine/analysis/timeline/election-facts.ts';
-import { NEAR_MS } from '../../../../engine/analysis/timeline/episode-draft.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
+import { NEAR_MS } from '../../../analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { isDown, nodeName } from '../text/appearance.ts';
 import {
   headlineOf,

@@ -1,7 +1,7 @@
 // Explains a single event. Null for events that only their whole episode can explain.
 
-import type { FeedEvent, FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { LogEnd } from '../../../../engine/raft/types.ts';
+import type { FeedEvent, FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { alarmAdvice, alarmSentence } from '../text/alarms.ts';
 import { nodeName } from '../text/appearance.ts';
 import { sentenceOf } from '../text/events.ts';

@@ -1,6 +1,6 @@
 // Describes the terms of an election for which no leader was recorded.
 
-import type { Campaign } from '../../../../engine/analysis/timeline/election-facts.ts';
+import type { Campaign } from '../../../analysis/timeline/election-facts.ts';
 import { counted } from '../../../shared/console/counted.ts';
 import { nodeName } from '../text/appearance.ts';
 import { listed } from '../text/format.ts';

@@ -1,11 +1,11 @@
 // Nodes that could not have won an election, whatever their logs held: their disks took nothing, or they were cut off or gone.
 
-import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { ElectionFacts } from '../../../../engine/analysis/timeline/election-facts.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
-import { wasCut } from '../../../../engine/analysis/timeline/link-faults.ts';
 import type { DiskFault } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import { wasCut } from '../../../analysis/timeline/link-faults.ts';
 import { nodeName } from '../text/appearance.ts';
 import { listed } from '../text/format.ts';
 import { beginOf, type Context } from './explanation.ts';

@@ -1,7 +1,7 @@
 // Raft's promises rest on disks that keep what they call synced. Where one did not, a card must not promise anything.
 
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { nodeName } from '../text/appearance.ts';
 import { listed } from '../text/format.ts';
 import type { Context } from './explanation.ts';

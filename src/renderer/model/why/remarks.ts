@@ -1,7 +1,7 @@
 // What the `fault` and `action` lines of another program's tape say about the time before an election. They are its writer's
 // own words: a card quotes them, and does not call them the cause.
-import { NEAR_MS } from '../../../../engine/analysis/timeline/episode-draft.ts';
-import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import { NEAR_MS } from '../../../analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import type { Context, Step } from './explanation.ts';
 
 /** The last of them. */

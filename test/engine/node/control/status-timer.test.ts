@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FOREGROUND_CLOCK } from '../../../../engine/node/process/process-clock.ts';
 import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
-import { StatusTimer } from '../../../../engine/replica/node/status-timer.ts';
+import { StatusTimer } from '../../../../engine/replica/runtime/status-timer.ts';
 import { sampleStatus } from '../../../src/backend/sample-values.ts';
 
 beforeEach(() => void vi.useFakeTimers({ now: 30 }));

@@ -12,7 +12,7 @@ import {
   firstVoters,
   noteGrowth,
   outlastPromises,
-} from '../../../../engine/replica/node/folder-owner.ts';
+} from '../../../../engine/replica/runtime/folder-owner.ts';
 import { RecordingLog } from '../peers/peer-fixture.ts';
 
 let dataDir: string;

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { PROCESS_CLOCK } from '../../../../engine/node/process/process-clock.ts';
 import type { LinkEffect, LinkFault } from '../../../../engine/protocol/control/faults.ts';
 import type { Message } from '../../../../engine/raft/types.ts';
-import { LinkFilter, linkConditions } from '../../../../engine/replica/node/link-filter.ts';
+import { LinkFilter, linkConditions } from '../../../../engine/replica/runtime/link-filter.ts';
 import { waitUntil, waitUntilPasses } from '../../../support/wait-until.ts';
 import {
   closeAllPeers,

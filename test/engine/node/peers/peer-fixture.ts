@@ -4,13 +4,9 @@ import {
   openPeerTransport,
   type PeerTransportOptions,
 } from '../../../../engine/node/peers/peer-transport.ts';
+import type { Logger } from '../../../../engine/platform/log.ts';
+import type { PeerAddress, PeerTransport, PeerTransportListener } from '../../../../engine/platform/peers.ts';
 import { type Entry, EntryKind, type Message, type NodeId } from '../../../../engine/raft/types.ts';
-import type { Logger } from '../../../../engine/replica/platform/log.ts';
-import type {
-  PeerAddress,
-  PeerTransport,
-  PeerTransportListener,
-} from '../../../../engine/replica/platform/peers.ts';
 
 export interface Disconnection {
   peer: NodeId;

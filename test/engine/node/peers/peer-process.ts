@@ -1,7 +1,7 @@
 // A process of its own with one peer transport, to be killed: prints its port and waits for the end.
 
 import { openPeerTransport } from '../../../../engine/node/peers/peer-transport.ts';
-import type { PeerAddress } from '../../../../engine/replica/platform/peers.ts';
+import type { PeerAddress } from '../../../../engine/platform/peers.ts';
 
 const { id, peers } = JSON.parse(process.argv[2] ?? '') as { id: number; peers: PeerAddress[] };
 const transport = await openPeerTransport({

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RemovalNotices } from '../../../../engine/replica/node/removal-notices.ts';
+import { RemovalNotices } from '../../../../engine/replica/runtime/removal-notices.ts';
 
 function setUp(): { notices: RemovalNotices; changes: boolean[] } {
   const changes: boolean[] = [];

@@ -9,7 +9,7 @@ import type {
 } from '../../../../engine/protocol/operations/command.ts';
 import { encodeProposal } from '../../../../engine/protocol/operations/command-codec.ts';
 import { type Configuration, type Entry, EntryKind, type Message } from '../../../../engine/raft/types.ts';
-import { command as anyCommand } from '../../replica/kv/arbitrary-log.ts';
+import { command as anyCommand } from '../../kv/arbitrary-log.ts';
 
 export const byteString = (maxLength = 40) =>
   fc.uint8Array({ maxLength }).map((bytes) => String.fromCharCode(...bytes));

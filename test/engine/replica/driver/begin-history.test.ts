@@ -1,9 +1,9 @@
 // A log that is replayed at a start tells the history only what it will keep.
 import { expect, test } from 'vitest';
+import { ChangeHistory } from '../../../../engine/kv/change-history.ts';
 import { entryBytes } from '../../../../engine/raft/log.ts';
 import { type Entry, EntryKind } from '../../../../engine/raft/types.ts';
 import { beginHistory } from '../../../../engine/replica/driver/core.ts';
-import { ChangeHistory } from '../../../../engine/replica/kv/change-history.ts';
 
 const entries = Array.from(
   { length: 10 },

@@ -6,7 +6,7 @@ import type { Entry, Message } from '../../../../engine/raft/types.ts';
 import { HostLoop, type HostLoopParts } from '../../../../engine/replica/driver/host-loop.ts';
 import { command, textOf } from '../../raft/core-cluster.ts';
 import { entry, SingleNode, type SingleStart } from '../../raft/single-node.ts';
-import { type MemoryLogStore, openMemoryLog } from '../storage/memory-log-store.ts';
+import { type MemoryLogStore, openMemoryLog } from '../../storage/memory-log-store.ts';
 
 /** A loop over a disk that completes one write when it is told to, and a host that notes what it is asked for. */
 function hosted(

@@ -1,5 +1,6 @@
 // A follower's disk fails once while a snapshot comes in: what the leader sends again is taken all the same.
 import { expect, test } from 'vitest';
+import { Keyspace } from '../../../../engine/kv/keyspace.ts';
 import { PROCESS_CLOCK } from '../../../../engine/node/process/process-clock.ts';
 import type { DiskOperation } from '../../../../engine/protocol/control/faults.ts';
 import { ValueKind } from '../../../../engine/protocol/operations/command.ts';
@@ -10,16 +11,15 @@ import {
   SnapshotReceiver,
   type SnapshotReceiverOptions,
 } from '../../../../engine/replica/driver/snapshot-receiver.ts';
-import { Keyspace } from '../../../../engine/replica/kv/keyspace.ts';
 import {
   createFaultyFileSystem,
   type FaultyFileSystem,
-} from '../../../../engine/replica/storage/files/faulty-file-system.ts';
-import { createMemoryFileSystem } from '../../../../engine/replica/storage/files/memory-file-system.ts';
-import { SnapshotStore } from '../../../../engine/replica/storage/snapshots/snapshot-store.ts';
-import type { LogStore } from '../../../../engine/replica/storage/types.ts';
+} from '../../../../engine/storage/files/faulty-file-system.ts';
+import { createMemoryFileSystem } from '../../../../engine/storage/files/memory-file-system.ts';
+import { SnapshotStore } from '../../../../engine/storage/snapshots/snapshot-store.ts';
+import type { LogStore } from '../../../../engine/storage/types.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { bytesOf } from '../kv/machine.ts';
+import { bytesOf } from '../../kv/machine.ts';
 
 const FOLDER = '/data';
 const CHUNK_BYTES = 1024 * 1024;

@@ -1,16 +1,16 @@
 // When a node takes snapshots and what it keeps, with a real log and snapshot store: after failures, restarts and transfers.
 import { expect, test } from 'vitest';
+import { Keyspace } from '../../../../engine/kv/keyspace.ts';
 import { parseNodeConfig } from '../../../../engine/protocol/control/node-config.ts';
 import { RaftLog } from '../../../../engine/raft/log.ts';
 import type { Raft } from '../../../../engine/raft/raft.ts';
 import { EntryKind, type InstallSnapshot } from '../../../../engine/raft/types.ts';
 import { NodeSnapshots } from '../../../../engine/replica/driver/node-snapshots.ts';
-import { Keyspace } from '../../../../engine/replica/kv/keyspace.ts';
-import { createFaultyFileSystem } from '../../../../engine/replica/storage/files/faulty-file-system.ts';
-import { createMemoryFileSystem } from '../../../../engine/replica/storage/files/memory-file-system.ts';
-import { SnapshotStore } from '../../../../engine/replica/storage/snapshots/snapshot-store.ts';
+import { createFaultyFileSystem } from '../../../../engine/storage/files/faulty-file-system.ts';
+import { createMemoryFileSystem } from '../../../../engine/storage/files/memory-file-system.ts';
+import { SnapshotStore } from '../../../../engine/storage/snapshots/snapshot-store.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
-import { openMemoryLog } from '../storage/memory-log-store.ts';
+import { openMemoryLog } from '../../storage/memory-log-store.ts';
 
 const ENTRY_BYTES = 100;
 /** A snapshot is due after this many entries. */

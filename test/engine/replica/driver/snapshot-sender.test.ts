@@ -6,7 +6,7 @@ import {
   SnapshotSender,
   type SnapshotSenderOptions,
 } from '../../../../engine/replica/driver/snapshot-sender.ts';
-import type { SnapshotStore } from '../../../../engine/replica/storage/snapshots/snapshot-store.ts';
+import type { SnapshotStore } from '../../../../engine/storage/snapshots/snapshot-store.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 
 const CHUNK_BYTES = 1000;

@@ -1,5 +1,6 @@
 // What stays of the log in memory when a snapshot has been taken?
 import { expect, test, vi } from 'vitest';
+import { Keyspace } from '../../../../engine/kv/keyspace.ts';
 import { PROCESS_CLOCK } from '../../../../engine/node/process/process-clock.ts';
 import { snapshotIntervalOf } from '../../../../engine/protocol/control/snapshot-settings.ts';
 import { encodeProposal } from '../../../../engine/protocol/operations/command-codec.ts';
@@ -7,7 +8,6 @@ import {
   SnapshotTaker,
   type SnapshotTakerOptions,
 } from '../../../../engine/replica/driver/snapshot-taker.ts';
-import { Keyspace } from '../../../../engine/replica/kv/keyspace.ts';
 
 const TRAILING_BYTES = 100;
 

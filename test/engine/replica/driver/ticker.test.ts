@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { Clock } from '../../../../engine/platform/clock.ts';
 import { Ticker } from '../../../../engine/replica/driver/ticker.ts';
-import type { Clock } from '../../../../engine/replica/platform/clock.ts';
 
 function started(idleTicks: () => number) {
   let now = 0;

@@ -6,10 +6,10 @@ import { DEFAULT_RAFT_OPTIONS } from '../../../../engine/raft/options.ts';
 import { Alarms } from '../../../../engine/replica/driver/alarms.ts';
 import { EventRecorder } from '../../../../engine/replica/driver/event-recorder.ts';
 import { Watchdog } from '../../../../engine/replica/driver/watchdog.ts';
-import type { LogStore } from '../../../../engine/replica/storage/types.ts';
+import type { LogStore } from '../../../../engine/storage/types.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 import { entry, SingleNode } from '../../raft/single-node.ts';
-import { openMemoryLog } from '../storage/memory-log-store.ts';
+import { openMemoryLog } from '../../storage/memory-log-store.ts';
 
 const [, MAX_TICKS] = DEFAULT_RAFT_OPTIONS.electionTimeoutTicks;
 

@@ -8,9 +8,9 @@ import {
   servePages,
 } from '../../../../engine/node/server/client-server.ts';
 import type { HttpPages } from '../../../../engine/node/server/http-endpoints.ts';
+import { type Logger, SILENT_LOG } from '../../../../engine/platform/log.ts';
 import { DEFAULT_JSON_LIMITS, type JsonLimits } from '../../../../engine/protocol/json-lines/line.ts';
 import { type ClientRequest, JsonLinesHandler } from '../../../../engine/replica/api/json-lines/handler.ts';
-import { type Logger, SILENT_LOG } from '../../../../engine/replica/platform/log.ts';
 import type { ClientConnection } from '../../../../engine/replica/requests/client-connection.ts';
 import type { ClientLimits } from '../../../../engine/replica/requests/client-limits.ts';
 import { ClientPort, type ClientPortStatus } from '../../../../engine/replica/requests/client-port.ts';

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { PROCESS_CLOCK } from '../../../../engine/node/process/process-clock.ts';
-import { SILENT_LOG } from '../../../../engine/replica/platform/log.ts';
+import { SILENT_LOG } from '../../../../engine/platform/log.ts';
 import { ClientPort } from '../../../../engine/replica/requests/client-port.ts';
 
 function unused(): never {

@@ -1,11 +1,11 @@
 // The leader's time under clocks that are wrong, and the entries that end keys.
 
 import { describe, expect, test } from 'vitest';
+import { Keyspace } from '../../../../engine/kv/keyspace.ts';
 import { PROCESS_CLOCK } from '../../../../engine/node/process/process-clock.ts';
 import type { Command, Proposal } from '../../../../engine/protocol/operations/command.ts';
 import { decodeProposal, encodeProposal } from '../../../../engine/protocol/operations/command-codec.ts';
 import type { Message } from '../../../../engine/raft/types.ts';
-import { Keyspace } from '../../../../engine/replica/kv/keyspace.ts';
 import { ClusterTime } from '../../../../engine/replica/requests/cluster-time.ts';
 import { SingleNode } from '../../raft/single-node.ts';
 

@@ -1,9 +1,9 @@
 // The queue of requests over a real core and a real keyspace, with a disk that is never waited for. The other members
 // exist only as messages.
 
+import { Keyspace } from '../../../../engine/kv/keyspace.ts';
+import type { Clock } from '../../../../engine/platform/clock.ts';
 import type { Message } from '../../../../engine/raft/types.ts';
-import { Keyspace } from '../../../../engine/replica/kv/keyspace.ts';
-import type { Clock } from '../../../../engine/replica/platform/clock.ts';
 import { ClientCounters } from '../../../../engine/replica/requests/client-counters.ts';
 import { CLIENT_LIMITS_DEFAULT } from '../../../../engine/replica/requests/client-limits.ts';
 import { ClusterTime } from '../../../../engine/replica/requests/cluster-time.ts';

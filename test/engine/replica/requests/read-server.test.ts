@@ -1,6 +1,6 @@
 // Whose reads are served when there is no time for all.
 import { expect, test } from 'vitest';
-import { Keyspace } from '../../../../engine/replica/kv/keyspace.ts';
+import { Keyspace } from '../../../../engine/kv/keyspace.ts';
 import { ClientCounters } from '../../../../engine/replica/requests/client-counters.ts';
 import { ReadServer } from '../../../../engine/replica/requests/read-server.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Command, Operation } from '../../../../engine/protocol/operations/command.ts';
 import { OwedReplies } from '../../../../engine/replica/requests/pending-replies.ts';
 import { replyBytesOf, valueBytesWritten } from '../../../../engine/replica/requests/reply-size.ts';
-import { Machine } from '../kv/machine.ts';
+import { Machine } from '../../kv/machine.ts';
 
 const APPEND: Operation = { type: 'append', key: 'long', value: 'x' };
 const COPY: Operation = { type: 'copy', from: 'long', to: 'k', replace: false };

@@ -1,8 +1,8 @@
 // How the panel learns that a cluster of etcd works again.
 
 import { expect, test, vi } from 'vitest';
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
+import type { NodeView } from '../../../../src/analysis/model/cluster-view.ts';
 import { FailoverProbe } from '../../../../src/backend/clients/failover-probe.ts';
 import { sampleProcess, sampleStatus } from '../sample-values.ts';
 

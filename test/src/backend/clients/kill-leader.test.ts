@@ -1,12 +1,8 @@
 // "Kill the leader" over a store in memory: what it counts, and that it tells a lost write from a kept one.
 import { expect, test } from 'vitest';
-import type {
-  ClusterItem,
-  ClusterView,
-  FailoverGap,
-} from '../../../../engine/analysis/model/cluster-view.ts';
-import { initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
 import { ClientError } from '../../../../engine/client/client-error.ts';
+import type { ClusterItem, ClusterView, FailoverGap } from '../../../../src/analysis/model/cluster-view.ts';
+import { initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { KillLeader } from '../../../../src/backend/clients/kill-leader.ts';
 import type { WriteCheckerClient } from '../../../../src/backend/clients/write-checker.ts';
 import { findingsWords } from '../../../../src/shared/failover-experiment.ts';

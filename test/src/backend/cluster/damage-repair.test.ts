@@ -1,8 +1,8 @@
 // Damage and its repair on the memory host. test/integration/cluster/repair.test.ts covers real files.
 import { expect, test } from 'vitest';
 import { streamDial } from '../../../../engine/client/stream-dial.ts';
-import { openMemoryCluster } from '../../../../engine/cluster/local/memory-cluster.ts';
 import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
+import { openMemoryCluster } from '../../../../src/cluster/local/memory-cluster.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { supervise } from './supervised-cluster.ts';
 

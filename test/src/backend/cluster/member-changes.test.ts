@@ -1,7 +1,7 @@
 // What becomes of a new node when its addition fails: it is deleted only when no leader can have taken it in.
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { initialView } from '../../../../engine/analysis/reducer/reduce.ts';
 import { ClientError } from '../../../../engine/client/client-error.ts';
+import { initialView } from '../../../../src/analysis/reducer/reduce.ts';
 import { MemberChanges, type MemberChangesOptions } from '../../../../src/backend/cluster/member-changes.ts';
 import { sampleProcess } from '../sample-values.ts';
 

@@ -2,9 +2,9 @@
 import { onTestFinished } from 'vitest';
 import { ClusterClient } from '../../../../engine/client/cluster-client.ts';
 import type { Dial } from '../../../../engine/client/dial.ts';
-import type { ClusterHost } from '../../../../engine/cluster/local/cluster-host.ts';
 import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import { Supervisor } from '../../../../src/backend/cluster/supervisor.ts';
+import type { ClusterHost } from '../../../../src/cluster/local/cluster-host.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 
 export async function supervise(host: ClusterHost, dial: Dial) {

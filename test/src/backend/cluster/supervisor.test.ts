@@ -1,8 +1,8 @@
 // The supervisor on the memory host. test/integration/cluster/supervisor-processes.test.ts covers processes.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openMemoryCluster } from '../../../../engine/cluster/local/memory-cluster.ts';
-import { wallClockMs } from '../../../../engine/cluster/local/wall-clock.ts';
 import { Supervisor } from '../../../../src/backend/cluster/supervisor.ts';
+import { openMemoryCluster } from '../../../../src/cluster/local/memory-cluster.ts';
+import { wallClockMs } from '../../../../src/cluster/local/wall-clock.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 
 let cluster: ReturnType<typeof openMemoryCluster>;

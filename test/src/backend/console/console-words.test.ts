@@ -1,10 +1,10 @@
 // What the console answers when a cluster, or one of its nodes, does not do what was asked.
 
 import { afterEach, expect, test, vi } from 'vitest';
-import type { ConsoleLine } from '../../../../engine/analysis/model/console-line.ts';
-import { initialView } from '../../../../engine/analysis/reducer/reduce.ts';
 import type { Client } from '../../../../engine/client/client.ts';
 import { ClientError } from '../../../../engine/client/client-error.ts';
+import type { ConsoleLine } from '../../../../src/analysis/model/console-line.ts';
+import { initialView } from '../../../../src/analysis/reducer/reduce.ts';
 import { type ConsoleOptions, PanelConsole } from '../../../../src/backend/console/console.ts';
 import { ConsoleWatches } from '../../../../src/backend/console/console-watches.ts';
 import { modeOf } from '../../../../src/shared/mode.ts';

@@ -1,8 +1,8 @@
 // The `timing` command and the history of results, on production nodes in memory.
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { timingOf } from '../../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { presetOf } from '../../../../engine/protocol/control/election-timing.ts';
+import { timingOf } from '../../../../src/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../../src/analysis/model/leader.ts';
 import type { PanelHost } from '../../../../src/backend/cluster-backend.ts';
 import { eventually } from '../../../support/wait-until.ts';
 import { openMemoryBackend } from '../memory-launches.ts';

@@ -1,8 +1,8 @@
 // The calls of the Disk tab: pages, durability, fault places and the recovery prediction.
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { openMemoryCluster } from '../../../../engine/cluster/local/memory-cluster.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { DiskBrowser } from '../../../../src/backend/disk/disk-browser.ts';
+import { openMemoryCluster } from '../../../../src/cluster/local/memory-cluster.ts';
 import { openMemoryBackend } from '../memory-launches.ts';
 import { allUp, host, node, run, view, watch } from '../watch-backend.ts';
 

@@ -1,7 +1,7 @@
 // The results of faults on production nodes in memory.
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { ClusterClient } from '../../../../engine/client/cluster-client.ts';
+import { leaderOf } from '../../../../src/analysis/model/leader.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
 import { allUp, host, leaderId, run, view, watch } from '../watch-backend.ts';

@@ -1,7 +1,7 @@
 // Lessons that end at unplanned points, on production nodes in memory. The backend and the next lesson must continue.
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { LessonView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { ClusterClient } from '../../../../engine/client/cluster-client.ts';
+import type { LessonView } from '../../../../src/analysis/model/cluster-view.ts';
 import type { PanelHost } from '../../../../src/backend/cluster-backend.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import { eventually } from '../../../support/wait-until.ts';

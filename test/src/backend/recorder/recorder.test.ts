@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { ClusterBatch, ClusterItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import { IDLE_WORKLOAD, initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
+import type { ClusterBatch, ClusterItem } from '../../../../src/analysis/model/cluster-view.ts';
+import { IDLE_WORKLOAD, initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { BATCH_EVENTS_MAX, Recorder } from '../../../../src/backend/recorder/recorder.ts';
 import { roleEvent, sampleProcess, sampleStatus } from '../sample-values.ts';
 

@@ -1,7 +1,7 @@
 // Compares a paper sandbox with figure-2-model.ts after every move of seeded schedules.
 import { expect, it } from 'vitest';
+import { Random } from '../../../../engine/platform/random.ts';
 import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
-import { Random } from '../../../../engine/replica/platform/random.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
 import { type Rpc, Server } from './figure-2-model.ts';
 import { openSandbox } from './sandbox.ts';

@@ -1,12 +1,12 @@
 // The list of moves of a sandbox: undo, redo, Play, and lessons.
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { ClusterBatch } from '../../../../engine/analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
-import { Playback } from '../../../../engine/analysis/playback/playback.ts';
-import { readTape } from '../../../../engine/analysis/recording/reader.ts';
-import { follows, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
 import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
+import type { ClusterBatch } from '../../../../src/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../../src/analysis/model/leader.ts';
+import { Playback } from '../../../../src/analysis/playback/playback.ts';
+import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { follows, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { MOVES_MAX } from '../../../../src/shared/console/step-commands.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import type { LessonEvent } from '../../../../src/shared/lessons/run-lesson.ts';

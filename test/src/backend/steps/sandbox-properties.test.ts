@@ -1,9 +1,9 @@
 // Properties of the sandbox on seeded random schedules.
 import { expect, it } from 'vitest';
+import { Random } from '../../../../engine/platform/random.ts';
 import { BEARABLE_DISK_FAULTS } from '../../../../engine/protocol/control/faults.ts';
 import { EDITABLE_RULES, EXTENSIONS, SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
-import { Random } from '../../../../engine/replica/platform/random.ts';
-import { RULE_DEFINITIONS } from '../../../../engine/sandbox/rule-language/editable-rules.ts';
+import { RULE_DEFINITIONS } from '../../../../src/sandbox/rule-language/editable-rules.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';
 

@@ -1,7 +1,7 @@
 // Each switch of the sandbox changes the result of one schedule.
 import { expect, it } from 'vitest';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { EXTENSIONS, SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../../../src/analysis/model/cluster-view.ts';
 import { openSandbox } from './sandbox.ts';
 
 const N1_LEADS = 'timeout n1, settle';

@@ -1,8 +1,8 @@
 // A sandbox for tests, driven through the window's calls.
 
 import { onTestFinished } from 'vitest';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { SandboxKind } from '../../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../../../src/analysis/model/cluster-view.ts';
 import { lessonFiles } from '../../../../src/backend/lessons/lesson-files.ts';
 import { createMemoryBackend } from '../../../../src/backend/memory-backend.ts';
 

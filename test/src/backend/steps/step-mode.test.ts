@@ -1,11 +1,11 @@
 // Step mode and the sandbox through the window's calls, on the memory host.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
-import { Playback } from '../../../../engine/analysis/playback/playback.ts';
-import { readTape } from '../../../../engine/analysis/recording/reader.ts';
-import { wallClockMs } from '../../../../engine/cluster/local/wall-clock.ts';
 import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
+import { leaderOf } from '../../../../src/analysis/model/leader.ts';
+import { Playback } from '../../../../src/analysis/playback/playback.ts';
+import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
+import { wallClockMs } from '../../../../src/cluster/local/wall-clock.ts';
 import { eventually } from '../../../support/wait-until.ts';
 import { openMemoryBackend } from '../memory-launches.ts';
 

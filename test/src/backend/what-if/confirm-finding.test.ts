@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { StuckFinding, UnsafeFinding } from '../../../../engine/protocol/control/search.ts';
 import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import { confirmFinding } from '../../../../src/backend/what-if/confirm-finding.ts';
+import type { StuckFinding, UnsafeFinding } from '../../../../src/sandbox/search/types.ts';
 import { searchRequestOf } from '../../../../src/shared/what-if/report.ts';
 import { openSandbox } from '../steps/sandbox.ts';
 

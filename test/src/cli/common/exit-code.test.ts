@@ -1,7 +1,7 @@
 // What the command line makes of errors.
 import { afterEach, expect, test, vi } from 'vitest';
 import { ClientError } from '../../../../engine/client/client-error.ts';
-import { FileSystemError } from '../../../../engine/replica/storage/files/file-system.ts';
+import { FileSystemError } from '../../../../engine/storage/files/file-system.ts';
 import { reportError, startupError } from '../../../../src/cli/common/exit-code.ts';
 
 afterEach(() => {

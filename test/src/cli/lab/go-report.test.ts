@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, it } from 'vitest';
-import type { TapeVerdict } from '../../../../engine/analysis/checks/recording/check-recording.ts';
-import { explainTest } from '../../../../engine/lab/go/explain-test.ts';
-import { Summary } from '../../../../engine/lab/go/summary.ts';
+import type { TapeVerdict } from '../../../../src/analysis/checks/recording/check-recording.ts';
 import { describeReport, safeOutput } from '../../../../src/cli/lab/go-report.ts';
+import { explainTest } from '../../../../src/lab/go/explain-test.ts';
+import { Summary } from '../../../../src/lab/go/summary.ts';
 
 const passed = { result: 'passed' } as const;
 const ok: TapeVerdict = {

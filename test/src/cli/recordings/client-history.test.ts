@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { readLines } from '../../../../src/backend/read-lines.ts';
 import { checkClients, readHistory } from '../../../../src/cli/recordings/client-history.ts';
 
-const GOLDEN = new URL('../../../engine/analysis/golden/version-1.tape.jsonl', import.meta.url);
+const GOLDEN = new URL('../../analysis/golden/version-1.tape.jsonl', import.meta.url);
 
 async function check(file: Uint8Array | readonly object[]) {
   const bytes =

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { trimTape } from '../../../../engine/analysis/playback/trim-recording.ts';
+import { trimTape } from '../../../../src/analysis/playback/trim-recording.ts';
 import { writeSvg } from '../../../../src/cli/recordings/tape-svg.ts';
 
 const TAPE = `{"tape":1,"nodes":["1","2"],"startedAt":1000}

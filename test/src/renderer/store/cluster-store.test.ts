@@ -1,7 +1,7 @@
 // @vitest-environment node
 // The window's copy of the cluster: batches by frame, holes, floods, silence and loss.
 import { expect, test, vi } from 'vitest';
-import type { ClusterItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterItem } from '../../../../src/analysis/model/cluster-view.ts';
 import {
   ANSWER_WITHIN_MS,
   ClusterFeed,

@@ -1,8 +1,8 @@
 // The order and timing with which the window plays the views of step mode.
 import { afterEach, expect, test, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { HeldMessage, StepView } from '../../../../engine/protocol/control/stepping.ts';
+import type { ClusterView } from '../../../../src/analysis/model/cluster-view.ts';
 import { ARRIVE_MS, DEPART_MS, FRAMES_MAX, FrameQueue } from '../../../../src/renderer/store/frame-queue.ts';
 import type { MotionState } from '../../../../src/renderer/store/motion-store.ts';
 import { viewAfter } from '../sample-view.ts';

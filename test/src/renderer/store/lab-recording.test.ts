@@ -1,11 +1,11 @@
 // @vitest-environment node
 // Recordings of tests of other Raft implementations, as the window reads them.
 import { afterEach, expect, test } from 'vitest';
-import { drawSpaceTime } from '../../../../engine/analysis/diagram/space-time.ts';
-import { updateCall } from '../../../../engine/analysis/model/call.ts';
-import { episodesOf } from '../../../../engine/analysis/timeline/episodes.ts';
-import { linkTroublesIn } from '../../../../engine/analysis/timeline/link-faults.ts';
-import { messagesIn } from '../../../../engine/analysis/timeline/messages.ts';
+import { drawSpaceTime } from '../../../../src/analysis/diagram/space-time.ts';
+import { updateCall } from '../../../../src/analysis/model/call.ts';
+import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
+import { linkTroublesIn } from '../../../../src/analysis/timeline/link-faults.ts';
+import { messagesIn } from '../../../../src/analysis/timeline/messages.ts';
 import { firstConflict } from '../../../../src/renderer/features/log/log-focus.ts';
 import { logsOf } from '../../../../src/renderer/features/log/node-logs.ts';
 import { matches, NO_FILTER } from '../../../../src/renderer/features/messages/call-filter.ts';

@@ -2,8 +2,8 @@
 // Files that people open: our own, other people's, those that are no recording, and logs put together by `cat`.
 import { gzipSync } from 'node:zlib';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import type { FailoverGap } from '../../../../engine/analysis/model/cluster-view.ts';
-import { episodesOf } from '../../../../engine/analysis/timeline/episodes.ts';
+import type { FailoverGap } from '../../../../src/analysis/model/cluster-view.ts';
+import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
 import { rowsOf } from '../../../../src/renderer/features/events/event-rows.ts';
 import { nameNodes, nodeName } from '../../../../src/renderer/model/text/appearance.ts';
 import { ClusterFeed } from '../../../../src/renderer/store/cluster-store.ts';

@@ -1,9 +1,9 @@
 // @vitest-environment node
 // One cursor for every view: the past is shown while the cluster goes on, and live is where it was left.
 import { expect, test } from 'vitest';
-import type { ClusterItem, ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { TapeWriter } from '../../../../engine/analysis/recording/writer.ts';
-import { OutlineBuilder } from '../../../../engine/analysis/timeline/outline.ts';
+import type { ClusterItem, ClusterView, NodeView } from '../../../../src/analysis/model/cluster-view.ts';
+import { TapeWriter } from '../../../../src/analysis/recording/writer.ts';
+import { OutlineBuilder } from '../../../../src/analysis/timeline/outline.ts';
 import { ClusterFeed } from '../../../../src/renderer/store/cluster-store.ts';
 import { TapeCursor } from '../../../../src/renderer/store/tape-cursor.ts';
 import { HandTurnedHost, settled } from '../hand-turned-host.ts';

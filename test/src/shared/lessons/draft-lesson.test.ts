@@ -1,8 +1,8 @@
 // What was typed becomes a lesson that makes sense, and that speaks of roles instead of the nodes that had them.
 import { expect, it } from 'vitest';
-import { initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
 import type { LinkFault } from '../../../../engine/protocol/control/faults.ts';
 import type { ProcessState } from '../../../../engine/protocol/control/process-view.ts';
+import { initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { draftLesson, type TypedLine } from '../../../../src/shared/lessons/draft-lesson.ts';
 import type { Lesson } from '../../../../src/shared/lessons/lesson.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';

@@ -1,7 +1,7 @@
 // What comes of each step, on a cluster that does what the test says.
 import { expect, it } from 'vitest';
-import type { ClusterItem, ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
+import type { ClusterItem, ClusterView } from '../../../../src/analysis/model/cluster-view.ts';
+import { initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import {
   type LessonCluster,

@@ -1,6 +1,6 @@
 // Expectations in step mode, on a fixed cluster view, and the validation of sandbox lessons.
 import { expect, it } from 'vitest';
-import { initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
+import { initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { type Outcome, runLesson } from '../../../../src/shared/lessons/run-lesson.ts';
 import { sampleProcess, sampleStatus } from '../../backend/sample-values.ts';

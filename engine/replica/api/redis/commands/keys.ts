@@ -1,9 +1,9 @@
 // Redis's commands about keys, such as DEL, KEYS and EXPIRE, as operations of the state machine.
 
+import type { Keyspace } from '../../../../kv/keyspace.ts';
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import { Glob } from '../../../../protocol/bytes/glob.ts';
 import type { OperationResult } from '../../../../protocol/operations/command.ts';
-import type { Keyspace } from '../../../kv/keyspace.ts';
 import { NO_SUCH_DATABASE, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
 import { unexpected } from '../key-command.ts';
 import { parseInt64 } from '../numbers.ts';

@@ -2,10 +2,10 @@
 // remember it, and any node of the cluster can go on. The cursor also names the hash seed. If that is another one, the scan
 // starts again from the beginning: keys may come twice, which Redis allows, but none is missed.
 
+import type { Keyspace } from '../../../../kv/keyspace.ts';
+import { hashSeedTag } from '../../../../kv/records/key-index.ts';
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import { Glob } from '../../../../protocol/bytes/glob.ts';
-import type { Keyspace } from '../../../kv/keyspace.ts';
-import { hashSeedTag } from '../../../kv/records/key-index.ts';
 import { NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
 import { parseWhole } from '../numbers.ts';
 import * as resp from '../reply.ts';

@@ -1,5 +1,6 @@
 // Redis's commands about strings, such as SET and INCR, as operations of the state machine.
 
+import { isDecimal } from '../../../../kv/decimal.ts';
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import {
   type Expiry,
@@ -13,7 +14,6 @@ import {
   parseSetOptions,
   type RedisSetOptions,
 } from '../../../../protocol/redis/set-options.ts';
-import { isDecimal } from '../../../kv/decimal.ts';
 import { NOT_FLOAT, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
 import { unexpected } from '../key-command.ts';
 import { parseInt64, parseWhole } from '../numbers.ts';

@@ -1,6 +1,7 @@
 // MULTI, EXEC, DISCARD, WATCH. The queued commands become one log entry, which is applied only if the watched keys still
 // have the revisions that they had at WATCH.
 
+import type { Keyspace } from '../../../../kv/keyspace.ts';
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import {
   type CommandResult,
@@ -11,7 +12,6 @@ import {
   type ReadOperation,
 } from '../../../../protocol/operations/command.ts';
 import { refusalOfWrite } from '../../../../protocol/operations/write-limits.ts';
-import type { Keyspace } from '../../../kv/keyspace.ts';
 import { ANY_REPLY_BYTES, replyBytesOf } from '../../../requests/reply-size.ts';
 import { replyOf } from '../key-command.ts';
 import { array, error, nullArray, OK } from '../reply.ts';

@@ -1,15 +1,15 @@
 // Watches over a real keyspace; only the connections are the test's.
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
+import type { ChangeHistory } from '../../../../../engine/kv/change-history.ts';
+import { Keyspace } from '../../../../../engine/kv/keyspace.ts';
 import { parseRequest } from '../../../../../engine/protocol/json-lines/request.ts';
 import type { Command, Proposal } from '../../../../../engine/protocol/operations/command.ts';
 import { encodeProposal } from '../../../../../engine/protocol/operations/command-codec.ts';
 import { Watches } from '../../../../../engine/replica/api/json-lines/watches.ts';
-import type { ChangeHistory } from '../../../../../engine/replica/kv/change-history.ts';
-import { Keyspace } from '../../../../../engine/replica/kv/keyspace.ts';
 import { property } from '../../../../support/property.ts';
-import { log } from '../../kv/arbitrary-log.ts';
-import { Machine, recordsOf, stateOf } from '../../kv/machine.ts';
+import { log } from '../../../kv/arbitrary-log.ts';
+import { Machine, recordsOf, stateOf } from '../../../kv/machine.ts';
 
 interface Line {
   watch?: string | number;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { KEY_COMMANDS } from '../../../../../engine/replica/api/redis/commands/keys.ts';
 import type { ReadCommand, RespSession } from '../../../../../engine/replica/api/redis/session.ts';
-import { Machine } from '../../kv/machine.ts';
+import { Machine } from '../../../kv/machine.ts';
 
 it('KEYS gives up before a leader has been silent for too long', () => {
   const machine = new Machine();

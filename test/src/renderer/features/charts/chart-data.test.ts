@@ -2,8 +2,8 @@
 
 // Rows and marks of the charts: ordered by time, gaps where there is nothing, marks for what happened.
 import { expect, test } from 'vitest';
-import type { FeedItem, RateSample } from '../../../../../engine/analysis/model/cluster-view.ts';
 import { TIMING_RESTART } from '../../../../../engine/protocol/control/process-view.ts';
+import type { FeedItem, RateSample } from '../../../../../src/analysis/model/cluster-view.ts';
 import {
   type ChartRow,
   chartRows,

@@ -2,7 +2,7 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test, vi } from 'vitest';
-import { TapeWriter } from '../../../../../engine/analysis/recording/writer.ts';
+import { TapeWriter } from '../../../../../src/analysis/recording/writer.ts';
 import { KeysPanel } from '../../../../../src/renderer/features/keys/keys-panel.tsx';
 import {
   createInterfaceStore,

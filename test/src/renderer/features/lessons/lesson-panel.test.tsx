@@ -6,8 +6,8 @@ import type {
   LessonPrompt,
   LessonStop,
   LessonView,
-} from '../../../../../engine/analysis/model/lesson-view.ts';
-import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
+} from '../../../../../src/analysis/model/lesson-view.ts';
+import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { App } from '../../../../../src/renderer/app.tsx';
 import { motionStore } from '../../../../../src/renderer/store/motion-store.ts';
 import { notices, openPanel } from '../../open-panel.tsx';

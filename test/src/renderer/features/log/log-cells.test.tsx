@@ -2,7 +2,7 @@
 import { act, fireEvent, screen } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
-import { OutlineBuilder } from '../../../../../engine/analysis/timeline/outline.ts';
+import { OutlineBuilder } from '../../../../../src/analysis/timeline/outline.ts';
 import { LogCells } from '../../../../../src/renderer/features/log/log-cells.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { openPanel } from '../../open-panel.tsx';

@@ -1,9 +1,9 @@
 // @vitest-environment node
 // Whose log holds what, and what is said of it.
 import { expect, test } from 'vitest';
-import type { ClusterItem } from '../../../../../engine/analysis/model/cluster-view.ts';
 import type { RaftStatus } from '../../../../../engine/protocol/control/node-status.ts';
 import { WIPED } from '../../../../../engine/protocol/control/process-view.ts';
+import type { ClusterItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import {
   entryWords,
   logsOf,

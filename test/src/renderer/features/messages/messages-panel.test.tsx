@@ -2,8 +2,8 @@
 import { act, fireEvent, screen } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
-import type { ClusterItem } from '../../../../../engine/analysis/model/cluster-view.ts';
 import type { RecordedMessage } from '../../../../../engine/protocol/control/recorded-message.ts';
+import type { ClusterItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import { MessagesPanel } from '../../../../../src/renderer/features/messages/messages-panel.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { openRecording } from '../../../../../src/renderer/store/recording.ts';

@@ -1,7 +1,7 @@
 // @vitest-environment node
 // Which moments the diagram of the messages shows by itself, and where one gets by hand.
 import { expect, test } from 'vitest';
-import type { Outline, OutlineSpan } from '../../../../../engine/analysis/timeline/outline.ts';
+import type { Outline, OutlineSpan } from '../../../../../src/analysis/timeline/outline.ts';
 import {
   automaticRange,
   movedRange,

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { drawElection } from '../../../../../engine/analysis/diagram/election-diagram.ts';
-import type { FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
+import { drawElection } from '../../../../../src/analysis/diagram/election-diagram.ts';
+import type { FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import { electionContent } from '../../../../../src/renderer/features/results/election-messages.ts';
 import {
   firstCommitAt,
   recordedElection,
 } from '../../../../../src/renderer/features/results/election-steps.ts';
-import { recordedFeed } from '../../../../engine/analysis/recorded-feed.ts';
-import { splitVote } from '../../../../engine/analysis/split-vote.ts';
+import { recordedFeed } from '../../../analysis/recorded-feed.ts';
+import { splitVote } from '../../../analysis/split-vote.ts';
 import { failoverOf, START } from '../../sample-view.ts';
 
 const item = (ms: number, nodeId: number, event: object) =>

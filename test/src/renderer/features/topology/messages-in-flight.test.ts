@@ -1,7 +1,7 @@
 // @vitest-environment node
 // Messages stand where they were, long enough to be read.
 import { expect, test } from 'vitest';
-import type { TapeMessage } from '../../../../../engine/analysis/timeline/messages.ts';
+import type { TapeMessage } from '../../../../../src/analysis/timeline/messages.ts';
 import {
   consistentWithCards,
   messagesUnderWay,

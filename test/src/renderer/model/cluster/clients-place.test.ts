@@ -1,6 +1,6 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
-import { IDLE_WORKLOAD } from '../../../../../engine/analysis/reducer/reduce.ts';
+import { IDLE_WORKLOAD } from '../../../../../src/analysis/reducer/reduce.ts';
 import { clientRouteOf, placeClients } from '../../../../../src/renderer/model/cluster/clients-place.ts';
 import { layoutTopology, overlaps } from '../../../../../src/renderer/model/cluster/topology-layout.ts';
 import { killed, viewAfter } from '../../sample-view.ts';

@@ -2,10 +2,10 @@
 // Health in words: what the top bar says, and that it never says more than the nodes did.
 
 import { expect, test } from 'vitest';
-import type { NodeView } from '../../../../../engine/analysis/model/cluster-view.ts';
-import { currentLeader } from '../../../../../engine/analysis/model/membership.ts';
-import type { OutlineMark } from '../../../../../engine/analysis/timeline/outline.ts';
 import type { NodeStatus } from '../../../../../engine/protocol/control/node-status.ts';
+import type { NodeView } from '../../../../../src/analysis/model/cluster-view.ts';
+import { currentLeader } from '../../../../../src/analysis/model/membership.ts';
+import type { OutlineMark } from '../../../../../src/analysis/timeline/outline.ts';
 import { faultsInForce } from '../../../../../src/renderer/model/cluster/active-faults.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
 import { killed, processOf, progressOf, START, statusItem, viewAfter } from '../../sample-view.ts';

@@ -1,8 +1,8 @@
 // @vitest-environment node
 // A link's state from the faults that both of its ends have, each seen from its own side.
 import { expect, test } from 'vitest';
-import type { ClusterItem, NodeView } from '../../../../../engine/analysis/model/cluster-view.ts';
 import type { LinkFault } from '../../../../../engine/protocol/control/faults.ts';
+import type { ClusterItem, NodeView } from '../../../../../src/analysis/model/cluster-view.ts';
 import {
   linkCondition,
   linkFaultsInWords,

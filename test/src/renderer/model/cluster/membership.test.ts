@@ -2,9 +2,9 @@
 // What is said about members: the majority in words, catching up, removal, and the events of a change.
 
 import { expect, test } from 'vitest';
-import type { ClusterItem } from '../../../../../engine/analysis/model/cluster-view.ts';
-import { nextNodeId } from '../../../../../engine/analysis/model/membership.ts';
-import { quorumState } from '../../../../../engine/analysis/model/quorum.ts';
+import type { ClusterItem } from '../../../../../src/analysis/model/cluster-view.ts';
+import { nextNodeId } from '../../../../../src/analysis/model/membership.ts';
+import { quorumState } from '../../../../../src/analysis/model/quorum.ts';
 import {
   badgeOf,
   catchUpOf,

@@ -1,11 +1,11 @@
 // Whom the cluster follows, and who sees it differently, from what members that can be reached say.
 
 import { expect, test } from 'vitest';
-import type { ClusterView } from '../../../../../engine/analysis/model/cluster-view.ts';
-import { otherLeaderOf } from '../../../../../engine/analysis/model/disagreement.ts';
-import { leaderOf } from '../../../../../engine/analysis/model/leader.ts';
-import { followedLeader } from '../../../../../engine/analysis/model/membership.ts';
-import { spareVoters } from '../../../../../engine/analysis/model/quorum.ts';
+import type { ClusterView } from '../../../../../src/analysis/model/cluster-view.ts';
+import { otherLeaderOf } from '../../../../../src/analysis/model/disagreement.ts';
+import { leaderOf } from '../../../../../src/analysis/model/leader.ts';
+import { followedLeader } from '../../../../../src/analysis/model/membership.ts';
+import { spareVoters } from '../../../../../src/analysis/model/quorum.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
 import { processOf, statusItem, viewAfter } from '../../sample-view.ts';
 

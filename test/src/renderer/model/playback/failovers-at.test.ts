@@ -1,6 +1,6 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
-import type { OutlineGap, OutlineSpan } from '../../../../../engine/analysis/timeline/outline.ts';
+import type { OutlineGap, OutlineSpan } from '../../../../../src/analysis/timeline/outline.ts';
 import { beginOf, failoversAt } from '../../../../../src/renderer/model/playback/failovers-at.ts';
 
 const failover = { fromLeader: 2, fromTerm: 3 } as OutlineGap['failover'];

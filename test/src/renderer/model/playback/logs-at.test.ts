@@ -1,6 +1,6 @@
 // The cells of a failover that is shown slowly: how far the logs were, and of which terms.
 import { expect, test } from 'vitest';
-import type { ClusterItem, NodeView } from '../../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterItem, NodeView } from '../../../../../src/analysis/model/cluster-view.ts';
 import { nodesAt } from '../../../../../src/renderer/model/playback/logs-at.ts';
 import { killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 

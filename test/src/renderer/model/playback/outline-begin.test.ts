@@ -1,7 +1,7 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
-import { delayMsMax, linkTroublesIn } from '../../../../../engine/analysis/timeline/link-faults.ts';
-import { OutlineBuilder } from '../../../../../engine/analysis/timeline/outline.ts';
+import { delayMsMax, linkTroublesIn } from '../../../../../src/analysis/timeline/link-faults.ts';
+import { OutlineBuilder } from '../../../../../src/analysis/timeline/outline.ts';
 import { START, statusItem, viewAfter } from '../../sample-view.ts';
 
 test('a link that was slowed before the tape begins is known to be slow', () => {

@@ -1,6 +1,6 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
-import { OutlineBuilder } from '../../../../../engine/analysis/timeline/outline.ts';
+import { OutlineBuilder } from '../../../../../src/analysis/timeline/outline.ts';
 import { failoverOf, killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 
 test('the lane of a removed node ends when its process does, and begins anew with another of that number', () => {

@@ -1,7 +1,7 @@
 // @vitest-environment node
 // The feed's sentences: plain words, the rule beside them, and nothing left of the machine's names.
 import { expect, test } from 'vitest';
-import type { FeedEvent, FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
+import type { FeedEvent, FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import { isEcho, sentenceOf, withoutFileOffsets } from '../../../../../src/renderer/model/text/events.ts';
 import { failoverOf, killed, START } from '../../sample-view.ts';
 

@@ -1,7 +1,7 @@
 // Holds what the rows of Events and the cards of Why? claim against the events themselves, read without any episodes.
 
-import type { FeedEvent, FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
-import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
+import type { FeedEvent, FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
+import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
 

@@ -7,7 +7,7 @@ import { RULE_TEXTS, ruleLabel } from '../../../../../src/renderer/model/why/rul
 
 const engine = join(import.meta.dirname, '../../../../../engine');
 /** Where events are made. */
-const FOLDERS = ['raft', 'replica', 'node'];
+const FOLDERS = ['raft', 'storage', 'kv', 'replica', 'node'];
 
 function citedRules(): readonly string[] {
   const sources = FOLDERS.flatMap((folder) =>

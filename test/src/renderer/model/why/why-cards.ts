@@ -1,7 +1,7 @@
 // Events as a feed has them, and the card of "Why?" that they lead to.
 
-import type { FeedEvent, FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
-import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
+import type { FeedEvent, FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
+import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
 import { describeObstacle } from '../../../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';

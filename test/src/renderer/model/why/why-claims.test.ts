@@ -1,13 +1,13 @@
 // What Events and Why? say of simulated runs, in which faults overlap far more than anybody makes them by hand.
 // `npm run explore -- why` reads the cards of new seeds.
 import { expect, test } from 'vitest';
-import { FEED_MAX, type FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
-import { Playback } from '../../../../../engine/analysis/playback/playback.ts';
-import { readTape } from '../../../../../engine/analysis/recording/reader.ts';
-import { episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
+import { FEED_MAX, type FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
+import { Playback } from '../../../../../src/analysis/playback/playback.ts';
+import { readTape } from '../../../../../src/analysis/recording/reader.ts';
+import { episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
-import { importUnpatched } from '../../../../engine/harness/simulator/patched-engine.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../../support/randomised.ts';
+import { importUnpatched } from '../../../harness/simulator/patched-engine.ts';
 import { falseClaims } from './false-claims.ts';
 import { contradictions, electionLines } from './trace-claims.ts';
 import { CALM } from './why-cards.ts';

@@ -1,12 +1,12 @@
 // @vitest-environment node
 // A card does not offer a node as one that might have won when something else than its log kept it from that.
 import { expect, test } from 'vitest';
-import type { FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
 import {
   type LinkEffect,
   NAMED_DISK_FAULTS,
   type NodeFaults,
 } from '../../../../../engine/protocol/control/faults.ts';
+import type { FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import { asks, cardOf, died, elected, happened, runs } from './why-cards.ts';
 
 test('a node whose disk hangs, with an alarm or before it, could not have led, nor one that died after its answer', () => {

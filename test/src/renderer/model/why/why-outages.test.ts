@@ -1,12 +1,12 @@
 // @vitest-environment node
 // What the cards say of nodes that go, come back and join.
 import { expect, test } from 'vitest';
-import type { FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
-import { trimFeed } from '../../../../../engine/analysis/reducer/trim-feed.ts';
-import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
+import type { FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
+import { trimFeed } from '../../../../../src/analysis/reducer/trim-feed.ts';
+import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
-import { recordedFeed } from '../../../../engine/analysis/recorded-feed.ts';
+import { recordedFeed } from '../../../analysis/recorded-feed.ts';
 import { killed, processOf } from '../../sample-view.ts';
 import { asks, CALM, cardOf, died, elected, happened, runs } from './why-cards.ts';
 

@@ -1,7 +1,7 @@
 // @vitest-environment node
 // Elections that are easily told wrongly: overtaken by the next term, after a failed hand-over, among logs of three lengths.
 import { expect, test } from 'vitest';
-import { episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
+import { episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
 import { asks, cardOf, died, happened, runs } from './why-cards.ts';
 

@@ -2,16 +2,16 @@
 // Answers to questions about what real clusters did: true in this case, with its figures.
 
 import { expect, test } from 'vitest';
-import type { FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
-import { trimFeed } from '../../../../../engine/analysis/reducer/trim-feed.ts';
-import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
 import { NAMED_DISK_FAULTS, type NodeFaults } from '../../../../../engine/protocol/control/faults.ts';
+import type { FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
+import { trimFeed } from '../../../../../src/analysis/reducer/trim-feed.ts';
+import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { markStyle } from '../../../../../src/renderer/features/timeline/mark-text.ts';
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
 import { describeObstacle } from '../../../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
 import type { Explanation } from '../../../../../src/renderer/model/why/explanation.ts';
-import { recordedFeed } from '../../../../engine/analysis/recorded-feed.ts';
+import { recordedFeed } from '../../../analysis/recorded-feed.ts';
 import { killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 import { asks, CALM, cardOf, died, elected, happened } from './why-cards.ts';
 

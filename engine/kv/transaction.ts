@@ -1,0 +1,196 @@
+// A transaction is one entry: conditions, and two lists of operations, of which one is carried out.
+import { JSON_NUMBER } from '../protocol/bytes/json-text.ts';
+import type {
+  FailedResult,
+  Guard,
+  Operation,
+  OperationResult,
+  ReadOperation,
+  Relation,
+  Transaction,
+} from '../protocol/operations/command.ts';
+import { ValueKind } from '../protocol/operations/command.ts';
+import { equals, execute } from './operations.ts';
+import { executeRead } from './read-operations.ts';
+import type { KeyRecord } from './records/key-record.ts';
+import type { KeyStore } from './records/key-store.ts';
+import { compareBytes } from './records/sorted-tree.ts';
+import { resultBytes } from './result-bytes.ts';
+
+export type TransactionResult =
+  | { type: 'txn'; succeeded: boolean; results: readonly OperationResult[]; revision: number }
+  | FailedResult;
+
+/** Returns whether a condition on a value holds for the stored record. */
+export type ValueComparison = (
+  record: KeyRecord | undefined,
+  guard: Extract<Guard, { type: 'value' }>,
+) => boolean;
+
+function tooLarge(message: string): FailedResult {
+  return { type: 'failed', code: 'TOO_LARGE', reason: 'transactionTooLarge', message };
+}
+
+/** Collects the results of one transaction, as long as they fit one reply and the work is bounded. */
+class Results {
+  readonly list: OperationResult[] = [];
+  readonly #store: KeyStore;
+  readonly workBytesMax: number;
+  #bytesLeft: number;
+
+  constructor(store: KeyStore) {
+    this.#store = store;
+    this.#bytesLeft = store.limits.replyBytesMax;
+    this.workBytesMax = store.workBytes + store.limits.workBytesMax;
+  }
+
+  /** What is over its limit; null when nothing is. */
+  get excess(): FailedResult | null {
+    const { replyBytesMax, workBytesMax } = this.#store.limits;
+    if (this.#bytesLeft < 0) {
+      return tooLarge(
+        `the reply is over the limit of ${replyBytesMax} bytes (keys and values), so nothing was applied; read fewer keys per request`,
+      );
+    }
+    if (this.#store.workBytes <= this.workBytesMax) return null;
+    return tooLarge(
+      `the data that the transaction reads and writes is over the limit of ${workBytesMax} bytes, so nothing was applied; split the transaction`,
+    );
+  }
+
+  /** Runs the operation and returns its result; null when there is an `excess`. */
+  add<Type extends Operation>(
+    operation: Type,
+    run: (store: KeyStore, operation: Type) => OperationResult,
+  ): OperationResult | null {
+    // The only operation that reads several values, so their size is checked before they are read.
+    if (operation.type === 'getMany' && this.#valueBytes(operation.keys) > this.#bytesLeft) {
+      this.#bytesLeft = -1;
+      return null;
+    }
+    const result = run(this.#store, operation);
+    this.#bytesLeft -= resultBytes(result);
+    this.list.push(result);
+    return this.excess === null ? result : null;
+  }
+
+  #valueBytes(keys: readonly string[]): number {
+    return keys.reduce((sum, key) => sum + (this.#store.factsOf(key)?.valueBytes ?? 0), 0);
+  }
+}
+
+/** Reads the present state without an entry. The reply has the same limit as that of a transaction. */
+export function readTogether(
+  store: KeyStore,
+  operations: readonly ReadOperation[],
+): readonly OperationResult[] | FailedResult {
+  const results = new Results(store);
+  for (const operation of operations) {
+    if (results.add(operation, executeRead) === null) break;
+  }
+  return results.excess ?? results.list;
+}
+
+/**
+ * Applies the transaction of the entry at `index`. When an operation fails: with `abort` all others are undone, with
+ * `continue` they are carried out all the same, as in Redis. [K9]
+ */
+export function executeTransaction(
+  store: KeyStore,
+  index: number,
+  { compare, success, failure, onFailure }: Transaction,
+  compareValue: ValueComparison = valueHolds,
+): TransactionResult {
+  const results = new Results(store);
+  const succeeded = compare.every((guard) => results.excess === null && holds(store, guard, compareValue));
+  const operations = succeeded ? success : failure;
+  let failed = results.excess;
+  if (failed !== null) return failed;
+  const before = store.changesTotal;
+  const isDone = store.atomically(results.workBytesMax, () => {
+    for (const [at, operation] of operations.entries()) {
+      const result = results.add(operation, () => execute(store, index, operation));
+      if (result === null) {
+        failed = results.excess;
+        return false;
+      }
+      if (result.type !== 'failed' || onFailure === 'continue') continue;
+      const message = `operation ${at} (${operation.type}): ${result.message}; the transaction was not applied`;
+      failed = { ...result, message, operation: at };
+      return false;
+    }
+    return true;
+  });
+  failed ??= isDone ? null : results.excess;
+  if (failed !== null) return failed;
+  return {
+    type: 'txn',
+    succeeded,
+    results: results.list,
+    revision: store.changesTotal === before ? 0 : index,
+  };
+}
+
+function holds(store: KeyStore, guard: Guard, compareValue: ValueComparison): boolean {
+  switch (guard.type) {
+    case 'exists':
+      return (store.factsOf(guard.key) !== undefined) === guard.exists;
+    case 'revision': {
+      const revision = store.factsOf(guard.key)?.revision ?? 0;
+      return relates(Math.sign(revision - guard.revision), guard.relation);
+    }
+    case 'value':
+      return compareValue(store.find(guard.key), guard);
+  }
+}
+
+/** `order`: below 0 when the left side is less, above 0 when it is greater. */
+export function relates(order: number, relation: Relation): boolean {
+  switch (relation) {
+    case '=':
+      return order === 0;
+    case '!=':
+      return order !== 0;
+    case '<':
+      return order < 0;
+    case '>':
+      return order > 0;
+  }
+}
+
+function valueHolds(record: KeyRecord | undefined, guard: Extract<Guard, { type: 'value' }>): boolean {
+  const { relation, value } = guard;
+  // A stored text counts too: Redis clients and the console store their numbers as text.
+  const isNumeric = value?.kind === ValueKind.json && isNumber(value.value);
+  if (isNumeric && record !== undefined && isNumber(record.value))
+    return relates(numericOrder(record.value, value.value), relation);
+  if (relation === '=') return equals(record, value);
+  if (relation === '!=') return !equals(record, value);
+  return record !== undefined && value !== null && relates(compareBytes(record.value, value.value), relation);
+}
+
+/** Longer ones compare as bytes: some MiB of digits would keep every node from its heartbeats. */
+const NUMBER_CHARACTERS_MAX = 1000;
+
+function isNumber(text: string): boolean {
+  return text.length <= NUMBER_CHARACTERS_MAX && JSON_NUMBER.test(text);
+}
+
+/** A number of JSON as `sign` times 0.`digits` times 10^`exponent`, without zeros at either end of the digits. */
+function normalised(text: string): { sign: number; digits: string; exponent: number } {
+  const [mantissa = '', power = '0'] = text.toLowerCase().split('e');
+  const [whole = '', fraction = ''] = mantissa.replace('-', '').split('.');
+  const all = whole + fraction;
+  const first = all.search(/[1-9]/);
+  if (first < 0) return { sign: 0, digits: '', exponent: 0 };
+  let end = all.length;
+  while (all[end - 1] === '0') end--;
+  const exponent = whole.length - first + Number(power);
+  return { sign: text.startsWith('-') ? -1 : 1, digits: all.slice(first, end), exponent };
+}
+
+/** Exactly, by their digits: doubles would round. */
+function numericOrder(left: string, right: string): number {
+  const [a, b] = [normalised(left), normalised(right)];
+  return a.sign - b.sign || a.sign * (a.exponent - b.exponent || compareBytes(a.digits, b.digits));
+}

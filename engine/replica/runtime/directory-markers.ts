@@ -1,0 +1,26 @@
+// The small files that identify a node's data directory. Injected disk faults do not affect them.
+
+export interface NodeOwner {
+  clusterId: string;
+  nodeId: number;
+  /** See replica/runtime/cluster-origin.ts. Absent while it is not known. */
+  origin?: number;
+  /** The peers that have told the same origin. */
+  met?: readonly number[];
+  /** As this node was told. Empty for one that joined. */
+  founders: readonly number[];
+  /** Of a cluster that this node began alone: the voters that it last knew to be committed, once there were others. */
+  grownTo?: readonly number[];
+  /** How long the promises of its last run held that lease reads rest on; 0 without lease reads. [R6] */
+  promiseMs: number;
+  /** By how much the machine's clock was ahead of the cluster's time; absent where it never was. [K7] */
+  clockAheadMs?: number;
+}
+
+export interface DirectoryMarkers {
+  /** Returns null if the directory has no owner yet, or if the record is damaged. */
+  readOwner(): NodeOwner | null;
+  /** Replaces the record atomically. It is durable when this returns. */
+  writeOwner(owner: NodeOwner): void;
+  fileNames(): string[];
+}

@@ -1,0 +1,77 @@
+// Opens the log and the snapshots in a node's folder, on a file system into which faults can be injected.
+
+import type { Keyspace } from '../../kv/keyspace.ts';
+import type { DiskFault } from '../../protocol/control/faults.ts';
+import { createFaultyFileSystem, type FaultyFileSystem } from '../../storage/files/faulty-file-system.ts';
+import { forgetLoss } from '../../storage/log/memory-mark.ts';
+import { openStorage } from '../../storage/open-storage.ts';
+import type { SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
+import type { LogStore, LogStoreError, Recovered } from '../../storage/types.ts';
+import { readKeyspace } from '../driver/snapshot-receiver.ts';
+import { refuseForeignSnapshot } from './cluster-origin.ts';
+import type { LostFile, NodePlatform } from './node-platform.ts';
+
+export interface NodeDisk extends Pick<FaultyFileSystem, 'injectedDamage' | 'injectedPlaces'> {
+  store: LogStore;
+  snapshots: SnapshotStore;
+  recovered: Recovered;
+  /** To be called when a node that had lost its data has caught up. */
+  forgetLoss(): void;
+  /** Replaces all disk faults. */
+  setFaults(faults: readonly DiskFault[]): void;
+  /** Removes or damages what was not synced, and tells what it did. The process must end right after. */
+  powerCut(seed: number | null): Promise<string>;
+  close(): Promise<void>;
+}
+
+export interface NodeDiskOptions {
+  folder: string;
+  /** See NodeConfig.wasMember. */
+  wasMember: boolean;
+  segmentBytes: number;
+  /** Is filled from the newest snapshot that is not damaged. */
+  keyspace: Keyspace;
+  /** The log has failed and cannot be used any more. Nothing after the failure was acknowledged. */
+  onFatal: (error: LogStoreError) => void;
+  /** An open log file was deleted or replaced, so later writes would not survive a restart. [W16] */
+  onFileLost: (file: LostFile) => void;
+  /** Called also when a fault ends by itself. */
+  onFaultsChanged: (faults: readonly DiskFault[]) => void;
+}
+
+export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOptions): Promise<NodeDisk> {
+  const { folder, wasMember, segmentBytes, keyspace, onFatal, onFaultsChanged } = options;
+  const { clock, markers } = platform;
+  const directory = platform.openDirectory();
+  const fs = createFaultyFileSystem(directory.fs, { clock, onFaultsChanged });
+  const { log, snapshots, recovered } = await openStorage({
+    fs,
+    folder,
+    wasMember,
+    segmentBytes,
+    clock,
+    onFatal,
+    load: async ({ name }, reader) => {
+      const state = await readKeyspace(reader);
+      // Before the log is opened, which would give way to the snapshot.
+      refuseForeignSnapshot(markers, directory.pathOf(name), state.origin);
+      keyspace.restore(state);
+    },
+    reset: () => keyspace.reset(),
+  });
+  const stopWatch = directory.watchOpenFiles(options.onFileLost);
+  return {
+    store: log,
+    snapshots,
+    recovered,
+    forgetLoss: () => void forgetLoss(fs, folder),
+    setFaults: (faults) => fs.setFaults(faults),
+    injectedDamage: () => fs.injectedDamage(),
+    injectedPlaces: () => fs.injectedPlaces(),
+    powerCut: async (seed) => JSON.stringify(await fs.powerCut(seed)),
+    close: () => {
+      stopWatch();
+      return log.close();
+    },
+  };
+}

@@ -1,0 +1,73 @@
+// Keeps a copy of the empty batch with which a log was closed, in a file of its own. That batch proves those before it, but it
+// lies in the same block of the disk as they do: when the block is lost, the log would just seem to end earlier. [W8]
+import { readU32, writeU32 } from '../../protocol/bytes/little-endian.ts';
+import { type FileSystem, FileSystemError, joinPath, removeIfThere } from '../files/file-system.ts';
+import {
+  BATCH_HEAD_BYTES,
+  type BatchHead,
+  readBatchHead,
+  sameBytes,
+  writeBatchHead,
+} from './segment-format.ts';
+
+export const CLOSING_MARK_NAME = 'closing-mark';
+const FILE_BYTES = BATCH_HEAD_BYTES + 4;
+
+export interface ClosingMark {
+  head: BatchHead;
+  /** In its segment. */
+  offsetBytes: number;
+}
+
+/** The batch must be durable. When the disk fails, there is no copy, as after a crash. */
+export async function saveClosingMark(fs: FileSystem, folder: string, mark: ClosingMark): Promise<void> {
+  const bytes = new Uint8Array(FILE_BYTES);
+  writeBatchHead(bytes, 0, mark.head);
+  writeU32(bytes, BATCH_HEAD_BYTES, mark.offsetBytes);
+  const path = joinPath(folder, CLOSING_MARK_NAME);
+  try {
+    await removeIfThere(fs, path);
+    const handle = await fs.open(path, 'create');
+    try {
+      await handle.write(bytes, 0);
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
+    await fs.syncFolder(folder);
+  } catch (error) {
+    if (!(error instanceof FileSystemError)) throw error;
+  }
+}
+
+/** Null when it is not whole. What it proves stays true when the log goes on, so it is never removed. */
+export async function readClosingMark(fs: FileSystem, folder: string): Promise<ClosingMark | null> {
+  const bytes = new Uint8Array(FILE_BYTES);
+  const handle = await fs.open(joinPath(folder, CLOSING_MARK_NAME), 'read');
+  try {
+    await handle.read(bytes, 0);
+  } finally {
+    await handle.close();
+  }
+  const head = readBatchHead(bytes, 0);
+  return head === null ? null : { head, offsetBytes: readU32(bytes, BATCH_HEAD_BYTES) };
+}
+
+/** How far a segment is whole: up to this batch, which ends at `endBytes`. `logId` null: unknown. */
+interface WholePart {
+  logId: Uint8Array | null;
+  sequence: number;
+  lastBatch: number;
+  endBytes: number;
+}
+
+/** Puts the mark back into the bytes of its segment, if batches before it are missing. True when they are. */
+export function restoreClosingMark(mark: ClosingMark | null, bytes: Uint8Array, whole: WholePart): boolean {
+  if (mark === null) return false;
+  const { head, offsetBytes } = mark;
+  const isIts = head.segmentSequence === whole.sequence && sameBytes(head.logId, whole.logId ?? head.logId);
+  const fits = whole.endBytes <= offsetBytes && offsetBytes + BATCH_HEAD_BYTES <= bytes.length;
+  if (!isIts || !fits || head.batchSequence <= whole.lastBatch + 1) return false;
+  if (readBatchHead(bytes, offsetBytes) === null) writeBatchHead(bytes, offsetBytes, head);
+  return true;
+}

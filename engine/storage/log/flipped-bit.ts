@@ -1,0 +1,30 @@
+// Locates a single flipped bit in a frame from its CRC.
+import { crc32 } from '../../protocol/bytes/crc32.ts';
+import { readU32 } from '../../protocol/bytes/little-endian.ts';
+import { FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
+
+const POLYNOMIAL = 0xedb88320;
+/** Other damage matches a single bit with a probability of bits / 2^32, which is about 0.01% at this size. */
+const SEARCHED_BYTES_MAX = 64 * 1024;
+
+/** Returns the position, in bits, of the only bit whose inversion makes the frame at the start of `bytes` valid. */
+export function findFlippedBit(bytes: Uint8Array): number | null {
+  if (bytes.length < FRAME_HEADER_BYTES) return null;
+  const syndromeOf = (end: number): number | null =>
+    end < FRAME_HEADER_BYTES || end > Math.min(bytes.length, SEARCHED_BYTES_MAX)
+      ? null
+      : crc32(bytes, 8, end) ^ readU32(bytes, 4);
+  const length = readU32(bytes, 0);
+  const syndrome = syndromeOf(length);
+  const matches: number[] = [];
+  for (let bit = 0; bit < 32; bit++) {
+    if (syndromeOf(length ^ (1 << bit)) === 0) matches.push(bit);
+    if (syndrome === 1 << bit) matches.push(32 + bit);
+  }
+  // A CRC is linear: the effect of a bit depends only on its distance from the end.
+  for (let bit = length * 8 - 1, effect = 1; syndrome !== null && bit >= 64; bit--) {
+    effect = (effect >>> 1) ^ (effect & 1 ? POLYNOMIAL : 0);
+    if (effect === syndrome) matches.push(bit);
+  }
+  return matches.length === 1 ? (matches[0] ?? null) : null;
+}

@@ -1,0 +1,69 @@
+// Rebuilds the log from its records, which are added in the order in which they were written.
+import type { Entry, EntryKind, HardState } from '../../raft/types.ts';
+
+/** The last entry that the snapshot covers. Index 0: there is no snapshot. */
+export interface SnapshotPoint {
+  index: number;
+  term: number;
+}
+
+export class LogReplay {
+  /** The entries after the snapshot, from `entriesBase + 1` on, without gaps. */
+  entries: Entry[] = [];
+  lastIndex: number;
+  /** Term of the entry at `lastIndex`; 0 when unknown or none. */
+  lastTerm: number;
+  hardState: HardState = { currentTerm: 0, votedFor: 0, commitIndex: 0 };
+  refetchIndex = 0;
+  /** Term of the log's own entry at the snapshot's index; 0 when it has none. */
+  termAtSnapshot = 0;
+  readonly #snapshot: SnapshotPoint;
+  #entriesBase: number;
+
+  constructor(snapshot: SnapshotPoint, base: { index: number; term: number }) {
+    this.#snapshot = snapshot;
+    this.lastIndex = base.index;
+    this.lastTerm = base.term;
+    this.#entriesBase = Math.max(base.index, snapshot.index);
+    if (base.index === snapshot.index) this.termAtSnapshot = base.term;
+  }
+
+  /** Index before the first of `entries`. */
+  get entriesBase(): number {
+    return this.#entriesBase;
+  }
+
+  /** Adds an entry with an index of at most `lastIndex + 1`. One that the log has already is replaced, with all after it. */
+  add(index: number, term: number, kind: EntryKind, data: Uint8Array): void {
+    if (index <= this.lastIndex) this.#truncateTo(index - 1);
+    this.lastIndex = index;
+    this.lastTerm = term;
+    if (index > this.#snapshot.index) {
+      // Without `frame`: few of these entries are ever sent again, and it would be one more object for each.
+      this.entries.push({ index, term, kind, data });
+    } else if (index === this.#snapshot.index) {
+      this.termAtSnapshot = term;
+    }
+  }
+
+  /**
+   * Skips damaged records whose entries the snapshot covers. The log goes on after `lastIndex`. `hardState`: from the batch
+   * after the damage; null when it is not known yet.
+   */
+  resumeAt(lastIndex: number, hardState: HardState | null): void {
+    if (hardState !== null) this.hardState = hardState;
+    this.entries = [];
+    this.lastIndex = lastIndex;
+    this.lastTerm = 0;
+    this.termAtSnapshot = 0;
+    this.#entriesBase = Math.max(lastIndex, this.#snapshot.index);
+  }
+
+  #truncateTo(lastIndex: number): void {
+    if (lastIndex < this.#snapshot.index) this.termAtSnapshot = 0;
+    const kept = Math.max(0, lastIndex - this.#entriesBase);
+    if (kept < this.entries.length) this.entries.length = kept;
+    // An entry before the oldest segment is replaced. The snapshot covers everything up to there.
+    if (lastIndex < this.#entriesBase) this.#entriesBase = Math.max(lastIndex, this.#snapshot.index);
+  }
+}

@@ -1,0 +1,19 @@
+// What opening a log hands to its writer.
+import type { HardState } from '../../raft/types.ts';
+import type { KeptSegment } from './recovery.ts';
+import type { PreparedSegment } from './segment-pool.ts';
+
+/** The state of a log when it is opened. */
+export interface OpenedLog {
+  logId: Uint8Array;
+  active: PreparedSegment & { positionBytes: number; maxIndex: number };
+  older: KeptSegment[];
+  /** Damaged files that recovery has renamed. Removed by the first compaction after all entries are back. */
+  setAside: string[];
+  hardState: HardState;
+  firstIndex: number;
+  lastIndex: number;
+  lastTerm: number;
+  refetchIndex: number;
+  nextBatch: number;
+}

@@ -1,0 +1,465 @@
+// Reads the log back from its segments. Damaged records at the end are a torn write, which was never acknowledged. If whole
+// batches follow on them, they are corruption: acknowledged entries may be lost. Only reads; file-log-store.ts cleans up.
+import type { HardState } from '../../raft/types.ts';
+import { type FileSystem, joinPath } from '../files/file-system.ts';
+import type { RecoveryVerdict } from '../types.ts';
+import { restoreClosingMark } from './closing-mark.ts';
+import { type ChainedSegment, type LogFolder, readLogFolder, type SegmentFile } from './log-folder.ts';
+import { LogReplay, type SnapshotPoint } from './log-replay.ts';
+import { findMissingSegment } from './newest-segments.ts';
+import {
+  BATCH_HEAD_BYTES,
+  readBatchHead,
+  SEGMENT_HEADER_BYTES,
+  type SegmentHeader,
+} from './segment-format.ts';
+import { findLaterBatch, type Hole, lastIndexOfBatch, type ScanEnd, scanSegment } from './segment-scan.ts';
+
+/** A segment that belongs to the log. */
+export interface KeptSegment {
+  name: string;
+  sequence: number;
+  sizeBytes: number;
+  /** Highest index in it, even of an entry that was replaced later; 0 when it has no entry. */
+  maxIndex: number;
+}
+
+export interface FoundLog {
+  /** The names of all files in the directory before recovery. */
+  names: readonly string[];
+  replay: LogReplay;
+  /** Null when there is no log. */
+  logId: Uint8Array | null;
+  kept: KeptSegment[];
+  /**
+   * The segment to go on writing in, at `positionBytes`, after the bytes up to `zeroToBytes` were set to zero. Null: a new
+   * segment is needed.
+   */
+  tail: { header: SegmentHeader; positionBytes: number; sizeBytes: number; zeroToBytes: number } | null;
+  /** What a new segment continues, for its header; sequence 0 when it begins the log. */
+  previous: { sequence: number; endBytes: number };
+  nextSequence: number;
+  nextBatch: number;
+  lastDurableIndexKnown: number;
+  /** Files to be removed: they hold nothing that was acknowledged. */
+  discard: string[];
+  /** Files to be renamed: no longer part of the log, but kept for people to look at. */
+  setAside: string[];
+  verdicts: RecoveryVerdict[];
+}
+
+/** What the batches behind the damage tell about the log that was lost. */
+interface Beyond {
+  lastIndex: number;
+  lastBatch: number;
+  hardState: HardState;
+  refetchIndex: number;
+}
+
+/**
+ * The log up to its end, or up to the first damage that the snapshot does not cover. `snapshot`: the one that was loaded;
+ * `lostSnapshot`: a newer one that was in use and is damaged.
+ */
+export async function recoverLog(
+  fs: FileSystem,
+  folder: string,
+  snapshot: SnapshotPoint,
+  lostSnapshot: SnapshotPoint | null = null,
+): Promise<FoundLog> {
+  const files = await readLogFolder(fs, folder, snapshot.index);
+  return new Recovery(fs, { folder, snapshot, lostSnapshot, files }).run();
+}
+
+class Recovery {
+  readonly #fs: FileSystem;
+  readonly #folder: string;
+  readonly #snapshot: SnapshotPoint;
+  readonly #files: LogFolder;
+  readonly #found: FoundLog;
+  readonly #lostSnapshot: SnapshotPoint | null;
+  /** The damaged end of a segment may have held a vote, and no later batch has told the hard state yet. */
+  #isVoteLost = false;
+  /** The hard state was read from the head of a batch that is not kept: it must be written anew. */
+  #isStateLoose = false;
+  /** Set when the log has ended at damaged records. */
+  #beyond: Beyond | null = null;
+
+  constructor(
+    fs: FileSystem,
+    of: { folder: string; snapshot: SnapshotPoint; lostSnapshot: SnapshotPoint | null; files: LogFolder },
+  ) {
+    this.#fs = fs;
+    this.#folder = of.folder;
+    this.#snapshot = of.snapshot;
+    this.#lostSnapshot = of.lostSnapshot;
+    this.#files = of.files;
+    const first = of.files.complete ? of.files.chain[0]?.header : undefined;
+    this.#found = {
+      names: of.files.names,
+      replay: new LogReplay(of.snapshot, { index: first?.baseIndex ?? 0, term: first?.baseTerm ?? 0 }),
+      logId: of.files.logId,
+      kept: [],
+      tail: null,
+      previous: { sequence: 0, endBytes: 0 },
+      nextSequence: of.files.highestSequence + 1,
+      nextBatch: first?.firstBatch ?? 1,
+      lastDurableIndexKnown: 0,
+      discard: [...of.files.blank],
+      setAside: [...of.files.orphans],
+      verdicts: [],
+    };
+  }
+
+  async run(): Promise<FoundLog> {
+    const { chain, complete } = this.#files;
+    const [oldest] = chain;
+    if (complete) for (const segment of this.#files.headless) this.#sayUnneeded(segment);
+    if (oldest !== undefined && !complete) this.#endBefore(oldest, 'earlier segments are missing');
+    let reading = oldest === undefined ? null : this.#read(oldest);
+    for (const [at, segment] of chain.entries()) {
+      const bytes = (await reading) ?? new Uint8Array(0);
+      const next = chain[at + 1];
+      // Reads the next file while this one is checked.
+      reading = next === undefined ? null : this.#read(next);
+      if (this.#beyond !== null) this.#surveyAside(segment, bytes);
+      else if (next === undefined) await this.#replayNewest(segment, bytes);
+      else this.#replayInner(segment, { bytes, next });
+    }
+    await this.#judgeSuspects();
+    this.#finish();
+    return this.#found;
+  }
+
+  /** A segment with a successor. Everything up to where the successor begins was durable, so any damage is corruption. */
+  #replayInner(segment: ChainedSegment, { bytes, next }: { bytes: Uint8Array; next: ChainedSegment }): void {
+    this.#keep(segment);
+    const { header } = next;
+    const endBytes = next.brokenBefore ? bytes.length : Math.min(bytes.length, header.previousEndBytes);
+    const end = this.#scan(segment, bytes, endBytes);
+    this.#found.previous = { sequence: segment.sequence, endBytes: end.endBytes };
+    const joins =
+      end.endBytes === header.previousEndBytes && header.baseIndex === this.#found.replay.lastIndex;
+    if (end.hole === null && joins && !next.brokenBefore) {
+      this.#found.nextBatch = header.firstBatch;
+      return;
+    }
+    const hole = end.hole ?? {
+      offsetBytes: end.endBytes,
+      batchSequence: end.lastBatch + 1,
+      reason: next.brokenBefore ? 'later segments are missing' : 'records are missing',
+    };
+    if (header.baseIndex > this.#snapshot.index) {
+      this.#endAt(segment, bytes, { ...end, hole });
+      return;
+    }
+    this.#sayCovered(segment, hole, endBytes);
+    this.#found.replay.resumeAt(header.baseIndex, null);
+    this.#isVoteLost = true;
+    this.#found.nextBatch = header.firstBatch;
+  }
+
+  /** The segment that was written last: the only one that can end in a torn write. */
+  async #replayNewest(segment: ChainedSegment, bytes: Uint8Array): Promise<void> {
+    this.#keep(segment);
+    const end = this.#scan(segment, bytes, bytes.length);
+    const { endBytes, lastBatch } = end;
+    const missing = {
+      offsetBytes: endBytes,
+      batchSequence: lastBatch + 1,
+      reason: 'records are missing',
+    };
+    const wasLonger = this.#restoreClosingMark(segment, bytes, end);
+    const hole = end.hole ?? (wasLonger ? missing : null);
+    this.#found.previous = { sequence: segment.sequence, endBytes };
+    const goesOn =
+      hole !== null && (this.#laterBatch(segment, bytes, hole) !== null || (await this.#suspectsGoOn(hole)));
+    if (hole !== null && goesOn) {
+      this.#endAt(segment, bytes, { ...end, hole });
+      return;
+    }
+    const zeroToBytes = hole === null ? endBytes : lastNonZero(bytes) + 1;
+    const { header } = segment;
+    // A new segment begins with the hard state. And one whose first batch were erased would pass for destroyed. [E14]
+    if (!this.#isStateLoose && endBytes > SEGMENT_HEADER_BYTES)
+      this.#found.tail = { header, positionBytes: endBytes, sizeBytes: bytes.length, zeroToBytes };
+    if (hole === null) return;
+    const lostBytes = zeroToBytes - endBytes;
+    this.#say('tornTail', segment.name, { offsetBytes: endBytes, lostBytes }, [
+      `truncated a torn write of ${lostBytes} bytes at offset ${endBytes} of ${segment.name}`,
+      `(${hole.reason} at ${hole.offsetBytes}); its fsync had not completed`,
+    ]);
+  }
+
+  /** Reads a segment, skipping damage that the snapshot covers. The caller deals with other damage: see `hole`. */
+  #scan(segment: ChainedSegment, bytes: Uint8Array, endBytes: number): ScanEnd {
+    const { replay } = this.#found;
+    let offset = SEGMENT_HEADER_BYTES;
+    let batch = this.#found.nextBatch;
+    const first = this.#isVoteLost ? readBatchHead(bytes, offset) : null;
+    if (first !== null && first.batchSequence === batch) {
+      replay.hardState = first.hardState;
+      this.#isVoteLost = false;
+      this.#isStateLoose = true;
+    }
+    for (;;) {
+      const from = { header: segment.header, offset, batch, endBytes, keepPartial: false };
+      const end = scanSegment(bytes, from, replay);
+      if (end.lastBatch >= batch) this.#isStateLoose = false;
+      this.#reach(end.maxIndex);
+      this.#found.nextBatch = end.lastBatch + 1;
+      const later =
+        end.hole === null ? null : this.#laterBatch(segment, bytes.subarray(0, endBytes), end.hole);
+      if (end.hole === null || later === null || later.head.lastIndexBefore > this.#snapshot.index)
+        return end;
+      this.#sayCovered(segment, end.hole, later.offsetBytes);
+      // The batch after the damage holds the hard state, with any vote that was lost in between.
+      replay.resumeAt(later.head.lastIndexBefore, later.head.hardState);
+      this.#isVoteLost = false;
+      this.#isStateLoose = true;
+      offset = later.offsetBytes;
+      batch = later.head.batchSequence;
+    }
+  }
+
+  #restoreClosingMark(
+    { sequence }: SegmentFile,
+    bytes: Uint8Array,
+    end: Pick<ScanEnd, 'lastBatch' | 'endBytes'>,
+  ): boolean {
+    return restoreClosingMark(this.#files.closingMark, bytes, { ...end, sequence, logId: this.#files.logId });
+  }
+
+  #laterBatch(segment: ChainedSegment, bytes: Uint8Array, hole: Hole): ReturnType<typeof findLaterBatch> {
+    const { logId, sequence } = segment.header;
+    const wanted = { logId, segmentSequence: sequence, afterBatch: hole.batchSequence };
+    return findLaterBatch(bytes, hole.offsetBytes, wanted);
+  }
+
+  /** Whether a segment without a valid header holds a batch that was written after the damaged one. */
+  async #suspectsGoOn(hole: Hole): Promise<boolean> {
+    for (const { sequence, ...suspect } of this.#files.suspects) {
+      const wanted = { logId: this.#files.logId, segmentSequence: sequence, afterBatch: hole.batchSequence };
+      if (findLaterBatch(await this.#read(suspect), 0, wanted) !== null) return true;
+    }
+    return false;
+  }
+
+  /** Corruption: keeps the valid records before it. Those behind it only tell how far the log had got. */
+  #endAt(segment: ChainedSegment, bytes: Uint8Array, end: ScanEnd & { hole: Hole }): void {
+    const { replay, previous } = this.#found;
+    const { hole } = end;
+    const from = { header: segment.header, offset: end.endBytes, batch: hole.batchSequence };
+    const partial = scanSegment(bytes, { ...from, endBytes: hole.offsetBytes, keepPartial: true }, replay);
+    this.#reach(partial.maxIndex);
+    previous.endBytes = hole.offsetBytes;
+    this.#openBeyond(end.lastBatch);
+    const lostBytes = Math.max(0, lastNonZero(bytes) + 1 - hole.offsetBytes);
+    this.#sayCorrupt(segment, { offsetBytes: hole.offsetBytes, lostBytes }, hole.reason);
+    this.#survey(bytes, hole.offsetBytes, segment.sequence);
+  }
+
+  #endBefore(segment: SegmentFile, reason: string): void {
+    this.#openBeyond(0);
+    this.#sayCorrupt(segment, { offsetBytes: 0, lostBytes: 0 }, reason);
+  }
+
+  #openBeyond(lastBatch: number): void {
+    const { lastIndex, hardState, refetchIndex } = this.#found.replay;
+    this.#beyond = { lastIndex, lastBatch, hardState, refetchIndex };
+  }
+
+  #surveyAside(segment: SegmentFile, bytes: Uint8Array): void {
+    this.#found.setAside.push(segment.name);
+    this.#survey(bytes, 0, segment.sequence);
+  }
+
+  /** Notes in `#beyond` what the valid batches behind the damage tell. */
+  #survey(bytes: Uint8Array, start: number, sequence: number): void {
+    const beyond = this.#beyond;
+    if (beyond === null) return;
+    let at = start;
+    for (;;) {
+      const wanted = { logId: this.#files.logId, segmentSequence: sequence, afterBatch: beyond.lastBatch };
+      const later = findLaterBatch(bytes, at, wanted);
+      if (later === null) return;
+      beyond.lastBatch = later.head.batchSequence;
+      beyond.lastIndex = lastIndexOfBatch(bytes, later);
+      beyond.hardState = later.head.hardState;
+      beyond.refetchIndex = later.head.refetchIndex;
+      at = later.offsetBytes + BATCH_HEAD_BYTES;
+    }
+  }
+
+  /** Newer segments without a valid header: a torn write if they hold no batch, otherwise corruption. */
+  async #judgeSuspects(): Promise<void> {
+    for (const suspect of this.#files.suspects) {
+      const bytes = await this.#read(suspect);
+      const firstBatch = this.#found.nextBatch;
+      this.#restoreClosingMark(suspect, bytes, { lastBatch: firstBatch - 1, endBytes: 0 });
+      const wanted = { logId: this.#files.logId, segmentSequence: suspect.sequence, afterBatch: firstBatch };
+      if (this.#beyond === null && findLaterBatch(bytes, 0, wanted) === null) {
+        await this.#judgeBatchless(suspect, lastNonZero(bytes) + 1);
+        continue;
+      }
+      if (this.#beyond === null) {
+        this.#found.tail = null;
+        this.#openBeyond(firstBatch - 1);
+        this.#sayCorrupt(
+          suspect,
+          { offsetBytes: 0, lostBytes: lastNonZero(bytes) + 1 },
+          'invalid segment header',
+        );
+      }
+      this.#surveyAside(suspect, bytes);
+    }
+  }
+
+  /** A torn first write, unless the segment is noted: then it was durable, and the node has lost its memory. [E14] */
+  async #judgeBatchless({ name }: SegmentFile, lostBytes: number): Promise<void> {
+    const range = { offsetBytes: 0, lostBytes };
+    if (name === (await findMissingSegment(this.#fs, this.#folder))) {
+      this.#found.setAside.push(name);
+      this.#say('corruption', name, range, [`${name} was fsynced but is now completely unreadable`]);
+      return;
+    }
+    this.#found.discard.push(name);
+    this.#say('tornTail', name, range, [
+      `truncated a torn write of ${lostBytes} bytes at the start of ${name};`,
+      'its fsync had not completed',
+    ]);
+  }
+
+  #finish(): void {
+    const { replay } = this.#found;
+    const beyond = this.#beyond;
+    if (beyond !== null) {
+      replay.hardState = beyond.hardState;
+      this.#found.nextBatch = Math.max(this.#found.nextBatch, beyond.lastBatch + 1);
+      this.#found.nextSequence = this.#files.highestSequence + 1;
+      this.#found.tail = null;
+    }
+    const refetchIndex = beyond?.refetchIndex ?? replay.refetchIndex;
+    // If the log was no longer after the damage than before it, the lost records may have replaced some of the entries that
+    // are still here. Then these must not pass for the whole log: at least one more entry counts as missing.
+    const isDoubtful = beyond === null ? this.#isVoteLost : beyond.lastIndex <= replay.lastIndex;
+    const kept = isDoubtful ? replay.lastIndex + 1 : replay.lastIndex;
+    const known = Math.max(beyond?.lastIndex ?? 0, refetchIndex, kept, this.#snapshot.index);
+    this.#found.lastDurableIndexKnown = known;
+    this.#fitSnapshot();
+    this.#judgeLostSnapshot();
+  }
+
+  /**
+   * A snapshot that was in use is damaged, and the log does not hold its last entry. So the snapshot was to replace this
+   * log, whose entries may never have been committed: the log is dropped, and everything is fetched again. [W8]
+   */
+  #judgeLostSnapshot(): void {
+    const lost = this.#lostSnapshot;
+    const { replay } = this.#found;
+    if (lost === null || lost.index <= this.#snapshot.index) return;
+    if (replay.entries[lost.index - replay.entriesBase - 1]?.term === lost.term) return;
+    const [oldest] = this.#files.chain;
+    if (oldest !== undefined) {
+      const what = `the snapshot up to ${lost.index} is corrupt, and the log no longer contains those entries`;
+      this.#sayCorrupt(oldest, { offsetBytes: 0, lostBytes: 0 }, what);
+    }
+    this.#restartAtSnapshot(this.#found.setAside);
+    this.#found.lastDurableIndexKnown = Math.max(this.#found.lastDurableIndexKnown, lost.index);
+  }
+
+  /** Drops a log that ends before the snapshot or does not match it: Raft paper, figure 13. */
+  #fitSnapshot(): void {
+    const { replay } = this.#found;
+    const { index, term } = this.#snapshot;
+    const [oldest] = this.#files.chain;
+    if (replay.entriesBase > index && oldest !== undefined) {
+      this.#sayCorrupt(
+        oldest,
+        { offsetBytes: 0, lostBytes: 0 },
+        `the snapshot up to ${replay.entriesBase} is missing`,
+      );
+      this.#restartAtSnapshot(this.#found.setAside);
+      return;
+    }
+    const differs = replay.termAtSnapshot !== 0 && term !== 0 && replay.termAtSnapshot !== term;
+    if (replay.lastIndex >= index && !differs) return;
+    this.#restartAtSnapshot(this.#beyond === null ? this.#found.discard : this.#found.setAside);
+    // Entries that do not match the snapshot were never committed, so nothing has to be fetched again.
+    if (this.#beyond === null) this.#found.lastDurableIndexKnown = index;
+  }
+
+  #restartAtSnapshot(oldSegments: string[]): void {
+    const { hardState } = this.#found.replay;
+    this.#found.replay = new LogReplay(this.#snapshot, this.#snapshot);
+    this.#found.replay.hardState = hardState;
+    oldSegments.push(...this.#found.kept.map((kept) => kept.name));
+    this.#found.kept = [];
+    this.#found.tail = null;
+    this.#found.previous = { sequence: 0, endBytes: 0 };
+  }
+
+  #keep({ name, sequence, sizeBytes }: SegmentFile): void {
+    this.#found.kept.push({ name, sequence, sizeBytes, maxIndex: 0 });
+  }
+
+  #reach(maxIndex: number): void {
+    const kept = this.#found.kept.at(-1);
+    if (kept !== undefined && maxIndex > kept.maxIndex) kept.maxIndex = maxIndex;
+  }
+
+  async #read({ name, sizeBytes }: Pick<SegmentFile, 'name' | 'sizeBytes'>): Promise<Uint8Array> {
+    const handle = await this.#fs.open(joinPath(this.#folder, name), 'read');
+    try {
+      const bytes = new Uint8Array(new ArrayBuffer(sizeBytes));
+      const length = await handle.read(bytes, 0);
+      return length === sizeBytes ? bytes : bytes.subarray(0, length);
+    } finally {
+      await handle.close();
+    }
+  }
+
+  #sayCorrupt(segment: SegmentFile, range: { offsetBytes: number; lostBytes: number }, reason: string): void {
+    this.#say('corruption', segment.name, range, [
+      `corruption at offset ${range.offsetBytes} of ${segment.name} (${reason}), followed by later batches;`,
+      'kept the entries before it',
+    ]);
+  }
+
+  #sayCovered(segment: SegmentFile, hole: Hole, endBytes: number): void {
+    const range = {
+      offsetBytes: hole.offsetBytes,
+      lostBytes: endBytes - hole.offsetBytes,
+      isCovered: true,
+    } as const;
+    const why =
+      this.#snapshot.index === 0 ? 'that range contained no entries' : 'the snapshot covers that range';
+    this.#say('corruption', segment.name, range, [
+      `corruption at offset ${hole.offsetBytes} of ${segment.name} (${hole.reason});`,
+      `${why}, so no data was lost`,
+    ]);
+  }
+
+  /** A segment before the log's beginning: damaged, or never finished because of a crash. Nothing of it is needed. */
+  #sayUnneeded({ name, sizeBytes }: SegmentFile): void {
+    this.#say('leftover', name, { offsetBytes: 0, lostBytes: sizeBytes }, [
+      `${name} has an invalid header and was set aside;`,
+      'the snapshot covers its entries, so no data was lost',
+    ]);
+  }
+
+  #say(
+    kind: RecoveryVerdict['kind'],
+    file: string,
+    range: Pick<RecoveryVerdict, 'offsetBytes' | 'lostBytes' | 'isCovered'>,
+    words: readonly string[],
+  ): void {
+    this.#found.verdicts.push({ kind, file, ...range, message: words.join(' ') });
+  }
+}
+
+/** The offset of the last byte that is not zero; -1 when all are. */
+function lastNonZero(bytes: Uint8Array): number {
+  let at = bytes.length - 1;
+  while (at >= 0 && bytes[at] === 0) at--;
+  return at;
+}

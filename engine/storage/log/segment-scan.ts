@@ -1,0 +1,190 @@
+// Reads the batches of one segment into a LogReplay, and tells where they end and why.
+import { crc32 } from '../../protocol/bytes/crc32.ts';
+import { readU32, readU48 } from '../../protocol/bytes/little-endian.ts';
+import {
+  FRAME_BYTES_MAX,
+  FRAME_HEADER_BYTES,
+  FRAME_VERSION,
+  isEntryKind,
+} from '../../protocol/operations/entry-frame.ts';
+import type { EntryKind } from '../../raft/types.ts';
+import type { LogReplay } from './log-replay.ts';
+import {
+  BATCH_HEAD_BYTES,
+  type BatchHead,
+  isZero,
+  readBatchHead,
+  type SegmentHeader,
+  sameBytes,
+} from './segment-format.ts';
+
+export interface ScanEnd {
+  /** Offset behind the last valid batch. */
+  endBytes: number;
+  /** Sequence of the last valid batch; one less than the first one's when there is none. */
+  lastBatch: number;
+  /** Highest index that was added to the replay, even if replaced later; 0 when there was none. */
+  maxIndex: number;
+  /** The first damage; null when everything up to the end is valid. */
+  hole: Hole | null;
+}
+
+/** Damaged or missing records. */
+export interface Hole {
+  /** Offset of the first one. */
+  offsetBytes: number;
+  /** The batch that it belongs to. */
+  batchSequence: number;
+  reason: string;
+}
+
+/**
+ * Adds the batches from `offset` up to `endBytes` to the replay, and stops at the first damage. The valid records at the
+ * beginning of a damaged batch are added only if `keepPartial`: after a torn write nothing of it is kept, because nothing
+ * was acknowledged.
+ */
+export function scanSegment(
+  bytes: Uint8Array,
+  from: { header: SegmentHeader; offset: number; batch: number; endBytes: number; keepPartial: boolean },
+  replay: LogReplay,
+): ScanEnd {
+  let { offset, batch } = from;
+  let maxIndex = 0;
+  while (offset < from.endBytes) {
+    const head = readBatchHead(bytes, offset);
+    const reason = misplaced(head, { header: from.header, batch, lastIndex: replay.lastIndex });
+    if (head === null || reason !== null) {
+      if (isZero(bytes, offset, from.endBytes)) break;
+      const hole = { offsetBytes: offset, batchSequence: batch, reason: reason ?? 'missing batch header' };
+      return { endBytes: offset, lastBatch: batch - 1, maxIndex, hole };
+    }
+    // If this batch was torn and the log went on in the next segment, `endBytes` is within the batch.
+    const limit = Math.min(offset + head.batchBytes, from.endBytes);
+    const broken = checkRecords(bytes, offset + BATCH_HEAD_BYTES, limit, head.lastIndexBefore);
+    if (broken === null || from.keepPartial) {
+      const reached = enterRecords(bytes, { offset, limit: broken?.offsetBytes ?? limit, head }, replay);
+      maxIndex = Math.max(maxIndex, reached);
+    }
+    if (broken !== null) {
+      return { endBytes: offset, lastBatch: batch - 1, maxIndex, hole: { ...broken, batchSequence: batch } };
+    }
+    offset = limit;
+    batch++;
+  }
+  return { endBytes: offset, lastBatch: batch - 1, maxIndex, hole: null };
+}
+
+interface Break {
+  offsetBytes: number;
+  reason: string;
+}
+
+/** Why this is not the head of the next batch; null when it is, or when there is no head. */
+function misplaced(
+  head: BatchHead | null,
+  place: { header: SegmentHeader; batch: number; lastIndex: number },
+): string | null {
+  if (head === null) return null;
+  if (head.segmentSequence !== place.header.sequence || !sameBytes(head.logId, place.header.logId)) {
+    return 'the batch belongs to another segment';
+  }
+  if (head.batchSequence !== place.batch) return `expected batch ${place.batch}, found ${head.batchSequence}`;
+  if (head.lastIndexBefore !== place.lastIndex) {
+    return `the batch follows index ${head.lastIndexBefore}, but the log is at ${place.lastIndex}`;
+  }
+  return null;
+}
+
+/** The first record in `[start, limit)` that is damaged or does not follow on the one before; null when there is none. */
+function checkRecords(
+  bytes: Uint8Array,
+  start: number,
+  limit: number,
+  lastIndexBefore: number,
+): Break | null {
+  let at = start;
+  let lastIndex = lastIndexBefore;
+  while (at < limit) {
+    if (at + FRAME_HEADER_BYTES > limit) return { offsetBytes: at, reason: 'the file ends inside a record' };
+    const length = readU32(bytes, at);
+    if (length < FRAME_HEADER_BYTES || length > FRAME_BYTES_MAX) {
+      return { offsetBytes: at, reason: `invalid record length ${length}` };
+    }
+    if (at + length > limit) return { offsetBytes: at, reason: `a record of ${length} bytes does not fit` };
+    if (crc32(bytes, at + 8, at + length) !== readU32(bytes, at + 4)) {
+      return { offsetBytes: at, reason: 'CRC mismatch' };
+    }
+    const index = readU48(bytes, at + 8);
+    if (bytes[at + 21] !== FRAME_VERSION || !isEntryKind(bytes[at + 20] as number)) {
+      return { offsetBytes: at, reason: `unknown record kind ${bytes[at + 20]}, version ${bytes[at + 21]}` };
+    }
+    if (index < 1 || index > lastIndex + 1) {
+      return { offsetBytes: at, reason: `index ${index} does not follow ${lastIndex}` };
+    }
+    lastIndex = index;
+    at += length;
+  }
+  return null;
+}
+
+function enterRecords(
+  bytes: Uint8Array,
+  batch: { offset: number; limit: number; head: BatchHead },
+  replay: LogReplay,
+): number {
+  replay.hardState = batch.head.hardState;
+  replay.refetchIndex = batch.head.refetchIndex;
+  let at = batch.offset + BATCH_HEAD_BYTES;
+  let maxIndex = 0;
+  while (at < batch.limit) {
+    const end = at + readU32(bytes, at);
+    const index = readU48(bytes, at + 8);
+    replay.add(
+      index,
+      readU48(bytes, at + 14),
+      bytes[at + 20] as EntryKind,
+      bytes.subarray(at + FRAME_HEADER_BYTES, end),
+    );
+    if (index > maxIndex) maxIndex = index;
+    at = end;
+  }
+  return maxIndex;
+}
+
+/** A valid batch behind damaged records. It proves that those were durable once. */
+export interface LaterBatch {
+  offsetBytes: number;
+  head: BatchHead;
+}
+
+/**
+ * The first valid head from `start` on of a batch later than `afterBatch`. Tries every byte, because the lengths that lead
+ * there may be damaged. The log's id makes sure that it is no client's value that looks like a head. `logId` null: any log,
+ * if the only segment has lost its header.
+ */
+export function findLaterBatch(
+  bytes: Uint8Array,
+  start: number,
+  wanted: { logId: Uint8Array | null; segmentSequence: number; afterBatch: number },
+): LaterBatch | null {
+  // A head begins with its length. `indexOf` passes the zeros of a segment many times as fast as a loop does.
+  const next = (from: number) => bytes.indexOf(BATCH_HEAD_BYTES, from);
+  for (let at = next(start); at >= 0 && at + BATCH_HEAD_BYTES <= bytes.length; at = next(at + 1)) {
+    const head = readBatchHead(bytes, at);
+    if (head === null || head.segmentSequence !== wanted.segmentSequence) continue;
+    if (head.batchSequence <= wanted.afterBatch) continue;
+    if (wanted.logId !== null && !sameBytes(wanted.logId, head.logId)) continue;
+    return { offsetBytes: at, head };
+  }
+  return null;
+}
+
+/** The last index of the log after the valid records at the beginning of the batch. */
+export function lastIndexOfBatch(bytes: Uint8Array, later: LaterBatch): number {
+  const start = later.offsetBytes + BATCH_HEAD_BYTES;
+  const limit = Math.min(bytes.length, later.offsetBytes + later.head.batchBytes);
+  const end = checkRecords(bytes, start, limit, later.head.lastIndexBefore)?.offsetBytes ?? limit;
+  let lastIndex = later.head.lastIndexBefore;
+  for (let at = start; at < end; at += readU32(bytes, at)) lastIndex = readU48(bytes, at + 8);
+  return lastIndex;
+}

@@ -1,0 +1,118 @@
+// Reads what remains of a stopped node's log, by the rules of a start but without writing. [W15]
+import { configurationCodec } from '../protocol/operations/configuration-codec.ts';
+import { type Configuration, type Entry, EntryKind } from '../raft/types.ts';
+import { type FileSystem, joinPath } from './files/file-system.ts';
+import { readLegacyEntries } from './log/legacy-log.ts';
+import { findMemoryLoss } from './log/memory-mark.ts';
+import { recoverLog } from './log/recovery.ts';
+import {
+  isSnapshotName,
+  pointOfName,
+  type SnapshotIdentity,
+  snapshotName,
+} from './snapshots/snapshot-format.ts';
+import { inspectSnapshot } from './snapshots/snapshot-inspect.ts';
+import type { RecoveryVerdict } from './types.ts';
+
+type Damage = Pick<RecoveryVerdict, 'kind' | 'file' | 'message'>;
+
+export interface SurvivingLog {
+  folder: string;
+  /** The newest intact snapshot. */
+  snapshot: SnapshotIdentity | null;
+  /** The last entry of a newer snapshot that is damaged. */
+  lostSnapshot: { index: number; term: number } | null;
+  /** The entries after the snapshot, up to the end of the log or the first damage. */
+  entries: readonly Entry[];
+  /** The newest configuration; null if neither the log nor the snapshot has one. */
+  configuration: Configuration | null;
+  currentTerm: number;
+  /** Entries up to this index are certainly committed. Later ones may be. */
+  committedIndex: number;
+  lastIndex: number;
+  lastTerm: number;
+  /** The highest index that the node may have stored. It exceeds `lastIndex` if damage destroyed entries. */
+  highestIndex: number;
+  damage: Damage[];
+}
+
+/** Rejects with a FileSystemError, or with a LogStoreError if the log has a newer format. */
+export async function readSurvivingLog(fs: FileSystem, folder: string): Promise<SurvivingLog> {
+  const names = await fs.readdir(folder);
+  const { snapshot, lost, damage } = await findSnapshot(fs, folder, names);
+  const point = { index: snapshot?.lastIncludedIndex ?? 0, term: snapshot?.lastIncludedTerm ?? 0 };
+  const { replay, verdicts, lastDurableIndexKnown } = await recoverLog(fs, folder, point, lost);
+  const { lastIndex, hardState } = replay;
+  const entries = readLegacyEntries(names, replay);
+  const hasLostMemory = (await findMemoryLoss(fs, folder)) !== null;
+  damage.push(...verdicts.map(describeVerdict));
+  if (hasLostMemory) {
+    const message =
+      'the node lost log files and has not caught up, so an unknown number of entries is missing';
+    damage.push({ kind: 'memoryLost', file: '', message });
+  }
+  // Lost entries may have replaced surviving ones [C7], but no leader can have replaced an entry of the newest term.
+  const hinted = entries[Math.min(hardState.commitIndex, lastIndex) - point.index - 1];
+  const isIntact = !hasLostMemory && lastDurableIndexKnown <= lastIndex;
+  const isTrusted = hinted !== undefined && (isIntact || hinted.term === hardState.currentTerm);
+  const change = entries.findLast(({ kind }) => kind === EntryKind.configuration);
+  const lastTerm = entries.at(-1)?.term ?? point.term;
+  return {
+    folder,
+    snapshot,
+    lostSnapshot: lost,
+    entries,
+    configuration: (change && configurationCodec.decode(change.data)) ?? snapshot?.configuration ?? null,
+    currentTerm: Math.max(hardState.currentTerm, lastTerm),
+    committedIndex: isTrusted ? hinted.index : point.index,
+    lastIndex,
+    lastTerm,
+    highestIndex: Math.max(lastIndex, lastDurableIndexKnown, hardState.commitIndex),
+    damage,
+  };
+}
+
+/** A verdict about a torn write describes the truncation that a start would perform. */
+function describeVerdict({ kind, file, message }: RecoveryVerdict): Damage {
+  const torn = `${file} ends in a torn write, which this node never acknowledged; it is ignored`;
+  return { kind, file, message: kind === 'tornTail' ? torn : message };
+}
+
+/** `lost` is the last entry of the newest damaged snapshot. */
+async function findSnapshot(
+  fs: FileSystem,
+  folder: string,
+  names: readonly string[],
+): Promise<{
+  snapshot: SnapshotIdentity | null;
+  lost: { index: number; term: number } | null;
+  damage: Damage[];
+}> {
+  const damage: Damage[] = [];
+  let lost: { index: number; term: number } | null = null;
+  for (const file of names.toSorted().reverse()) {
+    const name = file.replace(/\.bad$/, '');
+    if (!isSnapshotName(name)) continue;
+    if (name === file) {
+      const { identity, problem } = await inspectSnapshot(fs, joinPath(folder, name));
+      if (problem === null && identity !== null && snapshotName(identity) === name)
+        return { snapshot: identity, lost, damage };
+    }
+    lost ??= pointOfName(name);
+    damage.push({ kind: 'snapshotCorrupt', file, message: `${file} is corrupt and is ignored` });
+  }
+  return { snapshot: null, lost, damage };
+}
+
+/**
+ * Returns the survivor that loses least: the one with the most up-to-date log [E5] among those that have every entry which
+ * any of them knows to be committed.
+ */
+export function mostCompleteSurvivor<Log extends SurvivingLog>(survivors: readonly Log[]): Log | undefined {
+  const committedIndex = Math.max(...survivors.map((survivor) => survivor.committedIndex));
+  return survivors
+    .filter(({ lastIndex }) => lastIndex >= committedIndex)
+    .sort(
+      (a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex || b.committedIndex - a.committedIndex,
+    )[0];
+}

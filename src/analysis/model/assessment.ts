@@ -1,0 +1,170 @@
+// The state of the cluster as typed values. The header, the result strip, the cards and the charts are drawn from it.
+import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
+import type { Alarm, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView, NodeView } from './cluster-view.ts';
+import type { DataLoss, FaultResult } from './fault-result.ts';
+import { entriesBehind } from './lag.ts';
+import { currentLeader, followedLeader, membershipOf, membersOf } from './membership.ts';
+import { needsRepair, type Obstacle, quorumState } from './quorum.ts';
+
+/** The most serious kind is first. */
+const PROBLEM_KINDS = [
+  'down',
+  'unreachable',
+  'paused',
+  'starting',
+  'unresponsive',
+  'linkFault',
+  'alarm',
+  'diskFault',
+  'damage',
+  'lag',
+  'staleLeader',
+] as const;
+
+export type Problem = { nodeId: NodeId } & (
+  | { kind: Exclude<(typeof PROBLEM_KINDS)[number], 'alarm' | 'damage' | 'lag'> }
+  | { kind: 'alarm'; alarm: Alarm }
+  | { kind: 'damage'; damage: NodeDamage }
+  | { kind: 'lag'; entries: number }
+);
+
+/** The cluster is healthy if it is `working` and has no problem and no loss. */
+export interface Assessment {
+  phase: 'starting' | 'blocked' | 'electing' | 'working';
+  leader: NodeView | null;
+  obstacle: Obstacle | null;
+  needsRepair: boolean;
+  /** The most serious problem is first. Symptoms of a listed fault are omitted. */
+  problems: readonly Problem[];
+  /** A loss that the user has not dismissed. */
+  loss: Omit<DataLoss, 'at'> | null;
+  /** The entries that each follower lacks; null if unknown. */
+  lag: ReadonlyMap<NodeId, number | null>;
+}
+
+/** A follower that has been behind for longer is catching up, and not merely waiting for messages in flight. */
+const CATCHING_UP_MS = 1500;
+/** A node whose status is this much older than another node's has stopped reporting. */
+const SILENT_MS = 2000;
+
+const assessments = new WeakMap<ClusterView, Assessment>();
+
+export function assess(view: ClusterView): Assessment {
+  const known = assessments.get(view);
+  if (known !== undefined) return known;
+  const leader = currentLeader(view);
+  const { obstacle } = quorumState(view);
+  const assessment: Assessment = {
+    phase: phaseOf(view, leader, obstacle),
+    leader,
+    obstacle,
+    needsRepair: needsRepair(view),
+    problems: problemsOf(view, leader?.status ?? null),
+    loss: view.dataLoss ?? lossIn(view.faultResult),
+    lag: new Map(leader?.status?.raft.progress.map((each) => [each.id, entriesBehind(view, each)])),
+  };
+  assessments.set(view, assessment);
+  return assessment;
+}
+
+/** Whether the cluster is working and has no problem. An earlier loss does not count. */
+export function isUndisturbed(view: ClusterView): boolean {
+  const { phase, problems } = assess(view);
+  return phase === 'working' && problems.length === 0;
+}
+
+export function lossIn(incident: FaultResult | undefined): Assessment['loss'] {
+  const { loss, hasLostEntries } = incident?.verdict ?? {};
+  const writes = loss?.kind === 'checked' && loss.lost > 0 ? loss : null;
+  return writes !== null || hasLostEntries ? { writes, finding: null } : null;
+}
+
+/** Older recordings list damage in the incident instead of the process. */
+export function damageOf(
+  { faultResult }: Pick<ClusterView, 'faultResult'>,
+  { process }: NodeView,
+): NodeDamage | undefined {
+  const entry = faultResult?.damage?.find(({ nodeId }) => nodeId === process.nodeId);
+  return (
+    process.damage ??
+    (entry && { cause: 'corruption', isDetected: entry.state === 'repairing', index: entry.index })
+  );
+}
+
+function phaseOf(view: ClusterView, leader: NodeView | null, obstacle: Obstacle | null): Assessment['phase'] {
+  const running = view.nodes.filter(({ process }) => process.state === 'running');
+  const starting = view.nodes.filter(({ process }) => process.state === 'starting');
+  const isLaunch = starting.length > 0 && starting.length + running.length === view.nodes.length;
+  if (obstacle !== null) return obstacle.kind === 'down' && isLaunch ? 'starting' : 'blocked';
+  if (running.every(({ status }) => status === null)) return 'starting';
+  return (leader ?? followedLeader(view)) === null ? 'electing' : 'working';
+}
+
+function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
+  const nodes = settledNodes(view);
+  const silent = leader === null ? [] : unresponsiveNodes(view, leader);
+  const faultyLinks = nodes.flatMap(({ process, links }) =>
+    links.flatMap(({ peer }) =>
+      nodes.some((node) => node.process.nodeId === peer) ? [process.nodeId, peer] : [],
+    ),
+  );
+  const problems = nodes.flatMap((node) => {
+    const { process, status, disk } = node;
+    const { nodeId, state } = process;
+    const found: Problem[] = [];
+    if (state !== 'running')
+      found.push({ nodeId, kind: state === 'crashed' || state === 'stopped' ? 'down' : state });
+    if (silent.includes(nodeId)) found.push({ nodeId, kind: 'unresponsive' });
+    if (faultyLinks.includes(nodeId)) found.push({ nodeId, kind: 'linkFault' });
+    if (disk.length > 0) found.push({ nodeId, kind: 'diskFault' });
+    const isExplained = faultyLinks.includes(nodeId) || silent.includes(leader?.nodeId ?? 0);
+    for (const alarm of status?.alarms ?? []) {
+      // The alarm `noQuorum` outlasts an election by a moment.
+      if (alarm !== 'noQuorum' || (!isExplained && status?.raft.leaderId === 0))
+        found.push({ nodeId, kind: 'alarm', alarm });
+    }
+    const damage = damageOf(view, node);
+    if (damage !== undefined) found.push({ nodeId, kind: 'damage', damage });
+    const progress = leader?.raft.progress.find(({ id, learner }) => id === nodeId && !learner);
+    if (found.length === 0 && progress?.recentActive && progress.lagMs > CATCHING_UP_MS) {
+      const entries = entriesBehind(view, progress) ?? progress.lagEntries;
+      if (entries > 0) found.push({ nodeId, kind: 'lag', entries });
+    }
+    // A stale Quorumlab leader steps down by itself.
+    if (
+      state === 'running' &&
+      status !== leader &&
+      status?.raft.role === 'leader' &&
+      profileOf(status).isPartial
+    )
+      found.push({ nodeId, kind: 'staleLeader' });
+    return found;
+  });
+  return PROBLEM_KINDS.flatMap((kind) => problems.filter((problem) => problem.kind === kind));
+}
+
+/** Omits the nodes that are being added or have left the cluster. */
+function settledNodes(view: ClusterView): NodeView[] {
+  const members = membersOf(view);
+  const changing = view.changes
+    .filter(({ kind, stage, failure }) => (kind === 'add' ? failure === null : stage === 'stopping'))
+    .map(({ nodeId }) => nodeId);
+  return view.nodes.filter(({ process: { nodeId, state } }) => {
+    const hasLeft = members.committed && membershipOf(members, nodeId) === 'outside';
+    return !changing.includes(nodeId) && !(hasLeft && ['crashed', 'stopped', 'unreachable'].includes(state));
+  });
+}
+
+/** Returns the running nodes that neither report to this app nor reach their peers, as after SIGSTOP from a shell. */
+function unresponsiveNodes({ nodes }: ClusterView, leader: NodeStatus): NodeId[] {
+  if (!reports(leader, 'time')) return [];
+  return nodes.flatMap(({ process: { nodeId, state }, status }) => {
+    const progress = leader.raft.progress.find(({ id }) => id === nodeId);
+    if (state !== 'running' || status === null || progress === undefined) return [];
+    if (!progress.recentActive) return leader.at - status.at > SILENT_MS ? nodeId : [];
+    return status.alarms.includes('noQuorum') && status.at - leader.at > SILENT_MS ? leader.nodeId : [];
+  });
+}

@@ -1,0 +1,318 @@
+// ClusterView, the picture of the cluster that the window draws, and the batches that change it. Plain data.
+// A reducer (reduce.ts) turns view + batch into the next view; live and replay share it.
+
+import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { StepView } from '../../../engine/protocol/control/stepping.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { CallUpdate } from './call.ts';
+import type { ConsoleLine } from './console-line.ts';
+import type { DataLoss, FaultResult, Outage } from './fault-result.ts';
+import type { FindingView } from './finding-view.ts';
+import type { LessonView } from './lesson-view.ts';
+
+export type { LessonLine, LessonStall, LessonTally, LessonView } from './lesson-view.ts';
+
+import { DEFAULT_TIMING, type ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
+import type { ResultSummary } from './result-history.ts';
+
+/** The load that the panel's own clients make. */
+/** The node that the app's clients use, as their replies show. */
+export interface ClientRoute {
+  /** The node that sent the latest acknowledgement. */
+  nodeId: NodeId;
+  /** The clients have sent requests, and none has been acknowledged for a while. */
+  isWaiting: boolean;
+}
+
+export interface WorkloadStatus {
+  running: boolean;
+  /** The demo load is switched on. It is paused if `running` is false. */
+  isDemo?: true;
+  ratePerSecond: number;
+  valueBytes: number;
+  clients: number;
+  /** Share of writes, 0 to 1. */
+  writeRatio: number;
+  /** Since the start of this run. */
+  acknowledged: number;
+  failed: number;
+  unknown: number;
+  /** Absent before the first acknowledgement, and in older recordings. */
+  route?: ClientRoute;
+}
+
+/** What a client saw during a failover. All times in milliseconds since the epoch, main's clock. */
+export interface FailoverGap {
+  id: number;
+  /** Last write that was acknowledged before. */
+  lastAcknowledgedAt: number;
+  /** First write that was acknowledged after; null while clients still cannot write. */
+  firstAcknowledgedAt: number | null;
+  gapMs: number | null;
+  /**
+   * Where the watch started. `acknowledgement`: at a real client's last acknowledged write. `loss`: no client
+   * wrote in the quarter second before, so it started when the leader was struck, lost its majority, or was noticed to be gone.
+   */
+  measuredFrom: 'acknowledgement' | 'loss';
+  cause: string;
+  fromLeader: NodeId;
+  fromTerm: number;
+  toLeader: NodeId | null;
+  toTerm: number | null;
+  /** The cluster was so many times slower than it is. Absent: 1. */
+  pace?: number;
+  /**
+   * Writes of the panel's clients that waited: how many were acknowledged after the gap, and how many have an unknown outcome.
+   * `failed`: their requests, reads too, that were refused or given up. Absent while they are counted, and when there were none.
+   */
+  writes?: { done: number; unknown: number; failed?: number };
+}
+
+/** One point of the live charts: counters of one interval over the whole cluster. */
+export interface RateSample {
+  at: number;
+  intervalMs: number;
+  writesPerSecond: number;
+  readsPerSecond: number;
+  writeP50Ms: number;
+  writeP99Ms: number;
+  /** Per node that follows: entries and milliseconds behind the leader. */
+  lag: readonly { nodeId: NodeId; entries: number; ms: number }[];
+  /** Per node: sync p50 and p99. */
+  sync: readonly { nodeId: NodeId; p50Ms: number; p99Ms: number }[];
+}
+
+/** The stages of a change of members, in their order. */
+export type MemberStage =
+  | 'starting'
+  | 'joining'
+  | 'catchingUp'
+  | 'promoting'
+  | 'handingOver'
+  | 'removing'
+  | 'stopping'
+  | 'done';
+
+/** One change of the members that a person asked the panel for. */
+export interface MemberChangeView {
+  nodeId: NodeId;
+  kind: 'add' | 'promote' | 'remove';
+  /** `done`: nothing is left to show. */
+  stage: MemberStage;
+  /** Milliseconds since the epoch. */
+  since: number;
+  /** Why it stopped at `stage`, in words; null while it goes on. */
+  failure: string | null;
+}
+
+/** What the judges of the live cluster have seen so far. */
+export interface Judgement {
+  /** Answers to the panel's own clients, since the cluster was new or the panel was started. */
+  operations: number;
+  /** The first promise that was broken. `from` and `to`: when, in milliseconds since 1970. */
+  broken: {
+    rule: string;
+    message: string;
+    from: number;
+    to: number;
+    /** The name of the node at fault, and further sentences, in a recording with `answer` lines. */
+    node?: string;
+    details?: readonly string[];
+  } | null;
+  /** All violations and hints of live third-party nodes. */
+  findings?: readonly FindingView[];
+}
+
+/** What a client asked for, and what came of it. */
+export interface ClientOperation {
+  client: string;
+  /** Such as `set x 1` or `get x → 2`. */
+  words: string;
+  /** Milliseconds since 1970. */
+  from: number;
+  /** When its client went on, with an answer or without; null: never. */
+  to: number | null;
+  /** `unknown`: it may have happened, or may still happen. */
+  outcome: 'ok' | 'failed' | 'unknown';
+  /** It shows how a promise was broken. */
+  isWitness: boolean;
+  /** How many others were left out for this one, because there were too many. */
+  untold: number;
+}
+
+/** The links that a third-party recording has cut. */
+export interface RecordedCuts {
+  links: readonly (readonly [from: NodeId, to: NodeId])[];
+  /** The nodes with the fault `disconnected`, which cuts all of their links, each with the fault's start. */
+  disconnected: readonly (readonly [nodeId: NodeId, since: number])[];
+}
+
+export type ClusterItem =
+  | { type: 'process'; process: ProcessView }
+  | { type: 'status'; status: NodeStatus }
+  | { type: 'event'; event: NodeEvent }
+  | { type: 'sample'; sample: RateSample }
+  | { type: 'workload'; workload: WorkloadStatus }
+  | { type: 'failover'; failover: FailoverGap }
+  | { type: 'experiment'; experiment: FailoverExperiment }
+  /** Null: there is no incident to show. */
+  | { type: 'faultResult'; faultResult: FaultResult | null }
+  | { type: 'outages'; outages: readonly Outage[] }
+  /** Null: the user has dismissed the loss. */
+  | { type: 'dataLoss'; dataLoss: DataLoss | null }
+  | { type: 'judgement'; judgement: Judgement }
+  /** What the panel's own clients asked for; not part of the ClusterView. */
+  | { type: 'operations'; operations: readonly ClientOperation[] }
+  /** The progress of a request between third-party nodes; not part of the ClusterView. */
+  | { type: 'call'; call: CallUpdate }
+  | { type: 'cuts'; cuts: RecordedCuts }
+  /** New lines of a watch in the console; not part of the ClusterView. `ended`: there will be no more. */
+  | { type: 'watch'; watchId: number; lines: readonly ConsoleLine[]; ended: boolean }
+  /** Null: step mode has ended. */
+  | { type: 'step'; step: StepView | null }
+  | { type: 'memberChange'; change: MemberChangeView }
+  /** Null: the person has closed it. */
+  | { type: 'lesson'; lesson: LessonView | null }
+  /** Its process has ended, and the panel has no such node any more. */
+  | { type: 'nodeGone'; nodeId: NodeId }
+  /** The data directories were emptied, and a new cluster starts with empty charts and no failovers. `keepsRecording`: what was recorded before stays available. */
+  | { type: 'cluster'; clusterId: string; at: number; keepsRecording?: true }
+  /** Replaces the whole view after an undo or a redo. It is sent only to windows and is never recorded. */
+  | { type: 'view'; view: ClusterView }
+  /** Something a person did through the panel: shown in the feed beside what the nodes say. `isFault`: a tape's `fault`; `ends`: the text of the one that is over here. */
+  | { type: 'userAction'; at: number; text: string; nodeId: NodeId | null; isFault?: true; ends?: string };
+
+export interface ClusterBatch {
+  /** Rises by one; a hole means that the receiver must ask for a new picture. */
+  sequence: number;
+  at: number;
+  /** Items thrown away since the last batch because they outran the window. */
+  dropped: number;
+  items: readonly ClusterItem[];
+}
+
+/** Messages one by one are for their own diagram. */
+export type FeedEvent = Exclude<NodeEvent['event'], { type: 'messages' | 'messageSent' | 'messageReceived' }>;
+
+export type FeedItem = {
+  id: number;
+  at: number;
+  /** Items of its episode before it were left out, because there were too many. */
+  isAfterGap?: true;
+} & (
+  | { source: 'node'; nodeId: NodeId; event: FeedEvent }
+  | { source: 'process'; nodeId: NodeId; process: ProcessView }
+  | { source: 'failover'; nodeId: null; failover: FailoverGap }
+  | { source: 'userAction'; nodeId: NodeId | null; text: string; isFault?: true; ends?: string }
+);
+
+export interface NodeView {
+  process: ProcessView;
+  /**
+   * The last thing this process said; null before its first status and once the process is dead, so that no
+   * dead node can be drawn as a leader. A paused node keeps it: ask leaderOf (leader.ts) who leads.
+   */
+  status: NodeStatus | null;
+  /** What a dead process said last: for looking back at its indexes, never for who leads. Null while it lives. */
+  lastWords: NodeStatus | null;
+  disk: readonly DiskFault[];
+  links: readonly LinkFault[];
+  /** What the last start found on the disk that was not as it should be; kept until the next start. */
+  recovery: readonly RecoveryNote[];
+}
+
+export interface RecoveryNote {
+  at: number;
+  message: string;
+  lostBytes: number;
+  rule: string;
+}
+
+export interface ClusterView {
+  /** Sequence of the last batch in it. */
+  sequence: number;
+  at: number;
+  clusterId: string;
+  /** By id. */
+  nodes: readonly NodeView[];
+  /** Changes of the members under way, and those that failed until the next one of the same node. */
+  changes: readonly MemberChangeView[];
+  workload: WorkloadStatus;
+  /** Newest last, bounded by SAMPLES_MAX. */
+  samples: readonly RateSample[];
+  /** Newest last, bounded by FEED_MAX. */
+  feed: readonly FeedItem[];
+  /** Newest last, bounded by FAILOVERS_MAX. */
+  failovers: readonly FailoverGap[];
+  /** The last run of the experiment "Kill the leader"; null before the first. */
+  experiment: FailoverExperiment | null;
+  /** The current or last incident. Absent before the first fault, and in older recordings. */
+  faultResult?: FaultResult | undefined;
+  /** The incidents since the launch, oldest first. A reset keeps them. Absent before the first. */
+  results?: readonly ResultSummary[] | undefined;
+  /** Oldest first. Absent where only failovers are measured, so read it with `outagesOf`. */
+  outages?: readonly Outage[] | undefined;
+  dataLoss?: DataLoss | undefined;
+  /** The lesson that is running, or the last one. */
+  lesson: LessonView | null;
+  /** Absent before the first, and on tapes without judgements. */
+  judgement?: Judgement | undefined;
+  /** Absent outside step mode. */
+  step?: StepView | undefined;
+  /** Lets a reader continue from this view. The window uses the `links` of the nodes. */
+  cuts?: RecordedCuts | undefined;
+  dropped: number;
+}
+
+export const SAMPLES_MAX = 600;
+export const FEED_MAX = 1000;
+export const FAILOVERS_MAX = 100;
+export const RECOVERY_NOTES_MAX = 20;
+
+export type FailoverExperiment =
+  | {
+      /** `writing`: before the kill. `electing`: until a write is acknowledged again. `checking`: reads the writes back. */
+      stage: 'writing' | 'electing' | 'checking';
+      /** Whom it killed, or is about to kill. */
+      victim: NodeId;
+      /** Writes so far. */
+      acknowledged: number;
+      route?: ClientRoute;
+    }
+  | ({ stage: 'done' } & FailoverFindings)
+  /** It came to no result. `why`: a sentence. */
+  | { stage: 'stopped'; why: string };
+
+export interface FailoverFindings {
+  /** The `id` of its FailoverGap. */
+  failoverId: number;
+  victim: NodeId;
+  successor: NodeId;
+  /** From the last write acknowledged before to the first after. */
+  writesStoppedMs: number;
+  acknowledged: number;
+  /** Acknowledged, and not there when read back. */
+  lost: number;
+  /** Writes without an answer, and how many of them were applied. Either is allowed. */
+  unknown: { count: number; written: number };
+}
+
+/** Returns the write outages. Attached clusters and older recordings have only their failover gaps. */
+export function outagesOf({
+  outages,
+  failovers,
+}: Pick<ClusterView, 'outages' | 'failovers'>): readonly Outage[] {
+  return outages ?? failovers.map((gap) => ({ from: gap.lastAcknowledgedAt, to: gap.firstAcknowledgedAt }));
+}
+
+/** So many times slower than it is was the cluster started. Undefined: at its own pace. */
+export function paceOf({ nodes }: Pick<ClusterView, 'nodes'>): number | undefined {
+  return nodes[0]?.process.pace;
+}
+
+/** Returns the election settings of the Quorumlab nodes that the app has started. */
+export function timingOf({ nodes }: Pick<ClusterView, 'nodes'>): ElectionTiming {
+  return nodes[0]?.process.timing ?? DEFAULT_TIMING;
+}

@@ -1,0 +1,150 @@
+// The result of the faults that the user has injected: what was injected, what was observed afterwards, and the measured
+// verdict. It holds typed values only. All times are Unix times in milliseconds.
+
+import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
+import type { ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
+import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ExitCause } from './exit-cause.ts';
+
+/**
+ * One incident. It begins with a fault, and further faults join it until it has ended. The backend does not report
+ * incidents for lessons, step mode, sandboxes or attached clusters.
+ */
+export interface FaultResult {
+  /** Increases by one with each incident. */
+  id: number;
+  startedAt: number;
+  /** When every fault had ended and every affected node had caught up; null until then. */
+  endedAt: number | null;
+  /** Oldest first, and never empty. */
+  faults: readonly InjectedFault[];
+  /** Oldest first. Only the newest OBSERVATIONS_MAX are kept. */
+  observations: readonly FaultObservation[];
+  /** An active disk fault has had no effect yet, because nothing has been written since it was injected. */
+  needsWrites: boolean;
+  /** The corrupted entries that have not been repaired. The incident does not end while there is one. */
+  damage: readonly DamagedEntry[];
+  verdict: FaultVerdict;
+  /** Absent in older recordings. */
+  setup?: IncidentSetup;
+}
+
+/** The cluster at the first fault of an incident. */
+export interface IncidentSetup {
+  nodes: number;
+  /** The leader's term or, without a leader, the highest term. */
+  term: number;
+  pace: number;
+  /** Null for etcd nodes. */
+  timing: ElectionTiming | null;
+}
+
+export const OBSERVATIONS_MAX = 60;
+
+/** What the user did to a node. A power cut of all nodes is one fault for each node. */
+export type FaultAction = { nodeId: NodeId } & (
+  | { kind: 'kill' | 'stop' | 'pause' | 'wipe' | 'powerCut' }
+  /** `fault.id` is a NamedDiskFault if the fault is predefined. */
+  | { kind: 'disk'; fault: DiskFault }
+  | { kind: 'corrupt'; index: number }
+  /** A link that is cut, slow or lossy. */
+  | { kind: 'link'; fault: LinkFault }
+  /** `nodeId` is the first node of the smallest group. */
+  | { kind: 'partition'; groups: readonly (readonly NodeId[])[] }
+);
+
+export type InjectedFault = FaultAction & {
+  at: number;
+  /** Whether the node was the leader when the fault was injected. */
+  wasLeader: boolean;
+  /** The byte with the flipped bit, or the start of the write that failed or was not synced, if it is known. */
+  place?: DiskPlace;
+  /** For a disk fault or a power cut: the last entry that the node had reported before it. */
+  lastIndex?: number;
+  /** When the fault was removed or used up, or the node ran again, or the entry was repaired; null until then. */
+  endedAt: number | null;
+};
+
+export type FaultObservation = { at: number; nodeId: NodeId } & (
+  | { kind: 'exited'; cause: ExitCause; code: number | null }
+  /** A file-system call failed, such as `sync` with `EIO`. */
+  | { kind: 'diskError'; operation: string; code: string }
+  | { kind: 'alarmRaised' | 'alarmCleared'; alarm: Alarm }
+  /** The leader `nodeId` began to transfer its leadership. */
+  | { kind: 'leadershipTransfer'; to: NodeId }
+  | { kind: 'steppedDown' | 'snapshotFailed' }
+  | { kind: 'leaderElected'; term: number }
+  /** The follower fell behind. `entries` is the largest lag that was observed before it caught up. */
+  | { kind: 'lagging'; entries: number }
+  | { kind: 'restarted' | 'resumed' }
+  /**
+   * What a power cut discarded. `entries` is null until the node restarts, because the count is the difference between
+   * its last index at the power cut and the last index that it recovers. It stays null if either is unknown.
+   */
+  | { kind: 'discarded'; entries: number | null; bytes: number | null }
+  /** The node found damage in its log when it started. `index` is the first entry that it lost, if that is known. */
+  | { kind: 'damageDetected'; index: number | null }
+  /** The node has the entries `from` to `to` again. `leader` is null if no leader was known at that time. */
+  | { kind: 'repaired'; from: number; to: number; leader: NodeId | null; bySnapshot: boolean }
+  | { kind: 'caughtUp'; index: number }
+);
+
+export interface DamagedEntry {
+  nodeId: NodeId;
+  index: number;
+  /** `undetected`: the node reads its log only when it starts. `repairing`: it has found the damage. */
+  state: 'undetected' | 'repairing';
+}
+
+/** Writes have stalled if none is acknowledged for this long. Shorter waits are normal on a busy machine. */
+export const STALL_MS_MIN = 250;
+
+/** A period in which the app's clients attempted writes and the cluster could not commit. */
+export interface Outage {
+  from: number;
+  /** Null while the outage lasts. */
+  to: number | null;
+}
+
+/** Acknowledged writes or committed entries are gone. It stays in the view until the user dismisses it. */
+export interface DataLoss {
+  /** When the loss was detected. */
+  at: number;
+  /** The count for the app's own clients. Null if none of their writes was found missing. */
+  writes: { lost: number; acknowledged: number } | null;
+  /** A description of a lost committed entry, which any client may have written. */
+  finding: string | null;
+}
+
+export interface FaultVerdict {
+  availability: WriteAvailability;
+  loss: WriteLoss;
+  /** A committed entry was lost during the incident, whichever client wrote it. */
+  hasLostEntries?: true;
+}
+
+/** Measured by the app's own clients. Without writes, the failover stopwatch measures a leader's loss with reads. */
+export type WriteAvailability =
+  /** No client wrote during the incident, or during its failovers. `leaderlessMs` is the total duration of those. */
+  | { kind: 'noWrites'; leaderlessMs?: number }
+  /** Writes were acknowledged throughout. `longestMs` is the longest time that a write waited while none was acknowledged. */
+  | { kind: 'noGap'; longestMs: number }
+  /** The cluster has been unable to commit since `since`. `isIdle`: no write has been attempted meanwhile. */
+  | { kind: 'unavailable'; since: number; isIdle?: true }
+  /** Writes were unavailable `count` times, for `totalMs` in total. */
+  | { kind: 'gap'; totalMs: number; count: number };
+
+export type WriteLoss =
+  /** `checking`: the read-back is due or in progress. `noQuorum`: it waits for a leader that can serve reads. */
+  | { kind: 'pending'; reason: 'checking' | 'noQuorum' }
+  /** `noWrites`: the app's clients have no acknowledged write to check. `readFailed`: the read-back is being retried. */
+  | { kind: 'notChecked'; reason: 'noWrites' | 'readFailed' }
+  /**
+   * `lost` of `acknowledged` writes were missing when they were read back at `at`. The count covers the writes of the
+   * app's own clients from shortly before the first fault until the check, which is repeated after each later phase.
+   * A write is missing if the leader's log has no entry with its index and term. If damaged logs prevent an election,
+   * `lost` counts the writes that no node's log holds, and may rise later.
+   */
+  | { kind: 'checked'; acknowledged: number; lost: number; at: number };

@@ -1,0 +1,153 @@
+// Points for the live charts, from the counters in node statuses: rates are differences of what a node counted
+// between two of its own statuses, never a guess from the time they took to arrive.
+import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView, RateSample } from '../model/cluster-view.ts';
+import { entriesBehind } from '../model/lag.ts';
+import { leaderOf } from '../model/leader.ts';
+
+export const SAMPLE_INTERVAL_MS = 500;
+
+interface Counters {
+  pid: number;
+  uptimeMs: number;
+  writes: number;
+  reads: number;
+  isPolled: boolean;
+  /** Writes are counted by the store's revision, and not by `writes`. */
+  hasRevisions: boolean;
+}
+
+/** Members of etcd are asked for their counters every two seconds only; until the next answer their last rate of reads counts. */
+const REPEATED_MS_MAX = 2_500;
+
+/** The highest revision that a member of etcd has told up to `at`. Each write that changes something raises it by one. */
+interface Revision {
+  clusterId: string;
+  revision: number;
+  at: number;
+}
+
+export class RateSampler {
+  /** Per node: the newest counters, and those at the last sample. */
+  readonly #newest = new Map<NodeId, Counters>();
+  readonly #sampled = new Map<NodeId, Counters>();
+  readonly #rates = new Map<NodeId, { at: number; writes: number; reads: number }>();
+  readonly #probes = new Map<NodeId, number>();
+  /** Of etcd: the newest, that at the last sample, and the rate up to it. */
+  #revisions: { newest: Revision; sampled: Revision; rate: number } | null = null;
+  #lastAt: number | null = null;
+  /** The last index that each follower shared with the leader at the previous sample. */
+  #shared = new Map<NodeId, number>();
+
+  /** This node has answered a read by which the panel times a failover. That is no client's work, and is not counted. */
+  probed(nodeId: NodeId): void {
+    this.#probes.set(nodeId, (this.#probes.get(nodeId) ?? 0) + 1);
+  }
+
+  status(status: NodeStatus): void {
+    const { pid, uptimeMs } = status.process;
+    const { isPolled, replyIndex } = profileOf(status);
+    const hasRevisions = replyIndex === 'revision';
+    if (hasRevisions) this.#noteRevision(status);
+    // This time its counters could not be read.
+    if (isPolled && uptimeMs === 0) return;
+    const counters = {
+      pid,
+      uptimeMs,
+      writes: status.clients.writesTotal,
+      reads: status.clients.readsTotal - (this.#probes.get(status.nodeId) ?? 0),
+      isPolled,
+      hasRevisions,
+    };
+    this.#newest.set(status.nodeId, counters);
+    // A process that starts anew counts from zero, whatever pid it got.
+    const sampled = this.#sampled.get(status.nodeId);
+    const isAnew = sampled?.pid !== pid || uptimeMs < sampled.uptimeMs || counters.writes < sampled.writes;
+    if (isAnew) this.#sampled.set(status.nodeId, counters);
+  }
+
+  /** Null before there are two points to compare. */
+  sample(view: ClusterView, at: number): RateSample | null {
+    const lastAt = this.#lastAt;
+    this.#lastAt = at;
+    const leader = leaderOf(view)?.status ?? null;
+    let writesPerSecond = this.#revisionsPerSecond(at);
+    let readsPerSecond = 0;
+    for (const [nodeId, newest] of this.#newest) {
+      const before = this.#sampled.get(nodeId);
+      this.#sampled.set(nodeId, newest);
+      const seconds = before === undefined ? 0 : (newest.uptimeMs - before.uptimeMs) / 1000;
+      if (before !== undefined && seconds > 0) {
+        const [writes, reads] = [newest.writes - before.writes, Math.max(0, newest.reads - before.reads)];
+        this.#rates.set(nodeId, { at, writes: writes / seconds, reads: reads / seconds });
+      }
+      const rate = this.#rates.get(nodeId);
+      const isServing = leader !== null && view.nodes.some(({ status }) => status?.nodeId === nodeId);
+      if (rate === undefined || at - rate.at > (newest.isPolled && isServing ? REPEATED_MS_MAX : 0)) continue;
+      if (!newest.hasRevisions) writesPerSecond += rate.writes;
+      readsPerSecond += rate.reads;
+    }
+    if (lastAt === null) return null;
+    return {
+      at,
+      intervalMs: rounded(at - lastAt),
+      writesPerSecond: rounded(writesPerSecond),
+      readsPerSecond: rounded(readsPerSecond),
+      writeP50Ms: rounded(leader?.clients.writeP50Ms ?? 0),
+      writeP99Ms: rounded(leader?.clients.writeP99Ms ?? 0),
+      lag: this.#lag(view, leader),
+      sync: view.nodes.flatMap(({ status }) =>
+        status === null
+          ? []
+          : [
+              {
+                nodeId: status.nodeId,
+                p50Ms: rounded(status.disk.syncP50Ms),
+                p99Ms: rounded(status.disk.syncP99Ms),
+              },
+            ],
+      ),
+    };
+  }
+
+  /** A restarting node has no status yet, so its lag is counted from its position at the previous sample. */
+  #lag(view: ClusterView, leader: NodeStatus | null): RateSample['lag'] {
+    const lastIndex = leader?.raft.lastIndex ?? 0;
+    const lag = (leader?.raft.progress ?? [])
+      .filter(({ id }) => id !== leader?.nodeId)
+      .flatMap((follower) => {
+        const shared = this.#shared.get(follower.id);
+        const entries =
+          entriesBehind(view, follower) ?? (shared === undefined ? null : Math.max(0, lastIndex - shared));
+        return entries === null ? [] : [{ nodeId: follower.id, entries, ms: rounded(follower.lagMs) }];
+      });
+    this.#shared = new Map(lag.map(({ nodeId, entries }) => [nodeId, lastIndex - entries]));
+    return lag;
+  }
+
+  /** Unlike the counters, it comes with every status, so that writes are seen to stop when they do. */
+  #noteRevision({ clusterId, keyspace: { revision }, at }: NodeStatus): void {
+    const known = this.#revisions;
+    const told = { clusterId, revision, at };
+    if (known?.newest.clusterId !== clusterId) this.#revisions = { newest: told, sampled: told, rate: 0 };
+    else known.newest = { ...told, revision: Math.max(revision, known.newest.revision) };
+  }
+
+  /** Since the last call. */
+  #revisionsPerSecond(at: number): number {
+    if (this.#revisions === null) return 0;
+    const { newest, sampled } = this.#revisions;
+    // An attached cluster is asked as often as it is sampled, so that one sample may come between two answers.
+    if (newest.at <= sampled.at) return at - newest.at < 2 * SAMPLE_INTERVAL_MS ? this.#revisions.rate : 0;
+    const rate = ((newest.revision - sampled.revision) * 1000) / (newest.at - sampled.at);
+    this.#revisions = { newest, sampled: newest, rate };
+    return rate;
+  }
+}
+
+/** Every picture on a tape repeats the last 600 samples: with all their digits they were most of what a jump had to read. */
+function rounded(figure: number): number {
+  return Math.round(figure * 100) / 100;
+}

@@ -1,0 +1,433 @@
+// ClusterView + ClusterBatch -> ClusterView: pure, bounded, and sharing whatever did not change, so that
+// React can memo by reference. Live view, reconnection and replays all go through here.
+
+import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId, Role } from '../../../engine/raft/types.ts';
+import type {
+  ClusterBatch,
+  ClusterItem,
+  ClusterView,
+  FailoverGap,
+  FeedItem,
+  NodeView,
+  WorkloadStatus,
+} from '../model/cluster-view.ts';
+import { FAILOVERS_MAX, FEED_MAX, RECOVERY_NOTES_MAX, SAMPLES_MAX } from '../model/cluster-view.ts';
+import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
+import { withResult } from '../model/result-history.ts';
+import { isReplayedChange } from './replayed-change.ts';
+import { trimFeed } from './trim-feed.ts';
+
+export const IDLE_WORKLOAD: WorkloadStatus = {
+  running: false,
+  ratePerSecond: 0,
+  valueBytes: 0,
+  clients: 0,
+  writeRatio: 1,
+  acknowledged: 0,
+  failed: 0,
+  unknown: 0,
+};
+
+/** The picture before the first item. */
+export function initialView(options: {
+  clusterId: string;
+  at: number;
+  processes: readonly ProcessView[];
+}): ClusterView {
+  return {
+    sequence: 0,
+    at: options.at,
+    clusterId: options.clusterId,
+    nodes: options.processes.map(nodeOf),
+    changes: [],
+    workload: IDLE_WORKLOAD,
+    samples: [],
+    feed: [],
+    failovers: [],
+    experiment: null,
+    lesson: null,
+    dropped: 0,
+  };
+}
+
+/**
+ * The next picture. A batch that the view already contains changes nothing; after a hole in the sequence the
+ * caller asks for a whole view instead (see `follows`).
+ */
+export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView {
+  if (batch.sequence <= view.sequence) return view;
+  const last = batch.items.at(-1);
+  if (last?.type === 'view') return { ...last.view, sequence: batch.sequence };
+  const draft: Draft = {
+    ...view,
+    nodes: new NodeList(view.nodes),
+    samples: new BoundedList(view.samples, SAMPLES_MAX),
+    feed: new BoundedList(view.feed, FEED_MAX, trimFeed),
+  };
+  for (const item of batch.items) applyItem(draft, item);
+  return {
+    sequence: batch.sequence,
+    at: batch.at,
+    clusterId: draft.clusterId,
+    nodes: reconciled(draft.nodes.done()),
+    changes: draft.changes,
+    workload: draft.workload,
+    samples: draft.samples.done(),
+    feed: draft.feed.done(),
+    failovers: draft.failovers,
+    experiment: draft.experiment,
+    lesson: draft.lesson,
+    ...(draft.faultResult !== undefined && { faultResult: draft.faultResult }),
+    ...(draft.results !== undefined && { results: draft.results }),
+    ...(draft.outages !== undefined && { outages: draft.outages }),
+    ...(draft.dataLoss !== undefined && { dataLoss: draft.dataLoss }),
+    ...(draft.judgement !== undefined && { judgement: draft.judgement }),
+    ...(draft.step !== undefined && { step: draft.step }),
+    ...(draft.cuts !== undefined && { cuts: draft.cuts }),
+    dropped: (draft.clusterId === view.clusterId ? view.dropped : 0) + batch.dropped,
+  };
+}
+
+/** Whether `batch` may be reduced into `view` without having missed one. */
+export function follows(view: ClusterView, batch: ClusterBatch): boolean {
+  return batch.sequence <= view.sequence + 1;
+}
+
+interface Draft extends Omit<ClusterView, 'nodes' | 'samples' | 'feed'> {
+  nodes: NodeList;
+  samples: BoundedList<ClusterView['samples'][number]>;
+  feed: BoundedList<FeedItem>;
+}
+
+/** A list with a maximum length, newest last. Copied at most once for each batch, and only when it grows. */
+class BoundedList<T> {
+  readonly #countMax: number;
+  readonly #trim: (items: readonly T[], countMax: number) => readonly T[];
+  #items: readonly T[];
+  #copy: T[] | null = null;
+
+  constructor(
+    items: readonly T[],
+    countMax: number,
+    trim: (items: readonly T[], countMax: number) => readonly T[] = newest,
+  ) {
+    this.#items = items;
+    this.#countMax = countMax;
+    this.#trim = trim;
+  }
+
+  push(item: T): void {
+    this.#copy ??= [...this.#items];
+    this.#copy.push(item);
+  }
+
+  /** So far, perhaps more than `done` leaves. */
+  get items(): readonly T[] {
+    return this.#copy ?? this.#items;
+  }
+
+  clear(kept: readonly T[] = []): void {
+    this.#items = kept;
+    this.#copy = null;
+  }
+
+  done(): readonly T[] {
+    if (this.#copy === null) return this.#items;
+    return this.#copy.length > this.#countMax ? this.#trim(this.#copy, this.#countMax) : this.#copy;
+  }
+}
+
+/** The nodes by id. Copied at most once for each batch, and only when one changes. */
+class NodeList {
+  readonly #before: readonly NodeView[];
+  #changed: Map<NodeId, NodeView> | null = null;
+
+  constructor(nodes: readonly NodeView[]) {
+    this.#before = nodes;
+  }
+
+  get(nodeId: NodeId): NodeView | undefined {
+    return this.#changed === null
+      ? this.#before.find(({ process }) => process.nodeId === nodeId)
+      : this.#changed.get(nodeId);
+  }
+
+  /** Null removes it. */
+  set(nodeId: NodeId, node: NodeView | null): void {
+    this.#changed ??= new Map(this.#before.map((known) => [known.process.nodeId, known]));
+    if (node === null) this.#changed.delete(nodeId);
+    else this.#changed.set(nodeId, node);
+  }
+
+  /** To be called before a node enters a new term, ceases to lead or dies: what nodes say of each other is about the time before. */
+  reconcile(): void {
+    for (const node of reconciled(this.done())) {
+      if (this.get(node.process.nodeId) !== node) this.set(node.process.nodeId, node);
+    }
+  }
+
+  done(): readonly NodeView[] {
+    if (this.#changed === null) return this.#before;
+    return [...this.#changed.values()].sort((a, b) => a.process.nodeId - b.process.nodeId);
+  }
+}
+
+function newest<T>(items: readonly T[], countMax: number): readonly T[] {
+  return items.slice(-countMax);
+}
+
+function applyItem(draft: Draft, item: ClusterItem): void {
+  switch (item.type) {
+    case 'process':
+      applyProcess(draft, item.process);
+      break;
+    case 'status':
+      beforeChange(draft, item.status.nodeId, item.status.raft.currentTerm, item.status.raft.role);
+      changeNode(draft, item.status.nodeId, (node) => withStatus(node, item.status));
+      break;
+    case 'event':
+      applyEvent(draft, item.event);
+      break;
+    case 'sample':
+      draft.samples.push(item.sample);
+      break;
+    case 'workload':
+      draft.workload = item.workload;
+      break;
+    case 'failover':
+      applyFailover(draft, item.failover);
+      break;
+    case 'experiment':
+      draft.experiment = item.experiment;
+      break;
+    case 'faultResult':
+      draft.faultResult = item.faultResult ?? undefined;
+      draft.results = withResult(draft.results, item.faultResult);
+      break;
+    case 'outages':
+      draft.outages = item.outages;
+      break;
+    case 'dataLoss':
+      draft.dataLoss = item.dataLoss ?? undefined;
+      break;
+    case 'lesson':
+      draft.lesson = item.lesson;
+      break;
+    case 'judgement':
+      draft.judgement = item.judgement;
+      break;
+    case 'step':
+      draft.step = item.step ?? undefined;
+      break;
+    case 'cuts':
+      draft.cuts = item.cuts;
+      break;
+    case 'view':
+    case 'call':
+    case 'watch':
+    case 'operations':
+      break;
+    case 'memberChange':
+      draft.changes = [
+        ...draft.changes.filter(({ nodeId }) => nodeId !== item.change.nodeId),
+        ...(item.change.stage === 'done' ? [] : [item.change]),
+      ];
+      break;
+    case 'nodeGone':
+      draft.nodes.set(item.nodeId, null);
+      draft.changes = draft.changes.filter(({ nodeId }) => nodeId !== item.nodeId);
+      break;
+    case 'cluster':
+      applyNewCluster(draft, item.clusterId);
+      break;
+    case 'userAction': {
+      const { type: source, ...told } = item;
+      feed(draft, { source, ...told });
+      break;
+    }
+  }
+}
+
+function applyNewCluster(draft: Draft, clusterId: string): void {
+  draft.clusterId = clusterId;
+  draft.changes = [];
+  draft.workload = IDLE_WORKLOAD;
+  draft.failovers = [];
+  draft.experiment = null;
+  draft.faultResult = undefined;
+  draft.outages = undefined;
+  draft.dataLoss = undefined;
+  draft.lesson = null;
+  draft.judgement = undefined;
+  draft.samples.clear();
+  // The last status of a stopped node belongs to the previous cluster.
+  for (const { process } of draft.nodes.done())
+    if (!isAlive(process)) draft.nodes.set(process.nodeId, nodeOf(process));
+  // The last action explains why there is a new cluster.
+  const actions = draft.feed.done().filter(({ source }) => source === 'userAction');
+  draft.feed.clear(actions.slice(-1));
+}
+
+function applyEvent(draft: Draft, said: NodeEvent): void {
+  const { at, nodeId, event } = said;
+  if (event.type === 'messages') {
+    const told = event.entries === undefined ? [] : [event.entries];
+    const when = { nodes: draft.nodes.done(), at: Number.POSITIVE_INFINITY };
+    changeNode(draft, nodeId, (node) => withTold(node, told, when));
+    return;
+  }
+  if ('term' in event)
+    beforeChange(draft, nodeId, event.term, event.type === 'roleChanged' ? event.to : undefined);
+  changeNode(draft, nodeId, (node) => withEvent(node, said));
+  if (event.type === 'leaderElected')
+    for (const voter of event.votes) changeNode(draft, voter, (node) => withCountedVote(node, event.term));
+  if (event.type === 'messageSent' || event.type === 'messageReceived') return;
+  if (!isReplayedChange(said, { nodes: draft.nodes.done(), feed: draft.feed.items }))
+    feed(draft, { at, source: 'node', nodeId, event });
+}
+
+function beforeChange(draft: Draft, nodeId: NodeId, term: number, role: Role | undefined): void {
+  const raft = draft.nodes.get(nodeId)?.status?.raft;
+  if (raft === undefined) return;
+  const stepsDown = raft.role === 'leader' && role !== undefined && role !== 'leader';
+  if (raft.currentTerm < term || stepsDown) draft.nodes.reconcile();
+}
+
+type Unnumbered<T> = T extends { id: number } ? Omit<T, 'id'> : never;
+
+function feed(draft: Draft, item: Unnumbered<FeedItem>): void {
+  const id = (draft.feed.items.at(-1)?.id ?? 0) + 1;
+  draft.feed.push({ ...item, id });
+}
+
+function changeNode(draft: Draft, nodeId: NodeId, change: (node: NodeView) => NodeView): void {
+  const node = draft.nodes.get(nodeId);
+  if (node === undefined) return;
+  const changed = change(node);
+  if (changed !== node) draft.nodes.set(nodeId, changed);
+}
+
+function nodeOf(process: ProcessView): NodeView {
+  return { process, status: null, lastWords: null, disk: [], links: [], recovery: [] };
+}
+
+function isAlive(process: ProcessView): boolean {
+  return process.state === 'starting' || process.state === 'running' || process.state === 'paused';
+}
+
+function applyProcess(draft: Draft, process: ProcessView): void {
+  if (!isAlive(process)) draft.nodes.reconcile();
+  const known = draft.nodes.get(process.nodeId);
+  draft.nodes.set(process.nodeId, known === undefined ? nodeOf(process) : withProcess(known, process));
+  if (known?.process.state !== process.state) {
+    feed(draft, { at: process.at, source: 'process', nodeId: process.nodeId, process });
+  }
+}
+
+function withProcess(node: NodeView, process: ProcessView): NodeView {
+  if (!isAlive(process)) {
+    // Faults are made by the node's process itself, so they end with it.
+    const lastWords = process.exit?.reason === WIPED ? null : (node.status ?? node.lastWords);
+    return { process, status: null, lastWords, disk: [], links: [], recovery: node.recovery };
+  }
+  if (node.process.pid !== process.pid || !isAlive(node.process)) return nodeOf(process);
+  return { ...node, process };
+}
+
+function withStatus(node: NodeView, status: NodeStatus): NodeView {
+  // The tape of another program may tell more of a node after its death.
+  if (!isAlive(node.process) && node.process.pid === 0 && profileOf(status).isPartial)
+    return { ...node, lastWords: status };
+  // A status that was under way when its process died, or that an event has overtaken, says nothing new.
+  if (!isAlive(node.process) || status.process.pid !== node.process.pid) return node;
+  if (node.status !== null && status.sequence < node.status.sequence) return node;
+  return {
+    ...node,
+    status,
+    disk: sameJson(node.disk, status.faults.disk) ? node.disk : status.faults.disk,
+    links: sameJson(node.links, status.faults.links) ? node.links : status.faults.links,
+  };
+}
+
+/** Events come at once, statuses ten times a second: what an event says about role and faults need not wait. */
+function withEvent(node: NodeView, { at, sequence, event }: NodeEvent): NodeView {
+  if (!isAlive(node.process)) return node;
+  if (event.type === 'faultsChanged') {
+    return { ...node, disk: event.faults.disk, links: event.faults.links };
+  }
+  if (event.type === 'recovery') {
+    const { message, lostBytes, rule } = event;
+    const recovery = [...node.recovery, { at, message, lostBytes, rule }].slice(-RECOVERY_NOTES_MAX);
+    return { ...node, recovery };
+  }
+  if (node.status === null) return node;
+  const { raft } = node.status;
+  const told = { ...node.status, sequence };
+  // A vote is for one term.
+  const votedFor = 'term' in event && event.term > raft.currentTerm ? 0 : raft.votedFor;
+  if (event.type === 'roleChanged' && event.term >= raft.currentTerm) {
+    const { to: role, term: currentTerm, leaderId } = event;
+    const own = role === 'candidate' ? { votedFor: node.process.nodeId } : { votedFor };
+    return withRaft(node, told, { role, currentTerm, leaderId, ...own });
+  }
+  if (event.type === 'leaderElected' && event.firstIndex !== undefined) {
+    const { firstIndex, term } = event;
+    return withRaft(node, told, withEntries(raft, firstIndex, [[firstIndex, term]]));
+  }
+  if (event.type === 'leaderChanged' && event.term >= raft.currentTerm) {
+    const { term: currentTerm, leaderId } = event;
+    return withRaft(node, told, { currentTerm, leaderId, votedFor });
+  }
+  if (event.type === 'voteCast' && event.granted && !event.preVote && event.term >= raft.currentTerm) {
+    const { term: currentTerm, candidate } = event;
+    return withRaft(node, told, { currentTerm, votedFor: candidate });
+  }
+  if (event.type === 'logTruncated' && sequence > node.status.sequence) {
+    const { fromIndex } = event;
+    const logTerms = raft.logTerms.filter(([first]) => first < fromIndex);
+    const lastLogTerm = logTerms.at(-1)?.[1] ?? 0;
+    const disk = { ...told.disk, syncedIndex: Math.min(told.disk.syncedIndex, fromIndex - 1) };
+    // Entries that it has told of before are gone too.
+    return withRaft(node, { ...told, at, disk }, { lastIndex: fromIndex - 1, logTerms, lastLogTerm });
+  }
+  return node;
+}
+
+/** A vote that was counted has left its node, and so it is on disk, whatever the last status said. [E3] */
+function withCountedVote(node: NodeView, term: number): NodeView {
+  const { status } = node;
+  if (status?.raft.currentTerm !== term || status.raft.hardStateSynced) return node;
+  return withRaft(node, status, { hardStateSynced: true });
+}
+
+function withRaft(node: NodeView, status: NodeStatus, changes: Partial<NodeStatus['raft']>): NodeView {
+  const raft = { ...status.raft, ...changes };
+  const isSame = raft.currentTerm === status.raft.currentTerm && raft.votedFor === status.raft.votedFor;
+  return { ...node, status: { ...status, raft: isSame ? raft : { ...raft, hardStateSynced: null } } };
+}
+
+function applyFailover(draft: Draft, failover: FailoverGap): void {
+  const position = draft.failovers.findIndex(({ id }) => id === failover.id);
+  const failovers = position < 0 ? [...draft.failovers, failover] : draft.failovers.with(position, failover);
+  draft.failovers = failovers.slice(-FAILOVERS_MAX);
+  const at = failover.firstAcknowledgedAt ?? failover.lastAcknowledgedAt;
+  feed(draft, { at, source: 'failover', nodeId: null, failover });
+}
+
+/** Compares by content. Each status brings new objects, most of them equal to the last ones. */
+export function sameJson(left: unknown, right: unknown): boolean {
+  if (left === right) return true;
+  if (typeof left !== 'object' || typeof right !== 'object' || left === null || right === null)
+    return Object.is(left, right);
+  if (Array.isArray(left) && Array.isArray(right))
+    return left.length === right.length && left.every((item, index) => sameJson(item, right[index]));
+  if (Array.isArray(left) || Array.isArray(right)) return false;
+  const first = left as Record<string, unknown>;
+  const second = right as Record<string, unknown>;
+  for (const key in first) if (!sameJson(first[key], second[key])) return false;
+  for (const key in second) if (first[key] === undefined && second[key] !== undefined) return false;
+  return true;
+}

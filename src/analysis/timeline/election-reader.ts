@@ -1,0 +1,248 @@
+// Sorts requests for votes, votes and the ends of leaders into elections. Leaders follow each other by their terms, and each
+// election is about one of them: once its successor is elected, nothing new is added to what was open under it.
+import type { NodeId, RaftEvent } from '../../../engine/raft/types.ts';
+import type { FailoverGap, FeedItem } from '../model/cluster-view.ts';
+import {
+  beginsTerm,
+  type Draft,
+  draft,
+  type ElectionDraft,
+  endsLeadership,
+  hasEnded,
+  isNear,
+  type Leadership,
+  NEAR_MS,
+} from './episode-draft.ts';
+
+/** Requests for votes that are further apart belong to different elections. */
+const ASKS_APART_MS = 5000;
+/** Until a leader that is back has been heard, on a busy machine. */
+const HEARD_MS_MAX = 500;
+
+export class ElectionReader {
+  /** In the order in which they began. */
+  readonly all: ElectionDraft[] = [];
+  readonly #begun: (election: Draft) => void;
+  /** The elections in which each node has asked for each term, by `nodeId term`. */
+  readonly #asked = new Map<string, ElectionDraft>();
+  #leadership: Leadership | null;
+  /** Of a leader whose process has ended since it was elected. Its node may run again, and never leads that term again. */
+  #ended: Leadership | null = null;
+
+  /** `leadership`: who led before the first item. */
+  constructor(leadership: Leadership | null, begun: (election: Draft) => void) {
+    this.#leadership = leadership;
+    this.#begun = begun;
+  }
+
+  /** Whether it is the last one that was elected. */
+  isLeader(nodeId: NodeId): boolean {
+    return this.#leadership?.leaderId === nodeId;
+  }
+
+  /** The last election in which the node has asked for votes. */
+  of(candidate: NodeId): ElectionDraft | undefined {
+    return this.all.findLast(({ candidates }) => candidates.has(candidate));
+  }
+
+  /** The one in which somebody has asked for this term. */
+  forTerm(term: number): ElectionDraft | null {
+    const last = this.all.at(-1);
+    const isAsked = (nodeId: NodeId) => this.#asked.get(`${nodeId} ${term}`) === last;
+    return last !== undefined && [...last.candidates.keys()].some(isAsked) ? last : null;
+  }
+
+  ask(item: FeedItem & { source: 'node' }, term: number): Draft {
+    const { at, nodeId } = item;
+    const isOpen = ({ isLost, candidates, from, to, cause }: ElectionDraft) => {
+      if (isLost) return true;
+      // Who goes on asking when a paused leader is back has a reason of its own.
+      if (to !== null && cause !== null && !beginsTerm(item)) return false;
+      return to === null ? at - (candidates.get(nodeId) ?? from) < ASKS_APART_MS : at - to < NEAR_MS;
+    };
+    // It has not heard yet that its term has a leader.
+    const isJustWon = ({ winner, from, to }: ElectionDraft) =>
+      term <= (winner?.term ?? 0) && (at - from < ASKS_APART_MS || at - (to ?? at) < NEAR_MS);
+    // Or that the leader is back, which it had missed.
+    const isJustBack = ({ candidates, to, cause }: ElectionDraft) =>
+      cause !== null && to !== null && candidates.has(nodeId) && at - to < HEARD_MS_MAX;
+    // Candidates of one term compete in one election, however long step mode holds their messages.
+    const isSameTerm = ({ items, to }: ElectionDraft) =>
+      to === null && beginsTerm(item) && items.some((other) => beginsTerm(other) && termOf(other) === term);
+    const open = this.#growing().findLast((each) => isOpen(each) || isSameTerm(each));
+    if (open !== undefined) open.to = null;
+    const election =
+      open ?? this.#growing().findLast(isJustBack) ?? this.all.findLast(isJustWon) ?? this.#begin(at);
+    election.candidates.set(nodeId, at);
+    election.nodes.add(nodeId);
+    this.#asked.set(`${nodeId} ${term}`, election);
+    return election;
+  }
+
+  vote({ candidate, term }: RaftEvent & { type: 'voteCast' }): Draft | null {
+    const asked = this.#asked.get(`${candidate} ${term}`) ?? this.of(candidate);
+    // A member that was started by hand does not tell that it asks.
+    const isIts = ({ winner, isLost }: ElectionDraft) =>
+      winner === null ? isLost : winner.leaderId === candidate && winner.term === term;
+    return asked ?? this.all.slice(-1).find(isIts) ?? null;
+  }
+
+  won(winner: Leadership, at: number): Draft {
+    const { leaderId, term } = winner;
+    const known = this.all.findLast((each) => each.winner?.term === term);
+    const asked = this.#asked.get(`${leaderId} ${term}`);
+    if (known?.winner?.leaderId === leaderId) return known;
+    if (known !== undefined) return addSecondLeader(known, asked, winner, at);
+    const undecided = this.#undecided();
+    // Its votes were so slow that a later term has a leader already.
+    const isOvertaken = asked?.winner != null && asked.winner.term > term;
+    const open = undecided.findLast(({ isLost, candidates }) => isLost || candidates.has(leaderId));
+    const election = isOvertaken ? this.#begin(at, asked.before) : (open ?? this.#begin(at));
+    election.winner = winner;
+    election.to = at;
+    election.nodes.add(leaderId);
+    // It asked during an election that another one has won, in a term before or after its own.
+    if (asked?.winner != null && asked !== election) {
+      const own = asked.items.filter((item) => isCampaignOf(winner, item));
+      election.items = [...own, ...election.items].sort((left, right) => left.at - right.at);
+      asked.items = asked.items.filter((item) => !own.includes(item));
+    }
+    if (isOvertaken) return election;
+    this.#leadership = winner;
+    for (const other of undecided) other.to ??= Math.max(other.from, election.from);
+    return election;
+  }
+
+  /** The present leader is lost, or about to be. */
+  end(at: number): ElectionDraft {
+    // Others may have noticed a little earlier. Who has long been cut off asks for votes for another reason.
+    const isThis = ({ to, isLost, from, items }: ElectionDraft) =>
+      to === null
+        ? isLost || at - from < NEAR_MS || items.some(beginsTerm)
+        : at - to < HEARD_MS_MAX && items.some(beginsTerm);
+    const election = this.#growing().findLast(isThis) ?? this.#begin(at);
+    election.to = null;
+    election.isLost = true;
+    return election;
+  }
+
+  /** The present leader's process has ended, or is paused. */
+  struck(outage: Draft, how: 'death' | 'stop' | 'pause', at: number): void {
+    const [election, leadership] = [this.end(at), this.#leadership];
+    // What befalls it after it has stepped down or died is not why it did. But one that is told to stop hands over first.
+    const end = election.items.find((item) => item.nodeId === leadership?.leaderId && endsLeadership(item));
+    const hasLostQuorum = end?.source === 'node' && end.event.type === 'quorumLost';
+    const isStopping = how === 'stop' && !hasLostQuorum && at - (end?.at ?? at) < NEAR_MS;
+    const hasSteppedDown = hasEnded({ ...election, cause: null }, leadership?.leaderId ?? 0);
+    if (this.#ended === leadership || (hasSteppedDown && !isStopping)) return;
+    election.cause = outage;
+    // Of one that led before the first item, it is not known since when.
+    if (how !== 'pause' && this.all.some(({ winner }) => winner === leadership)) this.#ended = leadership;
+  }
+
+  /** `isGoing`: it has handed over, or stops all the same. */
+  transferEnded(nodeId: NodeId, isGoing: boolean, at: number): Draft | null {
+    const election = this.all.findLast(({ before }) => before?.leaderId === nodeId);
+    if (election?.winner !== null || isGoing) return election ?? null;
+    // It may give up waiting when its successor has begun a term already.
+    if (!hasEnded(election, nodeId) && !election.items.some(beginsTerm)) leadsOn(election, at);
+    return election;
+  }
+
+  /** A leader that no majority has given up goes on, and no node says anything about it. */
+  resumed(outage: Draft, nodeId: NodeId, at: number): void {
+    const election = this.all.at(-1);
+    if (election?.cause !== outage || election.items.some(beginsTerm)) return;
+    if (election.before?.leaderId === nodeId) this.followed(election.before, at);
+  }
+
+  /** If it leads the term that it led before, it was never replaced. */
+  followed({ leaderId, term }: Leadership, at: number): void {
+    const election = this.#undecided().at(-1);
+    if (election?.before?.leaderId !== leaderId || election.before.term !== term) return;
+    // Over a slow link, a leader is still heard when it has long stepped down or died.
+    const isOver = this.#ended === this.#leadership || hasEnded(election, leaderId);
+    // A node that has missed the votes of a later term still follows it.
+    const isOutvoted = election.items.some((item) => isVoteAfter(term, item));
+    if (election.isLost && !isOver && !isOutvoted) leadsOn(election, at);
+  }
+
+  /** The node follows a leader now, and no longer asks for votes. */
+  follows(nodeId: NodeId, at: number): void {
+    const asked = this.#growing().findLast(({ candidates }) => candidates.has(nodeId));
+    if (asked?.isLost === false && isNear(asked, at)) asked.to = at;
+  }
+
+  /** The election during which clients could not write. */
+  ofGap({ fromLeader, fromTerm, toTerm }: FailoverGap, at: number): Draft | null {
+    // Not those whose requests were given to a fault.
+    const elections = this.all.filter(({ items, cause }) => items.length > 0 || cause !== null);
+    // The leader went on, and may have been away more than once in its term.
+    if (toTerm === fromTerm)
+      return elections.findLast((each) => each.winner === null && isNear(each, at)) ?? null;
+    const isIts = ({ before, winner }: ElectionDraft) =>
+      (winner !== null && winner.term === toTerm) ||
+      (before?.leaderId === fromLeader && before.term === fromTerm);
+    return elections.findLast(isIts) ?? null;
+  }
+
+  /** Those about the present leader. */
+  #undecided(): ElectionDraft[] {
+    return this.all.filter(({ before, winner }) => winner === null && before === this.#leadership);
+  }
+
+  /** Of these, the ones that can take more: what has ended before a later one began stays as it is. */
+  #growing(): ElectionDraft[] {
+    return this.#undecided().filter(({ to }, position, all) => to === null || position === all.length - 1);
+  }
+
+  #begin(at: number, before = this.#leadership): ElectionDraft {
+    const nodes = new Set(before === null ? [] : [before.leaderId]);
+    const more = { before, isLost: before === null, candidates: new Map(), winner: null };
+    const election = { ...draft('election', at), nodes, ...more };
+    this.all.push(election);
+    this.#begun(election);
+    return election;
+  }
+}
+
+/** A second leader of one term does not succeed the first, so it joins that election. `asked` holds its campaign. */
+function addSecondLeader(
+  election: ElectionDraft,
+  asked: ElectionDraft | undefined,
+  leader: Leadership,
+  at: number,
+): Draft {
+  election.nodes.add(leader.leaderId);
+  if (asked === undefined || asked === election) return election;
+  const own = asked.items.filter(
+    (item) =>
+      isCampaignOf(leader, item) ||
+      (beginsTerm(item) && item.nodeId === leader.leaderId && termOf(item) === leader.term),
+  );
+  election.items.push(...own);
+  asked.items = asked.items.filter((item) => !own.includes(item));
+  if (asked.items.length === 0 && !asked.isLost) asked.to ??= at;
+  return election;
+}
+
+function termOf(item: FeedItem): number | null {
+  return item.source === 'node' && 'term' in item.event ? item.event.term : null;
+}
+
+function leadsOn(election: ElectionDraft, at: number): void {
+  election.isLost = false;
+  election.to = at;
+}
+
+function isVoteAfter(term: number, item: FeedItem): boolean {
+  if (item.source !== 'node' || item.event.type !== 'voteCast') return false;
+  return item.event.granted && !item.event.preVote && item.event.term > term;
+}
+
+function isCampaignOf({ leaderId, term }: Leadership, item: FeedItem): boolean {
+  if (item.source !== 'node') return false;
+  const { nodeId, event } = item;
+  if (event.type === 'electionStarted') return nodeId === leaderId && event.term === term;
+  return event.type === 'voteCast' && event.candidate === leaderId && event.term === term;
+}

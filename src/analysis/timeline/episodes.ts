@@ -1,0 +1,149 @@
+// Groups the items of the feed into episodes: an election with the loss of the old leader, a node's outage until it is
+// back, a fault until it is healed, a change of members. Pure: the same feed gives the same episodes, and one that has
+// not ended grows with the feed.
+import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { FeedItem } from '../model/cluster-view.ts';
+import {
+  beginsTerm,
+  type Draft,
+  type ElectionDraft,
+  type EpisodeKind,
+  type FaultDraft,
+  type Leadership,
+} from './episode-draft.ts';
+import { FeedReader } from './feed-reader.ts';
+import { type LinkTrouble, linkTroublesIn } from './link-faults.ts';
+
+export interface Episode {
+  /** That of its first item, so that it stays the same while the episode grows. */
+  id: number;
+  kind: EpisodeKind;
+  /** The nodes that took part. */
+  nodes: readonly NodeId[];
+  /** Milliseconds since 1970. */
+  from: number;
+  /** Null while it has not ended. */
+  to: number | null;
+  /** In order of time. */
+  items: readonly FeedItem[];
+  /** The episode that caused it, such as a leader's outage or cut links. */
+  cause: Episode | null;
+  /** Only for an election: who led before, if that is known, and who has led since. */
+  before: Leadership | null;
+  after: Leadership | null;
+  /** Only for an election: false while that leader leads, as far as is known, and some nodes only ask whether they could win. */
+  isLost: boolean;
+  /** What was done to links while it lasted. */
+  linkTroubles: readonly LinkTrouble[];
+  /** Only for a fault: those that began with it, each time that a node told of them. */
+  faults: readonly (NodeFaults & { nodeId: NodeId })[];
+}
+
+/** What was done to a node longer before its end did not bring that about. */
+const KILL_MS_MAX = 400;
+
+/** In the order in which they began. */
+export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
+  const items = feed.filter(isLastReport).sort((left, right) => left.at - right.at);
+  const reader = new FeedReader(firstLeadership(items));
+  const loose = items.filter((item) => !reader.take(item));
+  const troubles = linkTroublesIn(items);
+  const finished = new Map<Draft, Episode>();
+  const finish = (of: Draft): Episode => {
+    const known = finished.get(of) ?? episodeOf(of, of.cause === null ? null : finish(of.cause), troubles);
+    finished.set(of, known);
+    return known;
+  };
+  return reader
+    .settle(loose)
+    .map(finish)
+    .sort(
+      (left, right) => left.from - right.from || Number(left.cause !== null) - Number(right.cause !== null),
+    );
+}
+
+/** A failover is reported when it begins, and again when it is over. The last report has everything. */
+function isLastReport(item: FeedItem, position: number, feed: readonly FeedItem[]): boolean {
+  if (item.source !== 'failover') return true;
+  const { id, fromTerm } = item.failover;
+  return !feed.some(
+    (other, at) =>
+      at > position &&
+      other.source === 'failover' &&
+      other.failover.id === id &&
+      other.failover.fromTerm === fromTerm,
+  );
+}
+
+function episodeOf(
+  of: Draft | ElectionDraft | FaultDraft,
+  cause: Episode | null,
+  troubles: readonly LinkTrouble[],
+): Episode {
+  const { kind, nodes, to, items } = of;
+  const inOrder = items.sort((left, right) => left.at - right.at);
+  // The time of a failover is that of the last acknowledged write, which was before the episode began.
+  const earliest = kind === 'outage' ? of.from - KILL_MS_MAX : Number.NEGATIVE_INFINITY;
+  const first = inOrder.find(({ source, at }) => source !== 'failover' && at >= earliest);
+  const from = (first ?? inOrder[0])?.at ?? 0;
+  // A node that was cut off may have asked in vain just before the leader died.
+  const isLate =
+    cause?.kind === 'outage' && cause.from - from > KILL_MS_MAX && cause.from <= (to ?? cause.from);
+  return {
+    ...{ id: Math.min(...items.map(({ id }) => id)), kind, nodes: [...nodes], cause },
+    from: isLate ? cause.from : from,
+    ...{ to, items: inOrder, faults: 'own' in of ? ownFaults(of) : [] },
+    linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),
+    isLost: 'winner' in of && (of.isLost || (to === null && items.some(isGivenUp))),
+    ...('winner' in of ? { before: of.before, after: of.winner } : { before: null, after: null }),
+  };
+}
+
+/** Nodes of other programs, which tell no reason, may begin a term without asking a majority first. */
+function isGivenUp(item: FeedItem): boolean {
+  return beginsTerm(item) && item.source === 'node' && 'reason' in item.event && item.event.reason !== '';
+}
+
+function ownFaults({ items, own }: FaultDraft): Episode['faults'] {
+  return items.flatMap((item) => {
+    if (item.source !== 'node' || item.event.type !== 'faultsChanged') return [];
+    const { nodeId } = item;
+    const isOwn = ({ id }: { id: string }) => own.has(`${nodeId} ${id}`);
+    const { disk, links } = item.event.faults;
+    return { nodeId, disk: disk.filter(isOwn), links: links.filter(isOwn) };
+  });
+}
+
+/** Who led before the first item, if one of the items tells it. */
+function firstLeadership(items: readonly FeedItem[]): Leadership | null {
+  const elected = items.flatMap((item) =>
+    item.source === 'node' && item.event.type === 'roleChanged' && item.event.to === 'leader'
+      ? [item.event.term]
+      : [],
+  );
+  const first = Math.min(...elected);
+  for (const item of items) {
+    const leadership = leadershipIn(item);
+    if (leadership !== null && leadership.term < first) return leadership;
+  }
+  return null;
+}
+
+function leadershipIn(item: FeedItem): Leadership | null {
+  if (item.source === 'failover') {
+    return { leaderId: item.failover.fromLeader, term: item.failover.fromTerm };
+  }
+  if (item.source !== 'node') return null;
+  const { event, nodeId } = item;
+  switch (event.type) {
+    case 'roleChanged':
+    case 'leaderChanged':
+      return event.leaderId === 0 ? null : { leaderId: event.leaderId, term: event.term };
+    case 'quorumLost':
+    case 'transferStarted':
+      return { leaderId: nodeId, term: event.term };
+    default:
+      return null;
+  }
+}

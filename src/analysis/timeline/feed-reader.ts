@@ -1,0 +1,352 @@
+// Reads the feed in order of time and sorts it into episodes, by what begins and what ends one.
+import { ExitCode } from '../../../engine/protocol/control/control.ts';
+import type { NodeId, RaftEvent } from '../../../engine/raft/types.ts';
+import type { FeedItem } from '../model/cluster-view.ts';
+import { disablingFault } from './disabling-fault.ts';
+import { ElectionReader } from './election-reader.ts';
+import {
+  type Draft,
+  draft,
+  type ElectionDraft,
+  type FaultDraft,
+  isAboutDisk,
+  isHandedOverFreely,
+  isNear,
+  isUndoing,
+  type Leadership,
+  lateOutage,
+  NEAR_MS,
+  nearestDraft,
+  type OutageDraft,
+  silenceDuring,
+} from './episode-draft.ts';
+import { isRecordedCut } from './link-faults.ts';
+
+/** Starts of nodes that are closer together belong to one episode. */
+const STARTS_APART_MS = 5000;
+
+type NodeItem = FeedItem & { source: 'node' };
+type Event<Type extends RaftEvent['type']> = RaftEvent & { type: Type };
+
+export class FeedReader {
+  readonly #all: Draft[] = [];
+  readonly #elections: ElectionReader;
+  /** Nodes that have said so since their last start. */
+  readonly #stopping = new Set<NodeId>();
+  readonly #outages: OutageDraft[] = [];
+  readonly #faults: FaultDraft[] = [];
+  /** The faults that each node has now. */
+  readonly #inForce = new Map<NodeId, readonly string[]>();
+  /** Nodes that start, and whether they follow a leader already: etcd may tell that before it is known to run. */
+  readonly #starting = new Map<NodeId, boolean>();
+  readonly #seen = new Set<NodeId>();
+  /** What nodes have told themselves. */
+  readonly #said: FeedItem[] = [];
+  #members: Draft | null = null;
+  /** Of the newest configuration that a node has told to be committed, and who is in it. */
+  #configurationIndex = 0;
+  #configured: ReadonlySet<NodeId> | null = null;
+  /** Who had a vote before each change, in order of time. */
+  readonly #votersBefore: { at: number; voters: readonly NodeId[] }[] = [];
+  #voters: readonly NodeId[] | null = null;
+
+  /** `leadership`: who led before the first item. */
+  constructor(leadership: Leadership | null) {
+    this.#elections = new ElectionReader(leadership, (election) => this.#all.push(election));
+  }
+
+  /** False when the item neither begins nor ends an episode: then give it to `settle`. */
+  take(item: FeedItem): boolean {
+    if (item.nodeId !== null) this.#seen.add(item.nodeId);
+    if (item.source === 'node') this.#said.push(item);
+    if (this.#isOldNews(item)) return true;
+    const home = this.#read(item);
+    home?.items.push(item);
+    return home !== null;
+  }
+
+  /** A node that catches up passes through the configurations of long ago. */
+  #isOldNews(item: FeedItem): boolean {
+    if (item.source !== 'node' || item.event.type !== 'configurationChanged') return false;
+    if (isUndoing(item.event) && this.#members?.to === null) return false;
+    const { index } = item.event;
+    const isNews = index > this.#configurationIndex || isNear(this.#members, item.at);
+    return index < this.#configurationIndex || !isNews;
+  }
+
+  /** To be called after all items were taken. Finds the causes of the episodes, and puts the other items into them. */
+  settle(loose: readonly FeedItem[]): readonly Draft[] {
+    for (const outage of this.#outages) outage.cause = this.#brokenDisk(outage);
+    for (const election of this.#elections.all) this.#explain(election, loose);
+    for (const item of loose) {
+      const election = item.source === 'failover' ? this.#elections.ofGap(item.failover, item.at) : null;
+      const home = election ?? this.#faultOfAlarm(item) ?? nearestDraft(item, this.#all);
+      (home ?? this.#ownEpisode(item)).items.push(item);
+    }
+    return this.#all.filter(({ items }) => items.length > 0);
+  }
+
+  #read(item: FeedItem): Draft | null {
+    if (item.source === 'process') return this.#process(item);
+    if (item.source !== 'node') return null;
+    const { event, nodeId } = item;
+    switch (event.type) {
+      case 'roleChanged':
+        return this.#role(item, event);
+      case 'electionStarted':
+        return this.#elections.ask(item, event.term);
+      case 'voteCast':
+        return this.#elections.vote(event);
+      case 'leaderElected':
+        return this.#won(item, event.term);
+      case 'leaderChanged':
+        return event.leaderId === 0 ? this.#elections.forTerm(event.term) : this.#follows(item);
+      case 'quorumLost':
+      case 'transferStarted':
+        return this.#elections.isLeader(nodeId) ? this.#elections.end(item.at) : null;
+      case 'stopping':
+        this.#stopping.add(nodeId);
+        return null;
+      case 'transferEnded':
+        return this.#elections.transferEnded(nodeId, event.completed || this.#stopping.has(nodeId), item.at);
+      case 'faultsChanged':
+        return this.#faultsChanged(item);
+      case 'configurationChanged':
+        return event.index === 0 && !isUndoing(event) ? null : this.#configuration(item, event);
+      default:
+        return null;
+    }
+  }
+
+  #process({ at, nodeId, process }: FeedItem & { source: 'process' }): Draft | null {
+    const { state, exit, isElsewhere = false } = process;
+    if (state === 'starting') this.#stopping.delete(nodeId);
+    // A node that was just added is reported as stopped before its first start.
+    const isNew = state === 'stopped' && exit === null;
+    const isBack = state === 'starting' || state === 'running' || isNew;
+    const begin = isBack ? 'start' : state === 'paused' ? 'pause' : 'end';
+    const open = this.#outages.findLast(({ missing }) => missing.has(nodeId));
+    // Nobody waits for a node that has left.
+    if (begin === 'end' && this.#configured?.has(nodeId) === false) {
+      this.#endFaults(nodeId, at);
+      if (open !== undefined) returned(open, nodeId, at);
+      return null;
+    }
+    // One that has left while it was paused is woken only to be stopped.
+    if (state === 'running' && open === undefined && this.#configured?.has(nodeId) === false) return null;
+    const outage = open ?? this.#outage(begin, at);
+    outage.nodes.add(nodeId);
+    outage.missing.set(nodeId, state === 'running' ? 'runs' : 'down');
+    outage.to = null;
+    if (state === 'running' && this.#starting.get(nodeId) === true) returned(outage, nodeId, at);
+    if (state === 'starting') this.#starting.set(nodeId, false);
+    else this.#starting.delete(nodeId);
+    // A node that was only paused or out of reach is back at once. One that was started is back when it follows a leader.
+    if (state === 'running' && (outage.begin === 'pause' || isElsewhere)) {
+      returned(outage, nodeId, at);
+      this.#elections.resumed(outage, nodeId, at);
+    }
+    // A leader that does not answer here may lead on. Only the others can tell, by replacing it.
+    if (isBack || state === 'unreachable') return outage;
+    if (begin === 'end') this.#endFaults(nodeId, at);
+    const how = state === 'paused' ? 'pause' : state === 'stopped' ? 'stop' : 'death';
+    if (this.#elections.isLeader(nodeId)) this.#elections.struck(outage, how, at);
+    return outage;
+  }
+
+  #outage(begin: OutageDraft['begin'], at: number): OutageDraft {
+    const last = this.#outages.at(-1);
+    const isTogether = ({ from, to, grownAt }: OutageDraft) =>
+      begin === 'start' ? at - from < STARTS_APART_MS : to === null && at - grownAt < NEAR_MS / 3;
+    if (last?.begin === begin && isTogether(last)) return Object.assign(last, { grownAt: at });
+    const outage = { ...draft('outage', at), begin, grownAt: at, missing: new Map() };
+    this.#all.push(outage);
+    this.#outages.push(outage);
+    return outage;
+  }
+
+  #role(item: NodeItem, event: Event<'roleChanged'>): Draft | null {
+    if (event.to === 'leader') return this.#won(item, event.term);
+    const hasLed = event.from === 'leader' && this.#elections.isLeader(item.nodeId);
+    if (event.to !== 'follower') {
+      // Who is only asked from time to time may have stepped down in between.
+      if (hasLed) this.#elections.end(item.at);
+      return this.#elections.ask(item, event.to === 'preCandidate' ? event.term + 1 : event.term);
+    }
+    if (hasLed) return this.#elections.end(item.at);
+    if (event.leaderId !== 0) return this.#follows(item);
+    const election = this.#elections.of(item.nodeId);
+    return isNear(election, item.at) ? election : null;
+  }
+
+  /** The node follows a leader now: its outage is over, and it no longer asks for votes. */
+  #follows({ at, nodeId, event }: NodeItem): Draft | null {
+    if ('leaderId' in event) {
+      // Whoever is followed is back.
+      this.#returned(event.leaderId, at);
+      this.#elections.followed(event, at);
+    }
+    const outage = this.#returned(nodeId, at);
+    this.#elections.follows(nodeId, at);
+    const last = outage ?? this.#elections.all.at(-1);
+    return isNear(last, at) ? last : null;
+  }
+
+  #returned(nodeId: NodeId, at: number): OutageDraft | undefined {
+    if (this.#starting.has(nodeId)) this.#starting.set(nodeId, true);
+    const outage = this.#outages.findLast(({ missing }) => missing.get(nodeId) === 'runs');
+    if (outage !== undefined) returned(outage, nodeId, at);
+    return outage;
+  }
+
+  #won({ at, nodeId }: NodeItem, term: number): Draft {
+    this.#returned(nodeId, at);
+    return this.#elections.won({ leaderId: nodeId, term }, at);
+  }
+
+  #faultsChanged(item: NodeItem): Draft | null {
+    const { at, nodeId, event } = item;
+    if (event.type !== 'faultsChanged') return null;
+    const { disk, links } = event.faults;
+    const before = this.#inForce.get(nodeId) ?? [];
+    const now = [...disk, ...links].map(({ id }) => `${nodeId} ${id}`);
+    this.#inForce.set(nodeId, now);
+    const added = now.filter((id) => !before.includes(id));
+    const old = this.#faults.findLast(({ inForce }) => before.some((id) => inForce.has(id)));
+    for (const id of before) if (!now.includes(id)) this.#heal(id, at);
+    if (added.length === 0) return old ?? null;
+    const last = this.#faults.at(-1);
+    // The links of a partition are cut one after the other.
+    const isNext = last !== undefined && (at - last.from < NEAR_MS || at - last.grownAt < NEAR_MS / 5);
+    // A test changes its partitions many times a second, each of them in one step.
+    const isPart = isNext && (!links.some(isRecordedCut) || at - last.grownAt < 1);
+    const fault = isPart ? last : this.#fault(at);
+    fault.grownAt = at;
+    fault.to = null;
+    for (const id of added) for (const ids of [fault.inForce, fault.own]) ids.add(id);
+    fault.nodes.add(nodeId);
+    if (disk.some(({ id }) => added.includes(`${nodeId} ${id}`))) fault.disks.add(nodeId);
+    for (const { id, peer, effect } of links) {
+      fault.nodes.add(peer);
+      if (added.includes(`${nodeId} ${id}`))
+        fault.links.push({ ends: [nodeId, peer], isCut: effect.kind === 'cut' });
+    }
+    return fault;
+  }
+
+  #fault(at: number): FaultDraft {
+    const fault = {
+      ...{ ...draft('fault', at), grownAt: at },
+      inForce: new Set<string>(),
+      own: new Set<string>(),
+      disks: new Set<NodeId>(),
+      links: [],
+    };
+    this.#all.push(fault);
+    this.#faults.push(fault);
+    return fault;
+  }
+
+  #heal(id: string, at: number): void {
+    for (const fault of this.#faults) {
+      if (fault.inForce.delete(id) && fault.inForce.size === 0) fault.to = at;
+    }
+  }
+
+  /** Faults are made by the node's process itself, so they end with it. */
+  #endFaults(nodeId: NodeId, at: number): void {
+    for (const id of this.#inForce.get(nodeId) ?? []) this.#heal(id, at);
+    this.#inForce.delete(nodeId);
+  }
+
+  /** The episode ends when the change is committed, and every learner has become a voter. */
+  #configuration({ at }: NodeItem, event: Event<'configurationChanged'>): Draft {
+    const { configuration, committed, index } = event;
+    const { voters, votersOutgoing, learners } = configuration;
+    const old = votersOutgoing.length > 0 ? votersOutgoing : voters;
+    this.#votersBefore.push({ at, voters: this.#voters ?? old });
+    this.#voters = voters;
+    if (committed) this.#inForceSince(index, new Set([...voters, ...votersOutgoing, ...learners]), at);
+    if (!isNear(this.#members, at)) {
+      this.#members = draft('members', at);
+      this.#all.push(this.#members);
+    }
+    for (const id of [...learners, ...voters, ...votersOutgoing]) this.#members.nodes.add(id);
+    const isDone = (committed || isUndoing(event)) && votersOutgoing.length === 0 && learners.length === 0;
+    this.#members.to = isDone ? at : null;
+    return this.#members;
+  }
+
+  /** Nobody waits for a node that has left. */
+  #inForceSince(index: number, members: ReadonlySet<NodeId>, at: number): void {
+    this.#configurationIndex = index;
+    this.#configured = members;
+    for (const outage of this.#outages) {
+      for (const id of outage.missing.keys()) if (!members.has(id)) returned(outage, id, at);
+    }
+  }
+
+  /** The disk fault because of which the process ended. */
+  #brokenDisk({ from, items }: OutageDraft): Draft | null {
+    const isBroken = (item: FeedItem) =>
+      item.source === 'process' && item.process.exit?.code === ExitCode.diskFailed;
+    const nodeId = items.find(isBroken)?.nodeId ?? 0;
+    return this.#faults.findLast((fault) => isNear(fault, from) && fault.disks.has(nodeId)) ?? null;
+  }
+
+  /** An alarm about a disk belongs to the fault on that disk, whatever else is nearer in time. */
+  #faultOfAlarm(item: FeedItem): Draft | undefined {
+    if (item.source !== 'node' || !isAboutDisk(item.event)) return undefined;
+    const { at, nodeId } = item;
+    const isOnIt = (fault: FaultDraft) => fault.disks.has(nodeId) && fault.from <= at && isNear(fault, at);
+    return this.#faults.findLast(isOnIt);
+  }
+
+  #explain(election: ElectionDraft, loose: readonly FeedItem[]): void {
+    const { from, candidates, winner, isLost } = election;
+    if (election.cause !== null || isHandedOverFreely(election, loose)) return;
+    if (winner !== null || isLost) {
+      const known = { faults: this.#faults, outages: this.#outages, said: this.#said };
+      election.cause =
+        disablingFault(election, { ...known, votersAt: (at) => this.#votersAt(at) }) ??
+        lateOutage(election, this.#outages, this.#said) ??
+        silenceDuring(election, this.#outages);
+      return;
+    }
+    // A node that is cut off asks for votes in vain until its links are back. That belongs to the fault.
+    const fault = this.#faults.findLast(
+      (other) =>
+        other.from <= from && isNear(other, from) && [...candidates.keys()].some((id) => other.nodes.has(id)),
+    );
+    if (fault !== undefined) fault.items.push(...election.items.splice(0));
+  }
+
+  #votersAt(at: number): readonly NodeId[] {
+    const next = this.#votersBefore.find((change) => change.at > at);
+    return next?.voters ?? this.#voters ?? [...this.#seen];
+  }
+
+  /** Makes an episode for the item. If the last one is of the same kind, they share it. */
+  #ownEpisode(item: FeedItem): Draft {
+    const last = this.#all.findLast(({ kind }) => kind === 'other');
+    const isSame =
+      last?.items[0] !== undefined &&
+      kindOf(last.items[0]) === kindOf(item) &&
+      !this.#all.some(({ from }) => from > (last.to ?? last.from) && from < item.at);
+    const home = isSame ? last : draft('other', item.at);
+    if (!isSame) this.#all.push(home);
+    home.to = item.at;
+    if (item.nodeId !== null) home.nodes.add(item.nodeId);
+    return home;
+  }
+}
+
+function returned(outage: OutageDraft, nodeId: NodeId, at: number): void {
+  outage.missing.delete(nodeId);
+  if (outage.missing.size === 0) outage.to = at;
+}
+
+function kindOf(item: FeedItem): string {
+  if (item.source === 'userAction') return item.text;
+  return item.source === 'node' ? `${item.nodeId} ${item.event.type}` : item.source;
+}

@@ -1,0 +1,180 @@
+// Our own nodes on other machines: what they say on their page /status, and the command RAFT TRANSFER, both on their client
+// ports.
+
+import type { ClientRequestArgs, IncomingMessage } from 'node:http';
+import { connect, isIPv6, type Socket } from 'node:net';
+import { failureOfError, failureOfRejection } from '../../../engine/client/connection-failure.ts';
+import { splitAddress } from '../../../engine/client/dial.ts';
+import { lookup } from '../../../engine/client/dns-lookup.ts';
+import { plainReason } from '../../../engine/client/node-link.ts';
+import type { TlsConnector } from '../../../engine/client/tls-connector.ts';
+import { NODE_STATUS_VERSION, type NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { type Leader, type MemberSource, OtherCluster } from './member-source.ts';
+
+const ANSWER_MS_MAX = 2_000;
+/** A transfer is answered after an election, which waits for several disks. */
+const TRANSFER_MS_MAX = 10_000;
+/** Members that answer are asked more often than this. */
+const SILENT_MS = 2 * ANSWER_MS_MAX;
+const SAID_CHARS_MAX = 80;
+
+export class NodeSource implements MemberSource {
+  readonly engine = 'quorumlab';
+  readonly #password: string | null;
+  /** Not imported, because the app loads this file at startup and rarely creates a source. */
+  readonly #http = process.getBuiltinModule('node:http');
+  readonly #agent = new this.#http.Agent({ keepAlive: true, lookup });
+  readonly #connectTls: TlsConnector | null;
+  readonly #named: ReadonlySet<string>;
+  #clusterId: string | null;
+  /** When a member of this cluster has answered last, by `performance.now()`. */
+  #heardAt = 0;
+
+  /**
+   * `password`: of the client ports; null when they have none. `named`: addresses that tell which cluster is meant, unless
+   * `clusterId` does. With `connectTls`, every connection uses TLS.
+   */
+  constructor(
+    password: string | null,
+    named: readonly string[],
+    clusterId: string | null = null,
+    connectTls: TlsConnector | null = null,
+  ) {
+    this.#connectTls = connectTls;
+    if (connectTls !== null) {
+      const createConnection = ({ host, port }: ClientRequestArgs) =>
+        connectTls(isIPv6(host ?? '') ? `[${host}]:${port}` : `${host}:${port}`);
+      Object.assign(this.#agent, { createConnection });
+    }
+    this.#clusterId = clusterId;
+    this.#password = password;
+    this.#named = new Set(named);
+  }
+
+  async read(address: string): Promise<NodeStatus> {
+    const { statusCode, text } = await this.#page(address);
+    if (statusCode === 401) {
+      const what = this.#password === null ? 'a password is required' : 'the password is incorrect';
+      throw new Error(`${address}: ${what}`);
+    }
+    const status = statusCode === 200 ? statusIn(text) : null;
+    if (status === null) {
+      const said = text.trim().slice(0, SAID_CHARS_MAX);
+      throw new Error(
+        `${address}: not a Quorumlab node: the server replied ${statusCode} ${JSON.stringify(said)}`,
+      );
+    }
+    if (status.version !== NODE_STATUS_VERSION) {
+      const which = status.version > NODE_STATUS_VERSION ? 'newer' : 'older';
+      throw new Error(
+        `${address}: the node's status format is ${which} than this release supports; use the same Quorumlab version as the node`,
+      );
+    }
+    this.#clusterId ??= status.clusterId;
+    if (status.clusterId !== this.#clusterId) {
+      // It changes when the cluster is reset.
+      const wasReset = this.#named.has(address) && performance.now() - this.#heardAt > SILENT_MS;
+      if (!wasReset) throw new OtherCluster(address);
+      this.#clusterId = status.clusterId;
+    }
+    this.#heardAt = performance.now();
+    return status;
+  }
+
+  nameOf(): null {
+    return null;
+  }
+
+  async moveLeadership({ address }: Leader, to: NodeId): Promise<void> {
+    const login = this.#password === null ? [] : [['AUTH', this.#password]];
+    const socket = this.#connectTls?.(address) ?? connect({ ...splitAddress(address), lookup });
+    for (const reply of await exchange(socket, address, [...login, ['RAFT', 'TRANSFER', String(to)]])) {
+      if (reply.startsWith('-')) throw new Error(`${address}: ${reply.replace(/^-(ERR )?/, '')}`);
+    }
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  #page(address: string): Promise<{ statusCode: number; text: string }> {
+    return new Promise((resolve, reject) => {
+      const headers = {
+        // Without a password a node answers only to this name, so that no web page can read it. The address may have another.
+        Host: 'localhost',
+        ...(this.#password !== null && { Authorization: basic(this.#password) }),
+      };
+      const fail = (why: string) => {
+        request.destroy();
+        reject(new Error(`${address}: ${why}`));
+      };
+      const request = this.#http.get(
+        { ...splitAddress(address), path: '/status', agent: this.#agent, headers },
+        (response: IncomingMessage) => {
+          const cause = response.headers['quorumlab-tls-cause'];
+          if (typeof cause === 'string') {
+            clearTimeout(timer);
+            fail(failureOfRejection(cause).reason);
+            return;
+          }
+          const chunks: Buffer[] = [];
+          response.on('data', (chunk: Buffer) => chunks.push(chunk));
+          response.on('error', (error) => fail(plainReason(error)));
+          response.on('end', () => {
+            clearTimeout(timer);
+            resolve({ statusCode: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() });
+          });
+        },
+      );
+      const timer = setTimeout(() => fail(`no response within ${ANSWER_MS_MAX / 1000} s`), ANSWER_MS_MAX);
+      request.on('error', (error: NodeJS.ErrnoException) => {
+        clearTimeout(timer);
+        const isOther = error.code?.startsWith('HPE_') === true;
+        fail(isOther ? 'not a Quorumlab node' : failureOfError(error, false).reason);
+      });
+    });
+  }
+}
+
+/** Unlike `Bearer`, it carries any password, also one that ends in a space. */
+function basic(password: string): string {
+  return `Basic ${Buffer.from(`:${password}`).toString('base64')}`;
+}
+
+/** Null when it is no status. */
+function statusIn(text: string): NodeStatus | null {
+  try {
+    const status = JSON.parse(text) as NodeStatus | null;
+    return typeof status?.version === 'number' && typeof status.nodeId === 'number' ? status : null;
+  } catch {
+    return null; // no JSON
+  }
+}
+
+/** Sends Redis commands on a new connection. Resolves to the first line of each reply. */
+function exchange(
+  socket: Socket,
+  address: string,
+  commands: readonly (readonly string[])[],
+): Promise<string[]> {
+  return new Promise((resolve, reject) => {
+    let text = '';
+    socket.setTimeout(TRANSFER_MS_MAX, () => socket.destroy(new Error('no response')));
+    socket.write(commands.map(redisCommand).join(''));
+    socket.on('data', (chunk) => {
+      text += chunk.toString();
+      const replies = text.split('\r\n').slice(0, -1);
+      if (replies.length < commands.length) return;
+      socket.end();
+      resolve(replies);
+    });
+    socket.on('error', (error) => reject(new Error(`${address}: ${failureOfError(error, false).reason}`)));
+    socket.on('close', () => reject(new Error(`${address}: the connection was closed`)));
+  });
+}
+
+function redisCommand(words: readonly string[]): string {
+  const parts = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
+  return `*${words.length}\r\n${parts.join('')}`;
+}

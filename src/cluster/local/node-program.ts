@@ -1,0 +1,29 @@
+// The executable and the arguments of a node that runs as an operating system process.
+
+import { dirname, join } from 'node:path';
+import type { NodeMessage } from '../../../engine/protocol/control/control.ts';
+import { nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
+import { ENGINES } from '../engines.ts';
+import type { NodeLaunch, NodeSettings } from './node-launcher.ts';
+
+/** The program of a node beside that of our own nodes, `entryPath`. */
+export function programOf(entryPath: string, { engine = 'quorumlab' }: NodeLaunch): string {
+  const { adapter } = ENGINES[engine];
+  return adapter === undefined ? entryPath : join(dirname(entryPath), adapter);
+}
+
+/**
+ * Returns the arguments of a node's program. Valid settings are also passed with their defaults filled in, so that the node
+ * need not load the schema. The node reports invalid settings itself.
+ */
+export function argumentsOf(settings: NodeSettings): string[] {
+  const { stepping: _, ...config } = settings;
+  const { data } = nodeConfigSchema.safeParse(config);
+  const validated = data === undefined ? [] : ['--validated-config', JSON.stringify(data)];
+  return ['--config', JSON.stringify(settings), ...validated];
+}
+
+/** Only checks that there is a `type`: the node is trusted with the rest. */
+export function isNodeMessage(message: unknown): message is NodeMessage {
+  return typeof message === 'object' && message !== null && 'type' in message;
+}

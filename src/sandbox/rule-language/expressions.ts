@@ -1,0 +1,161 @@
+// Checks the types of a rule's expressions and compiles them to closures, which return a value for every input.
+import type { AnyNode, BinaryExpression, LogicalExpression } from 'acorn';
+import type { EditableRule } from '../../../engine/protocol/control/stepping.ts';
+import type { LogTerms } from '../../../engine/raft/safety-rules.ts';
+import { RULE_DEFINITIONS } from './editable-rules.ts';
+
+export interface RuleInputs {
+  log: LogTerms;
+  /** The values of the rule's two `parameters`. */
+  first: number;
+  second: number;
+}
+
+/** The characters of the source from `start` to before `end`. */
+export interface Span {
+  start: number;
+  end: number;
+}
+
+type Evaluate<Value> = (inputs: RuleInputs) => Value;
+type Typed = { type: 'number'; run: Evaluate<number> } | { type: 'boolean'; run: Evaluate<boolean> };
+
+export interface Scope {
+  rule: EditableRule;
+  /** Receives each use of an input, in source order. */
+  uses: (Span & { run: Evaluate<number> })[];
+  /** Throws. `problem` is the predicate of a sentence about the text at `span`. */
+  reject(span: Span, problem: string): never;
+}
+
+type Operators<Operand, Result> = Partial<Record<string, (left: Operand, right: Operand) => Result>>;
+
+const ARITHMETIC: Operators<number, number> = {
+  '+': (left, right) => left + right,
+  '-': (left, right) => left - right,
+  '*': (left, right) => left * right,
+  '/': (left, right) => (right === 0 ? 0 : Math.trunc(left / right)),
+  '%': (left, right) => (right === 0 ? 0 : left % right),
+};
+const ORDER: Operators<number, boolean> = {
+  '<': (left, right) => left < right,
+  '<=': (left, right) => left <= right,
+  '>': (left, right) => left > right,
+  '>=': (left, right) => left >= right,
+};
+const EQUALITY = ['==', '===', '!=', '!=='];
+/** The value of `termAt` for an entry that is missing or compacted. */
+const NO_TERM = -1;
+
+export const UNSUPPORTED =
+  'is not allowed. A rule can use integers, true, false, comparisons, + - * / %, && || !, ?:, if and return';
+
+export function compileCondition(node: AnyNode, scope: Scope): Evaluate<boolean> {
+  const value = compile(node, scope);
+  return value.type === 'boolean' ? value.run : scope.reject(node, 'must be true or false, but is a number');
+}
+
+function compileNumber(node: AnyNode, scope: Scope): Evaluate<number> {
+  const value = compile(node, scope);
+  return value.type === 'number' ? value.run : scope.reject(node, 'must be a number, but is true or false');
+}
+
+function compile(node: AnyNode, scope: Scope): Typed {
+  switch (node.type) {
+    case 'Literal': {
+      const { value, raw } = node;
+      if (typeof value === 'boolean') return { type: 'boolean', run: () => value };
+      if (raw === 'null') {
+        const instead =
+          scope.rule === 'one-vote'
+            ? 'votedFor is 0 until the node votes'
+            : `termAt(i) is ${NO_TERM} for a missing entry`;
+        return scope.reject(node, `is not allowed: ${instead}`);
+      }
+      if (typeof value !== 'number') break;
+      if (!Number.isSafeInteger(value)) scope.reject(node, 'must be an integer below 2^53');
+      return { type: 'number', run: () => value };
+    }
+    case 'Identifier':
+      return recordUse(
+        node,
+        scope,
+        findInput(node.name, scope.rule) ?? scope.reject(node, 'is not an input of this rule'),
+      );
+    case 'CallExpression': {
+      const { callee } = node;
+      if (callee.type !== 'Identifier' || callee.name !== 'termAt' || !RULE_DEFINITIONS[scope.rule].readsLog)
+        return scope.reject(callee, 'is not a function of this rule');
+      const [argument, extra] = node.arguments;
+      if (argument === undefined || extra !== undefined)
+        return scope.reject(node, 'must have one argument, an index');
+      // An explanation replaces the whole call with its value.
+      const index = compileNumber(argument, { ...scope, uses: [] });
+      return recordUse(node, scope, (inputs) => inputs.log.termAt(index(inputs)) ?? NO_TERM);
+    }
+    case 'UnaryExpression': {
+      if (node.operator === '!') {
+        const operand = compileCondition(node.argument, scope);
+        return { type: 'boolean', run: (inputs) => !operand(inputs) };
+      }
+      if (node.operator !== '-') break;
+      const operand = compileNumber(node.argument, scope);
+      return { type: 'number', run: (inputs) => -operand(inputs) };
+    }
+    case 'ConditionalExpression': {
+      const test = compileCondition(node.test, scope);
+      const { type, run } = compile(node.consequent, scope);
+      const otherwise = compileAs(type, node.alternate, scope);
+      return { type, run: (inputs: RuleInputs) => (test(inputs) ? run(inputs) : otherwise(inputs)) } as Typed;
+    }
+    case 'BinaryExpression':
+    case 'LogicalExpression':
+      return compileOperation(node, scope);
+    case 'AssignmentExpression':
+      return scope.reject(node, 'is an assignment. Use == to compare');
+  }
+  return scope.reject(node, UNSUPPORTED);
+}
+
+function compileAs(type: Typed['type'], node: AnyNode, scope: Scope): Typed['run'] {
+  return type === 'number' ? compileNumber(node, scope) : compileCondition(node, scope);
+}
+
+function compileOperation(node: BinaryExpression | LogicalExpression, scope: Scope): Typed {
+  const { operator } = node;
+  if (operator === '&&' || operator === '||') {
+    const [left, right] = [compileCondition(node.left, scope), compileCondition(node.right, scope)];
+    return operator === '&&'
+      ? { type: 'boolean', run: (inputs) => left(inputs) && right(inputs) }
+      : { type: 'boolean', run: (inputs) => left(inputs) || right(inputs) };
+  }
+  if (EQUALITY.includes(operator)) {
+    const left = compile(node.left, scope);
+    const right = compileAs(left.type, node.right, scope);
+    const mustEqual = operator.startsWith('=');
+    return { type: 'boolean', run: (inputs) => (left.run(inputs) === right(inputs)) === mustEqual };
+  }
+  const operate = ORDER[operator] ?? ARITHMETIC[operator] ?? scope.reject(node, UNSUPPORTED);
+  const [left, right] = [compileNumber(node.left, scope), compileNumber(node.right, scope)];
+  return operator in ORDER
+    ? { type: 'boolean', run: (inputs) => Boolean(operate(left(inputs), right(inputs))) }
+    : { type: 'number', run: (inputs) => saturate(Number(operate(left(inputs), right(inputs)))) };
+}
+
+function saturate(value: number): number {
+  return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, value));
+}
+
+function findInput(name: string, rule: EditableRule): Evaluate<number> | null {
+  const { parameters, readsLog } = RULE_DEFINITIONS[rule];
+  if (name === parameters[0]) return ({ first }) => first;
+  if (name === parameters[1]) return ({ second }) => second;
+  if (readsLog && name === 'myLastIndex') return ({ log }) => log.lastIndex;
+  if (readsLog && name === 'myLastTerm') return ({ log }) => log.lastTerm;
+  return null;
+}
+
+function recordUse({ start, end }: Span, scope: Scope, run: Evaluate<number>): Typed {
+  scope.uses.push({ start, end, run });
+  return { type: 'number', run };
+}

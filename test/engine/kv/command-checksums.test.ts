@@ -1,0 +1,28 @@
+import { crc32 } from 'node:zlib';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { CommandChecksums } from '../../../engine/kv/command-checksums.ts';
+import { property } from '../../support/property.ts';
+
+const commands = fc.array(
+  fc.tuple(fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 1500 })), fc.uint8Array({ minLength: 1 })),
+);
+
+it('[L12] tells the checksum of all commands up to an index, since the snapshot and for the last 1,024 indexes', () =>
+  property(fc.tuple(fc.nat(3000), commands), ([snapshotIndex, added]) => {
+    const checksums = new CommandChecksums();
+    checksums.restore(snapshotIndex, 7);
+    const known = [{ index: snapshotIndex, checksum: 7 }];
+    let last = { index: snapshotIndex, checksum: 7 };
+    for (const [gap, data] of added) {
+      last = { index: last.index + gap, checksum: crc32(Buffer.from(data), last.checksum) };
+      checksums.add(last.index, data, 0, data.length);
+      known.push(last);
+    }
+    const indexes = Array.from({ length: 1100 }, (_, back) => last.index + 3 - back);
+    expect(indexes.map((index) => checksums.at(index))).toEqual(
+      indexes.map((index) =>
+        index <= last.index - 1024 ? null : (known.findLast((each) => each.index <= index)?.checksum ?? null),
+      ),
+    );
+  }));

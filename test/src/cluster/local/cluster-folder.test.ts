@@ -1,0 +1,145 @@
+// Which cluster a folder has, also without its cluster.json.
+
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { writeNodeOwner } from '../../../../engine/node/disk/node-owner.ts';
+import type { ClusterEngine } from '../../../../engine/protocol/control/engine-profile.ts';
+import { findClusterIn, openClusterFolder } from '../../../../src/cluster/local/cluster-folder.ts';
+
+let path: string;
+
+beforeEach(async () => {
+  path = await mkdtemp(join(tmpdir(), 'quorumlab-folder-'));
+});
+
+afterEach(() => rm(path, { recursive: true, force: true }));
+
+async function newClusterId(): Promise<string> {
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  await folder.close();
+  for (const name of ['cluster.json', 'cluster.copy.json']) rmSync(join(path, name));
+  return folder.clusterId;
+}
+
+function note(nodeId: number, clusterId: string, founders: readonly number[]): void {
+  mkdirSync(join(path, `n${nodeId}`), { recursive: true });
+  writeNodeOwner(join(path, `n${nodeId}`), { nodeId, clusterId, founders, promiseMs: 0 });
+}
+
+test('the nodes still know which cluster they are', async () => {
+  for (const id of [1, 2, 3]) note(id, 'ours', [1, 2, 3]);
+  expect(await newClusterId()).toBe('ours');
+});
+
+test('a cluster.json that names another cluster than all nodes do is not believed, and the way out is told', async () => {
+  await (await openClusterFolder({ path, wayOut: 'elsewhere' })).close();
+  for (const id of [1, 2, 3]) note(id, 'ours', [1, 2, 3]);
+  await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow(
+    /different clusters.*move it aside/,
+  );
+});
+
+test('a flipped bit in cluster.json does not make other nodes the voters', async () => {
+  await (await openClusterFolder({ path, wayOut: 'elsewhere' })).close();
+  const file = join(path, 'cluster.json');
+  const sound = readFileSync(file, 'utf8');
+  for (const damaged of [sound.replace('"nodeId": 3', '"nodeId": 7'), sound.replace('"nodes"', '"oodes"')]) {
+    writeFileSync(file, damaged);
+    await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow(
+      'is unreadable or corrupt',
+    );
+  }
+});
+
+test.each(['damaged', 'gone'])('its copy stands in for a file that is %s', async (how) => {
+  const first = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  note(3, first.clusterId, [1, 2, 3]);
+  first.noteMember(3);
+  first.retire(1, 'delete');
+  await first.close();
+  if (how === 'gone') rmSync(join(path, 'cluster.json'));
+  else writeFileSync(join(path, 'cluster.json'), '{');
+  const again = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  await again.close();
+  expect([again.clusterId, again.nodes, again.isMember(3)]).toEqual([first.clusterId, first.nodes, true]);
+});
+
+test('without both, an empty folder is not taken for a new node, and added nodes are not left out', async () => {
+  note(1, 'ours', [1, 2, 3]);
+  note(4, 'ours', []);
+  await expect(newClusterId()).rejects.toThrow('nodes were added');
+  rmSync(join(path, 'n4'), { recursive: true });
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  await folder.close();
+  expect(folder.isMember(3)).toBe(true);
+});
+
+test('without the file, the nodes know with how many the cluster began', async () => {
+  note(1, 'alone', [1]);
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  await folder.close();
+  expect([folder.clusterId, folder.nodes.length]).toEqual(['alone', 1]);
+});
+
+test('nodes of different clusters are not taken for one', async () => {
+  note(1, 'ours', [1, 2, 3]);
+  note(2, 'other', [1, 2, 3]);
+  expect(['ours', 'other']).not.toContain(await newClusterId());
+});
+
+test('panel and command line find the clusters of each other, by what their nodes are', async () => {
+  const make = async (place: string, engine: ClusterEngine) => {
+    const folder = await openClusterFolder({ path: join(path, place), engine, wayOut: 'elsewhere' });
+    await folder.close();
+  };
+  await make('cluster', 'quorumlab');
+  expect(findClusterIn(path, 'etcd')).toBeNull();
+  await make('etcd/cluster', 'etcd');
+  expect(findClusterIn(path, 'etcd')).toBe(join(path, 'etcd/cluster'));
+  expect(findClusterIn(path)).toBe(join(path, 'cluster'));
+  await make('', 'etcd');
+  expect(findClusterIn(path, 'etcd')).toBe(path);
+  expect(findClusterIn(path, 'quorumlab')).toBe(join(path, 'cluster'));
+});
+
+test.each([false, true])(
+  'with all folders empty, another id begins if members were changed: %s',
+  async (told) => {
+    const first = await openClusterFolder({ path, wayOut: 'elsewhere' });
+    first.noteMember(1);
+    for (const node of first.nodes) first.recordNode({ ...node, told });
+    await first.close();
+    const second = await openClusterFolder({ path, wayOut: 'elsewhere' });
+    await second.close();
+    expect([second.clusterId === first.clusterId, second.isMember(1)]).toEqual([!told, false]);
+  },
+);
+
+test('a node directory that holds only the files of a file manager has lost its data', async () => {
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  for (const id of [1, 2]) {
+    folder.noteMember(id);
+    mkdirSync(folder.nodeDir(id), { recursive: true });
+    writeFileSync(join(folder.nodeDir(id), '.DS_Store'), '');
+  }
+  note(2, folder.clusterId, [1, 2, 3]);
+  expect([folder.hasMemory(1), folder.hasMemory(2)]).toEqual([false, true]);
+  await folder.close();
+});
+
+test('a node has no memory after a wipe, or while its directory is marked', async () => {
+  const folder = await openClusterFolder({ path, wayOut: '' });
+  const write = (name: string) => {
+    mkdirSync(folder.nodeDir(1), { recursive: true });
+    writeFileSync(join(folder.nodeDir(1), name), 'x');
+    return folder.hasMemory(1);
+  };
+  const results = [write('segment-000000000001.log')];
+  folder.wipe(1);
+  results.push(folder.hasMemory(1), write('memory-lost'));
+  await folder.close();
+  expect(results).toEqual([true, false, false]);
+});
