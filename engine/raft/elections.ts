@@ -111,13 +111,9 @@ export function logEndOf({ log }: Core): LogEnd {
 
 export function handleRequestVoteResponse(core: Core, message: RequestVoteResponse): void {
   if (core.role !== 'candidate') return;
-  if (
-    message.voteGranted &&
-    !core.options.extensions.firstVoteResponseOnly &&
-    core.election.votes.get(message.from) === false
-  ) {
+  // An earlier rejection may have answered a request of an earlier term.
+  if (message.voteGranted && !core.options.extensions.firstVoteResponseOnly)
     core.election.votes.delete(message.from);
-  }
   recordVote(core, message.from, message.voteGranted);
 }
 

@@ -14,8 +14,8 @@ export interface Extensions {
   readonly preVoteRetry: boolean;
   /** A candidate that a majority has rejected becomes a follower without waiting for its timeout. [E4] */
   readonly earlyConcession: boolean;
-  /** A candidate counts only each voter's first response, even if that rejects a request of an earlier term. [E4] */
-  readonly firstVoteResponseOnly: boolean;
+  /** A defect that only old sandboxes keep: a candidate ignores a vote that follows a stale rejection. [E4] */
+  readonly firstVoteResponseOnly?: boolean;
   /** A node that knows the leader of a term neither votes for nor follows another node in that term. [E4] */
   readonly knownLeaderCheck: boolean;
   /** A new leader appends a no-op entry, which commits the entries of earlier terms. Paper §8 [C4] */
@@ -48,7 +48,6 @@ export const ALL_EXTENSIONS: Extensions = Object.freeze({
   fastFailover: true,
   preVoteRetry: true,
   earlyConcession: true,
-  firstVoteResponseOnly: true,
   knownLeaderCheck: true,
   leaderNoop: true,
   firstProbeDelay: true,

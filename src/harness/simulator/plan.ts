@@ -211,7 +211,6 @@ function drawPaperExtensions(random: Random): Extensions {
     heartbeatMessages: random.chance(share),
     forwarding: random.chance(share),
     rejectionHints: random.chance(share),
-    firstVoteResponseOnly: false,
   };
 }
 

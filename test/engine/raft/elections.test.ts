@@ -144,6 +144,16 @@ describe('votes', () => {
     expect(node.raft.role).toBe('preCandidate');
   });
 
+  test('[E4] a vote counts after a stale rejection from the same voter', () => {
+    const node = new SingleNode();
+    node.raft.campaign();
+    node.settle();
+    node.say({ type: 'PreVoteResponse', from: 2, term: 1, voteGranted: true });
+    node.say({ type: 'RequestVoteResponse', from: 2, term: 1, voteGranted: false });
+    node.say({ type: 'RequestVoteResponse', from: 2, term: 1, voteGranted: true });
+    expect(node.raft.role).toBe('leader');
+  });
+
   test('[E4] a refused candidate gives up at once', () => {
     const node = new SingleNode();
     node.raft.campaign();
