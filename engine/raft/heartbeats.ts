@@ -3,7 +3,8 @@
 import type { Core } from './core.ts';
 import { noteHeartbeatRound } from './lease.ts';
 import type { Progress } from './progress.ts';
-import { askForPosition, sendAppend } from './send-append.ts';
+import { replicationPolicy } from './replication-policy.ts';
+import { askForPosition } from './send-append.ts';
 
 /** A heartbeat is overdue when it is this many ticks late. */
 const HEARTBEAT_LATE_TICKS = 2;
@@ -48,7 +49,7 @@ export function sendHeartbeat(core: Core, progress: Progress): void {
   }
   // An AppendEntries serves as the heartbeat, and also repeats a lost request.
   progress.probeSent = false;
-  if (!sendAppend(core, progress)) askForPosition(core, progress);
+  if (!replicationPolicy(core).sendAppend(core, progress)) askForPosition(core, progress);
 }
 
 /** Leader: immediately sends the commit index to a follower whose clients are waiting for it. */

@@ -1,5 +1,5 @@
-// The leader's side of log replication: appending, sending and committing. Raft paper §5.3, §5.4, with a window of
-// unanswered messages per follower and hints that skip whole terms. The follower's side is in append-entries.ts.
+// The leader's side of log replication: appending, sending and committing. Raft paper §5.3, §5.4.
+// replication-policy.ts selects how entries are sent. The follower's side is in append-entries.ts.
 
 import { entryAppended } from './active-configuration.ts';
 import type { Core } from './core.ts';
@@ -7,9 +7,15 @@ import { tellProposer } from './heartbeats.ts';
 import { entryBytes } from './log.ts';
 import type { Progress } from './progress.ts';
 import { quorumValue } from './quorum.ts';
-import { askForPosition, sendAppend, sendEntries } from './send-append.ts';
-import { wantSnapshot } from './snapshots.ts';
-import type { AppendEntriesResponse, Entry, HeartbeatResponse, InstallSnapshotResponse } from './types.ts';
+import { replicationPolicy } from './replication-policy.ts';
+import { askForPosition } from './send-append.ts';
+import type {
+  AppendEntriesResponse,
+  Entry,
+  HeartbeatResponse,
+  InstallSnapshotResponse,
+  NodeId,
+} from './types.ts';
 import { EntryKind } from './types.ts';
 
 /**
@@ -40,7 +46,7 @@ export function appendNoop(core: Core): void {
 
 export function broadcastAppend(core: Core): void {
   for (const progress of core.leader.progress.values()) {
-    if (!progress.isDeferred) sendEntries(core, progress);
+    if (!progress.isDeferred) replicationPolicy(core).sendEntries(core, progress);
   }
 }
 
@@ -48,7 +54,7 @@ export function broadcastAppend(core: Core): void {
 export function resumeFollower(core: Core, progress: Progress): void {
   if (!progress.isDeferred) return;
   progress.isDeferred = false;
-  sendEntries(core, progress);
+  replicationPolicy(core).sendEntries(core, progress);
 }
 
 /** Leader: handles a follower's response to AppendEntries. */
@@ -63,8 +69,9 @@ export function handleAppendEntriesResponse(core: Core, message: AppendEntriesRe
   }
   progress.heardAtTick = core.tickCount;
   if (message.rpc !== undefined) progress.isAble = message.rpc.isUnable !== true;
+  const policy = replicationPolicy(core);
   if (!message.success) {
-    handleRejection(core, progress, message);
+    policy.handleRejection(core, progress, message);
     return;
   }
   const hasRisen = progress.acknowledge(message.matchIndex);
@@ -80,41 +87,21 @@ export function handleAppendEntriesResponse(core: Core, message: AppendEntriesRe
     // The quorum needed this follower, so another member is slow. [L13]
     if (core.volatile.commitIndex > commitIndex) progress.isDeferred = false;
   }
-  // Without pipelining, a repeated acknowledgement would only repeat a request.
-  if (!progress.isDeferred && (hasRisen || core.options.extensions.pipelining)) sendEntries(core, progress);
+  if (!progress.isDeferred && (hasRisen || policy.sendsEagerly)) policy.sendEntries(core, progress);
   tellProposer(core, progress);
 }
 
-/** Lowers `nextIndex` and retries, unless the rejection is stale. [L5] */
-function handleRejection(core: Core, progress: Progress, message: AppendEntriesResponse): void {
-  const { prevLogIndex, rpc } = message;
-  if (!core.options.extensions.pipelining) {
-    // A request that was rejected for its term has no context.
-    if (rpc === undefined || progress.state === 'snapshot') return;
-    // The follower has acknowledged this entry since the request was sent.
-    if (rpc.matchIndex < prevLogIndex && prevLogIndex <= progress.matchIndex) return;
-    if (progress.nextIndex <= core.log.lastIncludedIndex) {
-      wantSnapshot(core, progress);
-      return;
-    }
-    // At index 0, which only an edited rule rejects, a retry would repeat the same request forever.
-    if (prevLogIndex !== progress.nextIndex - 1 || prevLogIndex === 0) return;
-    progress.probeAtNextIndex();
-  }
-  const hintIndex = message.hasNoHint
-    ? prevLogIndex - 1
-    : core.log.findConflictByTerm(message.conflictIndex, message.conflictTerm).index;
-  if (!progress.refuse(prevLogIndex, hintIndex)) return;
-  if (progress.state === 'replicate') progress.becomeProbe();
-  sendAppend(core, progress);
+/** Leader: handles a new connection to a follower. */
+export function followerConnected(core: Core, progress: Progress): void {
+  const policy = replicationPolicy(core);
+  policy.restart(progress);
+  if (policy.sendsEagerly) policy.sendAppend(core, progress);
 }
 
-/** Leader: handles a new connection to a follower. Without pipelining, the next heartbeat repeats any lost request. */
-export function followerConnected(core: Core, progress: Progress): void {
-  if (core.options.extensions.pipelining) {
-    progress.becomeProbe();
-    sendAppend(core, progress);
-  } else progress.probeAtNextIndex();
+/** Leader: records an aborted snapshot transfer. It is retried after the next heartbeat response. */
+export function snapshotFailed(core: Core, follower: NodeId): void {
+  const progress = core.leader.progress.get(follower);
+  if (progress?.state === 'snapshot') replicationPolicy(core).restart(progress);
 }
 
 /**
@@ -127,7 +114,7 @@ export function handleInstallSnapshotResponse(core: Core, message: InstallSnapsh
   progress.heardAtTick = core.tickCount;
   if (!message.installed || progress.state !== 'snapshot') return;
   progress.becomeProbe();
-  sendAppend(core, progress);
+  replicationPolicy(core).sendAppend(core, progress);
 }
 
 /** Leader: a follower that answers but is behind may have lost a message, so it is sent another one. [L9] */
@@ -142,7 +129,8 @@ export function handleHeartbeatResponse(core: Core, message: HeartbeatResponse):
   const mustWait = progress.sentAtTick > 0 || core.options.extensions.firstProbeDelay;
   if (mustWait && (core.tickCount - progress.sentAtTick) * 2 < core.options.heartbeatTicks) return;
   progress.probeSent = false;
-  if (!sendAppend(core, progress) && progress.state === 'replicate') askForPosition(core, progress);
+  if (!replicationPolicy(core).sendAppend(core, progress) && progress.state === 'replicate')
+    askForPosition(core, progress);
 }
 
 /**

@@ -1,32 +1,39 @@
-// Builds and sends a leader's AppendEntries requests. replication.ts and heartbeats.ts decide when.
+// Builds and sends a leader's AppendEntries requests. A `ReplicationPolicy` decides what they carry.
 import { assert } from './assert.ts';
 import type { Core, Outgoing } from './core.ts';
-import { entryBytes } from './log.ts';
 import type { Progress } from './progress.ts';
 import { wantSnapshot } from './snapshots.ts';
+import type { AppendEntriesResponse, Entry } from './types.ts';
 
-/** Sends the entries that the follower is missing, as far as its window allows. */
-export function sendEntries(core: Core, progress: Progress): void {
-  while (progress.nextIndex <= core.log.lastIndex) {
-    if (!sendAppend(core, progress) || !core.options.extensions.pipelining) return;
-  }
+/** Decides which entries a leader sends to a follower, and how `nextIndex` moves. */
+export interface ReplicationPolicy {
+  /** Sends the entries that the follower is missing, if any. */
+  sendEntries(core: Core, progress: Progress): void;
+  /** Sends one request, possibly without entries. Returns false if it must wait or the follower needs a snapshot. */
+  sendAppend(core: Core, progress: Progress): boolean;
+  /** Lowers `nextIndex` and retries, unless the rejection is stale. [L5] */
+  handleRejection(core: Core, progress: Progress, rejection: AppendEntriesResponse): void;
+  /** Whether a new connection, or an acknowledgement that does not raise `matchIndex`, causes a request. */
+  readonly sendsEagerly: boolean;
+  /** Discards the state of the requests or the snapshot in flight, which were lost. */
+  restart(progress: Progress): void;
 }
 
-/** Sends one AppendEntries, possibly without entries. False when the window is full or the follower needs a snapshot. */
-export function sendAppend(core: Core, progress: Progress): boolean {
-  const { pipelining } = core.options.extensions;
-  if (pipelining ? progress.isPaused : progress.state === 'snapshot') return false;
+/** Returns the highest index at which the rejecting follower's log may match. [L5] */
+export function hintedIndex(core: Core, rejection: AppendEntriesResponse): number {
+  if (rejection.hasNoHint) return rejection.prevLogIndex - 1;
+  return core.log.findConflictByTerm(rejection.conflictIndex, rejection.conflictTerm).index;
+}
+
+/** Sends one request and returns its entries. Asks for a snapshot and returns null if they are compacted. */
+export function sendFromNextIndex(core: Core, progress: Progress, bytesMax: number): readonly Entry[] | null {
   const prevLogIndex = progress.nextIndex - 1;
   const prevLogTerm = core.log.termAt(prevLogIndex);
   if (prevLogTerm === null) {
     wantSnapshot(core, progress);
-    return false;
+    return null;
   }
-  // Without pipelining, one request carries the whole window.
-  const bytesMax = pipelining ? core.options.messageBytesMax : core.options.inflightBytesMax;
   const entries = progress.nextIndex > core.log.lastIndex ? [] : core.log.slice(progress.nextIndex, bytesMax);
-  let bytes = 0;
-  for (const entry of entries) bytes += entryBytes(entry);
   sendRequest(core, progress, {
     type: 'AppendEntries',
     to: progress.id,
@@ -37,11 +44,10 @@ export function sendAppend(core: Core, progress: Progress): boolean {
     // Told until the follower has those entries, and so has received this with them. [L11]
     placed: progress.matchIndex < progress.proposedIndex ? progress.placed : null,
   });
-  if (pipelining) progress.sent(prevLogIndex + entries.length, entries.length, bytes);
   progress.sentAtTick = core.tickCount;
   const vouchedIndex = Math.min(core.volatile.commitIndex, prevLogIndex + entries.length);
   progress.toldCommitIndex = Math.max(progress.toldCommitIndex, vouchedIndex);
-  return true;
+  return entries;
 }
 
 /**

@@ -15,14 +15,6 @@ export function wantSnapshot(core: Core, progress: Progress): void {
   core.outbox.snapshotsWanted.push(progress.id);
 }
 
-/** Leader: records an aborted snapshot transfer. It is retried after the next heartbeat response. */
-export function snapshotFailed(core: Core, follower: NodeId): void {
-  const progress = core.leader.progress.get(follower);
-  if (progress?.state !== 'snapshot') return;
-  if (core.options.extensions.pipelining) progress.becomeProbe();
-  else progress.probeAtNextIndex();
-}
-
 /** Follower: handles a snapshot chunk from the current leader. [S8] */
 export function handleInstallSnapshot(core: Core, message: InstallSnapshot): void {
   const { log } = core;

@@ -3,8 +3,8 @@ import type { Core } from './core.ts';
 import { startElection } from './elections.ts';
 import type { Progress } from './progress.ts';
 import { voteResult } from './quorum.ts';
+import { replicationPolicy } from './replication-policy.ts';
 import { becomeFollower, endTransfer } from './roles.ts';
-import { sendEntries } from './send-append.ts';
 import type { NodeId } from './types.ts';
 
 export type TransferRefusal = 'notLeader' | 'notVoter' | 'alreadyLeader';
@@ -81,7 +81,7 @@ export function continueTransfer(core: Core, from: NodeId): void {
   const progress = core.leader.progress.get(from);
   if (progress === undefined) return;
   if (progress.matchIndex === core.log.lastIndex) core.send({ type: 'TimeoutNow', to: from });
-  else sendEntries(core, progress);
+  else replicationPolicy(core).sendEntries(core, progress);
 }
 
 /** Leader: aborts the transfer if it has not completed within an election timeout. [E10] */
