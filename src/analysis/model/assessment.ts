@@ -6,7 +6,8 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
 import type { DataLoss, FaultResult } from './fault-result.ts';
 import { entriesBehind } from './lag.ts';
-import { currentLeader, followedLeader, membershipOf, membersOf } from './membership.ts';
+import { leaderOf } from './leader.ts';
+import { followedLeader, membershipOf, membersOf } from './membership.ts';
 import { needsRepair, type Obstacle, quorumState } from './quorum.ts';
 
 /** The most serious kind is first. */
@@ -55,7 +56,7 @@ const assessments = new WeakMap<ClusterView, Assessment>();
 export function assess(view: ClusterView): Assessment {
   const known = assessments.get(view);
   if (known !== undefined) return known;
-  const leader = currentLeader(view);
+  const leader = leaderOf(view);
   const { obstacle } = quorumState(view);
   const assessment: Assessment = {
     phase: phaseOf(view, leader, obstacle),

@@ -2,7 +2,7 @@
 // is for the user to see beforehand; the engine decides for itself.
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
-import { leaderOf } from './leader.ts';
+import { latestClaimant, leaderOf } from './leader.ts';
 
 /** The most nodes that one panel runs. */
 export const NODES_MAX = 7;
@@ -33,7 +33,7 @@ export interface VotingSide {
  * count as voters.
  */
 export function membersOf(view: Pick<ClusterView, 'nodes'>): ClusterMembers {
-  const leader = leaderOf(view);
+  const leader = latestClaimant(view);
   const said = (leader === null ? view.nodes : [leader])
     .map(({ status, lastWords }) => (status ?? lastWords)?.raft)
     .filter((raft) => raft !== undefined && raft.configuration.voters.length > 0);
@@ -72,19 +72,6 @@ export function votingSides(view: Pick<ClusterView, 'nodes'>, members = membersO
     // Whoever leads has a majority, though we may not reach it, or have asked it before the election.
     return { voters, needed, up: isLed ? Math.max(needed, up) : up };
   });
-}
-
-/** Returns the leader, unless a majority of the voters is already in a later term. */
-export function currentLeader(view: Pick<ClusterView, 'nodes'>): NodeView | null {
-  const leader = leaderOf(view);
-  const term = leader?.status?.raft.currentTerm;
-  if (leader === null || term === undefined) return null;
-  const ahead = view.nodes.filter(
-    ({ process, status }) => process.state === 'running' && (status?.raft.currentTerm ?? 0) > term,
-  );
-  const { voters } = membersOf(view);
-  const voting = ahead.filter(({ process }) => voters.includes(process.nodeId));
-  return voting.length > voters.length / 2 ? null : leader;
 }
 
 /** `2 of 3 votes`; while two sets must agree `2 of 3 and 3 of 4 votes`. */

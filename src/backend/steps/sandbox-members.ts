@@ -4,7 +4,7 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import type { MemberCommand } from '../../../engine/protocol/json-lines/members.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 import { NODES_MAX, nextNodeId } from '../../analysis/model/membership.ts';
 import type { ClusterHost, NodePorts } from '../../cluster/local/cluster-host.ts';
 import { prematureChange } from '../../shared/console/member-obstacle.ts';
@@ -60,7 +60,7 @@ export class SandboxMembers {
     const reply = requests.replyTo(sent, requestId);
     if (!isPremature) return reply;
     // The leader advises to try again, but no time passes in a sandbox.
-    const name = `n${leaderOf(view())?.process.nodeId}`;
+    const name = `n${latestClaimant(view())?.process.nodeId}`;
     const text =
       prematureChange(view()) ??
       `${name} needs a heartbeat response from a majority of the new voters. Time out ${name} and settle first.`;

@@ -9,6 +9,7 @@ import type {
 } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { RULES_LOCKED } from '../../shared/console/state-obstacle.ts';
@@ -253,7 +254,7 @@ export class SandboxMoves {
     const isFull = this.#position >= MOVES_MAX;
     if (isFull && command.type !== 'sandboxReset')
       throw new Error(`${AT_LIMIT} Undo a move, or run "sandbox reset" to start again.`);
-    if (this.#limits?.areRulesLocked && ['rule', 'logs', 'sandboxReset'].includes(command.type))
+    if (this.#limits?.areRulesLocked && COMMAND_TABLE[command.type].isLockedInChallenge)
       throw new Error(RULES_LOCKED);
     const [before, previous] = [this.#currentView(), this.#schedule()];
     const result = execute(first ?? command, line);

@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 import type { NodeTarget } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
@@ -103,13 +103,13 @@ export class StepRequests {
 
 /** Returns the leader with the highest term. Throws if there is none. */
 export function leaderIdOf(view: ClusterView): NodeId {
-  const leader = leaderOf(view);
+  const leader = latestClaimant(view);
   if (leader !== null) return leader.process.nodeId;
   throw new Error('The cluster has no leader. Elect one first, for example with "timeout n1" and "settle".');
 }
 
 function defaultNode(view: ClusterView, command: KeyCommand): NodeId {
-  const acceptsFollower = command.type === 'ping' && leaderOf(view) === null;
+  const acceptsFollower = command.type === 'ping' && latestClaimant(view) === null;
   return acceptsFollower ? nodeOf(view, { kind: 'follower' }) : leaderIdOf(view);
 }
 

@@ -1,6 +1,7 @@
 // Makes the processes of a test that hangs print their goroutines.
 import { spawnSync } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
+import { trySignal } from '../../cluster/local/process-guard.ts';
 import type { ProcessGroup } from '../process-group.ts';
 
 const POLL_MS = 100;
@@ -20,14 +21,6 @@ export function findTestProcesses(table: string, group: number): number[] {
     .slice(-PROCESSES_MAX);
 }
 
-function send(pid: number, signal: NodeJS.Signals): boolean {
-  try {
-    return process.kill(pid, signal);
-  } catch {
-    return false;
-  }
-}
-
 /**
  * Sends SIGQUIT to one process at a time. If the whole group received it, the servers would mix their stacks, and the
  * exit of make or a shell would end the group before anything was printed. `outputSize` grows with the output.
@@ -42,11 +35,11 @@ export async function printStacks(
   const { stdout } = spawnSync('ps', ['-A', '-ww', ...columns], { encoding: 'utf8', timeout: 5000 });
   const pids = findTestProcesses(stdout ?? '', group.pid);
   // The others must not react to the exit of a server.
-  for (const pid of pids) send(pid, 'SIGSTOP');
+  for (const pid of pids) trySignal(pid, 'SIGSTOP');
   for (const pid of pids) {
     if (ended.aborted) return;
     const start = outputSize();
-    if (!send(pid, 'SIGQUIT') || !send(pid, 'SIGCONT')) continue;
+    if (!trySignal(pid, 'SIGQUIT') || !trySignal(pid, 'SIGCONT')) continue;
     for (let polls = 0, size = start; polls < POLLS_MAX && !ended.aborted; polls++) {
       await setTimeout(POLL_MS);
       if (size > start && size === outputSize()) break;

@@ -21,6 +21,10 @@ interface CommandTraits {
   lab?: true | string;
   /** A sandbox records the command, and can undo it and put it in a link. */
   isMove?: true;
+  /** The command changes the rules or the starting state, so an unsolved challenge refuses it. */
+  isLockedInChallenge?: true;
+  /** The command goes to another position in the history, so it cannot be part of a challenge's solution. */
+  seeks?: true;
   isStepping?: true;
   readsOnly?: true;
   /** A lesson that is drafted from the console omits the command. */
@@ -89,7 +93,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   healLinks: NETWORK,
   heal: NETWORK,
   repair: { needs: 'disks', needsTime: 'Repair', lab: LAB_LIMITS.disks },
-  reset: { isMove: true, isUndrafted: true, lab: LAB_LIMITS.reset },
+  reset: { isMove: true, isLockedInChallenge: true, isUndrafted: true, lab: LAB_LIMITS.reset },
   load: { needsTime: 'Load', lab: true },
   loadDemo: { needsTime: 'Load', isUndrafted: true, lab: true },
   loadStop: { lab: true },
@@ -104,7 +108,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   duplicate: MESSAGES,
   settle: { ...MESSAGES, lab: LAB_LIMITS.settle },
   timeout: { ...MESSAGES, needsNode: 'running', lab: LAB_LIMITS.timeout },
-  rule: { ...RULES, isMove: true },
+  rule: { ...RULES, isMove: true, isLockedInChallenge: true },
   ruleList: { ...RULES, readsOnly: true, isUndrafted: true },
   retry: {
     ...SANDBOX,
@@ -112,13 +116,23 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
     needsNode: 'running',
     needsSandbox: `"retry" works only in a sandbox. ${OPEN_ONE}`,
   },
-  logs: { ...SANDBOX, isMove: true, needsSandbox: `"logs" sets the logs of a sandbox. ${OPEN_ONE}` },
+  logs: {
+    ...SANDBOX,
+    isMove: true,
+    isLockedInChallenge: true,
+    needsSandbox: `"logs" sets the logs of a sandbox. ${OPEN_ONE}`,
+  },
   sandboxOpen: { ...SANDBOX, isUndrafted: true },
-  sandboxReset: { ...SANDBOX, isMove: true, needsSandbox: `No sandbox is open. ${OPEN_ONE}` },
+  sandboxReset: {
+    ...SANDBOX,
+    isMove: true,
+    isLockedInChallenge: true,
+    needsSandbox: `No sandbox is open. ${OPEN_ONE}`,
+  },
   sandboxClose: { ...SANDBOX, isUndrafted: true, needsSandbox: 'No sandbox is open.' },
-  undo: HISTORY,
-  redo: HISTORY,
-  jump: HISTORY,
+  undo: { ...HISTORY, seeks: true },
+  redo: { ...HISTORY, seeks: true },
+  jump: { ...HISTORY, seeks: true },
   play: HISTORY,
 };
 

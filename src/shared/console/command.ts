@@ -10,7 +10,7 @@ import type {
 } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 
 /** One node, or the leader or a follower at the moment in which the command is carried out. */
 export type NodeTarget = { kind: 'node'; nodeId: NodeId } | { kind: 'leader' | 'follower' };
@@ -100,7 +100,7 @@ export type ConsoleCommand =
 /** Returns the node that the target means now. Among followers, a managed node is preferred. */
 export function findTarget(view: Pick<ClusterView, 'nodes'>, target: NodeTarget): NodeView | undefined {
   if (target.kind === 'node') return view.nodes.find(({ process }) => process.nodeId === target.nodeId);
-  const leader = leaderOf(view) ?? undefined;
+  const leader = latestClaimant(view) ?? undefined;
   if (target.kind === 'leader') return leader;
   const followers = view.nodes.filter((node) => node !== leader && node.process.state === 'running');
   return followers.find(({ process }) => !process.isElsewhere) ?? followers[0];

@@ -2,14 +2,14 @@
 
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 import { forecastRemoval, majorityOf } from '../../analysis/model/membership.ts';
 import { isIdle, quorumState, reaches } from '../../analysis/model/quorum.ts';
 import type { Mode } from '../mode.ts';
 
 /** Names the moves that the leader of a sandbox needs before it accepts any change. */
 export function prematureChange(view: ClusterView): string | null {
-  const status = leaderOf(view)?.status;
+  const status = latestClaimant(view)?.status;
   if (status == null) return 'No leader can accept the change. Elect one first.';
   const { raft, nodeId } = status;
   if (raft.leadTransferee !== 0)
@@ -33,7 +33,7 @@ export function memberObstacle(
     (removed && !promoted ? forecastRemoval(view, removed).refusal : null) ??
     (isSandbox ? prematureChange(view) : null);
   if (reason !== null) return reason;
-  const leader = leaderOf(view);
+  const leader = latestClaimant(view);
   if (!leader?.status || (!isSandbox && quorumState(view).obstacle !== null))
     return 'The cluster cannot commit a membership change now. It needs a leader and a quorum.';
   const { configuration, progress, commitIndex } = leader.status.raft;

@@ -97,12 +97,8 @@ export function isInChallenge({ lesson }: Pick<ClusterView, 'lesson'>): boolean 
 }
 
 function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): string | null {
+  if (COMMAND_TABLE[type].isLockedInChallenge && isInChallenge({ lesson })) return RULES_LOCKED;
   switch (type) {
-    case 'rule':
-    case 'logs':
-    case 'reset':
-    case 'sandboxReset':
-      return isInChallenge({ lesson }) ? RULES_LOCKED : null;
     case 'sandboxOpen':
       return unless(lesson?.ended !== null, 'A lesson is running. End it first.');
     case 'undo':

@@ -2,7 +2,7 @@
 
 import { stringify } from 'yaml';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 import type { ConsoleCommand } from '../console/command.ts';
 import { COMMAND_TABLE } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
@@ -78,7 +78,7 @@ export function draftLesson(
 
 /** With them the same node leads at the beginning. Undefined with nodes that were added: a file has none for these. */
 function timeoutsOf(view: ClusterView): Record<string, number> | undefined {
-  const leader = leaderOf(view);
+  const leader = latestClaimant(view);
   const { nodes } = view;
   if (leader === null || nodes.some(({ process }) => process.nodeId > nodes.length)) return undefined;
   const [soon, late] = TIMEOUT_MS;
@@ -99,7 +99,7 @@ function cameTrue(
   if (!ok) return ['refused'];
   const before = viewAt(from);
   const term = highestTerm(before);
-  const since = { from, at: to, leader: leaderOf(before)?.process.nodeId ?? null, term };
+  const since = { from, at: to, leader: latestClaimant(before)?.process.nodeId ?? null, term };
   const isTrue = (text: string, view: ClusterView) => holds(text, { view, now: view.at, since, pace });
   const within = (at: number) => `within ${deadline((at - to) / pace)}s`;
   // Another pace starts all nodes anew, and then any of them may lead.

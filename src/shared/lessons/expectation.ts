@@ -6,7 +6,7 @@ import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import { RULES } from '../../analysis/checks/recording/rules.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 import { STALL_MS_MIN } from '../../analysis/model/fault-result.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 import { unitMs } from '../console/durations.ts';
 import { normalizeSpaces, STORES_PATTERN, unquote } from './expected-values.ts';
 import { describeReply, type Reply, repliesIn } from './replies.ts';
@@ -120,11 +120,11 @@ export const EXPECTATIONS: readonly Kind[] = [
     pattern: /^new leader$/,
     label: () => 'A new leader is elected',
     holds: ({ view, since }) => {
-      const leader = leaderOf(view);
+      const leader = latestClaimant(view);
       return leader !== null && leader.process.nodeId !== since.leader && termOf(leader) > since.term;
     },
     instead: ({ view, since }) =>
-      leaderOf(view)?.process.nodeId === since.leader
+      latestClaimant(view)?.process.nodeId === since.leader
         ? `n${since.leader} is still the leader`
         : leaderWords(view),
   },
@@ -132,14 +132,14 @@ export const EXPECTATIONS: readonly Kind[] = [
     example: 'a leader within 5s',
     pattern: /^(a|some) leader$/,
     label: () => 'The cluster has a leader',
-    holds: ({ view }) => leaderOf(view) !== null,
+    holds: ({ view }) => latestClaimant(view) !== null,
     instead: ({ view }) => leaderWords(view),
   },
   {
     example: 'no leader',
     pattern: /^no leader$/,
     label: () => 'The cluster has no leader',
-    holds: ({ view }) => leaderOf(view) === null,
+    holds: ({ view }) => latestClaimant(view) === null,
     instead: ({ view }) => leaderWords(view),
   },
   {
@@ -196,7 +196,7 @@ export const EXPECTATIONS: readonly Kind[] = [
     pattern: /^all level$/,
     label: () => 'All nodes caught up',
     holds: ({ view, pace }) => {
-      const leader = leaderOf(view);
+      const leader = latestClaimant(view);
       const areUp = view.nodes.every(({ process, status }) => process.state === 'running' && status !== null);
       if (leader?.status == null || !areUp) return false;
       const { progress, logTerms } = leader.status.raft;
@@ -212,7 +212,8 @@ export const EXPECTATIONS: readonly Kind[] = [
       const down = view.nodes.filter(({ process }) => process.state !== 'running');
       if (down.length > 0)
         return down.map(({ process }) => `n${process.nodeId} is ${stateWords(process.state)}`).join(', ');
-      const behind = leaderOf(view)?.status?.raft.progress.filter(({ lagEntries }) => lagEntries > 0) ?? [];
+      const behind =
+        latestClaimant(view)?.status?.raft.progress.filter(({ lagEntries }) => lagEntries > 0) ?? [];
       return (
         behind
           .map(
@@ -408,7 +409,7 @@ export function stateWords(state: string): string {
 }
 
 function leaderWords(view: ClusterView): string {
-  const leader = leaderOf(view);
+  const leader = latestClaimant(view);
   return leader === null
     ? 'there is no leader'
     : `n${leader.process.nodeId} is the leader in term ${termOf(leader)}`;

@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 
 export class NodeHistory {
   /** Who leads, or led last. Null before the first leader. */
@@ -20,7 +20,7 @@ export class NodeHistory {
   }
 
   observe(view: ClusterView): void {
-    const leader = leaderOf(view)?.process.nodeId;
+    const leader = latestClaimant(view)?.process.nodeId;
     if (leader === undefined) this.former ??= this.leader;
     else if (leader !== this.leader) [this.former, this.leader] = [this.leader, leader];
     else if (leader === this.former) this.former = null;

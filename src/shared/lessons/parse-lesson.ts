@@ -53,7 +53,6 @@ export const STEP_FIELDS = [
   'expect',
   'happened',
 ];
-const LOCKED_COMMANDS = ['rule', 'logs', 'sandboxReset', 'undo', 'redo', 'jump'];
 
 /** Receives a message about text that is valid but probably not what the author meant. It starts with the line. */
 type Warn = (message: string) => void;
@@ -157,7 +156,8 @@ class Reader {
     if (rule === null) refuseKey(['rule'], `must be one of ${SAFETY_RULES.join(', ')}`);
     const solution = this.#lines(map, 'solution').map(({ text, place }) => {
       const parsed = parseConsoleLine(sampleText(text));
-      if (parsed.ok && LOCKED_COMMANDS.includes(parsed.command?.type ?? ''))
+      const traits = parsed.ok && parsed.command ? COMMAND_TABLE[parsed.command.type] : null;
+      if (traits?.isLockedInChallenge || traits?.seeks)
         this.#refuse(
           place,
           `a solution cannot use "${text}". It must consist of forward moves under fixed rules`,

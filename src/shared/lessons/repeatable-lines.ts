@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 import { findCommand } from '../console/commands.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { NodeHistory } from './node-history.ts';
@@ -50,7 +50,7 @@ function roleName(
   { view, history, founders }: { view: ClusterView; history: NodeHistory; founders: readonly NodeId[] },
 ): string | null {
   const nodeId = Number(node.slice(1));
-  if (nodeId === leaderOf(view)?.process.nodeId) return 'leader';
+  if (nodeId === latestClaimant(view)?.process.nodeId) return 'leader';
   if (nodeId === history.newest && !founders.includes(nodeId)) return '$newest';
   if (idsInState(view, 'crashed', 'stopped').includes(nodeId)) return '$dead';
   if (idsInState(view, 'paused').includes(nodeId)) return '$paused';

@@ -1,7 +1,7 @@
 // Runs the steps of a lesson on a cluster, and reports what happens.
 
 import type { ClusterView, LessonStall } from '../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 import type { LessonPrompt } from '../../analysis/model/lesson-view.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { type Expectation, highestTerm, type Observation, parseExpectation } from './expectation.ts';
@@ -348,7 +348,7 @@ export class LessonRun {
 
   #moment(): Observation['since'] {
     const view = this.#cluster.view();
-    const leader = leaderOf(view)?.process.nodeId ?? null;
+    const leader = latestClaimant(view)?.process.nodeId ?? null;
     const now = this.#cluster.now();
     return { from: now, at: now, leader, term: highestTerm(view) };
   }

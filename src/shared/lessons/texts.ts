@@ -6,7 +6,7 @@ import type { ProcessState } from '../../../engine/protocol/control/process-view
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { listed } from '../../analysis/checks/messages/sentences.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
+import { latestClaimant } from '../../analysis/model/leader.ts';
 import { highestTerm, type Observation, roleOf } from './expectation.ts';
 import { writeRate } from './speed-expectations.ts';
 
@@ -164,6 +164,6 @@ export function idsInState({ nodes }: ClusterView, ...states: readonly ProcessSt
 }
 
 function leadersOf(view: Observation['view']): readonly number[] {
-  const leader = leaderOf(view);
+  const leader = latestClaimant(view);
   return leader === null ? [] : [leader.process.nodeId];
 }

@@ -1,13 +1,8 @@
 // Compares the commit index that a leader announces with what followers have acknowledged: Raft §5.3 and §5.4.2.
+
+import { majorityOf } from '../../model/membership.ts';
 import { endOf, termAt } from './calls.ts';
-import {
-  type Answer,
-  type Call,
-  type ClusterFacts,
-  type Match,
-  type MessageRules,
-  majorityOf,
-} from './facts.ts';
+import type { Answer, Call, ClusterFacts, Match, MessageRules } from './facts.ts';
 import { listed } from './sentences.ts';
 
 export class CommitRules implements MessageRules {

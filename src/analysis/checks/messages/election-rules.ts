@@ -1,15 +1,16 @@
 // Terms, votes and leaders as messages show them: Raft §5.1 and §5.2.
+
+import { majorityOf } from '../../model/membership.ts';
 import type { SavedState } from '../../model/recording-line.ts';
-import {
-  type Answer,
-  type Call,
-  type ClusterFacts,
-  type MessageRules,
-  type Moment,
-  majorityOf,
-  type NodeFacts,
-  type TermFacts,
-  type Vote,
+import type {
+  Answer,
+  Call,
+  ClusterFacts,
+  MessageRules,
+  Moment,
+  NodeFacts,
+  TermFacts,
+  Vote,
 } from './facts.ts';
 import { listed, secondsOf } from './sentences.ts';
 

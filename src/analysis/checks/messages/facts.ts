@@ -244,7 +244,3 @@ export class ClusterFacts {
     return node.leaderTermReached <= term && this.term(term)?.leaders.size === 1;
   }
 }
-
-export function majorityOf(voterCount: number): number {
-  return Math.floor(voterCount / 2) + 1;
-}

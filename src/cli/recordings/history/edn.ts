@@ -2,7 +2,8 @@
 // and accepts unbalanced brackets, so EdnSplitter first finds the operations and checks their structure.
 import { parseEDNString } from 'edn-data';
 import { canonicalJson, type JsonValue } from '../../../analysis/checks/linearizability/json-values.ts';
-import { type Fields, grouped, isFields, LineError, type Source } from './entries.ts';
+import { isRecord } from '../../../analysis/model/message-body.ts';
+import { type Fields, grouped, LineError, type Source } from './entries.ts';
 
 const DEPTH_MAX = 200;
 const OPERATION_CHARACTERS_MAX = 4 * 1024 * 1024;
@@ -112,7 +113,7 @@ export function parseEdnOperation({ line, text }: Source): Fields {
   try {
     const { map } = parseEDNString(text) as { map: [unknown, unknown][] };
     for (const [key, value] of map) {
-      const name = isFields(key) ? key.key : key;
+      const name = isRecord(key) ? key.key : key;
       if (typeof name !== 'string' || !FIELDS.has(name)) continue;
       if (name in fields) throw new Error(`:${name} appears twice`);
       fields[name] = jsonOf(value);
@@ -130,7 +131,7 @@ function jsonOf(value: unknown): JsonValue {
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : `${value}N`;
   if (Array.isArray(value)) return value.map(jsonOf);
   if (value instanceof Date) return { '#inst': value.toISOString() };
-  if (!isFields(value)) return value as JsonValue;
+  if (!isRecord(value)) return value as JsonValue;
   if ('key' in value) return `:${value.key}`;
   if ('list' in value) return jsonOf(value.list);
   if ('tag' in value) return { [`#${value.tag}`]: jsonOf(value.val) };
@@ -141,7 +142,7 @@ function jsonOf(value: unknown): JsonValue {
   if (!('map' in value)) return value as JsonValue;
   return Object.fromEntries(
     (value.map as [unknown, unknown][]).map(([key, each]) => [
-      isFields(key) && 'key' in key ? `:${key.key}` : flatKey(jsonOf(key)),
+      isRecord(key) && 'key' in key ? `:${key.key}` : flatKey(jsonOf(key)),
       jsonOf(each),
     ]),
   );

@@ -55,7 +55,3 @@ export class SizeLimit {
 export function grouped(count: number): string {
   return count.toLocaleString('en-US');
 }
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}

@@ -1,8 +1,10 @@
 // Collects the entries of a history in JSON, EDN or Jepsen's text format.
+
+import { isRecord } from '../../../analysis/model/message-body.ts';
 import { hasTooManyValues, tooManyValuesText } from '../../../analysis/recording/json-size.ts';
 import { syntaxAdvice } from '../../../analysis/recording/row-object.ts';
 import { EdnSplitter, parseEdnOperation } from './edn.ts';
-import { type Entry, type Fields, grouped, isFields, LineError, SizeLimit, type Source } from './entries.ts';
+import { type Entry, type Fields, grouped, LineError, SizeLimit, type Source } from './entries.ts';
 import { isLogOperation, parseLogOperation, startsLogOperation } from './jepsen-log.ts';
 import { adoptTimes, markTransaction, normalized } from './spelling.ts';
 
@@ -107,7 +109,7 @@ function parseJsonEntry({ line, text }: Source): Fields {
   if (hasTooManyValues(trimmed)) throw new LineError(line, tooManyValuesText());
   try {
     const fields: unknown = JSON.parse(trimmed);
-    if (isFields(fields)) return fields;
+    if (isRecord(fields)) return fields;
   } catch {
     // The error below covers invalid JSON too.
   }

@@ -2,7 +2,7 @@
 
 import { ChevronDown } from 'lucide-react';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
-import { currentLeader } from '../../../analysis/model/membership.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { wayOutOf } from '../../../shared/way-out.ts';
 import { ActionButton } from '../../components/action-button.tsx';
@@ -26,7 +26,7 @@ export function FaultControls() {
   const label = useView((view) => {
     const node = diskTarget(view);
     return node
-      ? `Target: ${nodeName(node.process.nodeId)}${node === currentLeader(view) ? ' (leader)' : ''}`
+      ? `Target: ${nodeName(node.process.nodeId)}${node === leaderOf(view) ? ' (leader)' : ''}`
       : '';
   });
   return (
@@ -66,7 +66,7 @@ function Dropdown({ label, entries }: { label: string; entries: readonly MenuEnt
 
 function diskTarget(view: ClusterView): NodeView | undefined {
   const nodes = view.nodes.filter(({ process }) => !process.isElsewhere);
-  const leader = currentLeader(view);
+  const leader = leaderOf(view);
   return (
     nodes.find((node) => node === leader) ??
     nodes.find(({ process }) => process.state === 'running') ??

@@ -11,7 +11,7 @@ import { assess, damageOf } from '../../../analysis/model/assessment.ts';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { otherLeaderOf } from '../../../analysis/model/disagreement.ts';
 import { type ExitCause, exitCause } from '../../../analysis/model/exit-cause.ts';
-import { leaderOf } from '../../../analysis/model/leader.ts';
+import { latestClaimant } from '../../../analysis/model/leader.ts';
 import { membersOf } from '../../../analysis/model/membership.ts';
 import { reportedFigures } from '../../../analysis/model/reported.ts';
 import { briefName, isDown } from '../../model/text/appearance.ts';
@@ -78,7 +78,8 @@ export function cardContent(view: ClusterView, node: NodeView, hasApplies = fals
   const isLeader = node.status?.raft.role === 'leader';
   const isStaleLeader = isLeader && leader !== null && leader !== node && !isRival;
   const term = node.status?.raft.currentTerm ?? 0;
-  const isSuperseded = isThirdParty && isLeader && term < (leaderOf(view)?.status?.raft.currentTerm ?? 0);
+  const isSuperseded =
+    isThirdParty && isLeader && term < (latestClaimant(view)?.status?.raft.currentTerm ?? 0);
   return {
     metrics: [
       { label: 'Commit', value: commit === undefined ? UNKNOWN : fitted(commit) },

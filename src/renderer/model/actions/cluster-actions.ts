@@ -1,7 +1,8 @@
 // The actions on the whole cluster, and the list of all actions.
 
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
-import { currentLeader, membersOf } from '../../../analysis/model/membership.ts';
+import { leaderOf } from '../../../analysis/model/leader.ts';
+import { membersOf } from '../../../analysis/model/membership.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { linkStates } from '../cluster/links.ts';
 import { nodeName } from '../text/appearance.ts';
@@ -60,7 +61,7 @@ function clusterActions(mode: Mode, { step, workload }: ClusterView): Action[] {
 }
 
 export function partitionActions(_mode: Mode, view: ClusterView): ActionEntry[] {
-  const leader = currentLeader(view)?.process.nodeId;
+  const leader = leaderOf(view)?.process.nodeId;
   const leaders = leader === undefined ? [] : [leader];
   const { voters } = membersOf(view);
   const size = Math.max(1, Math.floor((voters.length - 1) / 2));

@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import type { NodeStatus } from '../../../../../engine/protocol/control/node-status.ts';
 import type { NodeView } from '../../../../../src/analysis/model/cluster-view.ts';
-import { currentLeader } from '../../../../../src/analysis/model/membership.ts';
+import { leaderOf } from '../../../../../src/analysis/model/leader.ts';
 import type { OutlineMark } from '../../../../../src/analysis/timeline/outline.ts';
 import { faultsInForce } from '../../../../../src/renderer/model/cluster/active-faults.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
@@ -38,14 +38,14 @@ test('one of three up is no quorum, whatever the survivor thinks it is', () => {
 
 test('the dead leader leads nobody: the others elect', () => {
   const view = viewAfter(dead(1));
-  expect(currentLeader(view)).toBeNull();
+  expect(leaderOf(view)).toBeNull();
   expect(healthOf(view)).toEqual({ level: 'warn', words: 'Electing…' });
 });
 
 test('a leader that a majority has left behind in a later term is not the leader any more', () => {
   const moved = { raft: { currentTerm: 5, leaderId: 0, role: 'candidate' } } as const;
   const view = viewAfter(statusItem(2, moved), statusItem(3, { raft: { currentTerm: 5, leaderId: 0 } }));
-  expect(currentLeader(view)).toBeNull();
+  expect(leaderOf(view)).toBeNull();
   expect(healthOf(view).words).toBe('Electing…');
 });
 
@@ -54,7 +54,7 @@ test('of two leaders in different terms, the later one leads', () => {
     statusItem(2, { raft: { role: 'leader', currentTerm: 5, leaderId: 2 } }),
     statusItem(3, { raft: { currentTerm: 5, leaderId: 2 } }),
   );
-  expect(currentLeader(view)?.process.nodeId).toBe(2);
+  expect(leaderOf(view)?.process.nodeId).toBe(2);
 });
 
 test('nodes that start for the first time are no failure', () => {
