@@ -1,5 +1,7 @@
 // Reads the text files that users provide, for the CLI and the window alike. It accepts gzip, UTF-8, UTF-16, byte order
 // marks and any line ending, and it names the line of an invalid byte.
+
+import { groupDigits } from '../../../engine/protocol/bytes/group-digits.ts';
 import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
 import { UsageError } from '../usage-error.ts';
 import { type Decoder, decoderFor } from './decoders.ts';
@@ -39,13 +41,13 @@ export async function* splitLines(
   const checkLength = (line: string): void => {
     if (line.length <= lineCharactersMax) return;
     throw new UsageError(
-      `line ${number} is longer than the limit of ${grouped(lineCharactersMax)} characters`,
+      `line ${number} is longer than the limit of ${groupDigits(lineCharactersMax)} characters`,
     );
   };
   for await (const chunk of withSignature(decompressed(source, options))) {
     bytes += chunk.length;
     if (bytes > bytesMax)
-      throw new UsageError(`the text is larger than the limit of ${grouped(bytesMax)} bytes`);
+      throw new UsageError(`the text is larger than the limit of ${groupDigits(bytesMax)} bytes`);
     decoder ??= decoderFor(chunk);
     const { text, isValid } = decoder.decode(chunk);
     let start = 0;
@@ -79,10 +81,6 @@ export async function joinLines(lines: AsyncIterable<string>): Promise<string> {
 /** Removes a trailing CR, and a byte order mark, which concatenated files have on later lines too. */
 function trimmed(line: string): string {
   return line.slice(line.charCodeAt(0) === BYTE_ORDER_MARK ? 1 : 0, line.endsWith('\r') ? -1 : undefined);
-}
-
-function grouped(count: number): string {
-  return count.toLocaleString('en-US');
 }
 
 async function* decompressed(source: Chunks, { gunzip }: TextOptions): Chunks {

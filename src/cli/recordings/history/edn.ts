@@ -1,9 +1,10 @@
 // Reads the EDN histories of Jepsen and Knossos. The edn-data package parses each operation. It reports no line numbers
 // and accepts unbalanced brackets, so EdnSplitter first finds the operations and checks their structure.
 import { parseEDNString } from 'edn-data';
+import { groupDigits } from '../../../../engine/protocol/bytes/group-digits.ts';
 import { canonicalJson, type JsonValue } from '../../../analysis/checks/linearizability/json-values.ts';
 import { isRecord } from '../../../analysis/model/message-body.ts';
-import { type Fields, grouped, LineError, type Source } from './entries.ts';
+import { type Fields, LineError, type Source } from './entries.ts';
 
 const DEPTH_MAX = 200;
 const OPERATION_CHARACTERS_MAX = 4 * 1024 * 1024;
@@ -81,7 +82,7 @@ export class EdnSplitter {
     const atom = ATOM.exec(row)?.[0] ?? (row[at] as string);
     if (atom.length <= ATOM_CHARACTERS_MAX) return atom;
     return this.#fail(
-      `a number or name is longer than the limit of ${grouped(ATOM_CHARACTERS_MAX)} characters`,
+      `a number or name is longer than the limit of ${groupDigits(ATOM_CHARACTERS_MAX)} characters`,
     );
   }
 
@@ -98,7 +99,7 @@ export class EdnSplitter {
   #keep(text: string): void {
     this.#text += text;
     if (this.#text.length <= OPERATION_CHARACTERS_MAX) return;
-    const limit = grouped(OPERATION_CHARACTERS_MAX);
+    const limit = groupDigits(OPERATION_CHARACTERS_MAX);
     throw new LineError(this.#startLine, `the operation is longer than the limit of ${limit} characters`);
   }
 

@@ -1,4 +1,6 @@
 // What the readers of all history formats have in common: their output and their limits.
+
+import { groupDigits } from '../../../../engine/protocol/bytes/group-digits.ts';
 import { UsageError } from '../../../shared/usage-error.ts';
 import { doesNotFit, HeapGuard } from '../heap-guard.ts';
 
@@ -45,13 +47,9 @@ export class SizeLimit {
     this.#characters += text.length;
     const limit =
       this.#entries > 2 * OPERATIONS_MAX
-        ? `${grouped(OPERATIONS_MAX)} operations (${grouped(2 * OPERATIONS_MAX)} entries)`
-        : this.#characters > CHARACTERS_MAX && `${grouped(CHARACTERS_MAX)} characters`;
+        ? `${groupDigits(OPERATIONS_MAX)} operations (${groupDigits(2 * OPERATIONS_MAX)} entries)`
+        : this.#characters > CHARACTERS_MAX && `${groupDigits(CHARACTERS_MAX)} characters`;
     if (limit === false) return;
     throw new UsageError(`the history exceeds the limit of ${limit}. Split it by key and check each part`);
   }
-}
-
-export function grouped(count: number): string {
-  return count.toLocaleString('en-US');
 }

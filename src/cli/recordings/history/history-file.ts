@@ -1,10 +1,11 @@
 // Collects the entries of a history in JSON, EDN or Jepsen's text format.
 
+import { groupDigits } from '../../../../engine/protocol/bytes/group-digits.ts';
 import { isRecord } from '../../../analysis/model/message-body.ts';
 import { hasTooManyValues, tooManyValuesText } from '../../../analysis/recording/json-size.ts';
 import { syntaxAdvice } from '../../../analysis/recording/row-object.ts';
 import { EdnSplitter, parseEdnOperation } from './edn.ts';
-import { type Entry, type Fields, grouped, LineError, SizeLimit, type Source } from './entries.ts';
+import { type Entry, type Fields, LineError, SizeLimit, type Source } from './entries.ts';
 import { isLogOperation, parseLogOperation, startsLogOperation } from './jepsen-log.ts';
 import { adoptTimes, markTransaction, normalized } from './spelling.ts';
 
@@ -68,7 +69,7 @@ export class HistoryCollector {
       file.notices.push(
         remarks.count === 1
           ? `skipped 1 title or comment line (line ${remarks.first.line})`
-          : `skipped ${grouped(remarks.count)} title or comment lines (the first is line ${remarks.first.line})`,
+          : `skipped ${groupDigits(remarks.count)} title or comment lines (the first is line ${remarks.first.line})`,
       );
     const transactions = new Set<unknown>();
     // Popping releases the text of each entry once it is parsed.
@@ -88,7 +89,7 @@ export class HistoryCollector {
     }
     if (this.#skipped > 0)
       file.notices.push(
-        `skipped ${grouped(this.#skipped)} log line${this.#skipped === 1 ? '' : 's'} without an operation`,
+        `skipped ${groupDigits(this.#skipped)} log line${this.#skipped === 1 ? '' : 's'} without an operation`,
       );
     file.notices.push(...adoptTimes(file.entries));
     return file;
