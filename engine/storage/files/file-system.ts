@@ -106,6 +106,27 @@ export interface FileSystem {
   lockFolder(folder: string): Promise<FolderLock>;
 }
 
+/** Fills `bytes` from a position in a file. Returns the filled part, which is shorter at the end of the file. */
+export async function readInto(fs: FileSystem, path: string, bytes: Uint8Array, at = 0): Promise<Uint8Array> {
+  const handle = await fs.open(path, 'read');
+  try {
+    return bytes.subarray(0, await handle.read(bytes, at));
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Creates a file and fsyncs its content. Its name is durable only after `syncFolder`. */
+export async function createSynced(fs: FileSystem, path: string, content?: Uint8Array): Promise<void> {
+  const handle = await fs.open(path, 'create');
+  try {
+    if (content !== undefined) await handle.write(content, 0);
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
 /** Removes a file, unless somebody else has. */
 export async function removeIfThere(fs: FileSystem, path: string): Promise<void> {
   try {

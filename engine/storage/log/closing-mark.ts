@@ -1,7 +1,14 @@
 // Keeps a copy of the empty batch with which a log was closed, in a file of its own. That batch proves those before it, but it
 // lies in the same block of the disk as they do: when the block is lost, the log would just seem to end earlier. [W8]
 import { readU32, writeU32 } from '../../protocol/bytes/little-endian.ts';
-import { type FileSystem, FileSystemError, joinPath, removeIfThere } from '../files/file-system.ts';
+import {
+  createSynced,
+  type FileSystem,
+  FileSystemError,
+  joinPath,
+  readInto,
+  removeIfThere,
+} from '../files/file-system.ts';
 import {
   BATCH_HEAD_BYTES,
   type BatchHead,
@@ -27,13 +34,7 @@ export async function saveClosingMark(fs: FileSystem, folder: string, mark: Clos
   const path = joinPath(folder, CLOSING_MARK_NAME);
   try {
     await removeIfThere(fs, path);
-    const handle = await fs.open(path, 'create');
-    try {
-      await handle.write(bytes, 0);
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
+    await createSynced(fs, path, bytes);
     await fs.syncFolder(folder);
   } catch (error) {
     if (!(error instanceof FileSystemError)) throw error;
@@ -43,14 +44,14 @@ export async function saveClosingMark(fs: FileSystem, folder: string, mark: Clos
 /** Null when it is not whole. What it proves stays true when the log goes on, so it is never removed. */
 export async function readClosingMark(fs: FileSystem, folder: string): Promise<ClosingMark | null> {
   const bytes = new Uint8Array(FILE_BYTES);
-  const handle = await fs.open(joinPath(folder, CLOSING_MARK_NAME), 'read');
-  try {
-    await handle.read(bytes, 0);
-  } finally {
-    await handle.close();
-  }
+  await readInto(fs, joinPath(folder, CLOSING_MARK_NAME), bytes);
   const head = readBatchHead(bytes, 0);
   return head === null ? null : { head, offsetBytes: readU32(bytes, BATCH_HEAD_BYTES) };
+}
+
+/** Returns true if the mark belongs to the segment. A null `logId` matches any log. */
+export function closesSegment({ head }: ClosingMark, logId: Uint8Array | null, sequence: number): boolean {
+  return head.segmentSequence === sequence && sameBytes(head.logId, logId ?? head.logId);
 }
 
 /** How far a segment is whole: up to this batch, which ends at `endBytes`. `logId` null: unknown. */
@@ -63,11 +64,10 @@ interface WholePart {
 
 /** Puts the mark back into the bytes of its segment, if batches before it are missing. True when they are. */
 export function restoreClosingMark(mark: ClosingMark | null, bytes: Uint8Array, whole: WholePart): boolean {
-  if (mark === null) return false;
+  if (mark === null || !closesSegment(mark, whole.logId, whole.sequence)) return false;
   const { head, offsetBytes } = mark;
-  const isIts = head.segmentSequence === whole.sequence && sameBytes(head.logId, whole.logId ?? head.logId);
   const fits = whole.endBytes <= offsetBytes && offsetBytes + BATCH_HEAD_BYTES <= bytes.length;
-  if (!isIts || !fits || head.batchSequence <= whole.lastBatch + 1) return false;
+  if (!fits || head.batchSequence <= whole.lastBatch + 1) return false;
   if (readBatchHead(bytes, offsetBytes) === null) writeBatchHead(bytes, offsetBytes, head);
   return true;
 }

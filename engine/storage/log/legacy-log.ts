@@ -4,7 +4,7 @@
 // rules. Replication carries that version to followers and new members. The segments are not rewritten. [K12]
 import { asLegacyProposal, isLaterThanLegacy } from '../../protocol/operations/command-codec.ts';
 import { type Entry, EntryKind } from '../../raft/types.ts';
-import { type FileSystem, joinPath } from '../files/file-system.ts';
+import { createSynced, type FileSystem, joinPath } from '../files/file-system.ts';
 
 const MARKER = /^legacy-log-(\d+)-(\d+)$/;
 /** Later releases create these files when they first open a directory. */
@@ -78,11 +78,6 @@ function firstBoundary({ entries, lastIndex, lastTerm }: RecoveredLog): Boundary
 async function createBoundary(fs: FileSystem, folder: string, log: RecoveredLog): Promise<Boundary | null> {
   const boundary = firstBoundary(log);
   if (boundary === null) return null;
-  const handle = await fs.open(joinPath(folder, `legacy-log-${boundary.index}-${boundary.term}`), 'create');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await createSynced(fs, joinPath(folder, `legacy-log-${boundary.index}-${boundary.term}`));
   return boundary;
 }

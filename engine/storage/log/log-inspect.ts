@@ -1,10 +1,9 @@
 // Lists all records of a log with their offsets, for `quorumlab wal dump`, and tells what a start would find, for `wal
 // verify`. Only reads. The node must be stopped, because the folder is not locked here.
-import { crc32 } from '../../protocol/bytes/crc32.ts';
 import { readU32, readU48 } from '../../protocol/bytes/little-endian.ts';
-import { FRAME_BYTES_MAX, FRAME_HEADER_BYTES, isEntryKind } from '../../protocol/operations/entry-frame.ts';
+import { FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
 import { type EntryKind, EntryKind as EntryKinds, type HardState } from '../../raft/types.ts';
-import { type FileSystem, joinPath } from '../files/file-system.ts';
+import { type FileSystem, joinPath, readInto } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
 import { type LogFolder, readLogFolder } from './log-folder.ts';
 import { findMemoryLoss } from './memory-mark.ts';
@@ -12,13 +11,14 @@ import { recoverLog } from './recovery.ts';
 import {
   BATCH_HEAD_BYTES,
   isZero,
+  lastNonZero,
   readBatchHead,
   readSegmentHeader,
   SEGMENT_HEADER_BYTES,
   segmentName,
   sequenceOfSegmentName,
 } from './segment-format.ts';
-import { findLaterBatch } from './segment-scan.ts';
+import { entryDefect, findLaterBatch } from './segment-scan.ts';
 
 interface Located {
   file: string;
@@ -56,12 +56,7 @@ export async function* inspectLog(fs: FileSystem, folder: string): AsyncGenerato
   for (const name of names.sort()) {
     const path = joinPath(folder, name);
     const bytes = new Uint8Array((await fs.stat(path))?.sizeBytes ?? 0);
-    const handle = await fs.open(path, 'read');
-    try {
-      await handle.read(bytes, 0);
-    } finally {
-      await handle.close();
-    }
+    await readInto(fs, path, bytes);
     yield* inspectSegment(bytes, { file: name, start: 0, logId: null, countedEnd: ends.get(name) });
   }
 }
@@ -116,7 +111,7 @@ export function* inspectSegment(
       continue;
     }
     const later = findLaterBatch(bytes, offset + 1, { logId, segmentSequence: sequence, afterBatch: 0 });
-    const end = later?.offsetBytes ?? bytes.findLastIndex((byte) => byte !== 0) + 1;
+    const end = later?.offsetBytes ?? lastNonZero(bytes) + 1;
     yield {
       ...locate(offset, end - offset),
       kind: 'bad',
@@ -140,21 +135,15 @@ function recordAt(bytes: Uint8Array, offset: number): FoundRecord | string {
     const lengthBytes = BATCH_HEAD_BYTES;
     return { lengthBytes, kind: 'batch', batchSequence, batchBytes, hardState, refetchIndex };
   }
-  if (offset + FRAME_HEADER_BYTES > bytes.length) return 'the file ends inside a record';
+  const defect = entryDefect(bytes, offset, bytes.length);
+  if (defect !== null) return defect;
   const length = readU32(bytes, offset);
-  if (length < FRAME_HEADER_BYTES || length > FRAME_BYTES_MAX) return `invalid record length ${length}`;
-  if (offset + length > bytes.length) return `a record of ${length} bytes does not fit in the file`;
-  const stored = readU32(bytes, offset + 4);
-  const computed = crc32(bytes, offset + 8, offset + length);
-  if (stored !== computed) return `CRC mismatch: computed ${hex32(computed)}, stored ${hex32(stored)}`;
-  const kind = bytes[offset + 20] as number;
-  if (!isEntryKind(kind)) return `unknown record kind ${kind}`;
   return {
     lengthBytes: length,
     kind: 'entry',
     index: readU48(bytes, offset + 8),
     term: readU48(bytes, offset + 14),
-    entryKind: nameOfKind(kind),
+    entryKind: nameOfKind(bytes[offset + 20] as EntryKind),
     data: bytes.subarray(offset + FRAME_HEADER_BYTES, offset + length),
   };
 }
@@ -162,10 +151,6 @@ function recordAt(bytes: Uint8Array, offset: number): FoundRecord | string {
 function nameOfKind(kind: EntryKind): keyof typeof EntryKinds {
   if (kind === EntryKinds.command) return 'command';
   return kind === EntryKinds.noop ? 'noop' : 'configuration';
-}
-
-function hex32(value: number): string {
-  return value.toString(16).padStart(8, '0');
 }
 
 export interface LogVerification {

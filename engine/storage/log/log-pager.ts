@@ -32,7 +32,8 @@ import {
 import { findMissingSegment } from './newest-segments.ts';
 import { recordDetail } from './record-detail.ts';
 import { sameBytes, segmentName, sequenceOfSegmentName } from './segment-format.ts';
-import { endOf, frameLength, SegmentReader, type StoredBatch, type StoredRecord } from './segment-reader.ts';
+import { endOf, SegmentReader, type StoredBatch, type StoredRecord } from './segment-reader.ts';
+import { frameLength } from './segment-scan.ts';
 
 /** A page of large values ends after about this many bytes in each direction. */
 const PAGE_BYTES = 1024 * 1024;

@@ -2,13 +2,13 @@
 
 import { readU48 } from '../../protocol/bytes/little-endian.ts';
 import type { DiskDamage, DiskPlace } from '../../protocol/control/disk-page.ts';
+import { closesSegment } from './closing-mark.ts';
 import type { LogFolder } from './log-folder.ts';
 import {
   BATCH_HEAD_BYTES,
   readBatchHead,
   SEGMENT_HEADER_BYTES,
-  sameBytes,
-  segmentName,
+  sequenceOfSegmentName,
 } from './segment-format.ts';
 import {
   endOf,
@@ -80,12 +80,10 @@ export async function damageOf(view: LogView, batch: StoredBatch): Promise<DiskD
 }
 
 function precedesClosingMark({ closingMark, logId }: LogFolder, batch: StoredBatch): boolean {
-  if (closingMark === null) return false;
-  const { head, offsetBytes } = closingMark;
   return (
-    sameBytes(head.logId, logId ?? head.logId) &&
-    segmentName(head.segmentSequence) === batch.file &&
-    offsetBytes > Math.max(batch.offsetBytes, SEGMENT_HEADER_BYTES)
+    closingMark !== null &&
+    closesSegment(closingMark, logId, sequenceOfSegmentName(batch.file) ?? 0) &&
+    closingMark.offsetBytes > Math.max(batch.offsetBytes, SEGMENT_HEADER_BYTES)
   );
 }
 

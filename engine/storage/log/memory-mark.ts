@@ -1,6 +1,6 @@
 // Finds out whether a node's files were lost, and marks that in the folder by a file, until the node has caught up. The mark
 // is written before anything else, so that a node that crashes while it catches up is not taken for a whole one. [E14]
-import { type FileSystem, FileSystemError, joinPath } from '../files/file-system.ts';
+import { createSynced, type FileSystem, FileSystemError, joinPath } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
 import { findMissingSegment } from './newest-segments.ts';
 import { sequenceOfSegmentName } from './segment-format.ts';
@@ -26,9 +26,7 @@ export async function markMemoryLoss(
 /** Creates the mark durably, unless it exists. */
 export async function markLoss(fs: FileSystem, folder: string): Promise<void> {
   if ((await fs.stat(joinPath(folder, MARK_NAME))) !== null) return;
-  const handle = await fs.open(joinPath(folder, MARK_NAME), 'create');
-  await handle.sync();
-  await handle.close();
+  await createSynced(fs, joinPath(folder, MARK_NAME));
   await fs.syncFolder(folder);
 }
 

@@ -1,7 +1,7 @@
 // Keeps a file beside the log that names its newest segments. If somebody deletes those, votes and acknowledged entries are
 // lost, but the other segments still look like a complete log: only this file shows the loss. [E14]
 import { crc32 } from '../../protocol/bytes/crc32.ts';
-import { type FileSystem, FileSystemError, joinPath } from '../files/file-system.ts';
+import { createSynced, type FileSystem, FileSystemError, joinPath, readInto } from '../files/file-system.ts';
 import {
   readBatchHead,
   readSegmentHeader,
@@ -28,13 +28,7 @@ export async function noteNewest(
   const bytes = new TextEncoder().encode(text);
   const path = joinPath(folder, TEMPORARY_NAME);
   if ((await fs.stat(path)) !== null) await fs.unlink(path);
-  const handle = await fs.open(path, 'create');
-  try {
-    await handle.write(new TextEncoder().encode(`${text}${crc32(bytes, 0, bytes.length)}\n`), 0);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await createSynced(fs, path, new TextEncoder().encode(`${text}${crc32(bytes, 0, bytes.length)}\n`));
   await fs.rename(path, joinPath(folder, NOTE_NAME));
   await fs.syncFolder(folder);
 }
@@ -55,7 +49,7 @@ export async function findMissingSegment(fs: FileSystem, folder: string): Promis
  * learns what is gone. Zeros do not, and neither does garbage, which recovery alone would take for a torn first write.
  */
 async function isBegun(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
-  const bytes = await readStart(fs, joinPath(folder, name), sizeBytes);
+  const bytes = await readInto(fs, joinPath(folder, name), new Uint8Array(sizeBytes));
   const segmentSequence = sequenceOfSegmentName(name) ?? 0;
   const { status } = readSegmentHeader(bytes);
   if (status === 'unknownVersion') return true;
@@ -76,7 +70,7 @@ async function readNote(
 ): Promise<{ written: NotedSegment; next: NotedSegment } | null> {
   let text: string;
   try {
-    text = new TextDecoder().decode(await readStart(fs, joinPath(folder, NOTE_NAME), 256));
+    text = new TextDecoder().decode(await readInto(fs, joinPath(folder, NOTE_NAME), new Uint8Array(256)));
   } catch (error) {
     if (error instanceof FileSystemError && error.code === 'ENOENT') return null;
     throw error;
@@ -93,14 +87,4 @@ async function readNote(
     written: { name: written, sizeBytes: Number(writtenBytes) },
     next: { name: next, sizeBytes: Number(nextBytes) },
   };
-}
-
-async function readStart(fs: FileSystem, path: string, bytesMax: number): Promise<Uint8Array> {
-  const handle = await fs.open(path, 'read');
-  try {
-    const bytes = new Uint8Array(bytesMax);
-    return bytes.subarray(0, await handle.read(bytes, 0));
-  } finally {
-    await handle.close();
-  }
 }

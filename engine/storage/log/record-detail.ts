@@ -15,7 +15,7 @@ import { describeCommand } from '../../protocol/operations/command-text.ts';
 import { FRAME_HEADER_BYTES, RecordKind } from '../../protocol/operations/entry-frame.ts';
 import { EntryKind } from '../../raft/types.ts';
 import { findFlippedBit } from './flipped-bit.ts';
-import { frameLength } from './segment-reader.ts';
+import { frameLength } from './segment-scan.ts';
 
 const SHOWN_BYTES_MAX = 96;
 const ITEMS_MAX = 8;

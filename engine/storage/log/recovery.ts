@@ -1,7 +1,7 @@
 // Reads the log back from its segments. Damaged records at the end are a torn write, which was never acknowledged. If whole
 // batches follow on them, they are corruption: acknowledged entries may be lost. Only reads; file-log-store.ts cleans up.
 import type { HardState } from '../../raft/types.ts';
-import { type FileSystem, joinPath } from '../files/file-system.ts';
+import { type FileSystem, joinPath, readInto } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
 import { restoreClosingMark } from './closing-mark.ts';
 import { type ChainedSegment, type LogFolder, readLogFolder, type SegmentFile } from './log-folder.ts';
@@ -9,6 +9,7 @@ import { LogReplay, type SnapshotPoint } from './log-replay.ts';
 import { findMissingSegment } from './newest-segments.ts';
 import {
   BATCH_HEAD_BYTES,
+  lastNonZero,
   readBatchHead,
   SEGMENT_HEADER_BYTES,
   type SegmentHeader,
@@ -407,15 +408,8 @@ class Recovery {
     if (kept !== undefined && maxIndex > kept.maxIndex) kept.maxIndex = maxIndex;
   }
 
-  async #read({ name, sizeBytes }: Pick<SegmentFile, 'name' | 'sizeBytes'>): Promise<Uint8Array> {
-    const handle = await this.#fs.open(joinPath(this.#folder, name), 'read');
-    try {
-      const bytes = new Uint8Array(new ArrayBuffer(sizeBytes));
-      const length = await handle.read(bytes, 0);
-      return length === sizeBytes ? bytes : bytes.subarray(0, length);
-    } finally {
-      await handle.close();
-    }
+  #read({ name, sizeBytes }: Pick<SegmentFile, 'name' | 'sizeBytes'>): Promise<Uint8Array> {
+    return readInto(this.#fs, joinPath(this.#folder, name), new Uint8Array(sizeBytes));
   }
 
   #sayCorrupt(segment: SegmentFile, range: { offsetBytes: number; lostBytes: number }, reason: string): void {
@@ -455,11 +449,4 @@ class Recovery {
   ): void {
     this.#found.verdicts.push({ kind, file, ...range, message: words.join(' ') });
   }
-}
-
-/** The offset of the last byte that is not zero; -1 when all are. */
-function lastNonZero(bytes: Uint8Array): number {
-  let at = bytes.length - 1;
-  while (at >= 0 && bytes[at] === 0) at--;
-  return at;
 }

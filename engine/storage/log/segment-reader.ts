@@ -1,20 +1,19 @@
 // Reads the batches of a segment in either direction from any offset. Each part that it parses begins at a valid batch head,
 // where a scan of the entire file also resumes after damage, so both find the same records.
-import { readU32 } from '../../protocol/bytes/little-endian.ts';
 import type { DiskPlace } from '../../protocol/control/disk-page.ts';
-import { FRAME_BYTES_MAX, FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
-import { type FileSystem, joinPath } from '../files/file-system.ts';
+import { type FileSystem, joinPath, readInto } from '../files/file-system.ts';
 import type { FoundSegment } from './log-folder.ts';
 import { type InspectedRecord, inspectSegment } from './log-inspect.ts';
 import {
   BATCH_HEAD_BYTES,
   type BatchHead,
   isZero,
+  lastNonZero,
   readBatchHead,
   readSegmentHeader,
   SEGMENT_HEADER_BYTES,
 } from './segment-format.ts';
-import { findLaterBatch, type LaterBatch } from './segment-scan.ts';
+import { findLaterBatch, frameLength, type LaterBatch } from './segment-scan.ts';
 
 const PART_BYTES = 16 * 1024;
 const SEARCH_BYTES_MAX = 1024 * 1024;
@@ -62,14 +61,8 @@ export class SegmentReader {
 
   async read(start: number, end: number): Promise<Uint8Array> {
     const bytes = new Uint8Array(Math.max(0, Math.min(end, this.file.sizeBytes) - start));
-    if (bytes.length === 0) return bytes;
-    const handle = await this.#fs.open(this.#path, 'read');
-    try {
-      await handle.read(bytes, start);
-      return bytes;
-    } finally {
-      await handle.close();
-    }
+    if (bytes.length > 0) await readInto(this.#fs, this.#path, bytes, start);
+    return bytes;
   }
 
   /** Yields batches in order, beginning at or before the one that contains `offset`. */
@@ -139,10 +132,7 @@ export class SegmentReader {
     for (let stop = this.file.sizeBytes; stop > 0; stop -= SEARCH_BYTES_MAX) {
       const start = Math.max(0, stop - SEARCH_BYTES_MAX);
       const bytes = await this.read(start, stop);
-      if (isZero(bytes, 0, bytes.length)) continue;
-      let length = bytes.length;
-      while (bytes[length - 1] === 0) length--;
-      return start + length;
+      if (!isZero(bytes, 0, bytes.length)) return start + lastNonZero(bytes) + 1;
     }
     return 0;
   }
@@ -214,12 +204,6 @@ export class SegmentReader {
     }
     return batches;
   }
-}
-
-/** Returns the length stored at the start of `bytes`, or null if no frame can have it. */
-export function frameLength(bytes: Uint8Array): number | null {
-  const length = bytes.length < 4 ? 0 : readU32(bytes, 0);
-  return length >= FRAME_HEADER_BYTES && length <= FRAME_BYTES_MAX ? length : null;
 }
 
 /** Doubles the size of a search's reads as it proceeds. */

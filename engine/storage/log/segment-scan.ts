@@ -105,26 +105,39 @@ function checkRecords(
   let at = start;
   let lastIndex = lastIndexBefore;
   while (at < limit) {
-    if (at + FRAME_HEADER_BYTES > limit) return { offsetBytes: at, reason: 'the file ends inside a record' };
-    const length = readU32(bytes, at);
-    if (length < FRAME_HEADER_BYTES || length > FRAME_BYTES_MAX) {
-      return { offsetBytes: at, reason: `invalid record length ${length}` };
-    }
-    if (at + length > limit) return { offsetBytes: at, reason: `a record of ${length} bytes does not fit` };
-    if (crc32(bytes, at + 8, at + length) !== readU32(bytes, at + 4)) {
-      return { offsetBytes: at, reason: 'CRC mismatch' };
-    }
+    const reason = entryDefect(bytes, at, limit);
+    if (reason !== null) return { offsetBytes: at, reason };
     const index = readU48(bytes, at + 8);
-    if (bytes[at + 21] !== FRAME_VERSION || !isEntryKind(bytes[at + 20] as number)) {
-      return { offsetBytes: at, reason: `unknown record kind ${bytes[at + 20]}, version ${bytes[at + 21]}` };
-    }
     if (index < 1 || index > lastIndex + 1) {
       return { offsetBytes: at, reason: `index ${index} does not follow ${lastIndex}` };
     }
     lastIndex = index;
-    at += length;
+    at += readU32(bytes, at);
   }
   return null;
+}
+
+/** Returns the reason why the record at `at` is not a valid entry that ends by `limit`, or null if it is one. */
+export function entryDefect(bytes: Uint8Array, at: number, limit: number): string | null {
+  if (at + FRAME_HEADER_BYTES > limit) return 'the file ends inside a record';
+  const length = frameLength(bytes, at);
+  if (length === null) return `invalid record length ${readU32(bytes, at)}`;
+  if (at + length > limit) return `a record of ${length} bytes does not fit`;
+  const stored = readU32(bytes, at + 4);
+  const computed = crc32(bytes, at + 8, at + length);
+  if (stored !== computed) return `CRC mismatch: computed ${hex32(computed)}, stored ${hex32(stored)}`;
+  const isKnown = bytes[at + 21] === FRAME_VERSION && isEntryKind(bytes[at + 20] as number);
+  return isKnown ? null : `unknown record kind ${bytes[at + 20]}, version ${bytes[at + 21]}`;
+}
+
+/** Returns the length stored at `at`, or null if no frame can have it. */
+export function frameLength(bytes: Uint8Array, at = 0): number | null {
+  const length = at + 4 > bytes.length ? 0 : readU32(bytes, at);
+  return length >= FRAME_HEADER_BYTES && length <= FRAME_BYTES_MAX ? length : null;
+}
+
+function hex32(value: number): string {
+  return value.toString(16).padStart(8, '0');
 }
 
 function enterRecords(

@@ -1,5 +1,5 @@
 // Reads a snapshot file block by block. Checks each block, and at the end that none is missing.
-import type { FileHandle, FileSystem } from '../files/file-system.ts';
+import { type FileHandle, type FileSystem, readInto } from '../files/file-system.ts';
 import {
   BLOCK_DATA_BYTES,
   BLOCK_HEADER_BYTES,
@@ -152,16 +152,11 @@ export async function peekSnapshot(
   }
   await reader.close();
   const { sizeBytes, identity } = reader;
-  const handle = await fs.open(path, 'read');
-  try {
-    const bytes = new Uint8Array(TRAILER_BYTES);
-    await handle.read(bytes, Math.max(0, sizeBytes - TRAILER_BYTES));
-    const block = readBlock(bytes, 0);
-    const trailer = block === null ? null : decodeTrailerBlock(block);
-    return trailer === null ? null : { identity, sizeBytes, dataBytes: trailer.dataBytes };
-  } finally {
-    await handle.close();
-  }
+  const bytes = new Uint8Array(TRAILER_BYTES);
+  await readInto(fs, path, bytes, Math.max(0, sizeBytes - TRAILER_BYTES));
+  const block = readBlock(bytes, 0);
+  const trailer = block === null ? null : decodeTrailerBlock(block);
+  return trailer === null ? null : { identity, sizeBytes, dataBytes: trailer.dataBytes };
 }
 
 /** Checks the whole file. Rejects with SnapshotCorruptError when it is damaged. */

@@ -1,6 +1,6 @@
 // The snapshots on a node's disk, of which the newest two are kept. A new one is written into a temporary file, which gets
 // its name when it is complete and synced, so that a failure at any point changes nothing.
-import { type FileSystem, FileSystemError, joinPath, removeIfThere } from '../files/file-system.ts';
+import { type FileSystem, FileSystemError, joinPath, readInto, removeIfThere } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
 import {
   BLOCK_DATA_BYTES,
@@ -190,13 +190,7 @@ export class SnapshotStore {
   ): Promise<Uint8Array> {
     const { name, sizeBytes } = snapshot;
     const bytes = new Uint8Array(Math.max(0, Math.min(range.bytesMax, sizeBytes - range.offset)));
-    const handle = await this.#fs.open(joinPath(this.#folder, name), 'read');
-    try {
-      const length = await handle.read(bytes, range.offset);
-      return bytes.subarray(0, length);
-    } finally {
-      await handle.close();
-    }
+    return readInto(this.#fs, joinPath(this.#folder, name), bytes, range.offset);
   }
 
   /** Keeps a snapshot from being removed, for instance while it is sent. Call the returned function to release it. */

@@ -2,6 +2,8 @@
 
 import { beforeEach, describe, expect, it } from 'vitest';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
+import { crc32 } from '../../../engine/protocol/bytes/crc32.ts';
+import { writeU32 } from '../../../engine/protocol/bytes/little-endian.ts';
 import {
   createMemoryFileSystem,
   type MemoryFileSystem,
@@ -83,6 +85,24 @@ describe('dump', () => {
     expect(bad[0]?.reason).toMatch(/^CRC mismatch: computed [0-9a-f]{8}, stored [0-9a-f]{8}$/);
     expect(bad[0]?.lengthBytes).toBe(124);
     expect(records.filter((record) => record.kind === 'entry')).toHaveLength(19);
+  });
+
+  it('rejects an entry of an unknown version at the same offset as recovery', async () => {
+    const target = (await dump(fs)).find((record) => record.kind === 'entry' && record.index === 7);
+    const { file, offsetBytes, lengthBytes } = target as InspectedRecord;
+    const bytes = Uint8Array.from(fs.contentOf(`${FOLDER}/${file}`) ?? []);
+    const frame = bytes.subarray(offsetBytes, offsetBytes + lengthBytes);
+    frame[21] = 2;
+    writeU32(frame, 4, crc32(frame, 8, frame.length));
+    fs.plant(`${FOLDER}/${file}`, bytes);
+    const reason = 'unknown record kind 1, version 2';
+    expect((await dump(fs)).filter(({ kind }) => kind === 'bad')).toMatchObject([
+      { file, offsetBytes, reason },
+    ]);
+    expect(await verifyLog(fs, FOLDER)).toMatchObject({
+      lastIndex: 6,
+      verdicts: [{ kind: 'corruption', file, offsetBytes, message: expect.stringContaining(reason) }],
+    });
   });
 
   it('has a hex view with offsets', () => {
