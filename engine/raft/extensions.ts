@@ -14,7 +14,7 @@ export interface Extensions {
   readonly preVoteRetry: boolean;
   /** A candidate that a majority has rejected becomes a follower without waiting for its timeout. [E4] */
   readonly earlyConcession: boolean;
-  /** A defect that only old sandboxes keep: a candidate ignores a vote that follows a stale rejection. [E4] */
+  /** A defect that sandboxes keep for stored links: a candidate ignores a vote after a stale rejection. [E4] */
   readonly firstVoteResponseOnly?: boolean;
   /** A node that knows the leader of a term neither votes for nor follows another node in that term. [E4] */
   readonly knownLeaderCheck: boolean;
