@@ -7,6 +7,7 @@ import type { MaelstromCluster } from '../lab/maelstrom/cluster.ts';
 import type { AppInfo, CallChannel } from '../shared/contract.ts';
 import { modeOf } from '../shared/mode.ts';
 import { answerCall, type CallHandlers, type WindowHost } from './backend.ts';
+import { interceptCommand } from './console/intercept-command.ts';
 import { commandHandlers, replyTo } from './console/replies.ts';
 import { type LabParts, performInLab } from './lab/lab-console.ts';
 import { LabHolds } from './lab/lab-holds.ts';
@@ -78,10 +79,12 @@ function createHandlers(
   return {
     'app:info': () => info,
     'cluster:view': parts.view,
-    ...commandHandlers((command) =>
-      replyTo(command, modeOf(info, null), () => performInLab(parts, command)).finally(() =>
-        recorder.flush(),
-      ),
+    ...commandHandlers(
+      async (command, source) =>
+        interceptCommand(command, source, info, parts.view()) ??
+        replyTo(command, modeOf(info, null), () => performInLab(parts, command)).finally(() =>
+          recorder.flush(),
+        ),
     ),
     'window:visible': () => undefined,
     'tape:outline': () => timeline.outline(),

@@ -22,6 +22,7 @@ const nothing = z.undefined();
 export const CONSOLE_LINE_CHARACTERS_MAX = 16 * 1024 * 1024;
 
 /** A call may change a cluster of somebody else only with it. */
+const confirmed = z.boolean().optional();
 const permitted = z.string().max(100).optional();
 const path = z.string().min(1).max(4096).optional();
 const secret = z.string().max(10_000).optional();
@@ -90,8 +91,12 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'whatIf:progress': nothing,
   'whatIf:cancel': nothing,
   'link:create': nothing,
-  command: z.strictObject({ command: commandSchema, permitted }),
-  'console:execute': z.strictObject({ line: z.string().max(CONSOLE_LINE_CHARACTERS_MAX), permitted }),
+  command: z.strictObject({ command: commandSchema, permitted, confirmed }),
+  'console:execute': z.strictObject({
+    line: z.string().max(CONSOLE_LINE_CHARACTERS_MAX),
+    permitted,
+    confirmed,
+  }),
   'keys:list': z.strictObject({ ...keysBatch, limit: z.int().min(1).max(KEYS_PAGE_MAX) }),
   'keys:read': z.strictObject({ key: byteString, nodeId: nodeId.nullable() }),
   'keys:write': z.strictObject({

@@ -13,6 +13,7 @@ import type { ConsoleLine } from '../analysis/model/console-line.ts';
 import type { TapeChunk } from '../analysis/playback/trim-recording.ts';
 import type { Outline } from '../analysis/timeline/outline.ts';
 import type { ConsoleCommand } from './console/command.ts';
+import type { Warning } from './console/confirmation.ts';
 import type { DiskView } from './disk-view.ts';
 import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 import type { WhatIfProgress, WhatIfReport, WhatIfRequest } from './what-if/report.ts';
@@ -21,6 +22,8 @@ export interface ConsoleReply {
   ok: boolean;
   /** Set on failure: the code of a `Refusal` or a `ClientError`, `SYNTAX` for an invalid line, or else `FAILED`. */
   code?: string;
+  /** Set with the code `UNCONFIRMED`. Nothing has changed; repeat the call with `confirmed` to run the command. */
+  warning?: Warning;
   lines: readonly ConsoleLine[];
   /** For `watch`, and for a pending read or write: further lines come as `watch` items of batches with this id. */
   watchId?: number;
@@ -101,6 +104,11 @@ export interface Permitted {
   permitted?: string | undefined;
 }
 
+export interface Confirmed {
+  /** Accepts the command's warning, if it has one. It does not override a refusal. */
+  confirmed?: boolean | undefined;
+}
+
 export interface LessonBrief {
   name: string;
   title: string;
@@ -167,9 +175,9 @@ export interface Calls {
   /** The fragment of a link to the open built-in lesson and its stop, or else to the sandbox, with the reader's work. */
   'link:create': [undefined, string];
   /** Performs a command. A rejected command resolves to a failed reply. */
-  command: [{ command: ConsoleCommand } & Permitted, ConsoleReply];
+  command: [{ command: ConsoleCommand } & Permitted & Confirmed, ConsoleReply];
   /** Parses the line and performs it like `command`. */
-  'console:execute': [{ line: string } & Permitted, ConsoleReply];
+  'console:execute': [{ line: string } & Permitted & Confirmed, ConsoleReply];
   /**
    * In the order of keys. `filter`: how keys begin, or a pattern (see PATTERN_CHARACTERS). `after`: the last key of the page
    * before, or any other.

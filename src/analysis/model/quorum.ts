@@ -129,6 +129,14 @@ export function damagesMajority(view: View, nodeIds: readonly NodeId[]): boolean
   );
 }
 
+/** Returns whether a majority could vote after all nodes restart. Only a power cut loses unsynced data. */
+export function survivesRestart(view: View): boolean {
+  return hasMajorityExcept(
+    view,
+    ({ process: { damage } }) => damage !== undefined && (damage.isDetected || damage.cause !== 'unsynced'),
+  );
+}
+
 /** Returns whether so many voters have detected damage that the cluster cannot work even with all nodes running. */
 export function needsRepair(view: View): boolean {
   const hasLeader = view.nodes.some(isLeader);

@@ -184,15 +184,6 @@ export function nodeOf(view: ClusterView, target: NodeTarget): NodeId {
   throw new Error('The cluster has no leader. Specify a node, such as n1, or run "status".');
 }
 
-/** Returns the reply to a user's `start` of a node that is not down, and null for any other command. */
-export function needlessStart(command: ConsoleCommand, view: () => ClusterView): ConsoleReply | null {
-  if (command.type !== 'restart' || !command.ifDown) return null;
-  const { nodeId, state } = findTarget(view(), command.target)?.process ?? {};
-  if (state !== 'running' && state !== 'paused' && state !== 'starting') return null;
-  const verb = state === 'paused' ? 'resume' : 'restart';
-  return succeeded(done(`n${nodeId} is already ${state}. Run "${verb} n${nodeId}" to ${verb} it`));
-}
-
 export function done(text: string): ConsoleLine[] {
   return [{ tone: 'ok', text }];
 }

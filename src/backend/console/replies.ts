@@ -6,19 +6,19 @@ import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { prefixOptionHint } from '../../shared/console/dialects.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { modeRefusalOf } from '../../shared/console/refusal.ts';
-import type { ConsoleReply, Permitted } from '../../shared/contract.ts';
+import type { Confirmed, ConsoleReply, Permitted } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
 import type { CallHandlers } from '../backend.ts';
 
 /** `line` is absent if the command came from a control. */
 export type Perform = (
   command: ConsoleCommand,
-  source: Permitted & { line?: string },
+  source: Permitted & Confirmed & { line?: string },
 ) => Promise<ConsoleReply>;
 
 export function commandHandlers(perform: Perform): CallHandlers<'command' | 'console:execute'> {
   return {
-    command: ({ command, permitted }) => perform(command, { permitted }),
+    command: ({ command, ...source }) => perform(command, source),
     'console:execute': (source) =>
       performLine(source.line, 'typed', async (command) => {
         const reply = await perform(command, source);

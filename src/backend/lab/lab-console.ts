@@ -11,7 +11,7 @@ import { isSteppingCommand } from '../../shared/console/command-table.ts';
 import { helpLines } from '../../shared/console/help.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { LAB_LIMITS, RESTART_LOSES_DISK } from '../../shared/lab.ts';
-import { done, needlessStart, nodeOf } from '../console/console.ts';
+import { done, nodeOf } from '../console/console.ts';
 import { statusLines } from '../console/console-status.ts';
 import { succeeded } from '../console/replies.ts';
 import { messageLines } from '../steps/step-console.ts';
@@ -35,7 +35,7 @@ const VALUE_CHARS_MAX = 1000;
 export async function performInLab(parts: LabParts, command: ConsoleCommand): Promise<ConsoleReply> {
   if (command.type === 'operations') return request(parts, command, undefined);
   if (command.type === 'at') return request(parts, command.command, nodeOf(parts.view(), command.target));
-  return needlessStart(command, parts.view) ?? succeeded(await perform(parts, command));
+  return succeeded(await perform(parts, command));
 }
 
 async function perform(parts: LabParts, command: ConsoleCommand): Promise<ConsoleLine[]> {
@@ -79,7 +79,6 @@ async function perform(parts: LabParts, command: ConsoleCommand): Promise<Consol
       links.clear(typeof command.links === 'string' ? [] : command.links.map(idOf), command.links === 'cuts');
       return done('Removed the link faults');
     case 'faultClear':
-      if (command.diskOnly) throw new Error(LAB_LIMITS.disks);
       if (command.faultId === undefined) links.clear([idOf(command.target)]);
       else links.remove(idOf(command.target), command.faultId);
       return done('Removed the link faults');

@@ -1,13 +1,13 @@
 // Maps each call of src/shared/contract.ts to a part of the local backend.
 
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
-import { needsTimeText, refusalOf } from '../../shared/console/refusal.ts';
+import { needsTimeText } from '../../shared/console/refusal.ts';
 import type { AppInfo, CallChannel } from '../../shared/contract.ts';
 import { decodeSandbox, encodeSandbox, formatFragment } from '../../shared/link-format.ts';
 import { modeOf } from '../../shared/mode.ts';
 import type { CallHandlers } from '../backend.ts';
-import { needlessStart } from '../console/console.ts';
-import { commandHandlers, failed, type Perform } from '../console/replies.ts';
+import { interceptCommand } from '../console/intercept-command.ts';
+import { commandHandlers, type Perform } from '../console/replies.ts';
 import { replayLink } from '../steps/replay-link.ts';
 import type { Parts } from './parts.ts';
 
@@ -94,12 +94,10 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     ]);
     return Object.fromEntries(guarded);
   };
-  const perform: Perform = async (command, { line }) => {
-    // Unlike a lesson's own `step on`, the user's must not interrupt the lesson's writer.
-    const refusal = command.type === 'step' && refusalOf(command, modeOf(info, null), recorder.view());
-    if (refusal) return failed(refusal.code, refusal.reason);
+  const perform: Perform = async (command, source) => {
+    const { line } = source;
     return (
-      needlessStart(command, () => recorder.windowView()) ??
+      interceptCommand(command, source, info, recorder.windowView()) ??
       (line === undefined ? parts.panelConsole.perform(command) : parts.typed.perform(command, line))
     );
   };

@@ -4,10 +4,10 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
+import { confirmationOf, type Warning } from '../../shared/console/confirmation.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
-import type { AttachRequest, Bridge, CallArgument, ConsoleReply } from '../../shared/contract.ts';
+import type { AttachRequest, Bridge, CallArgument, Confirmed, ConsoleReply } from '../../shared/contract.ts';
 import { isLesson } from '../../shared/openable.ts';
-import { confirmationOf } from '../model/actions/confirmation.ts';
 import { historyOf, remembered } from '../model/console/console-history.ts';
 import { CLEAR } from '../model/console/pasted-commands.ts';
 import { nodeName } from '../model/text/appearance.ts';
@@ -26,7 +26,7 @@ interface ActionsOptions extends RecordingActionsOptions {
   cluster: ClusterFeed;
 }
 
-type Perform = (command: ConsoleCommand) => Promise<boolean>;
+type Warn = (warning: Warning, proceed: () => unknown) => void;
 
 export function createActions(options: ActionsOptions) {
   const { bridge, ui, tape, notify, cluster } = options;
@@ -34,28 +34,37 @@ export function createActions(options: ActionsOptions) {
   const clusterId = () => cluster.clusterId;
   const ask = createAsk(options);
   const permit = createPermit(ui, attached);
-  const send: Perform = (command) =>
-    ask('run the command', 'command', { command }, (reply) => {
+  const warn: Warn = (warning, proceed) => {
+    const onConfirm = (): void => {
+      // The console also accepts commands during a replay.
+      tape.live();
+      proceed();
+    };
+    ui.setState({ warning: { ...warning, onConfirm } });
+  };
+  const send = async (command: ConsoleCommand, answer: Confirmed = {}): Promise<boolean> => {
+    let isDone = false;
+    if (command.type === 'reset') lines.forgetLines();
+    await ask('run the command', 'command', { command, ...answer }, (reply) => {
+      // The backend may know of damage that the window does not show yet.
+      if (reply.warning) return warn(reply.warning, () => send(command, { confirmed: true }));
       if (!reply.ok) throw new Error(reply.lines.map(({ text }) => text).join(' '));
+      isDone = true;
       // These replies contain the path of the old files.
       if (command.type === 'repair') lines.showReply('repair', reply);
       if (command.type === 'reset' && command.keep) lines.showReply('reset --keep', reply);
     });
-  const perform: Perform = async (command) => {
+    return isDone;
+  };
+  const perform = async (command: ConsoleCommand): Promise<boolean> => {
     const warning = confirmationOf(command, { nodes: cluster.liveNodes });
     if (warning === null) return await send(command);
-    const onConfirm = (): void => {
-      // The console also accepts `reset` during a replay.
-      tape.live();
-      if (command.type === 'reset') lines.forgetLines();
-      void send(command);
-    };
-    ui.setState({ warning: { ...warning, onConfirm } });
+    warn(warning, () => send(command, { confirmed: true }));
     return false;
   };
   const recordings = recordingActions({ bridge, ui, tape, notify });
   const lessons = lessonActions({ ask, bridge, notify });
-  const lines = consoleActions({ bridge, ui, attached }, permit, perform);
+  const lines = consoleActions({ bridge, ui, attached }, permit, warn);
   return {
     /** Tells a person what could not be done, and why. */
     notify,
@@ -129,24 +138,23 @@ function attachActions(ask: Ask, bridge: Bridge, attached: KeyActionsOptions['at
 function consoleActions(
   { bridge, ui, attached }: Pick<KeyActionsOptions, 'bridge' | 'ui' | 'attached'>,
   permit: Permit,
-  perform: Perform,
+  warn: Warn,
 ) {
-  /** As its button does: in a terminal that word only clears the screen. */
-  const askToReset = (command: ConsoleCommand): ConsoleReply => {
-    const rest =
-      queue.waiting === 0 ? '' : ' The remaining lines were not run. Paste them again after the reset.';
+  const askFirst = (line: string, warning: Warning): ConsoleReply => {
+    const rest = queue.waiting === 0 ? '' : ' The remaining lines were not run. Paste them again afterwards.';
     queue.clear();
-    void perform(command);
+    warn(warning, () => execute(line, { confirmed: true }));
     return {
       ok: true,
-      lines: [{ tone: 'note', text: `Confirm the reset in the dialog.${rest}` }],
+      lines: [{ tone: 'note', text: `Confirm the command in the dialog.${rest}` }],
       receipt: null,
     };
   };
-  const run = async (line: string) => {
-    const command = shortCommandOf(line);
-    if (attached() === null && command?.type === 'reset') return askToReset(command);
-    if (!changesOthers(line, attached)) return await bridge.call('console:execute', { line });
+  const run = async (line: string, confirmed: boolean) => {
+    if (!changesOthers(line, attached)) {
+      const reply = await bridge.call('console:execute', confirmed ? { line, confirmed } : { line });
+      return reply.warning ? askFirst(line, reply.warning) : reply;
+    }
     const permission = await permit(line);
     return await bridge.call('console:execute', { line, ...permission }).finally(() => lookForKeysAgain(ui));
   };
@@ -160,12 +168,15 @@ function consoleActions(
     return entry.id;
   };
   /** Adds the line and its reply to the console. Never rejects. */
-  const execute = async (line: string, { isQuiet = false } = {}): Promise<ConsoleReply> => {
+  const execute = async (
+    line: string,
+    { isQuiet = false, confirmed = false } = {},
+  ): Promise<ConsoleReply> => {
     // Help is of no use as one line, but a presentation keeps its stage.
     if (shortCommandOf(line)?.type === 'help' && !ui.getState().isPresenting) openTab(ui, 'console');
     const id = addEntry(line, null, isQuiet);
     ui.setState((state) => ({ consoleLines: remembered(historyOf(state.consoleLines), line).lines }));
-    const reply = await run(line).catch(refusal);
+    const reply = await run(line, confirmed).catch(refusal);
     ui.setState((state) => ({
       consoleEntries: state.consoleEntries.map((entry) => (entry.id === id ? { ...entry, reply } : entry)),
     }));

@@ -25,6 +25,8 @@ interface CommandTraits {
   isLockedInChallenge?: true;
   /** The command goes to another position in the history, so it cannot be part of a challenge's solution. */
   seeks?: true;
+  /** The target node loses its memory, and reads its files at its next start. */
+  endsProcess?: true;
   isStepping?: true;
   readsOnly?: true;
   /** A lesson that is drafted from the console omits the command. */
@@ -72,11 +74,11 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
     needsSandbox:
       '"member replace" works only in a sandbox. Here, run "member add" and then "member remove".',
   },
-  kill: { isMove: true, needsNode: 'alive', lab: true },
+  kill: { isMove: true, endsProcess: true, needsNode: 'alive', lab: true },
   pause: { isMove: true, needsNode: 'running', lab: true },
   resume: { isMove: true, needsNode: 'paused', lab: true },
-  restart: { isMove: true, needsNode: 'any', lab: true },
-  stop: { isMove: true, needsNode: 'alive' },
+  restart: { isMove: true, endsProcess: true, needsNode: 'any', lab: true },
+  stop: { isMove: true, endsProcess: true, needsNode: 'alive' },
   stepDown: { isMove: true, needsNode: 'running' },
   campaign: { isMove: true, needsNode: 'running', needs: 'elections' },
   snapshot: { isMove: true, needsNode: 'running', needs: 'snapshots' },
@@ -85,7 +87,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   dismiss: { isUndrafted: true },
   wipe: { ...DISK, needsNode: 'any', needs: 'wipe' },
   corrupt: { ...DISK, needsNode: 'any' },
-  powerCut: { ...DISK, needsNode: 'running' },
+  powerCut: { ...DISK, endsProcess: true, needsNode: 'running' },
   fault: { ...DISK, needsNode: 'running' },
   faultClear: { isMove: true, needsNode: 'running', lab: true },
   partition: NETWORK,

@@ -28,7 +28,7 @@ export function refusalOf(command: ConsoleCommand, mode: Mode, view: ClusterView
   return reason === null ? refusal : { code: 'WRONG_STATE', reason };
 }
 
-/** The part of `refusalOf` that a backend applies. It leaves the state to the nodes, because the view can lag. */
+/** The part of `refusalOf` that also applies to the stored lines of lessons and links. */
 export function modeRefusalOf(command: ConsoleCommand, mode: Mode): Refusal | null {
   const reason = unsupportedReason(command, mode);
   if (reason !== null) return { code: 'UNSUPPORTED', reason };
@@ -64,6 +64,7 @@ export function engineRefusal(engine: ClusterEngine, command: ConsoleCommand): s
 function unsupportedReason(command: ConsoleCommand, mode: Mode): string | null {
   const { isClient, isMove, needsSandbox, needsTime, lab = LAB_LIMITS.other } = COMMAND_TABLE[command.type];
   if (mode.cluster === 'recording') return 'A recording cannot be changed.';
+  if (mode.cluster === 'lab' && command.type === 'faultClear' && command.diskOnly) return LAB_LIMITS.disks;
   if (mode.cluster === 'lab') return lab === true ? null : lab;
   if (command.type === 'redis' && mode.cluster !== 'sandbox') return engineRefusal(mode.engine, command);
   if (mode.cluster === 'attached')

@@ -10,7 +10,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { type ClusterView, type NodeView, paceOf, timingOf } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { NODES_MAX } from '../../analysis/model/membership.ts';
-import { damagesMajority, needsRepair } from '../../analysis/model/quorum.ts';
+import { damagesMajority, needsRepair, survivesRestart } from '../../analysis/model/quorum.ts';
 import { killLeaderRefusal } from '../failover-experiment.ts';
 import type { Mode } from '../mode.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from './command.ts';
@@ -21,14 +21,18 @@ export const RULES_LOCKED =
   'The rules cannot be changed or reset during a challenge. Undo your moves, or close the lesson.';
 const NO_LEADER = 'The cluster has no leader.';
 const TEST_RUNS = 'A failover test is running. Stop it, or wait until it ends.';
+const RESTART_UNSAFE =
+  'This restarts all nodes, and a majority has damaged data. Choose Heal all or run "heal --repair" first.';
 const CHANGE_RUNS = 'A membership change is in progress. Wait until it completes.';
 
 /** Returns the reason as a sentence, or null if nothing prevents the command. */
 export function stateObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView): string | null {
   if (!('target' in command) || command.target === null) return clusterObstacle(command, mode, view);
   const node = findTarget(view, command.target);
-  if (node === undefined)
+  if (node === undefined) {
+    if (command.target.kind === 'node') return `There is no n${command.target.nodeId}.`;
     return command.target.kind === 'leader' ? NO_LEADER : 'The cluster has no such node.';
+  }
   return processObstacle(command, node) ?? nodeObstacle(command, node, mode, view);
 }
 
@@ -62,7 +66,8 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
       const timing = { ...timingOf(view), ...(command.type === 'timing' && command.settings) };
       const pace = command.type === 'pace' ? command.factor : (command.pace ?? paceOf(view) ?? 1);
       const isDefault = pace === 1 && isSameTiming(timing, DEFAULT_TIMING);
-      return changing ?? timingError(timing, pace) ?? (isDefault ? null : unmanaged);
+      const damaged = unless(survivesRestart(view) || needsRepair(view), RESTART_UNSAFE);
+      return changing ?? timingError(timing, pace) ?? damaged ?? (isDefault ? null : unmanaged);
     }
     case 'heal':
       if (!command.repair || mode.cluster !== 'own') return null;

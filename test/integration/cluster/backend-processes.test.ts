@@ -200,7 +200,7 @@ it('a reset of a temporary cluster returns to the own one, and closing deletes a
     return window.info.dataDir;
   };
   const first = await start();
-  await window.call('console:execute', { line: 'reset' });
+  await window.call('console:execute', { line: 'reset', confirmed: true });
   expect(window.info.dataDir).toBe(root);
   await eventually('its directory is deleted', async () => !existsSync(first));
   const second = await start();

@@ -198,7 +198,7 @@ describe('cluster', () => {
   test('the panel opens what the command has made, and the command what the panel has', async () => {
     const folder = await temporaryFolder();
     const read = async (panel: PanelHost, line: string): Promise<string> => {
-      const { lines } = await panel.call('console:execute', { line });
+      const { lines } = await panel.call('console:execute', { line, confirmed: true });
       return lines.map(({ text }) => text).join('\n');
     };
     const first = await startCluster(['--data-dir', folder, ...ONE]);

@@ -25,7 +25,7 @@ async function open(options: { sandbox?: true; nodes?: number }) {
   const run = async (...commands: string[]) => {
     const texts: string[] = [];
     for (const line of commands) {
-      const { ok, lines } = await host.call('console:execute', { line });
+      const { ok, lines } = await host.call('console:execute', { line, confirmed: true });
       texts.push(...lines.map(({ text }) => text));
       if (!ok) throw new Error(`${line}: ${texts.at(-1)}`);
     }

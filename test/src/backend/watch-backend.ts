@@ -26,7 +26,7 @@ export async function watch(backend: PanelHost): Promise<void> {
 
 /** Returns the text of the reply, or throws it if the command failed. */
 export async function run(line: string): Promise<string> {
-  const reply = await host.call('console:execute', { line });
+  const reply = await host.call('console:execute', { line, confirmed: true });
   const text = reply.lines.map((part) => part.text).join('\n');
   if (!reply.ok) throw new Error(text);
   return text;

@@ -79,22 +79,26 @@ test.each([
 
 const paste = (text: string) => fireEvent.paste(prompt(), { clipboardData: { getData: () => text } });
 
+const warning = { title: 'Delete all data?', description: '', details: [], confirm: 'Delete all data' };
+const UNCONFIRMED = { ok: false, code: 'UNCONFIRMED', lines: [], receipt: null, warning };
+
 test.each([
   ['typed', () => typeKeys('reset\n')],
-  ['quoted', () => typeKeys('"reset"\n')],
   ['pasted', () => paste('reset\nset a 1\n')],
 ])('a %s reset deletes nothing before it is confirmed', async (_how, enter) => {
   const { bridge } = await openPanel(<Keyboard />);
+  bridge.answers['console:execute'] = () => UNCONFIRMED;
   enter();
   await act(settled);
-  expect(touched(bridge)).toEqual([]);
+  expect(bridge.asked('console:execute')).toEqual([{ line: 'reset' }]);
   fireEvent.click(screen.getByText('Delete all data'));
   await act(settled);
-  expect(touched(bridge)).toMatchObject([{ argument: { command: { type: 'reset' } } }]);
+  expect(bridge.asked('console:execute').slice(1)).toEqual([{ line: 'reset', confirmed: true }]);
 });
 
 test('the prompt has the focus again when a reset is not wanted', async () => {
-  await openPanel(<Keyboard />);
+  const { bridge } = await openPanel(<Keyboard />);
+  bridge.answers['console:execute'] = () => UNCONFIRMED;
   typeKeys('reset');
   fireEvent.keyDown(prompt(), { key: 'Enter' });
   await act(settled);

@@ -140,9 +140,13 @@ test('reset asks first', async () => {
 
 test('Start over shows where the old files are', async () => {
   const { bridge } = await openWindow();
-  bridge.answers.command = () => ({ ok: true, lines: [{ tone: 'note', text: '/data/old' }], receipt: null });
+  const warning = { title: 'Start over?', description: '', details: [], confirm: 'Start over' };
+  bridge.answers['console:execute'] = ({ confirmed }) =>
+    confirmed
+      ? { ok: true, lines: [{ tone: 'note', text: '/data/old' }], receipt: null }
+      : { ok: false, lines: [], receipt: null, warning };
   await typeLine('reset --keep');
-  fireEvent.click(screen.getByRole('button', { name: 'Start over' }));
+  fireEvent.click(await screen.findByRole('button', { name: 'Start over' }));
   expect(await screen.findByText('/data/old')).toBeDefined();
 });
 

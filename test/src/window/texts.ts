@@ -3,13 +3,13 @@ import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../src/renderer/features/topology/card-content.ts';
 import { allActions } from '../../../src/renderer/model/actions/cluster-actions.ts';
-import { confirmationOf } from '../../../src/renderer/model/actions/confirmation.ts';
 import { healthOf } from '../../../src/renderer/model/cluster/health.ts';
 import { episodesIn } from '../../../src/renderer/model/playback/feed-episodes.ts';
 import { headlineOf } from '../../../src/renderer/model/text/episodes.ts';
 import { sentenceOf } from '../../../src/renderer/model/text/events.ts';
 import { describeObstacle } from '../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../src/renderer/model/why/explain.ts';
+import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import type { Mode } from '../../../src/shared/mode.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 

@@ -29,6 +29,7 @@ test.each<[string, Partial<Mode>, string | undefined]>([
   ['member add', { cluster: 'sandbox', time: 'stepping' }, undefined],
   ['at n1 rename a b', { cluster: 'sandbox', time: 'stepping' }, 'STEP_MODE'],
   ['rename a b', { cluster: 'attached', engine: 'etcd' }, 'UNSUPPORTED'],
+  ['fault n2 clear --disk', { cluster: 'lab' }, 'UNSUPPORTED'],
   ['kill n1', { time: 'past' }, 'REPLAY'],
   ['lose n1 n2 5', { engine: 'etcd' }, 'UNSUPPORTED'],
   ['sandbox', { cluster: 'attached', engine: 'etcd' }, undefined],
@@ -45,12 +46,28 @@ test.each(['status', 'kill n1', 'pause n1', 'kill n1, kill n2', 'partition n1, p
     const lines = [...verbs.split(' ').map((verb) => `${verb} n1`), 'cut n1 n2', 'partition n2 --replace'];
     for (const line of lines) {
       const [command, before] = [commandOf(line), await view()];
-      const { ok } = await host.call('command', { command });
+      const { ok } = await host.call('command', { command, confirmed: true });
       expect(ok, line).toBe(refusalOf(command, modeOf(host.info, before), before) === null);
       if (ok) await run('undo');
     }
   },
 );
+
+test('a damaged majority is not restarted unasked, except by a link', async () => {
+  const { host, run, view } = await openSandbox();
+  const lines = ['timeout n1', 'settle', 'set x 1', 'settle', 'corrupt n2', 'corrupt n3'];
+  await host.call('sandbox:load', {
+    link: encodeSandbox({ kind: 'paper', nodes: 3, moves: lines.map((line) => ({ line, ok: true })) }),
+  });
+  for (const line of ['restart n2', 'kill n3', 'stop n1', 'power-cut all', 'reset'])
+    expect(await host.call('console:execute', { line }), line).toMatchObject({ code: 'UNCONFIRMED' });
+  const damaged = await view();
+  expect(damaged.step?.moves?.count).toBe(lines.length);
+  for (const line of ['timing etcd', 'pace 10'])
+    expect(refusalOf(commandOf(line), modeOf(null, null), damaged)?.reason).toContain('heal --repair');
+  await expect(run('corrupt n2')).rejects.toThrow('already damaged');
+  expect(await run('restart n2')).toContain('n2 is up');
+});
 
 test('link faults are replaced and removed in single moves', async () => {
   const { run, view } = await openSandbox();

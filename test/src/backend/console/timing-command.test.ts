@@ -19,7 +19,7 @@ const view = () => host.call('cluster:view', undefined);
 const untilLeader = () => eventually('a leader', async () => leaderOf(await view()));
 
 async function run(line: string): Promise<string> {
-  const { lines } = await host.call('console:execute', { line });
+  const { lines } = await host.call('console:execute', { line, confirmed: true });
   return lines.map(({ text }) => text).join('\n');
 }
 

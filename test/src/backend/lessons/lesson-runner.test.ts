@@ -34,7 +34,7 @@ async function begin(title: string, steps: string): Promise<LessonView> {
 }
 
 async function run(line: string): Promise<string> {
-  const { lines } = await host.call('console:execute', { line });
+  const { lines } = await host.call('console:execute', { line, confirmed: true });
   return lines.map(({ text }) => text).join('\n');
 }
 

@@ -35,7 +35,8 @@ it.concurrent("starts and restarts on an empty cluster, and keeps the user's key
   const host = createSwitchableHost({ own, attach: () => Promise.reject(new Error('unused')) });
   onTestFinished(() => host.close());
   await own.started;
-  const run = async (line: string) => JSON.stringify((await host.call('console:execute', { line })).lines);
+  const run = async (line: string) =>
+    JSON.stringify((await host.call('console:execute', { line, confirmed: true })).lines);
   const reach = (stop: string) =>
     eventually(stop, async () => (await host.call('cluster:view', undefined)).lesson?.waitsFor === stop);
   await run('set balance mine');

@@ -47,7 +47,7 @@ describe('moves', () => {
       }),
     ).resolves.toMatchObject({ lines: [{ text: expect.stringContaining('predefined') }] });
     await run('partition n1 | n2 n3');
-    await host.call('command', { command: { type: 'reset' } });
+    await host.call('command', { command: { type: 'reset' }, confirmed: true });
     expect((await savedLines(sandbox)).join(', ')).toBe(
       'timeout n1, settle, timeout n1, power-cut n2, restart n2, cut n2 n1 --one-way, fault n3 sync-delay 5, ' +
         'fault n3 clear sync-delay, partition n1 | n2 n3, sandbox reset',

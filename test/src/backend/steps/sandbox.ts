@@ -22,7 +22,7 @@ export async function openSandbox(nodes = 3, sandbox: SandboxKind = 'paper') {
   onTestFinished(() => host.close());
   await host.started;
   const view = () => host.call('cluster:view', undefined);
-  const execute = (line: string) => host.call('console:execute', { line });
+  const execute = (line: string) => host.call('console:execute', { line, confirmed: true });
   /** Runs the commands, which are separated by commas, and returns the text of the last reply. */
   const run = async (script: string): Promise<string> => {
     let text = '';

@@ -25,7 +25,7 @@ beforeAll(async () => {
 afterAll(() => host.close());
 
 const view = () => host.call('cluster:view', undefined);
-const execute = (line: string) => host.call('console:execute', { line });
+const execute = (line: string) => host.call('console:execute', { line, confirmed: true });
 const textOf = ({ lines }: { lines: readonly { text: string }[] }) =>
   lines.map(({ text }) => text).join('\n');
 const lastIndexes = async () => (await view()).nodes.map(({ status }) => status?.raft.lastIndex);

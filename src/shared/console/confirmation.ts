@@ -1,9 +1,10 @@
-// Decides which commands the window confirms first, and states what each of them can lose.
-import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
-import { damagesMajority } from '../../../analysis/model/quorum.ts';
-import { type ConsoleCommand, findTarget } from '../../../shared/console/command.ts';
-import { isDown, nodeName } from '../text/appearance.ts';
-import { listed } from '../text/format.ts';
+// Decides which commands need a confirmation in the present state, and states what each of them can lose.
+import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
+import { listed } from '../../analysis/checks/messages/sentences.ts';
+import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
+import { damagesMajority, survivesRestart } from '../../analysis/model/quorum.ts';
+import { type ConsoleCommand, findTarget } from './command.ts';
+import { COMMAND_TABLE } from './command-table.ts';
 
 export interface Warning {
   title: string;
@@ -22,7 +23,7 @@ export function confirmationOf(command: ConsoleCommand, view: Pick<ClusterView, 
     return {
       title: 'Repair the cluster?',
       description:
-        'This stops all nodes and restarts the cluster from the most complete log that can still be read. Acknowledged writes that are missing from that log are lost.',
+        'This stops all nodes, merges what their disks still hold and restarts the cluster. Acknowledged writes that cannot be recovered are lost. The console then reports whether any entries were lost.',
       details: [copy],
       confirm: 'Repair',
     };
@@ -43,14 +44,17 @@ export function confirmationOf(command: ConsoleCommand, view: Pick<ClusterView, 
       confirm: 'Delete all data',
     };
   }
+  if (command.type === 'killLeader')
+    return confirmationOf({ type: 'kill', target: { kind: 'leader' } }, view);
   if (!('target' in command)) return null;
   const targets = view.nodes.filter((node) => !command.target || node === findTarget(view, command.target));
   if (command.type === 'wipe' && targets[0]) return wipeWarning(targets[0]);
   const victims = targets.filter((node) => damages(command, node)).map(({ process }) => process.nodeId);
-  if (victims.length === 0 || !damagesMajority(view, victims)) return null;
+  if (victims.length === 0 || !damagesMajority(view, victims))
+    return endsProcess(command) ? stopWarning(targets, view) : null;
   return {
     title: 'Damage a majority of the nodes?',
-    description: `This damages the data of ${listed(victims.map(nodeName))}, and leaves no majority of intact nodes.`,
+    description: `This damages the data of ${listed(victims.map((id) => `n${id}`))}, and leaves no majority of intact nodes.`,
     details: ['Acknowledged writes can be lost, and the cluster may not start again without Repair.'],
     confirm: 'Damage the data',
   };
@@ -62,11 +66,35 @@ function damages(command: ConsoleCommand, { process, disk }: NodeView): boolean 
   return process.damage?.isDetected === false || disk.some(({ effect }) => effect.kind === 'lyingSync');
 }
 
+function endsProcess(command: ConsoleCommand): boolean {
+  if (command.type === 'fault') return diskFaultCost(command.fault) === 'process';
+  if (command.type === 'restart' && command.ifDown) return false;
+  return COMMAND_TABLE[command.type].endsProcess === true;
+}
+
+function isAlive({ process: { state } }: NodeView): boolean {
+  return state === 'running' || state === 'paused' || state === 'starting';
+}
+
+/** A damaged majority depends on its leader, and on the entries that its nodes still have in memory. */
+function stopWarning(targets: readonly NodeView[], view: Pick<ClusterView, 'nodes'>): Warning | null {
+  const needed = targets
+    .filter(isAlive)
+    .filter(({ process, status }) => process.damage?.isDetected === false || status?.raft.role === 'leader');
+  if (needed.length === 0 || survivesRestart(view)) return null;
+  return {
+    title: `Stop ${listed(needed.map(({ process }) => `n${process.nodeId}`))} while a majority is damaged?`,
+    description: 'Acknowledged writes can be lost, and the cluster may not start again without Repair.',
+    details: ['To keep the data, choose Heal all first.'],
+    confirm: 'Continue',
+  };
+}
+
 function wipeWarning(node: NodeView): Warning {
-  const name = nodeName(node.process.nodeId);
+  const name = `n${node.process.nodeId}`;
   return {
     title: `Wipe ${name}'s ${node.process.isSimulated ? 'simulated disk' : 'data directory'}?`,
-    description: `${isDown(node) ? 'Its' : `${name} is killed, and its`} log, snapshots and votes are permanently deleted.`,
+    description: `${isAlive(node) ? `${name} is killed, and its` : 'Its'} log, snapshots and votes are permanently deleted.`,
     details: [
       `Until ${name} has caught up, only the other nodes store the acknowledged writes. If too few of them are up, the cluster becomes unavailable rather than elect a leader that may lack entries.`,
       `After a restart, ${name} learns the current term and follows the leader without voting. It votes again once it has caught up, because an earlier vote could elect a leader that lacks acknowledged writes. Until then, no other node can be wiped.`,
