@@ -34,15 +34,25 @@ function stepAgainst(obstacle: Obstacle, { nodes }: Pick<ClusterView, 'nodes'>, 
   return `${state === 'paused' ? 'resume' : state === 'running' ? 'reconnect' : 'restart'} n${nodeId}`;
 }
 
+/** Returns the count of the incident that includes the last Kill leader. Older recordings have no incidents. */
+export function killLeaderCount(view: ClusterView): Pick<FailoverFindings, 'acknowledged' | 'lost'> | null {
+  const { experiment, failovers, results } = view;
+  if (experiment?.stage !== 'done') return null;
+  const endedAt = failovers.find(({ id }) => id === experiment.failoverId)?.firstAcknowledgedAt ?? 0;
+  const loss = results?.findLast(({ faults }) => faults.some(({ at }) => at <= endedAt))?.verdict.loss;
+  if (loss === undefined) return experiment;
+  return loss.kind === 'checked' ? loss : null;
+}
+
 /** Describes the result: the outcome, and the figures behind it. */
 export function findingsWords(findings: FailoverFindings): { headline: string; detail: string } {
-  const { successor, acknowledged, lost, unknown } = findings;
-  const { writesStoppedMs: ms } = findings;
+  const { successor, lost, unknown, writesStoppedMs: ms } = findings;
   const stopped = ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(2)} s`;
-  const writes = `${acknowledged} acknowledged ${acknowledged === 1 ? 'write' : 'writes'}`;
-  const outcome = lost === 0 ? `${acknowledged} of ${writes} verified.` : `${lost} of ${writes} lost.`;
+  const outcome = lost === 0 ? 'No acknowledged write was lost.' : `Acknowledged writes lost: ${lost}.`;
   const timedOut =
-    unknown.count === 0 ? '' : ` ${unknown.count} more timed out, of which ${unknown.written} committed.`;
+    unknown.count === 0
+      ? ''
+      : ` Writes that timed out: ${unknown.count}, of which ${unknown.written} committed.`;
   return {
     headline: `n${successor} took over as leader. ${outcome}`,
     detail: `Writes were unavailable for ${stopped}.${timedOut}`,

@@ -131,10 +131,10 @@ export type WriteAvailability =
   | { kind: 'noWrites'; leaderlessMs?: number }
   /** Writes were acknowledged throughout. `longestMs` is the longest time that a write waited while none was acknowledged. */
   | { kind: 'noGap'; longestMs: number }
-  /** The cluster has been unable to commit since `since`. `isIdle`: no write has been attempted meanwhile. */
-  | { kind: 'unavailable'; since: number; isIdle?: true }
-  /** Writes were unavailable `count` times, for `totalMs` in total. */
-  | { kind: 'gap'; totalMs: number; count: number };
+  /** An outage began at `since`, after others of `earlierMs` in total. `isIdle`: no write was attempted in any. */
+  | { kind: 'unavailable'; since: number; earlierMs?: number; isIdle?: true }
+  /** Writes were unavailable `count` times, for `totalMs` in total. `isBound`: that includes a failover without writes. */
+  | { kind: 'gap'; totalMs: number; count: number; isBound?: true };
 
 export type WriteLoss =
   /** `checking`: the read-back is due or in progress. `noQuorum`: it waits for a leader that can serve reads. */

@@ -13,7 +13,7 @@ export class CommitMark {
   /** The nodes that have started since that report. */
   readonly #restarted = new Set<NodeId>();
   /** A leader of an earlier term is stale. */
-  #term = 0;
+  term = 0;
 
   /** Returns a description of the loss that the item reveals, or null. */
   take(item: ClusterItem): string | null {
@@ -26,21 +26,18 @@ export class CommitMark {
     if (event.type === 'started') this.#restarted.add(nodeId);
     if (event.type !== 'leaderElected' || event.firstIndex === undefined) return null;
     // Delayed votes can elect a leader of an old term, which need not have the later entries.
-    if (event.term < this.#term && !this.#restarted.has(nodeId)) return null;
-    this.#term = event.term;
+    if (event.term < this.term && !this.#restarted.has(nodeId)) return null;
+    this.term = event.term;
     return event.firstIndex <= this.entry.index ? this.#lose(nodeId) : null;
   }
 
   #takeStatus(status: NodeStatus): string | null {
-    const { role, currentTerm, commitIndex, lastIndex } = status.raft;
-    if (role !== 'leader' || currentTerm < this.#term) return null;
-    this.#term = currentTerm;
-    const index = this.entry?.index ?? 0;
-    const termAt = (at: number) => status.raft.logTerms.findLast(([first]) => first <= at)?.[1];
-    const [was, is] = [this.entry?.term, termAt(index)];
-    if (lastIndex < index || (was && is && was !== is)) return this.#lose(status.nodeId);
-    if (commitIndex > index) {
-      this.entry = { index: commitIndex, term: termAt(commitIndex) };
+    const { role, currentTerm, commitIndex } = status.raft;
+    if (role !== 'leader' || currentTerm < this.term) return null;
+    this.term = currentTerm;
+    if (this.entry !== null && lacks(status, this.entry)) return this.#lose(status.nodeId);
+    if (commitIndex > (this.entry?.index ?? 0)) {
+      this.entry = { index: commitIndex, term: termAt(status, commitIndex) };
       this.#reportedAt = status.at;
       this.#restarted.clear();
     }
@@ -52,4 +49,14 @@ export class CommitMark {
     this.entry = null;
     return `entry ${index} was committed, but n${leader} became the leader without it`;
   }
+}
+
+/** Whether the node's log ends before the entry or has another one in its place. */
+export function lacks(status: NodeStatus, { index, term }: NonNullable<CommitMark['entry']>): boolean {
+  const found = termAt(status, index);
+  return status.raft.lastIndex < index || Boolean(term && found && term !== found);
+}
+
+function termAt({ raft }: NodeStatus, index: number): number | undefined {
+  return raft.logTerms.findLast(([first]) => first <= index)?.[1];
 }

@@ -6,7 +6,7 @@ import type { DataLoss, FaultAction, FaultResult, WriteLoss } from '../../analys
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { quorumState } from '../../analysis/model/quorum.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
-import { CommitMark } from './commit-mark.ts';
+import { CommitMark, lacks } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
 import { parseStoredLoss, type StoredLoss } from './stored-loss.ts';
 import type { AcknowledgedWrite, EntryReader, LossCheck, LossCount } from './write-ledger.ts';
@@ -192,6 +192,8 @@ export class FaultTracker {
       this.close();
       this.#show(null);
     } else if (this.#current !== null) this.#follow(this.#current, view, now);
+    const settled = this.#ledger.settle?.();
+    if (settled) this.#addLoss(settled);
     const { outages } = this.#stalls;
     if (!sameJson(outages, view.outages)) this.#options.record({ type: 'outages', outages });
   }
@@ -202,10 +204,19 @@ export class FaultTracker {
     if (finding !== null) {
       if (this.#current !== null) this.#current.hasLostEntries = true;
       this.#reportLoss({ finding });
+      if (item.type === 'status')
+        this.#ledger.markLost?.((write) => write.at < item.status.at && lacks(item.status, write));
     }
     if (item.type !== 'event' || item.event.event.type !== 'leaderElected') return;
     const { term, firstIndex } = item.event.event;
-    if (firstIndex !== undefined) this.#ledger.elected?.({ term, firstIndex, at: item.event.at });
+    const { at } = item.event;
+    if (firstIndex === undefined) return;
+    this.#ledger.elected?.({ term, firstIndex, at });
+    if (term < this.#commits.term) return;
+    // The leader's own entries replace everything from `firstIndex` on. After a loss, its term may be a repeated one.
+    this.#ledger.markLost?.(
+      (write) => write.index >= firstIndex && (write.term < term || (finding !== null && write.at < at)),
+    );
   }
 
   #follow(current: Current, view: ClusterView, now: number): void {
@@ -274,20 +285,21 @@ export class FaultTracker {
     else if (counts !== null) current.loss = { kind: 'notChecked', reason: 'noWrites' };
   }
 
-  /** Stores a count. A new loss is added to that of earlier incidents, unless the user has dismissed it. */
   #count(current: Current, { acknowledged, lost }: LossCount): void {
     const { worst } = current;
     if (lost > worst.lost) {
-      const shown = this.#options.view().dataLoss?.writes ?? worst;
       current.worst = { acknowledged, lost };
-      const writes = {
-        acknowledged: shown.acknowledged + acknowledged - worst.acknowledged,
-        lost: shown.lost + lost - worst.lost,
-      };
-      this.#reportLoss({ writes });
+      this.#addLoss(current.worst, worst);
     }
     const counts = current.worst.lost > 0 ? current.worst : { acknowledged, lost };
     current.loss = { kind: 'checked', ...counts, at: this.#options.now() };
+  }
+
+  /** Adds a loss to those that the user has not dismissed. `reported` is the part of it that was added before. */
+  #addLoss(count: LossCount, reported: LossCount = { acknowledged: 0, lost: 0 }): void {
+    const shown = this.#options.view().dataLoss?.writes ?? reported;
+    const acknowledged = shown.acknowledged + count.acknowledged - reported.acknowledged;
+    this.#reportLoss({ writes: { acknowledged, lost: shown.lost + count.lost - reported.lost } });
   }
 
   #reportLoss(found: Partial<DataLoss>): void {

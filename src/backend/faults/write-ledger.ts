@@ -29,6 +29,8 @@ export interface LossCheck {
   open?(): void;
   close(): void;
   elected?(election: { term: number; firstIndex: number; at: number }): void;
+  markLost?(isLost: (write: AcknowledgedWrite) => boolean): void;
+  settle?(): LossCount | null;
   readBack(openLog: () => Promise<EntryReader>): Promise<LossCount>;
 }
 
@@ -53,7 +55,7 @@ interface TermWrites {
 }
 
 export class WriteLedger implements LossCheck {
-  #recent: AcknowledgedWrite[] = [];
+  #recent: (AcknowledgedWrite & { isLost?: true })[] = [];
   /** Null outside an incident. */
   #terms: TermWrites[] | null = null;
   hasUnchecked = false;
@@ -78,6 +80,18 @@ export class WriteLedger implements LossCheck {
   close(): void {
     if (this.#terms?.some(({ counted }) => counted.lost > 0)) this.#recent = [];
     this.#terms = null;
+  }
+
+  markLost(isLost: (write: AcknowledgedWrite) => boolean): void {
+    for (const write of this.#recent.filter(isLost)) write.isLost = true;
+  }
+
+  /** Returns, once, the marked loss that no incident has counted. It needs no read, which would disturb step mode. */
+  settle(): LossCount | null {
+    if (this.#terms !== null) return null;
+    const writes = this.#recent.splice(0, this.#recent.findLastIndex(({ isLost }) => isLost) + 1);
+    const lost = writes.filter(({ isLost }) => isLost).length;
+    return lost === 0 ? null : { acknowledged: writes.length, lost };
   }
 
   /** Nodes that have lost their durable term can elect a second leader in it, whose entries look like the lost ones. */

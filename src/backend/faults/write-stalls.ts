@@ -68,11 +68,15 @@ export class WriteStalls {
   measure({ failovers }: View, startedAt: number): WriteAvailability {
     const isDuring = ({ to }: Outage): boolean => to === null || to > startedAt;
     const [outages, gaps] = [this.outages.filter(isDuring), outagesOf({ failovers }).filter(isDuring)];
-    const open = [...outages, ...gaps].find(({ to }) => to === null);
+    const periods = merge([...outages, ...gaps]);
+    const totalMs = totalMsOf(periods);
+    const open = periods.find(({ to }) => to === null);
+    const isIdle = outages.length === 0;
     if (open !== undefined)
-      return { kind: 'unavailable', since: open.from, ...(gaps.includes(open) && { isIdle: true }) };
-    if (outages.length > 0) return { kind: 'gap', count: outages.length, totalMs: totalMsOf(outages) };
-    if (gaps.length > 0) return { kind: 'noWrites', leaderlessMs: totalMsOf(gaps) };
+      return { kind: 'unavailable', since: open.from, earlierMs: totalMs, ...(isIdle && { isIdle }) };
+    const isBound = totalMs > totalMsOf(outages);
+    if (!isIdle) return { kind: 'gap', count: periods.length, totalMs, ...(isBound && { isBound }) };
+    if (gaps.length > 0) return { kind: 'noWrites', leaderlessMs: totalMs };
     if (this.longestMs === null) return { kind: 'noWrites' };
     return { kind: 'noGap', longestMs: Math.ceil(this.longestMs) };
   }

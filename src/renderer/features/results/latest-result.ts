@@ -7,6 +7,7 @@ import {
   outagesOf,
 } from '../../../analysis/model/cluster-view.ts';
 import type { FaultVerdict, WriteAvailability } from '../../../analysis/model/fault-result.ts';
+import { killLeaderCount } from '../../../shared/failover-experiment.ts';
 import { linkStates } from '../../model/cluster/links.ts';
 import { partitionSides } from '../../model/cluster/partition-sides.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -73,8 +74,8 @@ function failoverOf(view: ClusterView): Result | null {
     return null;
   const { id, fromLeader, fromTerm, toLeader, gapMs } = gap;
   const verdict: Partial<FaultVerdict> = { availability: availabilityOf(view, gap) };
-  if (experiment?.stage === 'done' && experiment.failoverId === id)
-    verdict.loss = { kind: 'checked', lost: experiment.lost, acknowledged: experiment.acknowledged, at };
+  const writes = experiment?.stage === 'done' && experiment.failoverId === id && killLeaderCount(view);
+  if (writes) verdict.loss = { kind: 'checked', lost: writes.lost, acknowledged: writes.acknowledged, at };
   const headline =
     toLeader === null || toLeader === fromLeader
       ? `Writes ${gapMs === null ? 'stopped' : 'resumed'} under leader ${nodeName(fromLeader)}`

@@ -3,7 +3,7 @@
 import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { type Assessment, assess, lossIn } from '../../../analysis/model/assessment.ts';
-import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { type Remedy, wayOutOf } from '../../../shared/way-out.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
@@ -80,10 +80,11 @@ function lossHeadline({ writes }: NonNullable<Assessment['loss']>): string {
   return `Data loss: ${count(writes.lost)} acknowledged ${writes.lost === 1 ? 'write is' : 'writes are'} gone`;
 }
 
-function toneOf({ kind }: Result, view: ClusterView): StripContent['tone'] {
+function toneOf({ kind, verdict }: Result, view: ClusterView): StripContent['tone'] {
   const isImpaired = assess(view).problems.some((problem) => !['lag', 'starting'].includes(problem.kind));
   if (kind !== 'fault') return isImpaired ? 'warn' : 'plain';
-  return isImpaired || view.faultResult?.endedAt === null ? 'warn' : 'good';
+  const hasOutage = verdict?.availability?.kind === 'unavailable' || outagesOf(view).at(-1)?.to === null;
+  return isImpaired || hasOutage || view.faultResult?.endedAt === null ? 'warn' : 'good';
 }
 
 function remediesOf({ kind }: Result, view: ClusterView): Remedy[] {

@@ -33,17 +33,18 @@ export function availabilityFigure(
         note: `longest wait ${milliseconds(availability.longestMs)}`,
         tone: 'good',
       };
-    case 'unavailable':
-      if (availability.isIdle) return { ...leaderless(now - availability.since), tone: 'bad' };
-      return {
-        label,
-        value: milliseconds(Math.max(0, now - availability.since)),
-        note: 'still unavailable',
-        tone: 'bad',
-      };
+    case 'unavailable': {
+      const totalMs = (availability.earlierMs ?? 0) + Math.max(0, now - availability.since);
+      if (availability.isIdle) return { ...leaderless(totalMs), tone: 'bad' };
+      return { label, value: milliseconds(totalMs), note: 'still unavailable', tone: 'bad' };
+    }
     case 'gap': {
       const note = availability.count === 1 ? 'in one outage' : `in ${count(availability.count)} outages`;
-      return { label, value: milliseconds(availability.totalMs), note };
+      return {
+        label,
+        value: `${availability.isBound ? '≤ ' : ''}${milliseconds(availability.totalMs)}`,
+        note,
+      };
     }
   }
 }

@@ -7,6 +7,7 @@ import { useShallow } from 'zustand/react/shallow';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { winsIn } from '../../../analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import { killLeaderCount } from '../../../shared/failover-experiment.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
@@ -67,6 +68,7 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   const at = useCluster(({ pastAt }) => pastAt ?? Number.POSITIVE_INFINITY);
   const feed = useView((view) => view.feed);
   const experiment = useView((view) => view.experiment);
+  const writeCount = useView(killLeaderCount);
   const standstill = useView(useShallow(describeObstacle));
   const judged = useView((view) => view.judgement?.broken ?? null);
   const broken = useTape(({ recording }) => recording?.broken) ?? judged;
@@ -83,7 +85,7 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   if (kept !== null && at < kept.at) return kept;
   const explanation = explain(
     { ...asked, episode },
-    { episodes, experiment, standstill, broken, isSimulated },
+    { episodes, experiment, writeCount, standstill, broken, isSimulated },
   );
   last.current = { asked, at, episode, explanation };
   return last.current;

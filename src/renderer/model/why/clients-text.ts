@@ -28,7 +28,7 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
       : `After the loss of the leader was detected, no write could be acknowledged for about ${spanWords(gapMs)}${atPace(failover)}.`;
   const isIts = experiment?.stage === 'done' && experiment.failoverId === id;
   const waited = writes === undefined ? [] : waitedWords(writes);
-  return [gap, ...waited, ...(isIts ? lossWords(experiment) : [])].join(' ');
+  return [gap, ...waited, ...(isIts ? lossWords(experiment, context) : [])].join(' ');
 }
 
 function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['writes']>): readonly string[] {
@@ -39,10 +39,8 @@ function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['wri
   ];
 }
 
-function lossWords({ acknowledged, lost, unknown }: FailoverFindings): readonly string[] {
+function lossWords({ unknown }: FailoverFindings, { writeCount }: Context): readonly string[] {
   const there = `${count(unknown.count)} of the test's writes timed out, of which ${count(unknown.written)} ${unknown.written === 1 ? 'was' : 'were'} committed.`;
-  return [
-    `Acknowledged writes lost: ${count(lost)} of ${count(acknowledged)}. This count covers only the writer of Kill leader.`,
-    ...(unknown.count === 0 ? [] : [there]),
-  ];
+  const lost = writeCount && `${count(writeCount.lost)} of ${count(writeCount.acknowledged)}`;
+  return [...(lost ? [`Acknowledged writes lost: ${lost}.`] : []), ...(unknown.count === 0 ? [] : [there])];
 }

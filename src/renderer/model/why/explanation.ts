@@ -71,6 +71,8 @@ export interface Context {
   episodes: readonly Episode[];
   standstill: ObstacleText | null;
   experiment: ClusterView['experiment'];
+  /** The count of the experiment's incident. */
+  writeCount?: { acknowledged: number; lost: number } | null;
   broken: Judgement['broken'];
 }
 

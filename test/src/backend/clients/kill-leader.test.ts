@@ -99,7 +99,7 @@ test('it says who leads, for how long writes stopped, and that nothing was lost;
   expect(experiment).toMatchObject({ stage: 'done', victim: 1, successor: 2, writesStoppedMs: 71, lost: 0 });
   expect(experiment?.stage === 'done' && experiment.acknowledged).toBeGreaterThan(10);
   expect(remarks).toEqual([
-    expect.stringMatching(/^n2 took over as leader\. (\d+) of \1 acknowledged writes verified\. Writes /),
+    expect.stringMatching(/^n2 took over as leader\. No acknowledged write was lost\. Writes /),
   ]);
   expect([...keys]).toEqual([['mine', 'stays']]);
 });
@@ -189,14 +189,11 @@ test('the findings in words', () => {
     lost: 0,
   };
   expect(findingsWords({ ...findings, unknown: { count: 0, written: 0 } })).toEqual({
-    headline: 'n2 took over as leader. 214 of 214 acknowledged writes verified.',
+    headline: 'n2 took over as leader. No acknowledged write was lost.',
     detail: 'Writes were unavailable for 71 ms.',
   });
-  expect(
-    findingsWords({ ...findings, acknowledged: 1, unknown: { count: 0, written: 0 } }).headline,
-  ).toContain('1 of 1 acknowledged write verified');
   expect(findingsWords({ ...findings, lost: 3, unknown: { count: 2, written: 1 } })).toEqual({
-    headline: 'n2 took over as leader. 3 of 214 acknowledged writes lost.',
-    detail: 'Writes were unavailable for 71 ms. 2 more timed out, of which 1 committed.',
+    headline: 'n2 took over as leader. Acknowledged writes lost: 3.',
+    detail: 'Writes were unavailable for 71 ms. Writes that timed out: 2, of which 1 committed.',
   });
 });

@@ -64,6 +64,21 @@ it('counts the writes that a power cut loses when fsync lies on every node', asy
   expect(Math.max(...observed('discarded').map(({ entries }) => entries))).toBe(5);
 });
 
+it('counts a loss in step mode, and does not blame the next fault for it', async () => {
+  for (const nodeId of [1, 2, 3]) await run(`fault n${nodeId} sync-lies`);
+  await write(5);
+  for (const line of ['step on', 'power-cut all --discard', 'heal']) await run(line);
+  await until('the loss is counted', () => view.dataLoss?.writes != null);
+  expect(view.dataLoss.writes).toEqual({ acknowledged: 5, lost: 5 });
+  await write(1);
+  await allUp();
+  await run('dismiss');
+  await run(`pause n${(leaderId() % 3) + 1}`);
+  await until('the pause has a count', () => view.faultResult?.verdict.loss.kind === 'checked');
+  expect(view.faultResult.verdict.loss).toMatchObject({ acknowledged: 1, lost: 0 });
+  expect(view.dataLoss).toBeUndefined();
+});
+
 it('reports each loss of writes by another client until it is dismissed', async () => {
   const addresses = view.nodes.map(({ process }) => process.clientAddress);
   for (const key of ['first', 'second']) {

@@ -83,3 +83,14 @@ it('measures a failover that fits between two writes of a steady client', () => 
   stalls.update(view, 21);
   expect(stalls.measure(view, 0)).toEqual({ kind: 'gap', count: 1, totalMs: 8 });
 });
+
+it('adds a second outage to the total', () => {
+  const view = afterFailover(10, 510);
+  const stalls = new WriteStalls();
+  stalls.update(view, 600);
+  stalls.take('sent', 1000);
+  stalls.update({ ...view, nodes: hung.nodes }, 2000);
+  expect(stalls.measure(view, 0)).toEqual({ kind: 'unavailable', since: 1000, earlierMs: 500 });
+  stalls.update(view, 3000);
+  expect(stalls.measure(view, 0)).toEqual({ kind: 'gap', count: 2, totalMs: 2500, isBound: true });
+});

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../../../src/renderer/features/topology/card-content.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
-import { killLeaderRefusal } from '../../../../../src/shared/failover-experiment.ts';
+import { killLeaderCount, killLeaderRefusal } from '../../../../../src/shared/failover-experiment.ts';
 import {
   failoverOf,
   killed,
@@ -146,4 +146,25 @@ test('a card counts the entries that a node lacks, not the commits that it misse
     statusItem(1, { raft: { role: 'leader', lastIndex: 121, progress: [progressOf(2, { matchIndex: 0 })] } }),
   );
   expect(cardContent(view, view.nodes[1]).metrics[1].value).toBe('1');
+});
+
+test('an open outage continues the total and is not shown as recovered', () => {
+  const availability = { kind: 'unavailable', since: START, earlierMs: 500 };
+  const view = viewAfter(incident({ verdict: { ...verdict(0), availability } }));
+  expect(stripOf(view, null, START + 200)).toMatchObject({
+    tone: 'warn',
+    figures: [{ value: '700 ms' }, {}],
+  });
+});
+
+test('Kill leader has the count of its incident', () => {
+  const failover = failoverOf({ firstAcknowledgedAt: START + 184 });
+  const experiment = { stage: 'done', failoverId: failover.id, acknowledged: 20, lost: 0 };
+  const items = [
+    { type: 'failover', failover },
+    { type: 'experiment', experiment },
+  ];
+  expect(killLeaderCount(viewAfter(...items)).acknowledged).toBe(20);
+  const setup = { nodes: 3, term: 1, pace: 1, timing: null };
+  expect(killLeaderCount(viewAfter(...items, incident({ setup }))).acknowledged).toBe(90);
 });

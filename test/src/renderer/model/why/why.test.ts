@@ -123,9 +123,12 @@ test('what an experiment has counted is said of its own failover alone, whoever 
       ...{ victim: episode.before?.leaderId ?? 0, successor: episode.after?.leaderId ?? 0 },
       ...{ acknowledged: 680, lost: 0, unknown: { count: 0, written: 0 } },
     };
-    return explain({ episode, item: null }, { ...CALM, episodes, experiment })?.clients;
+    return explain(
+      { episode, item: null },
+      { ...CALM, episodes, experiment, writeCount: { acknowledged: 700, lost: 0 } },
+    )?.clients;
   };
-  expect(clients(failoverId)).toContain('Acknowledged writes lost: 0 of 680.');
+  expect(clients(failoverId)).toContain('Acknowledged writes lost: 0 of 700.');
   expect(clients(failoverId + 1)).toBe('No write was acknowledged for 766 ms.');
 });
 
