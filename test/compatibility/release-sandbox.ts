@@ -47,7 +47,9 @@ export async function withSandbox<Result>(
     return await use({
       backend,
       execute: async (line) => {
-        const { ok, lines } = await backend.call('console:execute', { line });
+        const reply = await backend.call('console:execute', { line });
+        // Earlier releases reject the field `confirmed`.
+        const { ok, lines } = reply.warning ? await backend.call('console:execute', { line, confirmed: true }) : reply;
         return ok ? null : lines.map(({ text }) => text).join(' ');
       },
       openLink: (link) => backend.call('sandbox:load', { link }),

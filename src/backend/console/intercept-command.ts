@@ -4,6 +4,7 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { confirmationOf } from '../../shared/console/confirmation.ts';
 import { refusalOf } from '../../shared/console/refusal.ts';
+import { NOTHING_HELD } from '../../shared/console/state-obstacle.ts';
 import type { AppInfo, Confirmed, ConsoleReply } from '../../shared/contract.ts';
 import { modeOf } from '../../shared/mode.ts';
 import { done } from './console.ts';
@@ -19,7 +20,8 @@ export function interceptCommand(
   const needless = needlessStart(command, view);
   if (needless !== null) return needless;
   const refusal = refusalOf(command, modeOf(info, view), view);
-  if (refusal !== null) return failed(refusal.code, refusal.reason);
+  // A pasted schedule may settle or drop when no message is held, which changes nothing.
+  if (refusal !== null && refusal.reason !== NOTHING_HELD) return failed(refusal.code, refusal.reason);
   const warning = confirmed ? null : confirmationOf(command, view);
   if (warning === null) return null;
   const text = `${warning.title} ${warning.description} To continue, repeat the call with "confirmed": true.`;

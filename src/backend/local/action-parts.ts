@@ -6,6 +6,7 @@ import { isUndisturbed } from '../../analysis/model/assessment.ts';
 import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { AppInfo } from '../../shared/contract.ts';
+import { needsRepair, survivesRestart } from '../../analysis/model/quorum.ts';
 import { modeOf } from '../../shared/mode.ts';
 import { DemoLoad } from '../clients/demo-load.ts';
 import { KeyBrowser } from '../clients/key-browser.ts';
@@ -206,7 +207,12 @@ function createLessons(
     judge,
     view: () => recorder.view(),
     timing: () => supervisor.timing,
-    setTiming: (timing) => setTiming(context, timing),
+    setTiming: async (timing) => {
+      // The start and the end of a lesson must not restart a damaged majority at once.
+      const view = context.recorder.view();
+      if (!survivesRestart(view) && !needsRepair(view)) await steps.heal(true);
+      await setTiming(context, timing);
+    },
     onAcknowledged: (ack) => stopwatch.acknowledged(ack),
     onChange: (lesson) => recorder.add({ type: 'lesson', lesson }),
     // A sandbox keeps its nodes until it is reset.

@@ -19,6 +19,7 @@ import { memberObstacle } from './member-obstacle.ts';
 
 export const RULES_LOCKED =
   'The rules cannot be changed or reset during a challenge. Undo your moves, or close the lesson.';
+export const NOTHING_HELD = 'No message is held.';
 const NO_LEADER = 'The cluster has no leader.';
 const TEST_RUNS = 'A failover test is running. Stop it, or wait until it ends.';
 const RESTART_UNSAFE =
@@ -107,7 +108,7 @@ function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): 
     case 'sandboxOpen':
       return unless(lesson?.ended !== null, 'A lesson is running. End it first.');
     case 'undo':
-      return unless(step?.moves?.canUndo, 'There is no move to undo.');
+      return unless(step?.moves?.canUndo, `There is no move to undo.${lesson?.stop?.canGoBack ? ' Choose Back to return to the previous step of the lesson.' : ''}`);
     case 'redo':
       return unless(step?.moves?.canRedo, 'There is no move to redo.');
     case 'play':
@@ -115,7 +116,7 @@ function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): 
     case 'deliver':
     case 'drop':
     case 'settle':
-      return unless(step?.held.length, 'No message is held.');
+      return unless(step?.held.length, NOTHING_HELD);
     default:
       return null;
   }

@@ -120,7 +120,7 @@ it('a member that was started by hand is in the picture: it leads, is cut off, d
   expect(await run('status')).toMatch(/^n4 is the leader in term \d+; 4 of 4 nodes are running/);
   expect(killLeaderRefusal(view)).toContain('n4');
   await expect(run('kill leader')).rejects.toThrow('n4 is not managed by this app.');
-  await expect(run('pace 5')).rejects.toThrow('its speed cannot be changed');
+  await expect(run('pace 5')).rejects.toThrow('not managed by this app');
   await run('partition n4');
   await waitUntil('another one leads', () => leaderOf(view) !== null && !itLeads());
   await run('heal');

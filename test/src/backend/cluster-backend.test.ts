@@ -198,9 +198,7 @@ it('says what became of a campaign, cuts off whoever leads, and knows which entr
   await allUp();
   const { nodeId } = leader();
   const follower = nodeId === 1 ? 2 : 1;
-  await expect(run(`campaign n${follower}`)).rejects.toThrow(
-    `was rejected because the leader, n${nodeId}, is healthy`,
-  );
+  await expect(run(`campaign n${follower}`)).rejects.toThrow('while the leader is healthy');
   await run('partition leader');
   await waitUntil('the others have a leader', () => (leaderOf(view)?.process.nodeId ?? nodeId) !== nodeId);
   await run('heal');

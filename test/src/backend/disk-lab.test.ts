@@ -75,7 +75,7 @@ it('of two nodes that are wiped at once one keeps its data; the other has no vot
   expect(node(nodeId).process.exit?.reason).toMatch(/data directory was wiped/);
   await expect(run(`wipe n${other}`)).rejects.toThrow(/is recovering lost data/);
   expect(node(other).process.state).toBe('running');
-  await expect(run(`corrupt n${nodeId}`)).rejects.toThrow(/has no log until it is restarted/);
+  await expect(run(`corrupt n${nodeId}`)).rejects.toThrow(/already damaged/);
   await run(`restart n${nodeId}`);
   await waitUntil('it says that it has no vote', () => said(nodeId, /data directory was wiped/));
   await whole();

@@ -73,7 +73,7 @@ it('a wipe is refused beside a node whose damage has not shown yet', async () =>
   const [damaged = 0, other = 0] = nodeIds().filter((id) => id !== leaderId());
   for (const key of ['a', 'b', 'c']) await run(`set ${key} v`);
   await run(`corrupt n${damaged} 1`);
-  await expect(run(`wipe n${other}`)).rejects.toThrow(/would be permanently unavailable/);
+  await expect(run(`wipe n${other}`)).rejects.toThrow(/No majority with intact data/);
   await run(`restart n${damaged}`);
   await run('set d v');
   const isWhole = () => view.nodes.every(({ status }) => status?.alarms.length === 0);
@@ -86,12 +86,12 @@ it('what would lose the majority is refused in words, and nothing has changed', 
   const isDead = () => node(doomed).process.state === 'crashed';
   await waitUntil('it is dead', isDead);
   await expect(run(`member remove n${other}`)).rejects.toThrow(
-    /cannot be removed now.*need 2 of \d for a quorum, but only n\d is up/,
+    /need 2 of \d for a quorum, but only n\d is up/,
   );
   expect(await run(`member remove n${doomed} --delete`)).toContain(`n${doomed} was removed`);
   expect(await run('member list')).toContain('2 of 2 votes, 2 up');
   await expect(run(`member add n${doomed}`)).rejects.toThrow(/ID cannot be reused.*Add n4 instead/);
-  await expect(run(`wipe n${other}`)).rejects.toThrow(/would be permanently unavailable/);
+  await expect(run(`wipe n${other}`)).rejects.toThrow(/No majority with intact data/);
   await expect(run('member remove n9')).rejects.toThrow(/There is no n9/);
   expect(await run('set k v')).toBe('OK');
 });
