@@ -1,15 +1,19 @@
-// Gives every node of a stopped cluster the most complete log that remains, and accepts the loss of all other entries.
+// Gives every node of a stopped cluster the merge of their logs, and accepts the loss of all other entries.
 // Repairing each log separately would let a majority of short logs outvote the longest one.
 
 import type { Clock } from '../platform/clock.ts';
 import type { RepairedLogs } from '../protocol/control/control.ts';
 import { encodeConfiguration } from '../protocol/operations/configuration-codec.ts';
 import { members } from '../raft/quorum.ts';
-import { type Configuration, type Entry, EntryKind } from '../raft/types.ts';
-import { type FileSystem, joinPath } from './files/file-system.ts';
-import { truncateLog } from './log/log-repair.ts';
+import { type Configuration, EntryKind } from '../raft/types.ts';
+import { createSynced, type FileSystem, joinPath } from './files/file-system.ts';
 import { forgetLoss, markLoss } from './log/memory-mark.ts';
-import { mostCompleteSurvivor, readSurvivingLog, type SurvivingLog } from './surviving-log.ts';
+import { LOG_ID_BYTES } from './log/segment-format.ts';
+import { mergeLogs } from './repair/merge-logs.ts';
+import { replayLog, writeSnapshot } from './repair/rebuild-state.ts';
+import { type LogContent, publishFile, writeLog } from './repair/write-log.ts';
+import { snapshotName } from './snapshots/snapshot-format.ts';
+import { readSurvivingLog, type SurvivingLog } from './surviving-log.ts';
 
 interface Directory {
   fs: FileSystem;
@@ -17,20 +21,18 @@ interface Directory {
 }
 
 /** The files of the log and its snapshots. None of them identifies a node. */
-const LOG_FILES = /^(segment-|snapshot-|legacy-log-|newest-segments$|closing-mark$|term-and-vote$)/;
-/** A node creates later segments in the size of its settings. */
-const SEGMENT_BYTES = 16 * 1024;
+const LOG_FILES = /^(segment-|snapshot-|legacy-log-|closing-mark$|term-and-vote$)/;
 const COPY_BYTES = 1024 * 1024;
-/** Limits the memory and time that a repair needs. */
-const NOOPS_MAX = 500_000;
+/** An empty file that keeps the lost range until the repair is complete, so that a repeated repair still reports it. */
+const LOSS_MARKER = /^repair-lost-(\d+)-(\d+)$/;
 
 /**
- * `directories` must include every member. `current` lists them as voters, or is null if the members never changed.
+ * `directories` must include every member. `current` lists them as voters, or is null if they are still the founders, n1 and up.
  * An interrupted repair can be repeated.
  */
 export async function repairClusterLogs(
   directories: readonly Directory[],
-  clock: Clock,
+  clock: Pick<Clock, 'random'>,
   current: Configuration | null,
 ): Promise<RepairedLogs> {
   const logs: (SurvivingLog & Directory)[] = [];
@@ -38,69 +40,97 @@ export async function repairClusterLogs(
     await fs.mkdir(folder);
     logs.push({ ...(await readSurvivingLog(fs, folder)), fs });
   }
-  const source = mostCompleteSurvivor(logs);
-  if (source === undefined) throw new Error('no data directory was specified');
-  const { fs, folder, snapshot, lostSnapshot, lastIndex } = source;
-  const highestIndex = Math.max(...logs.map((log) => log.highestIndex));
-  // The copies replace the votes of the other nodes, so no earlier term may have another election.
-  const term = Math.max(...logs.map(({ currentTerm }) => currentTerm)) + 1;
-  await truncateLog({
-    fs,
-    folder,
-    clock,
-    snapshot: { index: snapshot?.lastIncludedIndex ?? 0, term: snapshot?.lastIncludedTerm ?? 0 },
-    lostSnapshot,
-    loseAcknowledged: true,
-    term,
-    entries: replacements(source, highestIndex, current).map(({ kind, data }, offset) => ({
-      index: lastIndex + 1 + offset,
-      term,
-      kind,
-      data,
-    })),
-    segmentBytes: SEGMENT_BYTES,
-  });
-  // A start would wait for the entries of a damaged snapshot. [W8]
-  for (const { kind, file } of source.damage)
-    if (kind === 'snapshotCorrupt') await fs.unlink(joinPath(folder, file));
-  await fs.syncFolder(folder);
-  await forgetLoss(fs, folder);
-  for (const target of logs) if (target !== source) await replaceLog(source, target);
-  return { folder, lastIndex, highestIndex };
+  const { merged, lost: found } = await mergeLogs(logs);
+  const { fs, folder, lastIndex, highestIndex } = merged;
+  const markers = await findLossMarkers(directories);
+  const lost = markers.reduce(
+    (all, { from, to }) => ({ from: Math.min(from, all?.from ?? from), to: Math.max(to, all?.to ?? to) }),
+    found,
+  );
+  // The new logs replace all votes, so no earlier term may have another election.
+  const term = merged.currentTerm + 1;
+  const changed = changedMembers(merged.configuration, current);
+  let content: LogContent = { ...merged, currentTerm: term };
+  if (lost !== null) {
+    const state = await replayLog(fs, merged, lastIndex);
+    if (markers.length === 0) await createSynced(fs, joinPath(folder, `repair-lost-${lost.from}-${lost.to}`));
+    await fs.syncFolder(folder);
+    const founders = { voters: directories.map((_, at) => at + 1), votersOutgoing: [], learners: [] };
+    const configuration = changed ?? merged.configuration ?? founders;
+    // With a snapshot above every old index, no revision is reused and old watch positions fail with COMPACTED.
+    const snapshot = { lastIncludedIndex: highestIndex + 1, lastIncludedTerm: term, configuration };
+    await writeSnapshot(fs, folder, snapshot, state);
+    content = { snapshot, entries: [], currentTerm: term, committedIndex: highestIndex + 1 };
+  } else if (changed !== null) {
+    const data = encodeConfiguration(changed);
+    content.entries = [
+      ...merged.entries,
+      { index: lastIndex + 1, term, kind: EntryKind.configuration, data },
+    ];
+  }
+  // The first directory has the whole result before any other is changed.
+  for (const target of [merged, ...logs.filter((log) => log.folder !== folder)]) {
+    const logId = Uint8Array.from({ length: LOG_ID_BYTES }, () => clock.random() * 256);
+    await replaceLog(merged, target, logId, content);
+  }
+  for (const marker of await findLossMarkers(directories)) {
+    await marker.fs.unlink(joinPath(marker.folder, marker.name));
+    await marker.fs.syncFolder(marker.folder);
+  }
+  return { folder, lastIndex, highestIndex, lost };
 }
 
-/** Returns a no-op for each lost entry, so that no revision is reused, and the current members if the log has others. */
-function replacements(
-  { lastIndex, configuration }: SurvivingLog,
-  highestIndex: number,
+type LossMarker = Directory & { name: string; from: number; to: number };
+
+async function findLossMarkers(directories: readonly Directory[]): Promise<LossMarker[]> {
+  const markers: LossMarker[] = [];
+  for (const { fs, folder } of directories) {
+    for (const name of await fs.readdir(folder)) {
+      const match = LOSS_MARKER.exec(name);
+      if (match !== null) markers.push({ fs, folder, name, from: Number(match[1]), to: Number(match[2]) });
+    }
+  }
+  return markers;
+}
+
+/** Returns the current members if the log has others. */
+function changedMembers(
+  configuration: Configuration | null,
   current: Configuration | null,
-): Pick<Entry, 'kind' | 'data'>[] {
-  const noop = { kind: EntryKind.noop, data: new Uint8Array(0) };
-  const noops = Array.from({ length: Math.min(highestIndex - lastIndex, NOOPS_MAX) }, () => noop);
-  if (current === null) return noops;
+): Configuration | null {
+  if (current === null) return null;
   const logged = configuration === null ? [] : members(configuration);
   const voters = current.voters.filter((id) => logged.includes(id) || !configuration?.former?.includes(id));
-  if (voters.length === logged.length && voters.every((id) => logged.includes(id))) return noops;
-  return [...noops, { kind: EntryKind.configuration, data: encodeConfiguration({ ...current, voters }) }];
+  if (voters.length === logged.length && voters.every((id) => logged.includes(id))) return null;
+  return { ...current, voters };
 }
 
-/** The target is marked as having lost its data until the copy is complete. [E14] */
-async function replaceLog(source: Directory, target: Directory): Promise<void> {
+/** The target is marked as having lost its data until it has only the new files. [E14] */
+async function replaceLog(
+  source: Directory,
+  target: Directory,
+  logId: Uint8Array,
+  content: LogContent,
+): Promise<void> {
   const { fs, folder } = target;
-  await markLoss(fs, folder);
-  for (const name of await logFiles(target)) await fs.unlink(joinPath(folder, name));
-  for (const name of await logFiles(source)) await copyFile(source, target, name);
+  const snapshot = content.snapshot && snapshotName(content.snapshot);
+  // The source is not marked, because a repeated repair would then distrust its commit index.
+  if (target !== source) {
+    await markLoss(fs, folder);
+    if (snapshot !== null)
+      await publishFile(fs, folder, snapshot, (path) => copyFile(source, snapshot, fs, path));
+  }
+  const segment = await writeLog(fs, folder, logId, content);
+  for (const name of await fs.readdir(folder))
+    if (LOG_FILES.test(name) && name !== segment && name !== snapshot)
+      await fs.unlink(joinPath(folder, name));
   await fs.syncFolder(folder);
   await forgetLoss(fs, folder);
 }
 
-async function logFiles({ fs, folder }: Directory): Promise<string[]> {
-  return (await fs.readdir(folder)).filter((name) => LOG_FILES.test(name));
-}
-
-async function copyFile(source: Directory, target: Directory, name: string): Promise<void> {
+async function copyFile(source: Directory, name: string, fs: FileSystem, path: string): Promise<void> {
   const from = await source.fs.open(joinPath(source.folder, name), 'read');
-  const to = await target.fs.open(joinPath(target.folder, name), 'create');
+  const to = await fs.open(path, 'create');
   try {
     const buffer = new Uint8Array(COPY_BYTES);
     for (let position = 0, length = COPY_BYTES; length === COPY_BYTES; position += length) {

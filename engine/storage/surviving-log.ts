@@ -55,14 +55,13 @@ export async function readSurvivingLog(fs: FileSystem, folder: string): Promise<
   const hinted = entries[Math.min(hardState.commitIndex, lastIndex) - point.index - 1];
   const isIntact = !hasLostMemory && lastDurableIndexKnown <= lastIndex;
   const isTrusted = hinted !== undefined && (isIntact || hinted.term === hardState.currentTerm);
-  const change = entries.findLast(({ kind }) => kind === EntryKind.configuration);
   const lastTerm = entries.at(-1)?.term ?? point.term;
   return {
     folder,
     snapshot,
     lostSnapshot: lost,
     entries,
-    configuration: (change && configurationCodec.decode(change.data)) ?? snapshot?.configuration ?? null,
+    configuration: newestConfiguration(snapshot, entries),
     currentTerm: Math.max(hardState.currentTerm, lastTerm),
     committedIndex: isTrusted ? hinted.index : point.index,
     lastIndex,
@@ -104,15 +103,10 @@ async function findSnapshot(
   return { snapshot: null, lost, damage };
 }
 
-/**
- * Returns the survivor that loses least: the one with the most up-to-date log [E5] among those that have every entry which
- * any of them knows to be committed.
- */
-export function mostCompleteSurvivor<Log extends SurvivingLog>(survivors: readonly Log[]): Log | undefined {
-  const committedIndex = Math.max(...survivors.map((survivor) => survivor.committedIndex));
-  return survivors
-    .filter(({ lastIndex }) => lastIndex >= committedIndex)
-    .sort(
-      (a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex || b.committedIndex - a.committedIndex,
-    )[0];
+export function newestConfiguration(
+  snapshot: SnapshotIdentity | null,
+  entries: readonly Entry[],
+): Configuration | null {
+  const change = entries.findLast(({ kind }) => kind === EntryKind.configuration);
+  return (change && configurationCodec.decode(change.data)) ?? snapshot?.configuration ?? null;
 }

@@ -54,11 +54,13 @@ export type NodeMessage =
 
 /** The output of the node program's task `--repair-logs JSON DIR...`. */
 export interface RepairedLogs {
-  /** The data directory whose log all nodes now have. */
+  /** The data directory whose log the others completed. */
   folder: string;
   lastIndex: number;
   /** The highest index that any node may have stored, as far as the remaining files show. */
   highestIndex: number;
+  /** The inclusive range that contains every missing or conflicting entry; null if the files show none. */
+  lost: { from: number; to: number } | null;
 }
 
 /** Exit codes of a node's process. */

@@ -1,7 +1,6 @@
 // Repairs the log of a stopped node, for `quorumlab wal repair`; and damages one on purpose, for tests and the panel.
 
 import type { Clock } from '../../platform/clock.ts';
-import type { Entry } from '../../raft/types.ts';
 import { type FileSystem, type FolderLock, joinPath } from '../files/file-system.ts';
 import type { Random } from '../files/torn-write.ts';
 import type { LogStoreError, RecoveryVerdict } from '../types.ts';
@@ -56,11 +55,9 @@ export async function repairLog(options: RepairOptions): Promise<Repair> {
   return { outcome: 'repaired', verdicts, lost };
 }
 
-/** Ends the log at its first damage, as a start does. With `loseAcknowledged`, also raises the term to `term` and appends `entries`. */
-export async function truncateLog(
-  options: RepairOptions & { term?: number; entries?: Entry[]; segmentBytes?: number },
-): Promise<void> {
-  const { snapshot = { index: 0, term: 0 }, term = 0, entries = [] } = options;
+/** Ends the log at its first damage, as a start does. */
+async function truncateLog(options: RepairOptions): Promise<void> {
+  const { snapshot = { index: 0, term: 0 } } = options;
   const failures: LogStoreError[] = [];
   const { store, recovered } = await openFileLog({
     ...options,
@@ -68,10 +65,11 @@ export async function truncateLog(
     onFatal: (error) => failures.push(error),
   });
   if (options.loseAcknowledged) {
-    const vote =
-      term > recovered.hardState.currentTerm ? { currentTerm: term, votedFor: 0 } : recovered.hardState;
     // The last entries that are left may have been replaced by lost ones, and so never have been committed. [C7]
-    store.append({ hardState: { ...vote, commitIndex: snapshot.index }, entries }, () => {});
+    store.append(
+      { hardState: { ...recovered.hardState, commitIndex: snapshot.index }, entries: [] },
+      () => {},
+    );
     // `close` writes an empty batch, and this with it.
     store.markRefetched();
   }

@@ -1,4 +1,4 @@
-// Repairs damaged nodes: from the leader while a majority can vote, and otherwise from the most complete log on disk.
+// Repairs damaged nodes: from the leader while a majority can vote, and otherwise by merging the logs on disk.
 
 import type { RepairedLogs } from '../../../engine/protocol/control/control.ts';
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
@@ -11,7 +11,7 @@ import { pacedDeadlineMs, type Timing, withoutPace } from './timing.ts';
 
 const CATCH_UP_MS_MAX = 60_000;
 const NO_MAJORITY =
-  'The damaged nodes cannot recover from a leader, because no majority can vote. Run "repair" to keep the most complete log, or "reset --keep" to start over.';
+  'The damaged nodes cannot recover from a leader, because no majority can vote. Run "repair" to merge their logs, or "reset --keep" to start over.';
 
 interface RepairParts {
   cluster: LocalCluster;
@@ -50,7 +50,7 @@ export class DamageRepair {
     if (this.#parts.damage.of(node.nodeId)?.isDetected === false) await node.act({ kind: 'snapshot' });
   }
 
-  /** Gives all nodes, which must be stopped, the most complete log. Resolves to a report for the user. */
+  /** Gives all nodes, which must be stopped, the merge of their logs. Resolves to a report for the user. */
   async fromMostCompleteLog(): Promise<string> {
     const { cluster, damage, launcher, supervisor, listener } = this.#parts;
     const { nodeIds } = supervisor;
@@ -61,10 +61,13 @@ export class DamageRepair {
     const output = await launcher.runTask(task).catch((error: Error) => {
       throw new Error(`The repair failed: ${error.message}. Run "reset --keep" to start over.${kept}`);
     });
-    const { folder, lastIndex, highestIndex } = JSON.parse(output) as RepairedLogs;
+    const { lastIndex, lost } = JSON.parse(output) as RepairedLogs;
     for (const nodeId of nodeIds) damage.clear(nodeId);
-    const lost = highestIndex > lastIndex ? ` Any later entries, up to ${highestIndex}, are lost.` : '';
-    const report = `All nodes now have the log of n${nodeIds[folders.indexOf(folder)]}, which ends at entry ${lastIndex}.${lost}${kept}`;
+    const outcome =
+      lost === null
+        ? `No entry that the disks record was lost; the log ends at entry ${lastIndex}.`
+        : `${lost.from === lost.to ? `Entry ${lost.to} is` : `Entries ${lost.from} to ${lost.to} are`} lost to damage or to a conflict between the logs. Older watch positions fail with COMPACTED.`;
+    const report = `Merged the logs of all nodes. ${outcome}${kept}`;
     listener.onRemark(report, null);
     return report;
   }

@@ -39,7 +39,8 @@ survivor are lost. If the old majority does return, it continues as a separate c
 The command reads the source without changing it, shows what is kept and lost, and asks for confirmation. It then
 writes a one-node cluster with a new cluster ID, and prints the commands that start it and add members. Keys, TTLs,
 revisions and sessions are preserved. Given the directory of "quorumlab cluster" or of the app, it uses the node with
-the most complete log and writes a directory that they can open.
+the most complete log, fills its holes from the others,
+and writes a directory that they can open.
 See docs/operations/backup-and-recovery.md for the procedure.
 
 Examples:

@@ -53,7 +53,7 @@ export function planRecovery(source: Source, flags: RecoverFlags): Plan {
     throw new UsageError(
       `--peers does not list the new node, n${nodeId}. Add it, or choose its ID with --id`,
     );
-  const revision = Math.max(...source.nodes.map(({ highestIndex }) => highestIndex)) + flags.bumpRevision;
+  const revision = source.survivor.highestIndex + flags.bumpRevision;
   if (revision > REVISION_MAX)
     throw new UsageError(`the new revision ${revision} is too large. Pass a smaller --bump-revision`);
   const keptIndex = flags.committedOnly ? committedIndex : lastIndex;
@@ -66,7 +66,7 @@ export function planRecovery(source: Source, flags: RecoverFlags): Plan {
 
 export function planReport({ source, flags, survivorId, nodeId, revision }: Plan): object {
   const { survivor } = source;
-  const { committedIndex, lastIndex, lastTerm, highestIndex, damage, owner } = survivor;
+  const { committedIndex, lastIndex, lastTerm, damage, owner } = survivor;
   const entries = listUnknown(survivor, LISTED_IN_JSON_MAX);
   const unknown = { from: committedIndex + 1, to: lastIndex, kept: !flags.committedOnly, entries };
   return {
@@ -77,7 +77,7 @@ export function planReport({ source, flags, survivorId, nodeId, revision }: Plan
     lastIndex,
     lastTerm,
     unknown: lastIndex > committedIndex ? unknown : null,
-    missing: highestIndex > lastIndex ? { from: lastIndex + 1, to: highestIndex } : null,
+    missing: source.lost,
     damage,
     layout: source.isCluster ? 'cluster' : 'node',
     nodeId,
@@ -90,11 +90,10 @@ export function planLines(
   counts: { keys: number; keysWithTtl: number; sessions: number },
 ): string[] {
   const { source, nodeId, revision } = plan;
-  const { committedIndex, lastIndex, highestIndex, damage } = source.survivor;
-  const missing =
-    highestIndex > lastIndex
-      ? [`${range(lastIndex + 1, highestIndex)}: missing from this node, possibly acknowledged`]
-      : [];
+  const { committedIndex, lastIndex, damage } = source.survivor;
+  const { lost, nodes } = source;
+  const cause = nodes.length > 1 ? 'missing or conflicting' : 'missing from this node';
+  const missing = lost === null ? [] : [`${range(lost.from, lost.to)}: ${cause}, possibly acknowledged`];
   return [
     ...section('Source', sourceLines(plan)),
     ...section('Committed', [
@@ -130,7 +129,7 @@ function sourceLines({ source, survivorId }: Plan): string[] {
   return [
     `${shownPath(source, survivor)}: ${name}${cluster}, ${end(survivor)}`,
     ...nodes.flatMap((node) =>
-      node === survivor ? [] : `not used: ${shownPath(source, node)}, ${end(node)}`,
+      node.folder === survivor.folder ? [] : `compared with: ${shownPath(source, node)}, ${end(node)}`,
     ),
     ...(isVoter || survivorId === null ? [] : [`${name} ${role}, so it can be far behind the voters`]),
     ...(votersOutgoing.length > 0

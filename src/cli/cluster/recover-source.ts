@@ -5,13 +5,14 @@ import { join, relative } from 'node:path';
 import { lockFolderForReading } from '../../../engine/node/disk/folder-lock.ts';
 import { refuseSandboxFolder } from '../../../engine/node/disk/sandbox-folder.ts';
 import { readSurvivor, type Survivor } from '../../../engine/node/disk/survivor.ts';
+import type { RepairedLogs } from '../../../engine/protocol/control/control.ts';
 import {
   type FileSystem,
   FileSystemError,
   type FolderLock,
 } from '../../../engine/storage/files/file-system.ts';
 import { FILES_OF_A_NODE } from '../../../engine/storage/log/memory-mark.ts';
-import { mostCompleteSurvivor } from '../../../engine/storage/surviving-log.ts';
+import { mergeLogs } from '../../../engine/storage/repair/merge-logs.ts';
 import { findClusterIn } from '../../cluster/local/cluster-folder.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
@@ -25,8 +26,9 @@ export interface Source {
   isCluster: boolean;
   /** All nodes that have files in the source. */
   nodes: readonly Survivor[];
-  /** The node to recover from. */
+  /** The node to recover from, with the entries that the other nodes add to its log. */
   survivor: Survivor;
+  lost: RepairedLogs['lost'];
   /** Rejects if a node's files have changed since they were read. */
   requireUnchanged(): Promise<void>;
   release(): Promise<void>;
@@ -56,8 +58,9 @@ export async function openSource(fs: FileSystem, shown: string): Promise<Source>
       if ((await fingerprint(folders).catch(() => null)) !== before)
         throw new UsageError(`${shown} has changed since it was read. Stop its node and try again`);
     };
+    const { merged: survivor, lost } = await merge(fs, shown, nodes);
     await requireUnchanged();
-    return { shown, path, isCluster, nodes, survivor: choose(shown, nodes), requireUnchanged, release };
+    return { shown, path, isCluster, nodes, survivor, lost, requireUnchanged, release };
   } catch (error) {
     await release();
     throw sourceError(shown, error);
@@ -68,13 +71,26 @@ export function shownPath({ shown, path }: Source, { folder }: Survivor): string
   return join(shown, relative(path, folder));
 }
 
-function choose(shown: string, nodes: readonly Survivor[]): Survivor {
+async function merge(
+  fs: FileSystem,
+  shown: string,
+  nodes: readonly Survivor[],
+): Promise<{ merged: Survivor; lost: Source['lost'] }> {
   const clusterIds = new Set(nodes.flatMap(({ owner }) => owner?.clusterId ?? []));
   const origins = new Set(nodes.flatMap(({ owner }) => owner?.origin ?? []));
   if (clusterIds.size > 1 || origins.size > 1)
     throw new UsageError(`${shown} contains nodes of different clusters. Specify the directory of one node`);
-  const survivor = mostCompleteSurvivor(nodes);
-  if (survivor !== undefined && survivor.lastIndex > 0) return survivor;
+  const [first] = nodes;
+  if (nodes.length > 1) {
+    const result = await mergeLogs(nodes.map((node) => ({ ...node, fs })));
+    if (result.merged.lastIndex > 0) return result;
+  } else if (first !== undefined && first.lastIndex > 0) {
+    const { lastIndex, highestIndex } = first;
+    return {
+      merged: first,
+      lost: highestIndex > lastIndex ? { from: lastIndex + 1, to: highestIndex } : null,
+    };
+  }
   const damage = nodes.flatMap((node) => node.damage.map(({ message }) => `\n  ${message}`)).join('');
   throw new UsageError(
     `${shown} contains no usable snapshot or log entry. Recover from another node, or restore a backup${damage}`,

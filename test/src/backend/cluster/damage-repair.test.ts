@@ -68,15 +68,16 @@ test('healing replaces the log of a diverged node', async () => {
   expect(await present('e', 'g')).toEqual(['g']);
 });
 
-test('Repair keeps the most complete log when no node is intact', async () => {
+test('Repair merges the logs up to the first entry that no node has', async () => {
   const { supervisor, indexes, causes, killAll, present, write } = await start();
   await supervisor.wipe(1);
   await supervisor.corruptRecord(2, { index: indexes[0] });
-  await supervisor.corruptRecord(3, { index: indexes[2] });
+  await supervisor.corruptRecord(3, { index: indexes[1] });
+  for (const id of [2, 3]) await supervisor.corruptRecord(id, { index: indexes[2] });
   await killAll();
   await expect(supervisor.heal({ repair: true })).rejects.toThrow('Run "repair"');
   expect(causes()).toEqual(['wipe', 'corruption', 'corruption']);
-  expect(await supervisor.repair()).toMatch(/log of n3.*are lost/);
+  expect(await supervisor.repair()).toMatch(`Entries ${indexes[2]} to ${indexes[3]} are lost`);
   expect((await write('e'))[0]).toBeGreaterThan(Math.max(...indexes));
   expect([causes(), await present(...KEYS)]).toEqual([[], ['a', 'b']]);
 });
