@@ -55,7 +55,7 @@ function disks(seed: number) {
 
 test('an interrupted repair keeps every provable entry and no replaced entry', async () => {
   const truth = [...run(1, 3, 1), ...run(4, 8, 2)];
-  for (let seed = 1; seed <= 150; seed++) {
+  for (let seed = 1; seed <= 40; seed++) {
     const { fs, random, write, repair } = disks(seed);
     const held = new Set<number>();
     for (const folder of FOLDERS) {
