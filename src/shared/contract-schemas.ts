@@ -22,8 +22,8 @@ const nothing = z.undefined();
 export const CONSOLE_LINE_CHARACTERS_MAX = 16 * 1024 * 1024;
 
 /** A call may change a cluster of somebody else only with it. */
-const confirmed = z.boolean().optional();
 const permitted = z.string().max(100).optional();
+const confirmed = z.boolean().optional();
 const path = z.string().min(1).max(4096).optional();
 const secret = z.string().max(10_000).optional();
 

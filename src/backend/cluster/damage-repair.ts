@@ -4,9 +4,10 @@ import type { RepairedLogs } from '../../../engine/protocol/control/control.ts';
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
 import { needsNewTerm } from '../../analysis/model/quorum.ts';
 import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
-import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/managed-node.ts';
+import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
 import type { DamageTracker } from './damage-tracker.ts';
+import type { FaultListener } from './fault-injection.ts';
 import { pacedDeadlineMs, type Timing, withoutPace } from './timing.ts';
 
 const CATCH_UP_MS_MAX = 60_000;
@@ -23,7 +24,7 @@ interface RepairParts {
     readonly stepper: { readonly isOn: boolean };
     restart(nodeId: NodeId, whileStopped?: () => Promise<void>): Promise<void>;
   };
-  listener: Pick<ManagedNodeListener, 'onRemark'>;
+  listener: Pick<FaultListener, 'onRemark' | 'onTruncated'>;
 }
 
 export class DamageRepair {
@@ -63,6 +64,7 @@ export class DamageRepair {
     });
     const { lastIndex, lost } = JSON.parse(output) as RepairedLogs;
     for (const nodeId of nodeIds) damage.clear(nodeId);
+    if (lost !== null) listener.onTruncated?.(lastIndex);
     const outcome =
       lost === null
         ? `No entry that the disks record was lost; the log ends at entry ${lastIndex}.`

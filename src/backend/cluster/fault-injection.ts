@@ -15,6 +15,8 @@ export interface FaultListener {
   onRemark(text: string, nodeId: NodeId | null): void;
   /** Called right before the user kills or pauses a node, or cuts its power. */
   onDisruption(nodeId: NodeId): void;
+  /** Called when Repair has lost entries, and has kept those up to `lastIndex`. */
+  onTruncated?(lastIndex: number): void;
   /** Called right before a fault is injected. `outcome` rejects if the fault is refused. */
   onFault?(action: FaultAction, outcome: Promise<FaultOutcome>): void;
 }

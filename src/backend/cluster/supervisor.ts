@@ -270,7 +270,7 @@ export class Supervisor {
     if (repair) await this.#repair.fromLeader();
   }
 
-  /** Restarts all nodes with the most complete log, which can lose acknowledged writes. Resolves to a report. */
+  /** Restarts all nodes with the merge of their logs, which can lose acknowledged writes. Resolves to a report. */
   async repair(): Promise<string> {
     this.mustNotReset();
     const advice = 'Stop all nodes and use "quorumlab wal repair" or "quorumlab recover".';

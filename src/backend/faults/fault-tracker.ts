@@ -27,8 +27,6 @@ export interface FaultTrackerOptions {
   now: () => number;
   /** Completes a linearizable read, and returns a reader for the log of the leader that served it. */
   confirmLeader: () => Promise<EntryReader>;
-  /** Reads from the logs of all nodes. */
-  readAll: EntryReader;
   createLedger: () => LossCheck;
   record: (item: ClusterItem) => void;
 }
@@ -85,6 +83,18 @@ export class FaultTracker {
     await this.#check(current);
     const { acknowledged, lost } = current.loss.kind === 'checked' ? current.loss : keys;
     return { acknowledged, lost };
+  }
+
+  /** Call this when Repair has discarded the entries after `lastIndex`. Its snapshot hides that from a read-back. */
+  truncated(lastIndex: number): void {
+    this.#update();
+    this.#ledger.truncated?.(lastIndex);
+    if (this.#current !== null) this.#current.checkedPhase = -1;
+    const index = this.#commits.entry?.index ?? 0;
+    if (index <= lastIndex) return;
+    this.#commits.entry = null;
+    if (this.#current !== null) this.#current.hasLostEntries = true;
+    this.#reportLoss({ finding: `entry ${index} was committed, but Repair could not restore it` });
   }
 
   /** Removes the data loss from the view, and the result of an incident that has ended. */
@@ -251,8 +261,7 @@ export class FaultTracker {
 
   #checkIn(current: Current, delayMs: number): void {
     if (current.checking !== null || (this.#timer !== null && this.#timer.delayMs <= delayMs)) return;
-    const view = this.#options.view();
-    if (!canRead(view) && !isStranded(view)) return;
+    if (!canRead(this.#options.view())) return;
     clearTimeout(this.#timer?.handle);
     this.#timer = { delayMs, handle: setTimeout(() => void this.#check(current), delayMs) };
   }
@@ -269,19 +278,15 @@ export class FaultTracker {
 
   async #readBack(current: Current): Promise<void> {
     const { phase } = current.incident;
-    const { view, readAll, confirmLeader } = this.#options;
-    const hasNoLeader = isStranded(view());
-    if (!hasNoLeader && !canRead(view())) return;
-    const counts = await this.#ledger
-      .readBack(hasNoLeader ? async () => readAll : confirmLeader)
-      .catch(() => null);
+    const { view, confirmLeader } = this.#options;
+    // Without a leader nothing is decided: Repair can restore a write that no running node has.
+    if (!canRead(view())) return;
+    const counts = await this.#ledger.readBack(confirmLeader).catch(() => null);
     if (this.#current !== current) return;
     const isCounted = counts !== null && counts.acknowledged > 0;
     current.failedPhase = counts === null ? phase : null;
     current.checkedPhase = counts === null ? -1 : phase;
-    // A write that no log holds is lost, but only a leader can show that a write has survived.
-    if (hasNoLeader && counts?.lost === 0) current.loss = { kind: 'pending', reason: 'noQuorum' };
-    else if (isCounted) this.#count(current, counts);
+    if (isCounted) this.#count(current, counts);
     else if (counts !== null) current.loss = { kind: 'notChecked', reason: 'noWrites' };
   }
 
@@ -319,13 +324,6 @@ export class FaultTracker {
 /** Lessons and step mode explain their faults themselves, and a read would disturb step mode. */
 function isScripted({ lesson, step }: ClusterView): boolean {
   return lesson !== null || step !== undefined;
-}
-
-/** Whether all nodes run without a leader while some wait for lost entries, which no node may have. */
-function isStranded(view: ClusterView): boolean {
-  const { nodes } = view;
-  const allRun = nodes.every(({ process, status }) => process.state === 'running' && status !== null);
-  return allRun && leaderOf(view) === null && nodes.some(({ status }) => status?.raft.refetching);
 }
 
 /** A read during a failover can block all reads of etcd 3.4 for seconds. */

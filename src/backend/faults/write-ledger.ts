@@ -30,11 +30,12 @@ export interface LossCheck {
   close(): void;
   elected?(election: { term: number; firstIndex: number; at: number }): void;
   markLost?(isLost: (write: AcknowledgedWrite) => boolean): void;
+  truncated?(lastIndex: number): void;
   settle?(): LossCount | null;
   readBack(openLog: () => Promise<EntryReader>): Promise<LossCount>;
 }
 
-/** Reads the entry at one index from the leader's log, or from the logs of all nodes. */
+/** Reads the entry at one index from the leader's log. */
 export type EntryReader = (
   index: number,
 ) => Promise<Pick<EntriesRead, 'firstIndex'> & { entries: readonly LogPosition[] }>;
@@ -50,6 +51,8 @@ interface TermWrites {
   at: number;
   /** Set if the term was used a second time: entries from this index on belong to the second leader. */
   reusedFrom: number | null;
+  /** Set if Repair has replaced the log with a snapshot of the entries up to this index. */
+  keptIndex?: number;
   /** The result of the last read-back, which stands once the entries have been compacted. */
   counted: LossCount;
 }
@@ -84,6 +87,12 @@ export class WriteLedger implements LossCheck {
 
   markLost(isLost: (write: AcknowledgedWrite) => boolean): void {
     for (const write of this.#recent.filter(isLost)) write.isLost = true;
+  }
+
+  truncated(lastIndex: number): void {
+    this.markLost(({ index }) => index > lastIndex);
+    for (const writes of this.#terms ?? [])
+      writes.keptIndex = Math.min(lastIndex, writes.keptIndex ?? lastIndex);
   }
 
   /** Returns, once, the marked loss that no incident has counted. It needs no read, which would disturb step mode. */
@@ -147,9 +156,11 @@ function countFrom(ranges: readonly Range[], from: number): number {
 }
 
 async function countTerm(writes: TermWrites, read: EntryReader): Promise<LossCount> {
-  const { term, ranges, reusedFrom, counted } = writes;
+  const { term, ranges, reusedFrom, keptIndex, counted } = writes;
   const [first, last] = [ranges[0]?.[0] ?? 0, ranges.at(-1)?.[1] ?? 0];
   const acknowledged = countFrom(ranges, 0);
+  if (keptIndex !== undefined)
+    return { acknowledged, lost: Math.max(counted.lost, countFrom(ranges, keptIndex + 1)) };
   const { firstIndex } = await read(last);
   const has = async (index: number): Promise<boolean> => {
     const found = await read(index);

@@ -54,12 +54,6 @@ export function createObserverParts(
     view: () => recorder.view(),
     now: wallClockMs,
     confirmLeader: () => confirmLeader(clients.probe(), recorder, supervisor),
-    readAll: async (index) => {
-      const nodeIds = [...supervisor.nodeIds, ...supervisor.outsiders];
-      const reads = await Promise.all(nodeIds.map((nodeId) => supervisor.readEntries(nodeId, index, 1)));
-      const firstIndex = Math.max(...reads.map((read) => read.firstIndex));
-      return { firstIndex, entries: reads.flatMap(({ entries }) => entries) };
-    },
     record: (item) => recorder.add(item),
   });
   const judge = new LiveJudge((item) => recorder.add(item), stopwatch, folder.engine, {
@@ -81,6 +75,7 @@ export function createObserverParts(
   events.on('notice', recorder.notice);
   events.on('disruption', (nodeId) => stopwatch.disrupted(nodeId));
   events.on('fault', (action, outcome) => faults.inject(action, outcome));
+  events.on('truncated', (lastIndex) => faults.truncated(lastIndex));
   recorder.subscribe((batch) => faults.take(batch));
   return { recorder, judge, tape, clients, stopwatch, faults };
 }

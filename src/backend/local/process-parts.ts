@@ -23,6 +23,7 @@ export type ProcessEvents = Emitter<{
   notice: [text: string, nodeId: NodeId | null];
   /** The user is about to kill or pause the node, or to cut its power. */
   disruption: [nodeId: NodeId];
+  truncated: [lastIndex: number];
   /** A fault is about to be injected. `outcome` rejects if it is refused. */
   fault: [action: FaultAction, outcome: Promise<FaultOutcome>];
   /** A reset has killed all nodes and emptied their directories. No node of the new cluster has started yet. */
@@ -61,6 +62,7 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
       onRemark: (text, nodeId) => events.emit('notice', text, nodeId),
       onDisruption: (nodeId) => events.emit('disruption', nodeId),
       onFault: (action, outcome) => events.emit('fault', action, outcome),
+      onTruncated: (lastIndex) => events.emit('truncated', lastIndex),
       onCluster: (clusterId) => events.emit('cluster', clusterId),
     },
   });

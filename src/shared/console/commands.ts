@@ -280,7 +280,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     group: 'faults',
     arguments: [],
     summary:
-      'Rebuild a cluster whose majority is damaged from its most complete log. Writes missing from that log are lost. A copy of the old files is kept.',
+      'Rebuild a cluster whose majority is damaged by merging its logs. Writes that cannot be recovered are lost. A copy of the old files is kept.',
     examples: ['repair'],
   },
   {

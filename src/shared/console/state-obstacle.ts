@@ -74,7 +74,10 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
       if (!command.repair || mode.cluster !== 'own') return null;
       return unless(!needsRepair(view), 'A majority has lost data. Choose Repair or Start over.');
     case 'repair':
-      return unless(needsRepair(view), 'The cluster can recover without losing data. Choose Heal all.');
+      return unless(
+        needsRepair(view),
+        'Repair is available only after a majority has detected damage. Choose Heal all.',
+      );
     case 'powerCut':
       return unless(nodes.some(isControllable), 'No node is running.');
     case 'partition':
@@ -108,7 +111,10 @@ function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): 
     case 'sandboxOpen':
       return unless(lesson?.ended !== null, 'A lesson is running. End it first.');
     case 'undo':
-      return unless(step?.moves?.canUndo, `There is no move to undo.${lesson?.stop?.canGoBack ? ' Choose Back to return to the previous step of the lesson.' : ''}`);
+      return unless(
+        step?.moves?.canUndo,
+        `There is no move to undo.${lesson?.stop?.canGoBack ? ' Choose Back to return to the previous step of the lesson.' : ''}`,
+      );
     case 'redo':
       return unless(step?.moves?.canRedo, 'There is no move to redo.');
     case 'play':

@@ -26,7 +26,7 @@ export interface StripContent extends Result {
 }
 
 const LAST_RESORTS =
-  'Repair keeps the most complete log and loses the writes that it lacks. Start over loses all keys.';
+  'Repair merges the logs and loses the writes that it cannot recover. Start over loses all keys.';
 
 /** `dismissedKey` is the key of a result to omit. A loss is shown regardless. */
 export function stripOf(view: ClusterView, dismissedKey: string | null = null, now = view.at): StripContent {

@@ -64,6 +64,26 @@ it('counts the writes that a power cut loses when fsync lies on every node', asy
   expect(Math.max(...observed('discarded').map(({ entries }) => entries))).toBe(5);
 });
 
+it.each([
+  { damaged: [3, 5, 7], lost: 0 },
+  { damaged: [7, 7, 7], lost: 5 },
+])('counts $lost lost writes after Repair of the entries $damaged', async ({ damaged, lost }) => {
+  await write(10);
+  await until('all nodes have the writes', () =>
+    view.nodes.every(({ status }) => status?.disk.syncedIndex > 10),
+  );
+  // Each election adds an entry before the ten writes.
+  const offset = leaderOf(view).status.raft.lastIndex - 11;
+  for (const [at, index] of damaged.entries()) await run(`corrupt n${at + 1} ${index + offset}`);
+  await run('power-cut all');
+  await run('heal');
+  await until('all nodes detect the damage', () => view.nodes.every(({ status }) => status?.raft.refetching));
+  await run('repair');
+  await until('the incident has a verdict', hasVerdict);
+  expect(view.faultResult.verdict.loss).toMatchObject({ acknowledged: 10, lost });
+  expect(view.dataLoss?.writes.lost ?? 0).toBe(lost);
+});
+
 it('counts a loss in step mode, and does not blame the next fault for it', async () => {
   for (const nodeId of [1, 2, 3]) await run(`fault n${nodeId} sync-lies`);
   await write(5);
