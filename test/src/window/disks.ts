@@ -54,8 +54,8 @@ export async function readDisk(live: MemoryFileSystem | undefined): Promise<Disk
 export class CommittedEntries {
   /** The entries that a majority has stored. Every committed entry is among them. */
   readonly #entries = new Map<string, StoredEntry>();
-  /** Whether one of them has been replaced on a disk, or could be recovered from none. */
-  hasLostOne = false;
+  /** Gains an item when one of them is replaced on a disk, or can be recovered from none. */
+  readonly losses = new Set<string>();
 
   observe(disks: readonly Disk[]): void {
     for (const { written } of disks) {
@@ -72,7 +72,8 @@ export class CommittedEntries {
         const other = written.get(index);
         return other !== undefined && other.id !== id && other.term >= term;
       });
-      this.hasLostOne ||= !isKept || isReplaced;
+      if (!isKept) this.losses.add(`${id} gone`);
+      if (isReplaced) this.losses.add(`${id} replaced`);
     }
   }
 }

@@ -7,22 +7,35 @@ import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import type { WindowHost } from '../../../src/backend/backend.ts';
 import type { PanelHost } from '../../../src/backend/cluster-backend.ts';
 import { createSwitchableHost } from '../../../src/backend/switchable-backend.ts';
+import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { allActions } from '../../../src/renderer/model/actions/cluster-actions.ts';
+import { confirmationOf } from '../../../src/renderer/model/actions/confirmation.ts';
+import type { ConsoleCommand } from '../../../src/shared/console/command.ts';
+import { parseConsoleLine } from '../../../src/shared/console/grammar.ts';
 import { healthOf } from '../../../src/renderer/model/cluster/health.ts';
-import { refusalOf } from '../../../src/shared/console/refusal.ts';
+import { type Refusal, refusalOf } from '../../../src/shared/console/refusal.ts';
 import type { ConsoleReply } from '../../../src/shared/contract.ts';
 import { type Mode, modeOf } from '../../../src/shared/mode.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { contentOf, incompleteTexts } from './texts.ts';
 
 /** The shortest time between two clicks. */
-const REACTION_MS = 300;
+export const REACTION_MS = 300;
+const REFUSAL_CODES = ['UNSUPPORTED', 'REPLAY', 'STEP_MODE', 'WRONG_STATE'];
+
+export function commandOf(line: string): ConsoleCommand {
+  const parsed = parseConsoleLine(line, 'typed');
+  if (!parsed.ok || parsed.command === null) throw new Error(`"${line}" is not a command.`);
+  return parsed.command;
+}
 
 export class HeadlessWindow {
   /** The steps so far, each with its time and its reply. */
   readonly transcript: string[] = [];
+  /** When the user last confirmed a warning. */
+  warnedAt = -Infinity;
   view!: ClusterView;
   #host!: WindowHost;
 
@@ -67,6 +80,7 @@ export class HeadlessWindow {
     this.assert(1, refusal === null, `"${label}" is offered but disabled: ${refusal?.reason}`);
     const faulty = this.view.nodes.filter(({ disk }) => disk.length > 0).map(({ process }) => process.nodeId);
     const offeredRepair = this.#offersRepair();
+    if (confirmationOf(command, this.view) !== null) this.#confirm();
     const reply = await this.#host.call('command', { command });
     const text = this.#record(`${label} ${JSON.stringify(command)}`, reply);
     await sleep(REACTION_MS);
@@ -83,12 +97,29 @@ export class HeadlessWindow {
     );
   }
 
-  /** Runs a console line, and returns whether it succeeded. */
+  /** Runs a console line, checks property 1, and returns whether the line succeeded. */
   async type(line: string): Promise<boolean> {
+    const command = commandOf(line);
+    const refusal = refusalOf(command, this.mode, this.view);
     const reply = await this.#host.call('console:execute', { line });
     this.#record(line, reply);
+    this.#checkRefusal(line, refusal, reply);
     await sleep(REACTION_MS);
     return reply.ok;
+  }
+
+  /** Sends every disabled action, and those of `lines` that the command table refuses. Checks property 1. */
+  async sendRefused(lines: readonly string[]): Promise<void> {
+    for (const line of lines) {
+      const refusal = refusalOf(commandOf(line), this.mode, this.view);
+      if (refusal) this.#checkRefusal(line, refusal, await this.#host.call('console:execute', { line }));
+    }
+    for (const { label, command } of allActions(this.mode, this.view)) {
+      const refusal = refusalOf(command, this.mode, this.view);
+      // Without a leader, "Isolate the leader" has no valid command.
+      if (refusal === null || (command.type === 'partition' && command.groups.flat().length === 0)) continue;
+      this.#checkRefusal(label, refusal, await this.#host.call('command', { command }));
+    }
   }
 
   /** Property 6. */
@@ -101,6 +132,17 @@ export class HeadlessWindow {
     if (holds) return;
     this.#record(`Strip: ${JSON.stringify(stripOf(this.view))}`);
     throw new Error([`property ${property}: ${violation}`, ...this.transcript].join('\n'));
+  }
+
+  #checkRefusal(name: string, refusal: Refusal | null, { code = 'OK', lines }: ConsoleReply): void {
+    const text = lines[0]?.text;
+    const agrees = refusal === null ? !REFUSAL_CODES.includes(code) : text === refusal.reason;
+    this.assert(1, agrees, `"${name}" got ${code}: ${text}, but the table says: ${refusal?.reason ?? 'accept'}`);
+  }
+
+  #confirm(): void {
+    this.warnedAt = wallClockMs();
+    this.#record('confirm the warning');
   }
 
   #offersRepair(): boolean {

@@ -1,7 +1,8 @@
 // One run of the user's cluster. It compares the window with the witness after each step. truth.test.ts numbers the properties.
 
 import { sleep } from '../../../engine/client/timer.ts';
-import { outagesOf } from '../../../src/analysis/model/cluster-view.ts';
+import { assess, lossIn } from '../../../src/analysis/model/assessment.ts';
+import { paceOf, timingOf } from '../../../src/analysis/model/cluster-view.ts';
 import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
@@ -10,7 +11,8 @@ import type { ConsoleCommand } from '../../../src/shared/console/command.ts';
 import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { persistentMemoryCluster } from '../backend/memory-launches.ts';
-import { HeadlessWindow } from './headless-window.ts';
+import { OutageBounds } from './outage-bounds.ts';
+import { commandOf, HeadlessWindow, REACTION_MS } from './headless-window.ts';
 import { Witness } from './witness.ts';
 
 /** Covers an election and its reports. */
@@ -23,16 +25,19 @@ const WRITE_MS_MAX = 4500;
 const WAIT_MS = 3000;
 const WAY_OUT_STEPS_MAX = 8;
 /** These commands take a node away and bring it back, so a quorum before and after does not imply one in between. */
-const INTERRUPTING: readonly ConsoleCommand['type'][] = ['restart', 'heal', 'repair', 'reset', 'step'];
+const INTERRUPTING: readonly ConsoleCommand['type'][] = ['restart', 'heal', 'repair', 'reset', 'step', 'timing', 'pace'];
 
 export class TruthRun {
   readonly window = new HeadlessWindow();
   readonly #cluster: ReturnType<typeof persistentMemoryCluster>;
   #witness: Witness;
-  /** Every write of the witness has succeeded in `term` since this time. */
-  #working: { since: number; term: number } | null = null;
-  /** The periods in which writes of both the console and the witness failed. */
-  #failures: { from: number; to: number }[] = [];
+  #outages = new OutageBounds();
+  /** The cluster worked with undamaged disks at `since`, and the witness has found no further loss. */
+  #intact: { since: number; losses: number } | null = null;
+  /** A warning covers lost writes until the cluster is Healthy again. */
+  #healthyAt = 0;
+  /** A warning covers a cluster that cannot start only until the next successful write. */
+  #workedAt = 0;
   /** The keys that a dismissed loss may cover. The next successful scan decides. */
   #dismissed = new Set<string>();
 
@@ -55,62 +60,82 @@ export class TruthRun {
 
   async relaunch(): Promise<void> {
     await this.window.close();
-    this.#working = null;
-    this.#failures = [];
+    this.#outages = new OutageBounds();
+    // Closing the app asks nothing, so the warning about the damage must suffice.
+    this.#workedAt = this.#healthyAt;
     await this.window.open(await this.#cluster.launch());
   }
 
-  async click(action: Action): Promise<void> {
-    const { type } = action.command;
-    if (this.window.mode.cluster === 'sandbox') return this.window.click(action);
+  click(action: Action): Promise<void> {
+    return this.#perform(action.command, () => this.window.click(action).then(() => true));
+  }
+
+  type(line: string): Promise<void> {
+    return this.#perform(commandOf(line), () => this.window.type(line));
+  }
+
+  async #perform({ type }: ConsoleCommand, send: () => Promise<boolean>): Promise<void> {
+    if (this.window.mode.cluster === 'sandbox') return void (await send());
     await this.#witness.readDisks();
     if (type === 'dismiss' && this.#reportsLoss())
       this.#dismissed = new Set(this.#witness.acknowledged.keys());
-    await this.window.click(action);
-    if (INTERRUPTING.includes(type)) this.#working = null;
-    if (type !== 'reset') return;
+    const sentAt = wallClockMs();
+    const isDone = await send();
+    if (INTERRUPTING.includes(type)) this.#outages.interrupt();
+    if (type !== 'reset' || !isDone) return;
+    this.window.assert(10, this.window.warnedAt >= sentAt, 'all data was deleted without a warning');
     this.#witness = new Witness(this.#cluster);
-    this.#failures = [];
+    this.#outages = new OutageBounds();
+    this.#intact = null;
     this.#dismissed.clear();
   }
 
   async writeInConsole(): Promise<void> {
     const from = wallClockMs();
-    const [isWritten, term] = await Promise.all([
-      this.window.type('set typed 1'),
-      this.#witness.write(WRITE_MS_MAX),
+    const [consoleFailedAt, witnessFailedAt] = await Promise.all([
+      this.window.type('set typed 1').then((isWritten) => (isWritten ? null : wallClockMs() - REACTION_MS)),
+      this.#witness.write(WRITE_MS_MAX).then((term) => (term === null ? wallClockMs() : null)),
     ]);
-    if (term === null) this.#working = null;
-    if (!isWritten && term === null && this.window.mode.time === 'running')
-      this.#failures.push({ from, to: wallClockMs() });
+    if (witnessFailedAt === null) return;
+    this.#outages.interrupt();
+    if (consoleFailedAt !== null && this.window.mode.time === 'running')
+      this.#outages.failed({ from, to: Math.min(consoleFailedAt, witnessFailedAt) });
   }
 
-  /** Lets the reports settle, and checks properties 2, 3, 4 and 6. Returns the keys that were found missing. */
+  /** Lets the reports settle, and checks all properties but 1 and 5. Returns the keys that were found missing. */
   async check(): Promise<string[]> {
     const { window } = this;
     if (window.mode.time === 'stepping') {
       window.checkTexts();
-      this.#working = null;
+      this.#outages.interrupt();
       return [];
     }
     await sleep(SETTLE_MS);
     const wasHealthy = this.#isHealthy();
+    const wasBlocked = this.#isBlocked();
     const missing = await this.#missingKeys();
     const sentAt = wallClockMs();
-    const deadlineMs = this.#working === null ? SETTLE_MS : WRITE_MS_MAX;
+    const deadlineMs = this.#outages.isWorking ? WRITE_MS_MAX : SETTLE_MS;
     const term = missing === null ? null : await this.#witness.write(deadlineMs);
-    if (term !== this.#working?.term) this.#working = term === null ? null : { since: wallClockMs(), term };
+    if (term === null) this.#outages.interrupt();
+    else this.#outages.succeeded(sentAt, term);
     if (wasHealthy) window.assert(2, term !== null, 'Healthy, but a read or write failed');
-    if (term !== null) await sleep(REPORT_MS);
+    if (term !== null) {
+      await sleep(REPORT_MS);
+      window.assert(7, !wasBlocked || !this.#isBlocked(), 'the cluster is shown as blocked, but a write succeeded');
+      this.#workedAt = sentAt;
+    } else if (assess(window.view).needsRepair)
+      window.assert(10, window.warnedAt >= this.#workedAt, 'the cluster needs Repair without a warning');
     const damage = (await this.#witness.readDisks()).flatMap((disk) => disk.damage);
     window.assert(2, !this.#isHealthy() || damage.length === 0, `Healthy, but a disk is damaged: ${damage}`);
     if (missing?.length) {
       const isGreen = () => this.#isHealthy() || stripOf(window.view)?.tone === 'good';
       window.assert(3, !isGreen(), `a verdict is green, but keys are missing: ${missing}`);
+      window.assert(10, window.warnedAt >= this.#healthyAt, `keys are missing without a warning: ${missing}`);
     }
-    const isLossTrue = !this.#reportsLoss() || this.#witness.committed.hasLostOne;
-    window.assert(3, isLossTrue, 'a loss is reported, but no committed entry is gone');
-    this.#checkOutages(sentAt);
+    if (term !== null && this.#isHealthy()) this.#healthyAt = sentAt;
+    this.#checkLoss(term !== null && damage.length === 0);
+    this.#outages.check(window);
     window.checkTexts();
     return missing ?? [];
   }
@@ -148,28 +173,32 @@ export class TruthRun {
     await this.relaunch();
     window.assert(
       2,
-      (await this.#witness.write(WRITE_MS_MAX)) !== null,
+      (await this.#witness.write(WRITE_MS_MAX + 2 * this.#electionMs())) !== null,
       'Healthy, but a write failed after a restart',
     );
     const missing = await this.#missingKeys();
     window.assert(2, missing?.length === 0, `Healthy, but a restart lost keys: ${missing}`);
   }
 
-  /** A write shows that the leader accepted writes when it was sent, but not while it waited. */
-  #checkOutages(sentAt: number): void {
+  #checkLoss(isIntact: boolean): void {
     const { window } = this;
-    const isReported = (from: number, to: number): boolean =>
-      outagesOf(window.view).some((outage) => outage.from < to && (outage.to ?? to) > from);
-    const result = window.view.faultResult;
-    for (const { from, to } of this.#failures) {
-      window.assert(4, isReported(from, to), 'writes failed, but no outage is reported');
-      if (result === undefined || result.startedAt > from || (result.endedAt ?? to) < to) continue;
-      const { kind } = result.verdict.availability;
-      window.assert(4, kind === 'gap' || kind === 'unavailable', `writes failed, but the verdict is ${kind}`);
-    }
-    const from = (this.#working?.since ?? sentAt) + SETTLE_MS;
-    if (from < sentAt)
-      window.assert(4, !isReported(from, sentAt), 'an outage is reported, but a quorum worked throughout');
+    const losses = this.#witness.committed.losses.size;
+    window.assert(3, !this.#reportsLoss() || losses > 0, 'a loss is reported, but no committed entry is gone');
+    if (losses !== this.#intact?.losses) this.#intact = isIntact ? { since: wallClockMs(), losses } : null;
+    const { faultResult } = window.view;
+    if (this.#intact !== null && faultResult !== undefined && faultResult.startedAt >= this.#intact.since)
+      window.assert(9, lossIn(faultResult) === null, 'a fault that lost nothing reports a loss');
+  }
+
+  /** Returns the longest election timeout of the current timing. */
+  #electionMs(): number {
+    const { view } = this.window;
+    return timingOf(view).electionTimeoutMs[1] * (paceOf(view) ?? 1);
+  }
+
+  #isBlocked(): boolean {
+    const { view } = this.window;
+    return assess(view).phase === 'blocked' || stripOf(view).verdict?.availability?.kind === 'unavailable';
   }
 
   async #missingKeys(): Promise<string[] | null> {

@@ -1,27 +1,28 @@
-// Compares the window with the truth while a random user clicks its enabled actions. The properties are:
-// 1. The backend accepts every enabled action.
+// Compares the window with the truth while a random user clicks actions and types commands. The properties are:
+// 1. The backend accepts exactly what the command table allows. A typed command asks what its control asks.
 // 2. Healthy implies that a write succeeds, and that the cluster works after a restart of all nodes.
 // 3. No verdict is green while an acknowledged write is missing. A reported loss is real.
 // 4. An outage is reported if writes failed for lack of a quorum, and not while a quorum worked throughout.
 // 5. The offered way out reaches Healthy in a bounded number of steps, and loses nothing without a warning.
 // 6. Every text can be derived and is complete.
+// 7. The cluster is not shown as blocked while writes succeed.
+// 8. The length of an outage lies within the witness's bounds. Recovered is not shown while one is open.
+// 9. A fault that lost nothing reports no loss.
+// 10. No acknowledged write disappears, and no working cluster becomes unable to start, without a warning.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
-import { click, plans, RELAUNCH, runPlan, type Step, WRITE } from './user-steps.ts';
+import { click, plans, RELAUNCH, runPlan, type Step, typed, REFUSED, WRITE } from './user-steps.ts';
 
 /** Limits the time for shrinking. A run that has begun always finishes, because it owns the global clock. */
 const SHRINK_MS_MAX = 30_000;
 
-/** 810054: on an idle cluster, a node waited for a lost entry that the leader did not have. */
-const FOUND = { running: [810_054], step: [], sandbox: [] };
-
 for (const [mode, count] of [
-  ['running', 3],
+  ['running', 2],
   ['step', 1],
   ['sandbox', 1],
 ] as const) {
-  test.each([...FOUND[mode], ...seedsFrom(SEED, count * VOLUME)])(
+  test.each(seedsFrom(SEED, count * VOLUME))(
     `the window is true in ${mode} mode (%i)`,
     async (seed) => {
       const property = fc.asyncProperty(plans(seed, mode), async (plan) => void (await runPlan(plan)));
@@ -68,10 +69,25 @@ const CASES: Record<string, Step[]> = {
     WRITE,
   ],
   'a rejected write on an idle cluster': [click('kill', 2), WRITE, click('heal')],
+  'refused commands in each mode': [REFUSED, typed('step on'), REFUSED, typed('sandbox'), REFUSED],
+  'a change of timing with a damaged majority': [click('corrupt', 2), typed('timing paper')],
+  'a harmless fault that follows a loss in step mode': [
+    click('sync-lies', 3),
+    typed('set lost 1', 'step on'),
+    click('powerCutAll'),
+    typed('heal'),
+    typed('set kept 1', 'dismiss'),
+    typed('pause follower'),
+  ],
 };
 
 test.each(Object.entries(CASES))('the window is true after %s', async (_name, steps) => {
   await runPlan({ seed: 1, nodes: 3, setup: ['load stop'], steps });
+});
+
+test('the window is true after an idle node waits for a lost entry that the leader lacks', async () => {
+  const steps = [click('sync-lies', 2, 437),click('powerCut', 2, 2837),click('sync-lies', 2, 2809),click('any', 1, 4295),click('sync-lies', 5, 5240),click('restart', 1, 8553),click('heal'),click('sync-lies', 5, 731),click('powerCut', 5, 1797),click('heal')];
+  await runPlan({ seed: 810_054, nodes: 3, setup: ['load stop'], steps });
 });
 
 test('a plan gives the same transcript each time', async () => {

@@ -1,6 +1,8 @@
 // The steps of a random user, as fast-check commands. The model is the window, which decides what can be clicked.
 import fc from 'fast-check';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
+import { COMMAND_HELP } from '../../../src/shared/console/commands.ts';
+import { TIMING_PRESETS } from '../../../engine/protocol/control/election-timing.ts';
 import type { HeadlessWindow } from './headless-window.ts';
 import { TruthRun } from './truth-run.ts';
 import { inVirtualTime } from './virtual-time.ts';
@@ -50,6 +52,19 @@ export function click(kind: string, nodes = 1, choice = 0): Step {
   };
 }
 
+/** Types lines in the console, whether or not their controls are enabled. */
+export function typed(...lines: string[]): Step {
+  return step(`typed('${lines.join("', '")}')`, async (truth) => {
+    for (const line of lines) await truth.type(line);
+  });
+}
+
+const EXAMPLES = COMMAND_HELP.flatMap(({ examples }) => examples);
+/** Omits the examples that cost too much time. */
+const CHEAP_EXAMPLES = EXAMPLES.filter((line) => !/^(load (\d|max)|pace 20)/.test(line));
+
+/** Refused commands change nothing, so one step can try all of them. */
+export const REFUSED = step('REFUSED', ({ window }) => window.sendRefused(EXAMPLES));
 export const WRITE = step('WRITE', (truth) => truth.writeInConsole());
 export const RELAUNCH = step('RELAUNCH', (truth) => truth.relaunch());
 const WAY_OUT = step('WAY_OUT', (truth) => truth.followWayOut());
@@ -57,6 +72,10 @@ const WAY_OUT = step('WAY_OUT', (truth) => truth.followWayOut());
 function clicks(weight: number, kinds: string[], nodes = [1]): fc.WeightedArbitrary<Step> {
   const choices = fc.tuple(fc.constantFrom(...kinds), fc.constantFrom(...nodes), fc.nat(9999));
   return { weight, arbitrary: choices.map((chosen) => click(...chosen)) };
+}
+
+function lines(weight: number, choices: string[]): fc.WeightedArbitrary<Step> {
+  return { weight, arbitrary: fc.constantFrom(...choices).map((line) => typed(line)) };
 }
 
 /** Joins steps that chance would rarely put in this order. */
@@ -75,6 +94,10 @@ const CRASH = clicks(3, ['powerCutAll', 'powerCut', 'powerCut', 'kill', 'restart
 const STALL = clicks(1, ['sync-delay', 'sync-hangs', 'disk-full', 'pause', 'kill', 'link'], [1, 2, 3]);
 const HEAL = clicks(3, ['heal']);
 const TYPE = { weight: 1, arbitrary: fc.constant(WRITE) };
+const EXAMPLE = lines(4, CHEAP_EXAMPLES);
+const RISKY = lines(2, ['repair', 'heal', 'power-cut all --discard', 'wipe n1', 'restart n2', 'corrupt leader']);
+const TIMING = lines(2, [...TIMING_PRESETS.map(({ name }) => `timing ${name}`), 'pace 2']);
+const DISABLED = { weight: 2, arbitrary: fc.constant(REFUSED) };
 
 /** Favors the faults that damage data, and the actions that reveal the damage. */
 const FAULT_STEPS = fc.oneof(
@@ -86,6 +109,12 @@ const FAULT_STEPS = fc.oneof(
   STALL,
   HEAL,
   TYPE,
+  EXAMPLE,
+  RISKY,
+  TIMING,
+  DISABLED,
+  sequence(1, DAMAGE, TIMING),
+  sequence(1, DAMAGE, RISKY),
   sequence(2, LIE, CRASH, HEAL),
   sequence(1, LIE, CRASH),
   sequence(1, DAMAGE, CRASH),
@@ -94,12 +123,7 @@ const FAULT_STEPS = fc.oneof(
 );
 
 /** In step mode, nothing happens unless the user fires timeouts and delivers messages. */
-const STEPPING_STEPS = fc.oneof(clicks(3, ['any']), {
-  weight: 2,
-  arbitrary: fc
-    .constantFrom('timeout n1', 'timeout n2', 'settle', 'settle', 'set x 1')
-    .map((line) => step(line, ({ window }) => window.type(line))),
-});
+const STEPPING_STEPS = fc.oneof(clicks(12, ['any']), lines(8, ['timeout n1', 'timeout n2', 'settle', 'settle', 'set x 1']), EXAMPLE, DISABLED);
 
 interface Plan {
   seed: number;

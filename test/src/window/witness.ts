@@ -38,7 +38,7 @@ export class Witness {
     return this.#request(SCAN_MS_MAX, async (client) => {
       const missing = new Set(this.acknowledged.keys());
       for await (const { key } of client.scan({ prefix: PREFIX })) missing.delete(String(key));
-      this.committed.hasLostOne ||= missing.size > 0;
+      for (const key of missing) this.committed.losses.add(key);
       return [...missing];
     });
   }
