@@ -171,7 +171,7 @@ function nodeObstacle(command: ConsoleCommand, node: NodeView, mode: Mode, view:
         `The log of n${nodeId} has no entries.`,
       );
     case 'wipe':
-      if (view.nodes.some((other) => other !== node && other.process.damage?.isDetected))
+      if (view.nodes.some((other) => other !== node && isRecoveringMember(view, other)))
         return 'Another node is recovering lost data. Wait until it has caught up.';
       return unless(!damagesMajority(view, [nodeId]), 'No majority with intact data would remain.');
     case 'faultClear':
@@ -186,6 +186,14 @@ function nodeObstacle(command: ConsoleCommand, node: NodeView, mode: Mode, view:
     default:
       return null;
   }
+}
+
+function isRecoveringMember({ nodes }: ClusterView, { process }: NodeView): boolean {
+  if (!process.damage?.isDetected) return false;
+  const members = nodes
+    .flatMap(({ status, lastWords }) => (status ?? lastWords)?.raft.configuration ?? [])
+    .flatMap(({ voters, votersOutgoing, learners }) => [...voters, ...votersOutgoing, ...learners]);
+  return members.length === 0 || members.includes(process.nodeId);
 }
 
 function isControllable(node: NodeView | undefined): boolean {
