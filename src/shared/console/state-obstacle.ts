@@ -88,7 +88,9 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
     case 'memberPromote': {
       const node = nodes.find(({ process }) => process.nodeId === command.nodeId);
       if (!node && nodes.length >= NODES_MAX) return `Quorumlab runs at most ${NODES_MAX} nodes.`;
-      if (node && node.process.state !== 'running') return `n${command.nodeId} is not running.`;
+      // The supervisor knows the members that this app does not manage, and names a free ID.
+      if (node && !node.process.isElsewhere && node.process.state !== 'running')
+        return `n${command.nodeId} is not running.`;
       return (
         changing ??
         memberObstacle(mode, view, undefined, command.type === 'memberPromote' ? command.nodeId : undefined)
