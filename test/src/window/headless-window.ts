@@ -11,11 +11,12 @@ import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { allActions } from '../../../src/renderer/model/actions/cluster-actions.ts';
-import { confirmationOf } from '../../../src/renderer/model/actions/confirmation.ts';
-import type { ConsoleCommand } from '../../../src/shared/console/command.ts';
-import { parseConsoleLine } from '../../../src/shared/console/grammar.ts';
 import { healthOf } from '../../../src/renderer/model/cluster/health.ts';
+import type { ConsoleCommand } from '../../../src/shared/console/command.ts';
+import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
+import { parseConsoleLine } from '../../../src/shared/console/grammar.ts';
 import { type Refusal, refusalOf } from '../../../src/shared/console/refusal.ts';
+import { NOTHING_HELD } from '../../../src/shared/console/state-obstacle.ts';
 import type { ConsoleReply } from '../../../src/shared/contract.ts';
 import { type Mode, modeOf } from '../../../src/shared/mode.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
@@ -76,12 +77,13 @@ export class HeadlessWindow {
 
   /** Performs an enabled action, and checks property 1. */
   async click({ label, command }: Action): Promise<void> {
-    const refusal = refusalOf(command, this.mode, this.view);
+    const refusal = this.#refusalOf(command);
     this.assert(1, refusal === null, `"${label}" is offered but disabled: ${refusal?.reason}`);
     const faulty = this.view.nodes.filter(({ disk }) => disk.length > 0).map(({ process }) => process.nodeId);
     const offeredRepair = this.#offersRepair();
-    if (confirmationOf(command, this.view) !== null) this.#confirm();
-    const reply = await this.#host.call('command', { command });
+    const reply = await this.#send(command, (confirmed) =>
+      this.#host.call('command', { command, confirmed }),
+    );
     const text = this.#record(`${label} ${JSON.stringify(command)}`, reply);
     await sleep(REACTION_MS);
     // Only a start reveals the damage of a node that is down. Heal all then reports it, and the window must offer Repair.
@@ -100,8 +102,10 @@ export class HeadlessWindow {
   /** Runs a console line, checks property 1, and returns whether the line succeeded. */
   async type(line: string): Promise<boolean> {
     const command = commandOf(line);
-    const refusal = refusalOf(command, this.mode, this.view);
-    const reply = await this.#host.call('console:execute', { line });
+    const refusal = this.#refusalOf(command);
+    const reply = await this.#send(command, (confirmed) =>
+      this.#host.call('console:execute', { line, confirmed }),
+    );
     this.#record(line, reply);
     this.#checkRefusal(line, refusal, reply);
     await sleep(REACTION_MS);
@@ -111,11 +115,11 @@ export class HeadlessWindow {
   /** Sends every disabled action, and those of `lines` that the command table refuses. Checks property 1. */
   async sendRefused(lines: readonly string[]): Promise<void> {
     for (const line of lines) {
-      const refusal = refusalOf(commandOf(line), this.mode, this.view);
+      const refusal = this.#refusalOf(commandOf(line));
       if (refusal) this.#checkRefusal(line, refusal, await this.#host.call('console:execute', { line }));
     }
     for (const { label, command } of allActions(this.mode, this.view)) {
-      const refusal = refusalOf(command, this.mode, this.view);
+      const refusal = this.#refusalOf(command);
       // Without a leader, "Isolate the leader" has no valid command.
       if (refusal === null || (command.type === 'partition' && command.groups.flat().length === 0)) continue;
       this.#checkRefusal(label, refusal, await this.#host.call('command', { command }));
@@ -137,12 +141,32 @@ export class HeadlessWindow {
   #checkRefusal(name: string, refusal: Refusal | null, { code = 'OK', lines }: ConsoleReply): void {
     const text = lines[0]?.text;
     const agrees = refusal === null ? !REFUSAL_CODES.includes(code) : text === refusal.reason;
-    this.assert(1, agrees, `"${name}" got ${code}: ${text}, but the table says: ${refusal?.reason ?? 'accept'}`);
+    this.assert(
+      1,
+      agrees,
+      `"${name}" got ${code}: ${text}, but the table says: ${refusal?.reason ?? 'accept'}`,
+    );
   }
 
-  #confirm(): void {
+  /** The backend accepts a move without messages, which changes nothing, although its button is disabled. */
+  #refusalOf(command: ConsoleCommand): Refusal | null {
+    const refusal = refusalOf(command, this.mode, this.view);
+    return refusal?.reason === NOTHING_HELD ? null : refusal;
+  }
+
+  /** Sends a command, checks that the backend asks what the control asks, and confirms the warning. */
+  async #send(
+    command: ConsoleCommand,
+    call: (confirmed: boolean) => Promise<ConsoleReply>,
+  ): Promise<ConsoleReply> {
+    const expected = this.#refusalOf(command) ? undefined : confirmationOf(command, this.view)?.title;
+    const reply = await call(false);
+    const asked = reply.warning?.title;
+    this.assert(1, asked === expected, `${command.type} asked "${asked}" instead of "${expected}"`);
+    if (asked === undefined) return reply;
     this.warnedAt = wallClockMs();
     this.#record('confirm the warning');
+    return call(true);
   }
 
   #offersRepair(): boolean {

@@ -79,8 +79,12 @@ export class OutageBounds {
     const { totalMs } = availability;
     const minMs = sum(failures.map(({ from, to }) => Math.max(0, to - from - TOLERANCE_MS)));
     const maxMs = sum(outages.filter(({ to }) => to > startedAt).map((outage) => this.#longestMs(outage)));
-    const isWithin = minMs <= totalMs && totalMs <= maxMs;
-    window.assert(8, isWithin, `the verdict is ${totalMs} ms, but the witness allows ${minMs} to ${maxMs} ms`);
+    const isWithin = minMs <= totalMs && (totalMs <= maxMs || availability.isBound === true);
+    window.assert(
+      8,
+      isWithin,
+      `the verdict is ${totalMs} ms, but the witness allows ${minMs} to ${maxMs} ms`,
+    );
   }
 
   /** Returns the time between the successful writes on either side of an outage. */

@@ -11,8 +11,8 @@ import type { ConsoleCommand } from '../../../src/shared/console/command.ts';
 import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { persistentMemoryCluster } from '../backend/memory-launches.ts';
-import { OutageBounds } from './outage-bounds.ts';
 import { commandOf, HeadlessWindow, REACTION_MS } from './headless-window.ts';
+import { OutageBounds } from './outage-bounds.ts';
 import { Witness } from './witness.ts';
 
 /** Covers an election and its reports. */
@@ -25,7 +25,15 @@ const WRITE_MS_MAX = 4500;
 const WAIT_MS = 3000;
 const WAY_OUT_STEPS_MAX = 8;
 /** These commands take a node away and bring it back, so a quorum before and after does not imply one in between. */
-const INTERRUPTING: readonly ConsoleCommand['type'][] = ['restart', 'heal', 'repair', 'reset', 'step', 'timing', 'pace'];
+const INTERRUPTING: readonly ConsoleCommand['type'][] = [
+  'restart',
+  'heal',
+  'repair',
+  'reset',
+  'step',
+  'timing',
+  'pace',
+];
 
 export class TruthRun {
   readonly window = new HeadlessWindow();
@@ -122,7 +130,11 @@ export class TruthRun {
     if (wasHealthy) window.assert(2, term !== null, 'Healthy, but a read or write failed');
     if (term !== null) {
       await sleep(REPORT_MS);
-      window.assert(7, !wasBlocked || !this.#isBlocked(), 'the cluster is shown as blocked, but a write succeeded');
+      window.assert(
+        7,
+        !wasBlocked || !this.#isBlocked(),
+        'the cluster is shown as blocked, but a write succeeded',
+      );
       this.#workedAt = sentAt;
     } else if (assess(window.view).needsRepair)
       window.assert(10, window.warnedAt >= this.#workedAt, 'the cluster needs Repair without a warning');
@@ -183,7 +195,11 @@ export class TruthRun {
   #checkLoss(isIntact: boolean): void {
     const { window } = this;
     const losses = this.#witness.committed.losses.size;
-    window.assert(3, !this.#reportsLoss() || losses > 0, 'a loss is reported, but no committed entry is gone');
+    window.assert(
+      3,
+      !this.#reportsLoss() || losses > 0,
+      'a loss is reported, but no committed entry is gone',
+    );
     if (losses !== this.#intact?.losses) this.#intact = isIntact ? { since: wallClockMs(), losses } : null;
     const { faultResult } = window.view;
     if (this.#intact !== null && faultResult !== undefined && faultResult.startedAt >= this.#intact.since)

@@ -12,7 +12,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
-import { click, plans, RELAUNCH, runPlan, type Step, typed, REFUSED, WRITE } from './user-steps.ts';
+import { click, plans, REFUSED, RELAUNCH, runPlan, type Step, typed, WRITE } from './user-steps.ts';
 
 /** Limits the time for shrinking. A run that has begun always finishes, because it owns the global clock. */
 const SHRINK_MS_MAX = 30_000;
@@ -22,23 +22,20 @@ for (const [mode, count] of [
   ['step', 1],
   ['sandbox', 1],
 ] as const) {
-  test.each(seedsFrom(SEED, count * VOLUME))(
-    `the window is true in ${mode} mode (%i)`,
-    async (seed) => {
-      const property = fc.asyncProperty(plans(seed, mode), async (plan) => void (await runPlan(plan)));
-      const result = await fc.check(property, {
-        seed,
-        numRuns: 1,
-        unbiased: true,
-        skipAllAfterTimeLimit: SHRINK_MS_MAX,
-      });
-      if (!result.failed) return;
-      const replay = `QUORUMLAB_SEED=${seed} npx vitest run test/src/window`;
-      throw new Error(`seed ${seed}: ${fc.stringify(result.counterexample)}\nReplay: ${replay}`, {
-        cause: result.errorInstance,
-      });
-    },
-  );
+  test.each(seedsFrom(SEED, count * VOLUME))(`the window is true in ${mode} mode (%i)`, async (seed) => {
+    const property = fc.asyncProperty(plans(seed, mode), async (plan) => void (await runPlan(plan)));
+    const result = await fc.check(property, {
+      seed,
+      numRuns: 1,
+      unbiased: true,
+      skipAllAfterTimeLimit: SHRINK_MS_MAX,
+    });
+    if (!result.failed) return;
+    const replay = `QUORUMLAB_SEED=${seed} npx vitest run test/src/window`;
+    throw new Error(`seed ${seed}: ${fc.stringify(result.counterexample)}\nReplay: ${replay}`, {
+      cause: result.errorInstance,
+    });
+  });
 }
 
 const CASES: Record<string, Step[]> = {
@@ -86,7 +83,18 @@ test.each(Object.entries(CASES))('the window is true after %s', async (_name, st
 });
 
 test('the window is true after an idle node waits for a lost entry that the leader lacks', async () => {
-  const steps = [click('sync-lies', 2, 437),click('powerCut', 2, 2837),click('sync-lies', 2, 2809),click('any', 1, 4295),click('sync-lies', 5, 5240),click('restart', 1, 8553),click('heal'),click('sync-lies', 5, 731),click('powerCut', 5, 1797),click('heal')];
+  const steps = [
+    click('sync-lies', 2, 437),
+    click('powerCut', 2, 2837),
+    click('sync-lies', 2, 2809),
+    click('any', 1, 4295),
+    click('sync-lies', 5, 5240),
+    click('restart', 1, 8553),
+    click('heal'),
+    click('sync-lies', 5, 731),
+    click('powerCut', 5, 1797),
+    click('heal'),
+  ];
   await runPlan({ seed: 810_054, nodes: 3, setup: ['load stop'], steps });
 });
 

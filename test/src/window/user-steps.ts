@@ -1,8 +1,8 @@
 // The steps of a random user, as fast-check commands. The model is the window, which decides what can be clicked.
 import fc from 'fast-check';
+import { TIMING_PRESETS } from '../../../engine/protocol/control/election-timing.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { COMMAND_HELP } from '../../../src/shared/console/commands.ts';
-import { TIMING_PRESETS } from '../../../engine/protocol/control/election-timing.ts';
 import type { HeadlessWindow } from './headless-window.ts';
 import { TruthRun } from './truth-run.ts';
 import { inVirtualTime } from './virtual-time.ts';
@@ -95,7 +95,14 @@ const STALL = clicks(1, ['sync-delay', 'sync-hangs', 'disk-full', 'pause', 'kill
 const HEAL = clicks(3, ['heal']);
 const TYPE = { weight: 1, arbitrary: fc.constant(WRITE) };
 const EXAMPLE = lines(4, CHEAP_EXAMPLES);
-const RISKY = lines(2, ['repair', 'heal', 'power-cut all --discard', 'wipe n1', 'restart n2', 'corrupt leader']);
+const RISKY = lines(2, [
+  'repair',
+  'heal',
+  'power-cut all --discard',
+  'wipe n1',
+  'restart n2',
+  'corrupt leader',
+]);
 const TIMING = lines(2, [...TIMING_PRESETS.map(({ name }) => `timing ${name}`), 'pace 2']);
 const DISABLED = { weight: 2, arbitrary: fc.constant(REFUSED) };
 
@@ -123,7 +130,12 @@ const FAULT_STEPS = fc.oneof(
 );
 
 /** In step mode, nothing happens unless the user fires timeouts and delivers messages. */
-const STEPPING_STEPS = fc.oneof(clicks(12, ['any']), lines(8, ['timeout n1', 'timeout n2', 'settle', 'settle', 'set x 1']), EXAMPLE, DISABLED);
+const STEPPING_STEPS = fc.oneof(
+  clicks(12, ['any']),
+  lines(8, ['timeout n1', 'timeout n2', 'settle', 'settle', 'set x 1']),
+  EXAMPLE,
+  DISABLED,
+);
 
 interface Plan {
   seed: number;
