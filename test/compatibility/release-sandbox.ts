@@ -49,7 +49,9 @@ export async function withSandbox<Result>(
       execute: async (line) => {
         const reply = await backend.call('console:execute', { line });
         // Earlier releases reject the field `confirmed`.
-        const { ok, lines } = reply.warning ? await backend.call('console:execute', { line, confirmed: true }) : reply;
+        const { ok, lines } = reply.warning
+          ? await backend.call('console:execute', { line, confirmed: true })
+          : reply;
         return ok ? null : lines.map(({ text }) => text).join(' ');
       },
       openLink: (link) => backend.call('sandbox:load', { link }),

@@ -3,10 +3,10 @@
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { isUndisturbed } from '../../analysis/model/assessment.ts';
+import { needsRepair, survivesRestart } from '../../analysis/model/quorum.ts';
 import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { AppInfo } from '../../shared/contract.ts';
-import { needsRepair, survivesRestart } from '../../analysis/model/quorum.ts';
 import { modeOf } from '../../shared/mode.ts';
 import { DemoLoad } from '../clients/demo-load.ts';
 import { KeyBrowser } from '../clients/key-browser.ts';
