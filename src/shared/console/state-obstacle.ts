@@ -89,7 +89,7 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
       const node = nodes.find(({ process }) => process.nodeId === command.nodeId);
       if (!node && nodes.length >= NODES_MAX) return `Quorumlab runs at most ${NODES_MAX} nodes.`;
       // The supervisor knows the members that this app does not manage, and names a free ID.
-      if (node && !node.process.isElsewhere && node.process.state !== 'running')
+      if (node && node.process.state !== 'unreachable' && node.process.state !== 'running')
         return `n${command.nodeId} is not running.`;
       return (
         changing ??
