@@ -1,5 +1,6 @@
 // Bounds the outages of one launch by the witness's writes, and checks properties 4 and 8.
 import { outagesOf } from '../../../src/analysis/model/cluster-view.ts';
+import type { Outage } from '../../../src/analysis/model/fault-result.ts';
 import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import type { HeadlessWindow } from './headless-window.ts';
@@ -42,7 +43,7 @@ export class OutageBounds {
   }
 
   check(window: HeadlessWindow): void {
-    const outages = outagesOf(window.view).map(({ from, to }) => ({ from, to: to ?? wallClockMs() }));
+    const outages = outagesOf(window.view).map(untilNow);
     for (const failure of this.#failures) {
       const [reportedMs, failedMs] = [overlapMs(outages, failure), failure.to - failure.from];
       const isReported = overlapMs(outages, { ...failure, to: failure.to + TOLERANCE_MS }) > 0;
@@ -60,11 +61,11 @@ export class OutageBounds {
       );
       window.assert(8, !hasSuccess, `a write succeeded within an outage of ${to - from} ms`);
     }
-    this.#checkVerdict(window, outages);
+    this.#checkVerdict(window);
   }
 
-  #checkVerdict(window: HeadlessWindow, outages: readonly Period[]): void {
-    const { faultResult } = window.view;
+  #checkVerdict(window: HeadlessWindow): void {
+    const { faultResult, failovers } = window.view;
     if (faultResult === undefined) return;
     const { startedAt, endedAt, verdict } = faultResult;
     const { availability } = verdict;
@@ -78,8 +79,9 @@ export class OutageBounds {
     }
     const { totalMs } = availability;
     const minMs = sum(failures.map(({ from, to }) => Math.max(0, to - from - TOLERANCE_MS)));
-    const maxMs = sum(outages.filter(({ to }) => to > startedAt).map((outage) => this.#longestMs(outage)));
-    const isWithin = minMs <= totalMs && (totalMs <= maxMs || availability.isBound === true);
+    const periods = [...outagesOf(window.view), ...outagesOf({ failovers })].map(untilNow);
+    const maxMs = this.#unprovenMs(periods.filter(({ to }) => to > startedAt));
+    const isWithin = minMs <= totalMs && totalMs <= maxMs;
     window.assert(
       8,
       isWithin,
@@ -87,12 +89,18 @@ export class OutageBounds {
     );
   }
 
-  /** Returns the time between the successful writes on either side of an outage. */
-  #longestMs({ from, to }: Period): number {
-    const before = this.#successes.findLast((write) => write.from <= from)?.from ?? this.#launchedAt;
-    const after = this.#successes.find((write) => write.to >= to)?.to ?? wallClockMs();
-    return after - before;
+  /** Adds up the intervals between successive successful writes that overlap one of the periods. */
+  #unprovenMs(periods: readonly Period[]): number {
+    const intervals = [this.#launchedAt, ...this.#successes.map(({ from }) => from)].map((from, next) => ({
+      from,
+      to: this.#successes[next]?.to ?? wallClockMs(),
+    }));
+    return sum(intervals.filter((each) => overlapMs(periods, each) > 0).map(({ from, to }) => to - from));
   }
+}
+
+function untilNow({ from, to }: Outage): Period {
+  return { from, to: to ?? wallClockMs() };
 }
 
 function overlapMs(periods: readonly Period[], { from, to }: Period): number {
