@@ -3,7 +3,6 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import { type LinkState, linkCondition, linkFaultsInWords } from '../../model/cluster/links.ts';
 import { SILENT } from '../../model/cluster/traffic.ts';
 import { briefName } from '../../model/text/appearance.ts';
-import { axisCount } from '../../model/text/format.ts';
 import type { ActivityState } from '../../store/activity-store.ts';
 
 export interface LinkSummary {
@@ -12,23 +11,11 @@ export interface LinkSummary {
   texts: readonly string[];
   /** The sender of the summarized messages. */
   from: NodeId | null;
-  /** AppendEntries messages per second. */
-  rate: number;
 }
 
-/** A rate is shown again only after it has changed by this fraction. */
-const RATE_CHANGE_MIN = 0.2;
-
-/** `leaders` are the nodes in the leader role. `shownRate` is the rate of the link's previous summary. */
-export function summarizeLink(
-  link: LinkState,
-  {
-    leaders,
-    activity,
-    shownRate,
-  }: { leaders: readonly NodeId[]; activity: ActivityState; shownRate: number },
-): LinkSummary {
-  const silent = (kind: LinkSummary['kind'], ...texts: string[]) => ({ kind, texts, from: null, rate: 0 });
+/** `leaders` are the nodes in the leader role. The rates are in the link's details. */
+export function summarizeLink(link: LinkState, leaders: readonly NodeId[], activity: ActivityState): LinkSummary {
+  const silent = (kind: LinkSummary['kind'], ...texts: string[]) => ({ kind, texts, from: null });
   const condition = linkCondition(link);
   if (condition === 'cut') return silent('fault', 'cut');
   if (condition === 'faulty') return silent('fault', linkFaultsInWords(link), 'faulty');
@@ -42,12 +29,6 @@ export function summarizeLink(
   if (lane === undefined) return silent('idle', 'idle');
   const { from, to } = lane;
   const { appendsPerSecond, heartbeatsPerSecond } = activity[from]?.lanes.get(to) ?? SILENT;
-  if (appendsPerSecond < 1) {
-    return heartbeatsPerSecond > 0
-      ? { kind: 'heartbeat', texts: ['Heartbeat'], from, rate: 0 }
-      : silent('idle', 'idle');
-  }
-  const isSteady = Math.abs(appendsPerSecond - shownRate) < shownRate * RATE_CHANGE_MIN;
-  const rate = isSteady ? shownRate : Number(Math.round(appendsPerSecond).toPrecision(2));
-  return { kind: 'entries', texts: [`AppendEntries ${axisCount(rate)}/s`, 'AppendEntries'], from, rate };
+  if (appendsPerSecond >= 1) return { kind: 'entries', texts: ['AppendEntries'], from };
+  return heartbeatsPerSecond > 0 ? { kind: 'heartbeat', texts: ['Heartbeat'], from } : silent('idle', 'idle');
 }

@@ -1,6 +1,6 @@
 // The links between the nodes. Each has one label, which shrinks to a dot if it would cover anything.
 import { ArrowRight, Scissors } from 'lucide-react';
-import { memo, useRef, useState } from 'react';
+import { memo, useState } from 'react';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { type LinkCondition, type LinkState, linkCondition } from '../../model/cluster/links.ts';
 import {
@@ -20,7 +20,7 @@ const PRIORITY: readonly LinkSummary['kind'][] = ['fault', 'entries', 'heartbeat
 const ICON_WIDTH = 14;
 const DOT = { width: 24, height: 24 };
 /** With more nodes, the lines between followers would hide those of the leader. */
-const NODES_WITH_ALL_LINES_MAX = 5;
+const NODES_WITH_ALL_LINES_MAX = 3;
 
 interface DrawnLink {
   id: string;
@@ -43,7 +43,6 @@ export function Links({
 }) {
   const activity = usePanel().activity.getState();
   const [selected, select] = useState<string | null>(null);
-  const rates = useRef(new Map<string, number>());
   const leaders = view.nodes.flatMap(({ process, status }) =>
     // Rates are meaningless in step mode, which shows each message.
     status?.raft.role === 'leader' && view.step === undefined ? process.nodeId : [],
@@ -51,10 +50,7 @@ export function Links({
   const drawn = states.flatMap((link): DrawnLink[] => {
     const place = layout.links.find(({ a, b }) => a === link.a && b === link.b);
     if (place === undefined) return [];
-    const id = `${link.a}-${link.b}`;
-    const summary = summarizeLink(link, { leaders, activity, shownRate: rates.current.get(id) ?? 0 });
-    rates.current.set(id, summary.rate);
-    return [{ id, link, place, summary }];
+    return [{ id: `${link.a}-${link.b}`, link, place, summary: summarizeLink(link, leaders, activity) }];
   });
   const labels = placeLabels(drawn, layout, reserved);
   const active = view.nodes.flatMap(({ process, status }) =>
@@ -117,8 +113,7 @@ function placeLabels(
   const visible = links.filter(({ place }) => !place.crossesWall);
   for (const { id, place, summary } of visible.sort((left, right) => rank(left) - rank(right))) {
     for (const text of [...(summary.kind === 'idle' ? [] : summary.texts), null]) {
-      // Every rate gets the same room, so that labels do not move when it changes.
-      const size = text === null ? DOT : signSize(text.replace(/[\d.]+k?\/s/, '000/s'));
+      const size = text === null ? DOT : signSize(text);
       const width = size.width + (text === null ? 0 : ICON_WIDTH);
       const box = placeLabel(layout, place.path, { width, height: 24 }, [...reserved, ...labels.values()]);
       if (box === null) continue;
@@ -141,21 +136,19 @@ function Line({ id, link, place, summary, isSelected, isQuiet, onSelect }: LineP
   const points = [start, ...(bend === undefined ? [] : [bend]), end].map(({ x, y }) => `${x},${y}`).join(' ');
   const { stroke, width, dash } = strokeOf(link, summary);
   return (
-    // A saved image keeps the styles of an svg element but not those of its children, which therefore use currentColor.
     <svg
       className={isQuiet ? 'topology-layer link opacity-0 hover:opacity-100' : 'topology-layer link'}
       width="100%"
       height="100%"
       aria-hidden="true"
       data-selected={isSelected}
-      style={{ color: stroke }}
     >
       {/* biome-ignore lint/a11y/noStaticElementInteractions: this widens the pointer target; the label is the button. */}
       <polyline className="link-target" points={points} fill="none" onClick={() => onSelect(id)} />
       <polyline
         points={points}
         fill="none"
-        stroke="currentColor"
+        stroke={stroke}
         strokeWidth={width}
         strokeDasharray={dash}
       />
@@ -170,7 +163,7 @@ function strokeOf(link: LinkState, { kind }: LinkSummary): { stroke: string; wid
   if (!link.runs.a || !link.runs.b || !link.connected)
     return { stroke: 'var(--line-strong)', width: 1.25, dash: '2 6' };
   if (kind === 'idle') return { stroke: 'color-mix(in srgb, var(--line-strong) 70%, transparent)', width: 1 };
-  return { stroke: 'var(--leader)', width: kind === 'entries' ? 2 : 1.25 };
+  return { stroke: 'var(--dim)', width: kind === 'entries' ? 1.75 : 1 };
 }
 
 interface LabelProps {

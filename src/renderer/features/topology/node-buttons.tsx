@@ -35,7 +35,7 @@ export const NodeButtons = memo(function NodeButtons({
   const isBrief = !hasLabels && (stepActions?.length ?? 0) > 0;
   const { label, description, command } = mainAction(mode, nodeId, down);
   return (
-    <footer data-no-image className="node-buttons" onClickCapture={dropSecondClick}>
+    <footer className="node-buttons" onClickCapture={dropSecondClick}>
       {stepActions?.map((action) => (
         <StepButton key={action.label} action={action} hasLabel={hasLabels} />
       ))}

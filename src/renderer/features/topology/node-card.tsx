@@ -163,8 +163,9 @@ function Body({ node, content, density, isNarrow }: BodyProps) {
       </div>
     );
   }
-  const [commit] = metrics;
-  const shown = (stepMetrics ?? stateMetrics ?? metrics).slice(0, METRIC_COUNTS[density]);
+  const [commit, lag] = metrics;
+  const liveMetrics = density === 'tiny' ? [lag] : metrics;
+  const shown = (stepMetrics ?? stateMetrics ?? liveMetrics).slice(0, METRIC_COUNTS[density]);
   // A long commit index leaves no room for the full label of the vote.
   const isTight = isNarrow || density === 'tiny' || (density !== 'full' && commit.value.length > 3);
   return (

@@ -1,8 +1,7 @@
 // The stage: the result strip, the nodes with their links and messages, the clients and the quorum.
-import { useMemo, useRef } from 'react';
+import { useMemo } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { deferred } from '../../components/deferred.tsx';
-import { SaveImageButton } from '../../components/save-image.tsx';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
 import { clientRouteOf, placeClients } from '../../model/cluster/clients-place.ts';
@@ -12,7 +11,6 @@ import { layoutWithClient } from '../../model/cluster/step-layout.ts';
 import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
-import { ElectionSlot } from '../results/election-slot.tsx';
 import { ResultStrip } from '../results/result-strip.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
@@ -42,7 +40,6 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const { cluster, time } = useMode();
   const isPast = time === 'past';
   const lab = useCluster(({ info }) => info?.lab ?? null);
-  const section = useRef<HTMLElement>(null);
   const { ref, size } = useSize<HTMLDivElement>();
   const links = linkStates(view.nodes);
   const ids = useStable(view.nodes.map(({ process }) => process.nodeId));
@@ -82,9 +79,9 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const walledPeers = (id: NodeId) =>
     (isThirdParty && layout.columns.length === 0 ? [] : allSides).filter((side) => !side.includes(id)).flat();
   return (
-    <section ref={section} className="topology" aria-label="Topology" data-past={isPast}>
+    <section className="topology" aria-label="Topology" data-past={isPast}>
       {hasHead ? (
-        <div className="topology-head" data-tall={cluster === 'own' && !step} data-stepping={hasHeadline}>
+        <div className="topology-head" data-stepping={hasHeadline}>
           {isPast ? (
             <PastHead />
           ) : step ? (
@@ -98,7 +95,6 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
           )}
         </div>
       ) : null}
-      {cluster === 'own' && !isPast && !step ? <ElectionSlot ids={ids} /> : null}
       {step && !hasHeadline ? <ViolationStrip violations={step.violations} /> : null}
       <div ref={ref} className="topology-stage">
         <PartitionWalls
@@ -148,7 +144,6 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
       <div className="topology-foot" data-client={hasClient}>
         {client === null ? stepClient : null}
         <ClusterFigures view={view} />
-        <SaveImageButton target={section} subject="stage" />
       </div>
     </section>
   );

@@ -61,7 +61,7 @@ export interface TopologyLayout {
   columns: readonly Column[];
 }
 
-const FULL: CardSize = { density: 'full', width: 236, height: 128 };
+const FULL: CardSize = { density: 'full', width: 236, height: 118 };
 const COMPACT: CardSize = { density: 'compact', width: 188, height: 96 };
 const SMALL: CardSize = { density: 'small', width: 156, height: 76 };
 const TINY: CardSize = { density: 'tiny', width: 156, height: 42 };
@@ -81,9 +81,9 @@ export const SIDE_HEADING_HEIGHT = 24;
 const CLEARANCE = 4;
 /** The minimum distance between neighboring cards. */
 const GAPS: Record<Density, Size> = {
-  full: { width: 70, height: 56 },
+  full: { width: 70, height: 40 },
   compact: { width: 44, height: 40 },
-  small: { width: 8, height: 28 },
+  small: { width: 8, height: 20 },
   tiny: { width: 6, height: 10 },
 };
 /** The maximum ratio of a ring's width to its height. A flatter triangle looks like a line. */
@@ -183,7 +183,7 @@ function layoutSides(
       x: left + width / 2,
       y: (area.height + SIDE_HEADING_HEIGHT) / 2,
       width: width - 2 * padding,
-      height: area.height - SIDE_HEADING_HEIGHT - 2 * (isRoomy ? 30 : 18),
+      height: area.height - SIDE_HEADING_HEIGHT - 2 * (isRoomy ? 22 : 13),
     };
     const arrangements = ids.length === 2 ? [inRows] : [inRing, inRows];
     const arrange = arrangements.find((each) => fits(ids, region, card, each));
