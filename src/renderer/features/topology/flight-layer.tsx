@@ -11,14 +11,6 @@ import { usePanel } from '../../store/panel-context.tsx';
 import { EMPTY_PLAN, type Flight, isOutdated, planFlights } from './flights.ts';
 import { signSize, signWords } from './sign.ts';
 
-const COLOURS: Record<Flight['message'], string> = {
-  PreVote: 'var(--pre-candidate)',
-  PreVoteResponse: 'var(--pre-candidate)',
-  RequestVote: 'var(--candidate)',
-  RequestVoteResponse: 'var(--candidate)',
-  TimeoutNow: 'var(--leader)',
-};
-
 /** A labeled message that is being animated. */
 interface Track {
   startMs: number;
@@ -165,11 +157,10 @@ function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost
 
 /** A question is hollow; an answer is filled and says yes or no. */
 function signOf({ message, granted }: Flight): HTMLElement {
-  const colour = COLOURS[message];
   const sign = document.createElement('div');
   sign.className = 'flight';
   sign.dataset.filled = String(granted !== null || message === 'TimeoutNow');
-  sign.style.setProperty('--sign', granted === null ? colour : granted ? 'var(--leader)' : 'var(--dead)');
+  sign.style.setProperty('--sign', granted === false ? 'var(--dead)' : 'var(--dim)');
   sign.textContent = signWords({ type: message, body: granted === null ? {} : { voteGranted: granted } });
   return sign;
 }
