@@ -9,7 +9,6 @@ import { useNow } from '../../components/use-now.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { showOnDisk } from '../../store/interface-store.ts';
 import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
-import { CompareButton } from '../timing/compare-button.tsx';
 import { ElectionRow, WhyLink } from './election-row.tsx';
 import { stripOf } from './strip-content.ts';
 import type { Figure } from './verdict-text.ts';
@@ -84,7 +83,6 @@ export function ResultStrip({ view }: { view: ClusterView }) {
               On disk
             </Button>
           )}
-          {warning !== null || kind === 'progress' ? null : <CompareButton />}
         </div>
         {key === undefined ? null : (
           <IconButton
