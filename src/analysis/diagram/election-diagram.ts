@@ -3,7 +3,7 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { TapeMessage } from '../timeline/messages.ts';
 import type { OutlineSpan } from '../timeline/outline.ts';
-import type { Shape } from './drawing.ts';
+import { rectangle, type Shape } from './drawing.ts';
 import { type Arrow, between, placeArrows } from './message-arrows.ts';
 import { shortNames } from './short-names.ts';
 import { nodeShapes } from './space-time.ts';
@@ -20,6 +20,8 @@ export interface Caption {
   until?: number;
   /** If the captions do not fit, the minor ones are omitted first. */
   isMinor?: boolean;
+  /** A round without a winner, which is shaded. */
+  isFailed?: boolean;
 }
 
 interface PlacedCaption extends Caption {
@@ -44,13 +46,15 @@ export interface ElectionDiagram {
   isStacked: boolean;
   fontSize: number;
   xOf(at: number): number;
-  timeAt(x: number): number;
 }
 
 const MARGIN_MS = 1;
 /** Events that are closer than this, such as the messages of a broadcast, get less than a full step. */
 const STEP_MS = 0.3;
 const STACKED_WIDTH_MAX = 640;
+const LARGE_SIZE_MIN = { width: 860, height: 150 };
+/** A failed round is widened by this many steps per event in the diagram, to make room for its caption. */
+const FAILED_ROUND_STEPS = 0.2;
 const CAPTION_GAP_PX = 10;
 
 export function drawElection(input: ElectionInput): ElectionDiagram {
@@ -58,7 +62,8 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
   const { times, places } = timeAxis(input);
   const [from = 0, to = 0] = [times[0], times.at(-1)];
   const isStacked = width < STACKED_WIDTH_MAX;
-  const [fontSize, rowPx] = isStacked ? [11, 30] : [12, 24];
+  const isLarge = width >= LARGE_SIZE_MIN.width && height >= LARGE_SIZE_MIN.height;
+  const [fontSize, rowPx] = isStacked ? [11, 28] : isLarge ? [14, 26] : [12, 18];
   const inset = rowPx + 7;
   const pitch = (height - 2 * inset) / Math.max(1, nodes.length - 1);
   const xOf = (at: number): number => interpolate(at, times, places);
@@ -88,26 +93,31 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
   const { arrows } = placeArrows(spaceTime, scale);
   const names = shortNames(nodes.map(input.nameOf));
   const shapes = [
-    ...captions.map((caption) => pointerOf(caption, scale)),
-    ...nodes.flatMap((id, lane) => nodeShapes(spaceTime, scale, id, names[lane] ?? '')),
+    ...captions.flatMap((caption) => pointerOf(caption, scale)),
+    ...nodes
+      .flatMap((id, lane) => nodeShapes(spaceTime, scale, id, names[lane] ?? ''))
+      .map((shape) => (isLarge ? enlarged(shape) : shape)),
     ...arrows.flatMap(arrowShapes),
   ];
-  return { shapes, arrows, captions, isStacked, fontSize, xOf, timeAt: (x) => interpolate(x, places, times) };
+  return { shapes, arrows, captions, isStacked, fontSize, xOf };
 }
 
-/** Makes pre-votes pale, and labels a rejection so that it differs by more than its color. */
-function arrowShapes({ message, shapes, x1, y1, x2, y2 }: Arrow): Shape[] {
-  const opacity = message.type.startsWith('PreVote') ? 0.55 : 1;
-  const arrow = shapes.map((shape) => ({ ...shape, opacity }));
-  if (message.lost || outcomeColour(message) !== 'bad') return arrow;
+function enlarged(shape: Shape): Shape {
+  if (shape.kind === 'text') return { ...shape, size: shape.size + 2 };
+  return shape.kind === 'line' && shape.width > 2 ? { ...shape, width: shape.width * 1.7 } : shape;
+}
+
+/** Labels a rejection so that it differs by more than its color. */
+function arrowShapes({ message, shapes, x1, y1, x2, y2 }: Arrow): readonly Shape[] {
+  if (message.lost || outcomeColour(message) !== 'bad') return shapes;
   const { x, y } = between({ x: x1, y: y1 }, { x: x2, y: y2 }, 0.35);
-  return [...arrow, { kind: 'text', x: x - 6, y, text: 'no', colour: 'bad', size: 10 }];
+  return [...shapes, { kind: 'text', x: x - 6, y, text: 'no', colour: 'bad', size: 12 }];
 }
 
 function outcomeColour({ body }: TapeMessage): string {
   const isAccepted = body.voteGranted ?? body.success;
   if (isAccepted === undefined) return 'dim';
-  return isAccepted ? 'good' : 'bad';
+  return isAccepted ? 'text' : 'bad';
 }
 
 /** Returns the times of all events in ascending order, and the x coordinate of each. */
@@ -122,6 +132,8 @@ function timeAxis({ messages, steps, rounds, width }: ElectionInput): { times: n
   const offsets = times.map((at, position) => {
     const waitMs = at - (times[position - 1] ?? at);
     total += Math.min(1, waitMs / STEP_MS) + Math.log10(1 + waitMs) / 2;
+    if (rounds.some(({ isFailed, until }) => isFailed && until === at))
+      total += times.length * FAILED_ROUND_STEPS;
     return total;
   });
   const room = Math.max(1, width - GUTTER_PX - RIGHT_PX);
@@ -157,13 +169,23 @@ function separate(wanted: readonly PlacedCaption[], width: number): PlacedCaptio
   return row;
 }
 
-/** Returns the line from a step to its lane, or the bracket above the caption of a round. */
-function pointerOf({ at, until = at, nodeId, box }: PlacedCaption, { xOf, yOf }: Scale): Shape {
+/** Returns the line from a step to its lane, the bracket of a round, or the shade of a failed round. */
+function pointerOf({ at, until = at, nodeId, isFailed, box }: PlacedCaption, { xOf, yOf }: Scale): Shape[] {
+  if (nodeId === undefined && until === at) return [];
   const [x, end, y] = [xOf(at), xOf(until), box.top + 1];
+  if (isFailed)
+    return [
+      {
+        kind: 'area',
+        points: rectangle(x, box.height, end - x - 3, y - box.height),
+        colour: 'dim',
+        opacity: 0.12,
+      },
+    ];
   const anchor = Math.min(box.left + box.width - 12, Math.max(box.left + 12, x));
   const points =
     nodeId === undefined
       ? [x + 1, y - 3, x + 1, y, end - 1, y, end - 1, y - 3]
       : [anchor, box.height - 2, x, box.height + 3, x, yOf(nodeId)];
-  return { kind: 'line', points, colour: 'line-strong', width: 1 };
+  return [{ kind: 'line', points, colour: 'line-strong', width: 1 }];
 }

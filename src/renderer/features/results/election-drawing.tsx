@@ -1,5 +1,5 @@
 // Draws an election from its recorded messages, because the election itself is too fast to watch.
-import { type MouseEvent, memo, useEffect, useMemo, useState } from 'react';
+import { type MouseEvent, memo, useMemo } from 'react';
 import { drawElection, type ElectionDiagram } from '../../../analysis/diagram/election-diagram.ts';
 import { nearestOf } from '../../../analysis/diagram/message-arrows.ts';
 import { messagesIn } from '../../../analysis/timeline/messages.ts';
@@ -7,14 +7,12 @@ import { useCanvas } from '../../components/use-canvas.ts';
 import { useSize } from '../../components/use-size.ts';
 import type { Size } from '../../model/cluster/topology-layout.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { count } from '../../model/text/format.ts';
 import { useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { lineOf, wordsOf } from '../messages/mark-words.ts';
 import { paintShapes, textWidth } from '../messages/paint-shapes.ts';
 import { useReadItems } from '../messages/use-messages.ts';
 import { nodesWithin, spansByNode } from '../timeline/strip-places.ts';
 import { electionContent } from './election-messages.ts';
-import { useElectionPlace } from './election-place.ts';
 import { firstCommitAt, type RecordedElection, withLeaderDown } from './election-steps.ts';
 
 /** Nodes report their messages and commit times within this time. */
@@ -22,32 +20,27 @@ const REPORT_DELAY_MS = 1200;
 
 export interface ElectionDrawingProps {
   election: RecordedElection;
+  /** Whether to draw more than the winner's path. */
+  showsAll?: boolean | undefined;
 }
 
 /** Fills its parent. */
-export const ElectionDrawing = memo(function ElectionDrawing({ election }: ElectionDrawingProps) {
+export const ElectionDrawing = memo(function ElectionDrawing({ election, showsAll }: ElectionDrawingProps) {
   const { tape } = usePanel();
+  const isRecording = useTape(({ recording }) => recording !== null);
   const isReported = useCluster(
     ({ view, pastAt }) =>
       (pastAt === null ? (view?.at ?? 0) : tape.edges().to) > election.endedAt + REPORT_DELAY_MS,
   );
-  if (!isReported)
-    return <p className="grid h-full place-items-center text-dim">Collecting the election’s messages…</p>;
-  return <Drawing key={election.electedAt} election={election} />;
+  if (!isReported && !isRecording)
+    return <p className="election-notice">Collecting the election’s messages…</p>;
+  return <Drawing key={election.electedAt} election={election} showsAll={showsAll} />;
 });
 
-function Drawing({ election }: ElectionDrawingProps) {
-  const { tape } = usePanel();
-  const { electedAt, endedAt } = election;
+function Drawing({ election, showsAll }: ElectionDrawingProps) {
   const { ref, size } = useSize<HTMLFieldSetElement>();
-  const diagram = useDiagram(election, size);
+  const diagram = useDiagram({ election, showsAll }, size);
   const canvas = useCanvas(size, (brush, colour) => paintShapes(brush, colour, diagram.shapes));
-  const [isNew, setNew] = useState(() => useElectionPlace.getState().revealedAt !== electedAt);
-  useEffect(() => useElectionPlace.setState({ revealedAt: electedAt }), [electedAt]);
-  const replay = (at: number): void => {
-    useElectionPlace.setState({ replayed: election });
-    void tape.replaySlowly({ from: at, to: Math.max(at, endedAt) }, at);
-  };
   // Present mode zooms the page, so client pixels differ from the drawing's.
   const pointOf = ({ currentTarget, clientX, clientY }: MouseEvent): [number, number] => {
     const { left, top, width } = currentTarget.getBoundingClientRect();
@@ -65,30 +58,22 @@ function Drawing({ election }: ElectionDrawingProps) {
       <canvas
         ref={canvas}
         style={size}
-        onClick={(event) => replay(diagram.timeAt(pointOf(event)[0]))}
         onMouseMove={(event) => {
           const arrow = nearestOf(diagram.arrows, ...pointOf(event));
-          event.currentTarget.title = arrow === null ? 'Replay from here' : lineOf(wordsOf(arrow, true));
+          event.currentTarget.title = arrow === null ? 'Time is not to scale' : lineOf(wordsOf(arrow, true));
         }}
       />
       {diagram.captions.map(({ label, value, at, box }) => (
-        <button
-          key={`${label} ${at}`}
-          type="button"
-          style={box}
-          title="Replay from here"
-          onClick={() => replay(at)}
-        >
+        <p key={`${label} ${at}`} style={box}>
           {label} <span>{value}</span>
-        </button>
+        </p>
       ))}
       <Cursor diagram={diagram} />
-      {isNew ? <div className="election-cover" data-no-image onAnimationEnd={() => setNew(false)} /> : null}
     </fieldset>
   );
 }
 
-function useDiagram(election: RecordedElection, { width, height }: Size): ElectionDiagram {
+function useDiagram({ election, showsAll }: ElectionDrawingProps, { width, height }: Size): ElectionDiagram {
   const items = useReadItems(election.drawnFrom - REPORT_DELAY_MS, election.endedAt + REPORT_DELAY_MS);
   const spans = useTape(({ outline }) => outline?.spans);
   const ids = useView(({ nodes }) => nodes.map(({ process }) => process.nodeId).join(' '));
@@ -100,7 +85,12 @@ function useDiagram(election: RecordedElection, { width, height }: Size): Electi
       ids.split(' ').map(Number),
     );
     return drawElection({
-      ...electionContent(election, messagesIn(items, episode.linkTroubles), firstCommitAt(items, election)),
+      ...electionContent(
+        election,
+        messagesIn(items, episode.linkTroubles),
+        firstCommitAt(items, election),
+        showsAll,
+      ),
       spans: withLeaderDown(spans ?? [], election),
       nodes: [...new Set([...episode.nodes, ...lanes.keys()])].sort((a, b) => a - b),
       nameOf: nodeName,
@@ -108,7 +98,7 @@ function useDiagram(election: RecordedElection, { width, height }: Size): Electi
       width,
       height,
     });
-  }, [election, items, spans, ids, width, height]);
+  }, [election, showsAll, items, spans, ids, width, height]);
 }
 
 function Cursor({ diagram }: { diagram: ElectionDiagram }) {
@@ -116,15 +106,6 @@ function Cursor({ diagram }: { diagram: ElectionDiagram }) {
   return x === null ? null : <div className="election-cursor" style={{ translate: x }} />;
 }
 
-export function ElectionLegend({ election: { omittedRounds } }: ElectionDrawingProps) {
-  return (
-    <p className="election-legend">
-      {omittedRounds > 0 ? <span>Earlier rounds omitted: {count(omittedRounds)}</span> : null}
-      <span className="text-good">↗ granted</span>
-      <span className="text-bad">↗ rejected</span>
-      <span className="text-dead">× lost</span>
-      <span>Pre-votes are pale</span>
-      <span>Time is not to scale</span>
-    </p>
-  );
+export function ElectionLegend(_: ElectionDrawingProps) {
+  return null;
 }

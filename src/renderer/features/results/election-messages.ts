@@ -1,7 +1,7 @@
 // Selects the recorded messages that explain an election, and captions its steps and rounds.
 import type { Caption } from '../../../analysis/diagram/election-diagram.ts';
 import { CLOCK_MS } from '../../../analysis/timeline/entry-timings.ts';
-import { beginOf, type TapeMessage } from '../../../analysis/timeline/messages.ts';
+import { beginOf, endOf, type TapeMessage } from '../../../analysis/timeline/messages.ts';
 import { spanWords } from '../../model/text/episodes.ts';
 import { count } from '../../model/text/format.ts';
 import type { RecordedElection } from './election-steps.ts';
@@ -19,11 +19,12 @@ export function electionContent(
   election: RecordedElection,
   recorded: readonly TapeMessage[],
   committedAt: number | null,
+  showsAll = false,
 ): ElectionContent {
   const { leaderId, originAt, electedAt, drawnFrom, term, firstIndex = 0 } = election;
   const downId = election.downAt === null ? null : election.episode.before?.leaderId;
   const acknowledged = new Set<number>();
-  const messages = recorded.filter((message) => {
+  const all = recorded.filter((message) => {
     const { type, from, body } = message;
     const at = beginOf(message);
     if (at < drawnFrom - CLOCK_MS || at > (committedAt ?? electedAt)) return false;
@@ -36,22 +37,16 @@ export function electionContent(
     if (body.success === true && Number(body.matchIndex) >= firstIndex) acknowledged.add(from);
     return true;
   });
+  const messages = showsAll ? all : winnersPath(election, all, committedAt ?? electedAt);
   const commit = committedAt === null ? [] : [{ label: 'First commit', nodeId: leaderId, at: committedAt }];
   const steps = [...election.steps, ...commit].map((step) => ({
     ...step,
     value: step.at > originAt ? spanWords(step.at - originAt) : '0 ms',
   }));
-  const rounds = election.rounds.map((round, position): Caption => {
-    const isSplit = !round.preVote && round.term < term && round.candidates.length > 1;
-    const request = round.preVote ? 'PreVote' : 'RequestVote';
-    return {
-      label: isSplit ? 'Split vote' : request,
-      value: `term ${count(round.term)}`,
-      at: round.at,
-      until: election.rounds[position + 1]?.at ?? electedAt,
-      isMinor: round.preVote,
-    };
-  });
+  const rounds = [...election.rounds];
+  const note = (value: string) => rounds.unshift({ label: '', value, at: steps[0]?.at ?? originAt });
+  if (all.length === 0) note('No messages available');
+  else if (showsAll && election.isTruncated) note('Earlier messages omitted');
   if (committedAt !== null && messages.some(({ type }) => type === 'AppendEntries'))
     rounds.push({
       label: 'AppendEntries',
@@ -61,4 +56,35 @@ export function electionContent(
       isMinor: true,
     });
   return { messages, steps, rounds };
+}
+
+/** Keeps the responses that decided each of the winner's rounds, the rejections, and the requests that they answer. */
+function winnersPath(election: RecordedElection, all: readonly TapeMessage[], endAt: number): TapeMessage[] {
+  const { leaderId, path, electedAt, drawnFrom } = election;
+  const recent = all.filter((each) => beginOf(each) >= (path[0]?.at ?? drawnFrom) - CLOCK_MS);
+  const exchanges = (type: TapeMessage['type'], decidedAt: number): TapeMessage[] => {
+    const requests = recent.filter((each) => each.type === type && each.from === leaderId);
+    const responses = recent.filter((each) => {
+      const deadline = each.body.voteGranted === false ? endAt : decidedAt;
+      return (
+        each.type === `${type}Response` &&
+        each.to === leaderId &&
+        !each.lost &&
+        endOf(each) <= deadline + CLOCK_MS
+      );
+    });
+    // Third-party nodes need not record their responses.
+    if (responses.length === 0) return requests;
+    // The lost requests of one round suffice to show a partition.
+    const shown = requests.filter(({ to, lost }) =>
+      lost ? type === 'RequestVote' : responses.some(({ from }) => from === to),
+    );
+    return [...shown, ...responses];
+  };
+  const kept = new Set([
+    ...exchanges('PreVote', path[1]?.at ?? electedAt),
+    ...exchanges('RequestVote', electedAt),
+    ...exchanges('AppendEntries', endAt),
+  ]);
+  return all.filter((each) => kept.has(each) || (each.type === 'TimeoutNow' && each.to === leaderId));
 }

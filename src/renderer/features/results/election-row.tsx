@@ -18,7 +18,7 @@ const LINK = 'flex items-center gap-1 font-medium text-accent hover:underline';
 
 export function ElectionRow({ view, gap }: { view: ClusterView; gap: FailoverGap }) {
   const { tape, ui } = usePanel();
-  const election = useMemo(() => recordedElection(view.feed, gap), [view.feed, gap]);
+  const election = useMemo(() => recordedElection(view.feed, gap.toTerm ?? undefined), [view.feed, gap]);
   const { lastAcknowledgedAt: from, firstAcknowledgedAt: to } = gap;
   const footer = useRef<HTMLDivElement>(null);
   const height = useDrawingHeight(footer, view.nodes.length);

@@ -1,7 +1,8 @@
-// Reduces the election that ended a failover to its recorded steps and their times.
+// Reduces an election to its recorded steps and their times.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import type { FailoverGap, FeedItem } from '../../../analysis/model/cluster-view.ts';
+import type { Caption } from '../../../analysis/diagram/election-diagram.ts';
+import type { ClusterView, FeedItem } from '../../../analysis/model/cluster-view.ts';
 import type { TimedItem } from '../../../analysis/model/recording-line.ts';
 import {
   type Campaign,
@@ -15,6 +16,7 @@ import type { OutlineSpan } from '../../../analysis/timeline/outline.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { electionSteps } from '../../model/why/election-steps.ts';
+import { roundsOf } from './election-rounds.ts';
 
 interface ElectionStep {
   label: string;
@@ -23,13 +25,8 @@ interface ElectionStep {
   at: number;
 }
 
-/** The campaigns that competed for one term. A candidate that asks again begins another round. */
-interface Round extends Pick<Campaign, 'at' | 'term' | 'preVote'> {
-  candidates: NodeId[];
-}
-
-/** More rounds are not legible in one drawing. */
-const ROUNDS_MAX = 6;
+/** The messages of more campaigns are not legible in one drawing. */
+const CAMPAIGNS_MAX = 20;
 
 export interface RecordedElection {
   episode: Episode;
@@ -46,57 +43,61 @@ export interface RecordedElection {
   downAt: number | null;
   /** The loss of the old leader, the start of the winner's first campaign, and its win. */
   steps: readonly ElectionStep[];
-  /** The last ROUNDS_MAX rounds. */
-  rounds: readonly Round[];
-  omittedRounds: number;
+  rounds: readonly Caption[];
+  /** The winner's successful pre-vote and vote, if they were recorded. */
+  path: readonly Campaign[];
+  /** Whether there were campaigns before `drawnFrom`. */
+  isTruncated: boolean;
   /** Messages from before this time are not drawn. */
   drawnFrom: number;
 }
 
-/** Returns the election that ended the gap, or null if the feed contains none. */
-export function recordedElection(feed: readonly FeedItem[], gap: FailoverGap): RecordedElection | null {
-  const episode = episodesIn(feed).findLast(({ after }) => after?.term === gap.toTerm);
-  const [win] = episode === undefined || gap.toTerm === gap.fromTerm ? [] : winsIn(episode);
+/** Returns the term of the first election after the incident's last fault, or else of its last election. */
+export function incidentTerm({ faultResult }: Pick<ClusterView, 'faultResult'>): number | undefined {
+  const wins = faultResult?.observations.filter((each) => each.kind === 'leaderElected') ?? [];
+  const faultAt = faultResult?.faults.at(-1)?.at ?? 0;
+  return (wins.find(({ at }) => at >= faultAt) ?? wins.at(-1))?.term;
+}
+
+/** Returns the election of `wonTerm`, by default the latest one, or null if the feed does not contain it. */
+export function recordedElection(feed: readonly FeedItem[], wonTerm?: number): RecordedElection | null {
+  const episode = episodesIn(feed).findLast(
+    (each) => each.after && (wonTerm === undefined || each.after.term === wonTerm) && winsIn(each).length > 0,
+  );
+  const [win] = episode === undefined ? [] : winsIn(episode);
   if (!episode?.after || win === undefined) return null;
-  const { leaderId, firstIndex, at } = win;
+  const { leaderId, firstIndex, at, votes } = win;
+  const { term } = episode.after;
+  const tally = votes.length > 1 ? ` with ${votes.length} votes` : '';
   const facts = electionFacts(episode);
-  const campaigns = facts.campaigns.filter((each) => each.at <= at);
+  const campaigns = facts.campaigns.filter(
+    (each) => each.at <= at && each.term > (episode.before?.term ?? 0),
+  );
   const steps = [
     lossOf(episode, facts),
     triggerOf(campaigns.find(({ candidate }) => candidate === leaderId)),
-    { label: `${nodeName(leaderId)} elected`, nodeId: leaderId, at },
+    { label: `${nodeName(leaderId)} elected${tally}`, nodeId: leaderId, at },
   ].filter((step) => step !== null);
   const originAt = electionSteps(episode, facts)[0]?.at ?? at;
-  const allRounds = roundsOf(campaigns, leaderId);
-  const rounds = allRounds.slice(-ROUNDS_MAX);
-  const omittedRounds = allRounds.length - rounds.length;
+  const own = campaigns.filter((each) => each.candidate === leaderId && each.term === term);
+  const path = [true, false].flatMap((preVote) => own.findLast((each) => each.preVote === preVote) ?? []);
+  const isTruncated = campaigns.length > CAMPAIGNS_MAX;
+  const campaignsFrom = Math.min(campaigns.slice(-CAMPAIGNS_MAX)[0]?.at ?? at, path[0]?.at ?? at);
   return {
     episode,
     leaderId,
-    term: episode.after.term,
+    term,
     originAt,
     electedAt: at,
-    endedAt: Math.max(at, gap.firstAcknowledgedAt ?? at),
+    endedAt: Math.max(at, facts.failover?.firstAcknowledgedAt ?? at),
     downAt: facts.end?.how === 'died' ? facts.end.at : null,
     firstIndex,
     steps,
-    rounds,
-    omittedRounds,
-    drawnFrom: facts.end?.how === 'handedOver' && omittedRounds === 0 ? originAt : (rounds[0]?.at ?? at),
+    rounds: roundsOf(campaigns, path, at),
+    path,
+    isTruncated,
+    drawnFrom: facts.end?.how === 'handedOver' && !isTruncated ? originAt : campaignsFrom,
   };
-}
-
-/** The winner's round is the last, even if another node starts a campaign before the votes arrive. */
-function roundsOf(campaigns: readonly Campaign[], winner: NodeId): Round[] {
-  const rounds: Round[] = [];
-  for (const { at, term, preVote, candidate } of campaigns) {
-    const round = rounds.findLast((each) => each.term === term && each.preVote === preVote);
-    if (round === undefined || round.candidates.includes(candidate))
-      rounds.push({ at, term, preVote, candidates: [candidate] });
-    else round.candidates.push(candidate);
-  }
-  const last = rounds.findLastIndex(({ candidates }) => candidates.includes(winner));
-  return last < 0 ? rounds : rounds.slice(0, last + 1);
 }
 
 /** Returns what happened to the old leader, or null if it is unknown. */
