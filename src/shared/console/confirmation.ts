@@ -51,7 +51,7 @@ export function confirmationOf(command: ConsoleCommand, view: Pick<ClusterView, 
   if (command.type === 'wipe' && targets[0]) return wipeWarning(targets[0]);
   const victims = targets.filter((node) => damages(command, node)).map(({ process }) => process.nodeId);
   if (victims.length === 0 || !damagesMajority(view, victims))
-    return endsProcess(command) ? stopWarning(targets, view) : null;
+    return unsyncedWarning(command, targets) ?? (endsProcess(command) ? stopWarning(targets, view) : null);
   return {
     title: 'Damage a majority of the nodes?',
     description: `This damages the data of ${listed(victims.map((id) => `n${id}`))}, and leaves no majority of intact nodes.`,
@@ -64,6 +64,22 @@ function damages(command: ConsoleCommand, { process, disk }: NodeView): boolean 
   if (command.type === 'fault') return command.fault.effect.kind === 'bitFlip';
   if (command.type !== 'powerCut') return command.type === 'corrupt';
   return process.damage?.isDetected === false || disk.some(({ effect }) => effect.kind === 'lyingSync');
+}
+
+/** One such node is enough: it still votes, and it may have completed the majority of a write. */
+function unsyncedWarning(command: ConsoleCommand, targets: readonly NodeView[]): Warning | null {
+  const unsynced = targets.filter(
+    ({ process: { damage }, disk }) =>
+      (damage?.cause === 'unsynced' && !damage.isDetected) ||
+      disk.some(({ effect }) => effect.kind === 'lyingSync'),
+  );
+  if (command.type !== 'powerCut' || unsynced.length === 0) return null;
+  return {
+    title: 'Cut the power after fsync did not write?',
+    description: `${listed(unsynced.map(({ process }) => `n${process.nodeId}`))} can lose acknowledged entries without noticing.`,
+    details: ['A write can be lost unless a majority of the nodes still has it.'],
+    confirm: 'Cut the power',
+  };
 }
 
 function endsProcess(command: ConsoleCommand): boolean {

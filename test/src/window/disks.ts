@@ -11,6 +11,7 @@ interface StoredEntry {
   term: number;
   /** Includes a checksum, because a cluster that has lost its votes can use a term twice. */
   id: string;
+  isNoop: boolean;
 }
 
 export interface Disk {
@@ -24,7 +25,7 @@ export interface Disk {
 }
 
 function stored({ index, term, data }: { index: number; term: number; data: Uint8Array }): StoredEntry {
-  return { index, term, id: `${index}/${term}/${crc32(data, 0, data.length)}` };
+  return { index, term, isNoop: data.length === 0, id: `${index}/${term}/${crc32(data, 0, data.length)}` };
 }
 
 export async function readDisk(live: MemoryFileSystem | undefined): Promise<Disk> {
@@ -64,7 +65,7 @@ export class CommittedEntries {
         if (holders.length > disks.length / 2) this.#entries.set(entry.id, entry);
       }
     }
-    for (const { index, term, id } of this.#entries.values()) {
+    for (const { index, term, id, isNoop } of this.#entries.values()) {
       const isKept = disks.some(
         (disk) => disk.snapshotIndex >= index || disk.recoverable.get(index)?.id === id,
       );
@@ -72,6 +73,11 @@ export class CommittedEntries {
         const other = written.get(index);
         return other !== undefined && other.id !== id && other.term >= term;
       });
+      // A majority that has silently lost a no-op can repeat its term, and the replacement then has the same bytes.
+      const lacking = disks.filter(
+        (disk) => disk.damage.length === 0 && disk.snapshotIndex < index && !disk.written.has(index),
+      );
+      if (isNoop && lacking.length > disks.length / 2) this.losses.add(`${id} replaced`);
       if (!isKept) this.losses.add(`${id} gone`);
       if (isReplaced) this.losses.add(`${id} replaced`);
     }

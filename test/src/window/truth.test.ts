@@ -98,6 +98,16 @@ test('the window is true after an idle node waits for a lost entry that the lead
   await runPlan({ seed: 810_054, nodes: 3, setup: ['load stop'], steps });
 });
 
+test('a power cut on the only node with a lying fsync asks first', async () => {
+  const steps = [
+    click('powerCut', 1, 1687),
+    click('sync-lies', 1, 4258),
+    click('powerCut', 2, 4461),
+    click('heal'),
+  ];
+  await runPlan({ seed: 8_400_048, nodes: 3, setup: ['load stop'], steps });
+});
+
 test('a plan gives the same transcript each time', async () => {
   const plan = {
     seed: SEED,

@@ -73,14 +73,15 @@ test.each<ConsoleCommand>([CORRUPT, { type: 'fault', target: target(2), fault: n
   },
 );
 
-test('a power cut is confirmed only if fsync lies on a majority', () => {
+test('a power cut is confirmed only if fsync lies on a node', () => {
   const faults = { disk: [namedDiskFault('sync-lies')], links: [] };
   const warning = (...ids: number[]) =>
     confirmationOf(
       { type: 'powerCut', target: null, seed: null },
       viewAfter(...ids.map((id) => statusItem(id, { at: START + 1, faults }))),
     );
-  expect(warning(1)).toBeNull();
+  expect(warning()).toBeNull();
+  expect(warning(1)?.description).toContain('n1 can lose');
   expect(warning(1, 3)?.description).toContain('n1 and n3');
 });
 
