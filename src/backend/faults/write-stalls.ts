@@ -28,6 +28,7 @@ export class WriteStalls {
   #waitingSince = 0;
   #stalledSince: number | null = null;
   #hasFailed = false;
+  /** Whether the cluster has been able to commit. The time before its first leader is not an outage. */
   #hasServed = false;
   /** The longest wait for an acknowledgement in this incident; null before the first. */
   longestMs: number | null = null;
@@ -47,11 +48,10 @@ export class WriteStalls {
     const stallMs = STALL_MS_MIN * (paceOf(view) ?? 1);
     if (view.step !== undefined) this.#endWait(now);
     else if (canCommit(view, this.#hasFailed)) {
+      if (!this.#hasServed || this.#stalledSince !== null || this.#hasFailed) this.#endWait(now);
       this.#hasServed = true;
-      if (this.#stalledSince !== null || this.#hasFailed) this.#endWait(now);
-    } else {
-      // A write that waits for the first election after the launch is no outage.
-      const isWaiting = this.#hasServed && this.#pending > 0 && now - this.#waitingSince >= stallMs;
+    } else if (this.#hasServed) {
+      const isWaiting = this.#pending > 0 && now - this.#waitingSince >= stallMs;
       if (isWaiting || this.#hasFailed) this.#stalledSince ??= this.#waitingSince;
     }
     const gaps = outagesOf({ failovers: view.failovers.filter((gap) => this.#wasAttempted(gap, now)) });

@@ -101,20 +101,19 @@ test('in the past nothing acts on the cluster, and each view says that it is the
   expect(bridge.commands).toMatchObject([{ type: 'kill', target: { nodeId: 2 } }]);
 });
 
-test('a condition picks the marks, and a wrong one says what would be right', async () => {
+test('the marker keys skip the kinds that are switched off', async () => {
   const { press, timeline } = await afterADeath();
-  expect(screen.queryByLabelText('Search the timeline')).toBeNull();
+  expect(screen.queryByLabelText('Markers')).toBeNull();
   fireEvent.click(screen.getByRole('button', { name: 'Pause playback' }));
   await act(settled);
   const position = timeline.getAttribute('aria-valuenow');
-  const field = screen.getByLabelText('Search the timeline');
-  fireEvent.change(field, { target: { value: 'election' } });
-  expect(screen.getByText('0 markers')).toBeDefined();
+  fireEvent.click(screen.getByRole('button', { name: 'Processes', pressed: true }));
   act(() => timeline.focus());
   await press(',');
   expect(timeline.getAttribute('aria-valuenow')).toBe(position);
-  fireEvent.change(field, { target: { value: 'deaths' } });
-  expect(screen.getByText(/Unknown term "deaths"\. Use election/)).toBeDefined();
+  fireEvent.click(screen.getByRole('button', { name: 'Processes', pressed: false }));
+  await press(',');
+  expect(Number(timeline.getAttribute('aria-valuenow'))).toBeLessThan(Number(position));
 });
 
 const broken = {

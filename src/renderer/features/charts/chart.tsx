@@ -1,6 +1,5 @@
 // One chart: its title, its current values and its plot.
-import { memo, type ReactNode, useRef } from 'react';
-import { SaveImageButton } from '../../components/save-image.tsx';
+import type { ReactNode } from 'react';
 import { Plot, type PlotProps } from './plot.tsx';
 
 interface ChartProps extends PlotProps {
@@ -13,25 +12,13 @@ interface ChartProps extends PlotProps {
   empty?: string | null;
 }
 
-const SaveButton = memo(SaveImageButton);
-
 export function Chart({ title, unit, testId, children, empty, ...plot }: ChartProps) {
-  const figure = useRef<HTMLElement>(null);
   const emptyText = plot.data.empty ?? empty;
   return (
-    <figure
-      ref={figure}
-      className="chart"
-      aria-label={title}
-      data-testid={testId}
-      data-wide={plot.series.length > 2}
-    >
+    <figure className="chart" aria-label={title} data-testid={testId}>
       <figcaption>
         <span className="chart-title">{title}</span>
         <span className="truncate text-small text-faint">{unit}</span>
-        <span className="flex flex-none">
-          <SaveButton target={figure} subject={`${title.toLowerCase()} chart`} />
-        </span>
         <span className="chart-values">{children}</span>
       </figcaption>
       {emptyText ? <p className="chart-empty">{emptyText}</p> : <Plot {...plot} />}

@@ -12,14 +12,17 @@ interface LineLabel {
   x: number;
   y: number;
   anchor: 'start' | 'end';
+  /** The dash array of the line sample below the text. */
+  dash?: string | undefined;
 }
 
 /** The width of the labels to the right of a plot. */
 export const LINE_LABELS_PX = 48;
-const HEIGHT_PX = 11;
+const HEIGHT_PX = 14;
 const CHARACTERS_MAX = 7;
+const SEPARATE_LABELS_MAX = 2;
 
-/** Labels the lines at their right ends. Nodes whose lines end together share a label; other labels move apart. */
+/** Labels the lines at their right ends. Of many nodes, those that end together share a label; other labels move apart. */
 export function endLabels(lines: readonly Line[], right: number): LineLabel[] {
   const ends = lines.flatMap((line) => {
     const y =
@@ -29,7 +32,8 @@ export function endLabels(lines: readonly Line[], right: number): LineLabel[] {
   const groups: { line: Line; y: number; names: string[] }[] = [];
   for (const { line, y } of ends.sort((a, b) => b.y - a.y)) {
     const group = groups.find(
-      (other) => line.isNode && other.line.colour === line.colour && other.y - y < HEIGHT_PX,
+      (other) =>
+        ends.length > SEPARATE_LABELS_MAX && other.line.colour === line.colour && other.y - y < HEIGHT_PX,
     );
     if (group === undefined) groups.push({ line, y, names: [line.name] });
     else group.names.push(line.name);
@@ -40,7 +44,14 @@ export function endLabels(lines: readonly Line[], right: number): LineLabel[] {
     below = Math.max(roomAbove, Math.min(y, below - HEIGHT_PX));
     const joined = names.sort().join(', ');
     const text = names.length > 1 && joined.length > CHARACTERS_MAX ? `${names.length} nodes` : joined;
-    return { text, colour: line.colour, x: right + 4, y: below, anchor: 'start' };
+    return {
+      text,
+      colour: line.colour,
+      x: right + 4,
+      y: below,
+      anchor: 'start',
+      dash: names.length === 1 && line.isNode ? line.dash : undefined,
+    };
   });
 }
 

@@ -2,8 +2,9 @@
 // updates cost more than the drawing.
 import { Fragment, type MouseEvent, useState } from 'react';
 import { Curve, getNiceTickValues, Surface } from 'recharts';
+import { PointerLine } from '../../components/pointer-line.tsx';
 import { useSize } from '../../components/use-size.ts';
-import { clockSeconds, clockTime, duration, milliseconds, UNKNOWN } from '../../model/text/format.ts';
+import { clockSeconds, clockTime, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { type ChartRow, withWriteGaps } from './chart-data.ts';
 import {
@@ -15,6 +16,7 @@ import {
 } from './chart-markers.ts';
 import { endLabels, LINE_LABELS_PX, type Line, peakLabels } from './line-labels.ts';
 import type { Series } from './series.ts';
+import { timeLabels } from './time-labels.ts';
 import type { ChartData } from './use-chart-data.ts';
 
 export interface PlotProps {
@@ -39,7 +41,7 @@ const LABEL_ROW_PX = 12;
 /** A lower plot has one row of marker labels instead of two. */
 const TWO_ROWS_MIN_PX = 64;
 /** With less room below the marker labels, the time axis is omitted. */
-const TIME_AXIS_MIN_PX = 50;
+const TIME_AXIS_MIN_PX = 40;
 const BOTTOM_PX = 16;
 /** A line is interrupted where samples are missing for this long, and for a visible part of the span. */
 const HOLE_MS = 30_000;
@@ -116,7 +118,7 @@ export function Plot(props: PlotProps) {
                 </text>
               ),
             )}
-            {hasTimeAxis ? <TimeAxis data={data} left={left} right={right} y={height - 2} /> : null}
+            {hasTimeAxis ? <TimeAxis data={data} xOf={xOf} y={height - 2} /> : null}
           </g>
           {/* A nested viewport clips the lines at the left edge. */}
           <svg
@@ -154,11 +156,9 @@ export function Plot(props: PlotProps) {
           </svg>
           <LineLabels lines={lines} left={left} right={right} bottom={bottom} />
           <MarkerLabels labels={labels} xOf={xOf} top={top} />
-          {pointerX === null ? null : (
-            <path d={`M${pointerX} ${top}V${bottom}`} stroke="var(--line-strong)" />
-          )}
         </Surface>
       ) : null}
+      <PointerLine ownAt={pointerX === null ? null : timeAt(pointerX)} edges={data} xOf={xOf} />
       {pointerX === null ? null : (
         <div
           className="tooltip chart-tooltip"
@@ -171,13 +171,15 @@ export function Plot(props: PlotProps) {
   );
 }
 
-function TimeAxis({ data, left, right, y }: { data: ChartData; left: number; right: number; y: number }) {
+function TimeAxis({ data, xOf, y }: { data: ChartData; xOf: (at: number) => number; y: number }) {
   return (
     <>
-      <text x={left} y={y}>
-        {spanLabel(data.to - data.from)}
-      </text>
-      <text x={right} y={y} textAnchor="end">
+      {timeLabels(data.to - data.from).map(({ ageMs, text }) => (
+        <text key={ageMs} x={xOf(data.to - ageMs)} y={y} textAnchor="middle">
+          {text}
+        </text>
+      ))}
+      <text x={xOf(data.to)} y={y} textAnchor="middle">
         {data.isNow ? 'now' : clockSeconds(data.to)}
       </text>
     </>
@@ -212,11 +214,16 @@ function LineLabels({
   bottom: number;
 }) {
   return [...endLabels(lines, right), ...peakLabels(lines, left, bottom)].map(
-    ({ text, colour, x, y, anchor }, position) => (
+    ({ text, colour, x, y, anchor, dash }, position) => (
       // biome-ignore lint/suspicious/noArrayIndexKey: labels have no state, and their texts can repeat
-      <text key={position} x={x} y={y + 4} textAnchor={anchor} fontWeight={500} fill={colour}>
-        {text}
-      </text>
+      <Fragment key={position}>
+        <text x={x} y={y + 2} textAnchor={anchor} fontWeight={500} fill={colour}>
+          {text}
+        </text>
+        {dash === undefined ? null : (
+          <path d={`M${x} ${y + 4.5}h24`} stroke={colour} strokeDasharray={dash} />
+        )}
+      </Fragment>
     ),
   );
 }
@@ -282,9 +289,4 @@ function markersNear({ markers, from, to }: ChartData, at: number): ChartMarker[
 
 function nearest<T extends { at: number }>(items: readonly T[], at: number): T | undefined {
   return items.toSorted((left, right) => Math.abs(left.at - at) - Math.abs(right.at - at))[0];
-}
-
-function spanLabel(spanMs: number): string {
-  const seconds = Math.round(spanMs / 1000);
-  return seconds % 60 === 0 ? `−${seconds / 60} min` : `−${duration(seconds * 1000)}`;
 }

@@ -17,7 +17,7 @@ export interface Series {
 export const WRITES: Series = {
   key: 'writes',
   name: 'writes',
-  colour: 'var(--good)',
+  colour: 'var(--dim)',
   isFilled: true,
 };
 export const READS: Series = { key: 'reads', name: 'reads', colour: 'var(--dim)', dash: '5 2' };
@@ -27,6 +27,8 @@ export const LATENCY: readonly Series[] = [
   { key: 'p99', name: 'p99', colour: 'var(--text)', dash: '5 2' },
 ];
 
+const NODE_DASHES = ['0', '6 3', '2 2', '8 2 2 2', '12 3', '2 5', '6 2 2 2 2 2'];
+
 /** Returns one line for each node that has a value in `rows`. */
 export function nodeSeries({ rows, down }: ChartData, metric: NodeSeries): Series[] {
   const colour = metric === 'lag' ? 'var(--follower)' : 'var(--dim)';
@@ -35,6 +37,6 @@ export function nodeSeries({ rows, down }: ChartData, metric: NodeSeries): Serie
     name: briefName(nodeId),
     colour: down.includes(nodeId) ? 'var(--dead)' : colour,
     isNode: true,
-    isFilled: metric === 'lag',
+    dash: NODE_DASHES[(nodeId - 1) % NODE_DASHES.length] ?? '0',
   }));
 }

@@ -70,8 +70,8 @@ export function paintStrips(brush: Brush, scene: Scene): void {
   }
   const taken = scene.gaps.flatMap((gap) => paintGap(brush, scene, gap) ?? []);
   brush.fillStyle = scene.colour('--bad');
-  for (const { x, facts } of scene.marks)
-    if (facts.kind === 'finding') brush.fillRect(Math.round(x) - 1, 0, 2, places.rowsEnd + 4);
+  for (const { x, mark } of scene.marks)
+    if (mark.kind === 'finding') brush.fillRect(Math.round(x) - 1, 0, 2, places.rowsEnd + 4);
   if (!isCompact) paintMarks(brush, scene, taken);
 }
 
@@ -85,10 +85,14 @@ function paintCut(
   if (cut.to < edges.from || cut.from > edges.to) return null;
   const left = xOf(Math.max(cut.from, edges.from), edges, places.width);
   const width = Math.max(1, xOf(Math.min(cut.to, end, edges.to), edges, places.width) - left);
-  const { pitch } = places;
+  paintHatch(brush, { left, top, width, height: places.pitch }, colour);
+  return { left, right: left + width };
+}
+
+function paintHatch(brush: Brush, { left, top, width, height }: Box, colour: Scene['colour']): void {
   brush.save();
   brush.beginPath();
-  brush.rect(left, top, width, pitch - 1);
+  brush.rect(left, top, width, height - 1);
   brush.clip();
   brush.globalAlpha = 0.6;
   brush.fillStyle = colour('--surface');
@@ -98,12 +102,27 @@ function paintCut(
   brush.lineWidth = 1;
   brush.beginPath();
   for (let x = left - (left % HATCH_PX) - 2 * HATCH_PX; x < left + width; x += HATCH_PX) {
-    brush.moveTo(x, top + pitch);
-    brush.lineTo(x + pitch, top);
+    brush.moveTo(x, top + height);
+    brush.lineTo(x + height, top);
   }
   brush.stroke();
   brush.restore();
-  return { left, right: left + width };
+}
+
+export type Swatch = OutlineSpan['role'] | 'cut' | 'outage';
+
+/** Fills `box` with the color and texture of `swatch`, in the strips and in their legend. */
+export function paintSwatch(brush: Brush, swatch: Swatch, box: Box, colour: Scene['colour']): void {
+  if (swatch === 'cut') paintHatch(brush, box, colour);
+  else if (swatch === 'outage') {
+    brush.fillStyle = colour('--bad');
+    brush.globalAlpha = 0.16;
+    brush.fillRect(box.left, box.top, box.width, box.height);
+    brush.globalAlpha = 1;
+  } else {
+    brush.fillStyle = colour(`--${ROLE_COLOURS[swatch]}`);
+    paintRole(brush, swatch, box);
+  }
 }
 
 /** Returns the bars of the terms in which the node was the leader. */
@@ -132,9 +151,13 @@ function paintNode(
     // What took a moment is seen all the same, but for the moment before a node's first start.
     const widthMin = span.role === 'follower' || position === 0 ? 0 : 1.5;
     const width = Math.max(right - left, widthMin);
-    brush.fillStyle = scene.colour(`--${ROLE_COLOURS[span.role]}`);
     const inset = span.role === 'leader' ? 0 : Math.max(0, Math.round((height - places.pitch * 0.75) / 2));
-    paintRole(brush, span, { left, top: top + inset, width, height: height - 2 * inset });
+    paintSwatch(
+      brush,
+      span.role,
+      { left, top: top + inset, width, height: height - 2 * inset },
+      scene.colour,
+    );
     if (span.role === 'leader') terms.push({ term: span.term, left, top, width, height });
   }
   return terms;
@@ -147,7 +170,7 @@ interface Box {
   height: number;
 }
 
-function paintRole(brush: Brush, { role }: OutlineSpan, { left, top, width, height }: Box): void {
+function paintRole(brush: Brush, role: OutlineSpan['role'], { left, top, width, height }: Box): void {
   const middle = top + height / 2;
   const dashes = (dash: number, gap: number, from: number, thick: number) => {
     // The pattern stands on the canvas, so that it does not crawl while its strip grows.
@@ -195,10 +218,7 @@ function paintGap(brush: Brush, scene: Scene, { from, to }: Outage): Room | null
   if (from > edges.to || (to ?? end) < edges.from) return null;
   const left = xOf(Math.max(from, edges.from), edges, places.width);
   const width = Math.max(2, xOf(Math.min(to ?? end, edges.to), edges, places.width) - left);
-  brush.fillStyle = colour('--bad');
-  brush.globalAlpha = 0.16;
-  brush.fillRect(left, 0, width, places.rowsEnd);
-  brush.globalAlpha = 1;
+  paintSwatch(brush, 'outage', { left, top: 0, width, height: places.rowsEnd }, colour);
   if (places.rowsEnd === places.height) return null;
   brush.fillRect(left, places.rowsEnd - 1, width, 2);
   const words = `unavailable for ${milliseconds((to ?? end) - from)}`;
@@ -217,14 +237,13 @@ function paintMarks(brush: Brush, { places, marks, colour }: Scene, written: rea
   const taken = [...written, ...marks.map(({ x }) => ({ left: x - 4, right: x + 4 }))];
   const isFree = (left: number, right: number) =>
     right < places.width - 2 && taken.every((other) => other.right <= left || right <= other.left);
-  const byRank = [...marks].sort((a, b) => markStyle(a.facts.mark).rank - markStyle(b.facts.mark).rank);
-  for (const { x, facts } of byRank.toReversed())
-    paintGlyph(brush, markStyle(facts.mark), { x, middle, colour });
+  const byRank = [...marks].sort((a, b) => markStyle(a.mark).rank - markStyle(b.mark).rank);
+  for (const { x, mark } of byRank.toReversed()) paintGlyph(brush, markStyle(mark), { x, middle, colour });
   brush.fillStyle = colour('--dim');
   // Beyond this there is no room for words anyway.
   if (marks.length > 120) return;
-  for (const { x, facts } of byRank) {
-    const words = markWords(facts.mark);
+  for (const { x, mark } of byRank) {
+    const words = markWords(mark);
     const [left, right] = [x + 6, x + 10 + brush.measureText(words).width];
     if (!isFree(left, right)) continue;
     taken.push({ left, right });
@@ -270,7 +289,7 @@ function paintGlyph(
   brush.fill();
 }
 
-const TICK_PX = 96;
+const TICK_PX = 72;
 
 function paintAxis(brush: Brush, { places, edges, colour }: Scene): void {
   const origin = clockOrigin();

@@ -1,8 +1,7 @@
 // Where everything stands on the strips: moments across, nodes down. Pixels.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import type { MarkFacts } from '../../../analysis/timeline/filter.ts';
-import type { Outline, OutlineSpan } from '../../../analysis/timeline/outline.ts';
+import type { Outline, OutlineMark, OutlineSpan } from '../../../analysis/timeline/outline.ts';
 import type { Edges } from '../../model/playback/time-range.ts';
 import { markStyle } from './mark-text.ts';
 
@@ -83,22 +82,21 @@ export function nodesWithin<Spans extends readonly OutlineSpan[]>(
 
 export interface PlacedMark {
   x: number;
-  facts: MarkFacts;
+  mark: OutlineMark;
 }
 
 const MARKS_APART_PX = 5;
 
 /** Of marks that would lie on each other the most telling one, from left to right. */
-export function placeMarks(marks: readonly MarkFacts[], edges: Edges, width: number): PlacedMark[] {
+export function placeMarks(marks: readonly OutlineMark[], edges: Edges, width: number): PlacedMark[] {
   const placed: PlacedMark[] = [];
-  for (const facts of marks) {
-    const { at } = facts.mark;
+  for (const mark of marks) {
+    const { at } = mark;
     if (at < edges.from || at > edges.to) continue;
     const x = xOf(at, edges, width);
     const last = placed.at(-1);
-    if (last === undefined || x - last.x >= MARKS_APART_PX) placed.push({ x, facts });
-    else if (markStyle(facts.mark).rank < markStyle(last.facts.mark).rank)
-      placed[placed.length - 1] = { x, facts };
+    if (last === undefined || x - last.x >= MARKS_APART_PX) placed.push({ x, mark });
+    else if (markStyle(mark).rank < markStyle(last.mark).rank) placed[placed.length - 1] = { x, mark };
   }
   return placed;
 }

@@ -1,7 +1,8 @@
 // The strips under the window, and the pointer on them: drag to go back, turn the wheel to see less or more, drag the
 // axis to move it.
 import { type PointerEvent, useMemo, useRef, useState } from 'react';
-import type { MarkFacts } from '../../../analysis/timeline/filter.ts';
+import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
+import { PointerLine } from '../../components/pointer-line.tsx';
 import { useCanvas } from '../../components/use-canvas.ts';
 import { useSize } from '../../components/use-size.ts';
 import { useWheel } from '../../components/use-wheel.ts';
@@ -27,7 +28,7 @@ import {
 } from './strip-places.ts';
 import { useEnd } from './use-end.ts';
 
-export function Strips({ marks, isCompact }: { marks: readonly MarkFacts[]; isCompact: boolean }) {
+export function Strips({ marks, isCompact }: { marks: readonly OutlineMark[]; isCompact: boolean }) {
   const { tape } = usePanel();
   const outline = useTape((state) => state.outline);
   const range = useTape((state) => state.range);
@@ -73,6 +74,7 @@ export function Strips({ marks, isCompact }: { marks: readonly MarkFacts[]; isCo
     >
       <canvas ref={canvas} style={{ width: places.width, height: places.height }} />
       {places.width > 0 && !isCompact ? <Cursor edges={edges} now={end} places={places} /> : null}
+      <PointerLine ownAt={pointer.at} edges={edges} xOf={(at) => xOf(at, edges, places.width)} />
       {pointer.mark === null ? null : <MarkTip {...pointer.mark} width={places.width} />}
     </div>
   );
@@ -93,14 +95,14 @@ function Cursor({ edges, now, places }: { edges: Edges; now: number; places: Pla
   );
 }
 
-function MarkTip({ x, facts, width }: PlacedMark & { width: number }) {
+function MarkTip({ x, mark, width }: PlacedMark & { width: number }) {
   return (
     <div
       className="tooltip strips-tip"
       aria-hidden="true"
       style={x > width / 2 ? { right: width - x + 6 } : { left: x + 6 }}
     >
-      <span className="text-faint">{clockTime(facts.mark.at)}</span> {markWords(facts.mark)}
+      <span className="text-faint">{clockTime(mark.at)}</span> {markWords(mark)}
     </div>
   );
 }
@@ -119,6 +121,7 @@ function usePointer(
 ) {
   const drag = useRef<Drag | null>(null);
   const [mark, setMark] = useState<PlacedMark | null>(null);
+  const [pointerX, setPointerX] = useState<number | null>(null);
   const [on, setOn] = useState<'strips' | 'axis'>('strips');
   const momentAt = (x: number) => edges.from + shareAt(x, places.width) * (edges.to - edges.from);
   const scrub = (x: number) => {
@@ -139,11 +142,12 @@ function usePointer(
       setMark(null);
       const hit = y > places.rowsEnd ? nearestMark(placed, x) : null;
       if (hit === null) scrub(x);
-      else void tape.goTo(hit.facts.mark.at);
+      else void tape.goTo(hit.mark.at);
     },
     onPointerMove: (event: PointerEvent<HTMLElement>) => {
       const { x, y } = positionIn(event.currentTarget, event);
       const { current } = drag;
+      setPointerX(current === null ? x : null);
       if (current === null) {
         if (y <= places.marksEnd) tape.expect(momentAt(x));
         setOn(y > places.marksEnd ? 'axis' : 'strips');
@@ -158,9 +162,12 @@ function usePointer(
     onPointerUp: () => {
       drag.current = null;
     },
-    onPointerLeave: () => setMark(null),
+    onPointerLeave: () => {
+      setMark(null);
+      setPointerX(null);
+    },
   };
-  return { handlers, mark, on };
+  return { handlers, mark, on, at: pointerX === null ? null : momentAt(pointerX) };
 }
 
 /** In the element's own pixels, which are larger in presenter mode. */

@@ -1,18 +1,19 @@
-// The playback controls of the timeline, and its search field.
-import { ChevronLeft, ChevronRight, History, Pause, Play, RotateCcw, ZoomIn, ZoomOut } from 'lucide-react';
-import { useId } from 'react';
+// The playback controls of the timeline, and the switches for its markers.
+import { ChevronLeft, ChevronRight, History, Pause, Play, ZoomIn, ZoomOut } from 'lucide-react';
+import { MARK_KINDS } from '../../../analysis/timeline/outline.ts';
 import { Button, IconButton } from '../../components/button.tsx';
-import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
 import { Hint } from '../../components/hint.tsx';
+import { KindSwitches } from '../../components/kind-switches.tsx';
 import { MenuButton } from '../../components/menu.tsx';
 import { usePast } from '../../components/use-past.ts';
 import { edgesOf, zoomed } from '../../model/playback/time-range.ts';
-import { milliseconds } from '../../model/text/format.ts';
 import { useCluster, usePanel, useTape } from '../../store/panel-context.tsx';
 import { SPEEDS } from '../../store/tape-cursor.ts';
-import { focusTimeline } from './focus-timeline.ts';
 import { togglePlay } from './timeline-keys.ts';
 import type { Marks } from './use-marks.ts';
+
+/** A safety violation cannot be hidden. */
+const SWITCHED_KINDS = MARK_KINDS.filter((kind) => kind !== 'finding');
 
 /** The left end of the timeline. It stays mounted when the user leaves live, so that its button keeps the focus. */
 export function PlaybackState({ isCompact }: { isCompact: boolean }) {
@@ -38,7 +39,6 @@ export function PlaybackState({ isCompact }: { isCompact: boolean }) {
         icon={state === 'Paused' ? <Play size={14} /> : <Pause size={14} />}
         onClick={() => togglePlay(tape)}
       />
-      {isCompact ? <ReplayFailover isCompact /> : null}
       {isCompact ? <Failure className="tooltip absolute bottom-full left-0 w-max" /> : null}
     </div>
   );
@@ -73,9 +73,10 @@ export function TimelineHead({ marks }: { marks: Marks }) {
         <IconButton name="Zoom in on the timeline" icon={<ZoomIn size={14} />} onClick={() => zoom(0.5)} />
         <IconButton name="Zoom out of the timeline" icon={<ZoomOut size={14} />} onClick={() => zoom(2)} />
       </div>
-      <ReplayFailover isCompact={false} />
       <Failure className="truncate" />
-      <Filter marks={marks} />
+      <fieldset aria-label="Markers" className="ml-auto flex max-w-full shrink-0 flex-wrap gap-1 text-small">
+        <KindSwitches kinds={SWITCHED_KINDS} hidden={marks.hidden} onChange={marks.setHidden} />
+      </fieldset>
     </div>
   );
 }
@@ -124,75 +125,5 @@ function Speed() {
         {speed} ×
       </Button>
     </MenuButton>
-  );
-}
-
-/** Replays the last failover in slow motion. */
-function ReplayFailover({ isCompact }: { isCompact: boolean }) {
-  const { tape } = usePanel();
-  const gap = useTape(({ outline, at }) => {
-    const over = outline?.gaps.filter(({ to }) => to !== null) ?? [];
-    return over.findLast(({ from }) => at === null || from <= at + 1000) ?? over[0];
-  });
-  if (gap === undefined || gap.to === null) return null;
-  const unavailable = milliseconds(gap.to - gap.from);
-  const hint = `Replay the failover in slow motion. Writes were unavailable for ${unavailable}.`;
-  const replay = () => {
-    void tape.replayFailover(gap);
-    focusTimeline();
-  };
-  if (isCompact) {
-    return (
-      <IconButton
-        size="normal"
-        kind="plain"
-        name="Replay the last failover"
-        hint={hint}
-        icon={<RotateCcw size={14} />}
-        onClick={replay}
-      />
-    );
-  }
-  return (
-    <Hint text={hint}>
-      <Button size="small" onClick={replay}>
-        <RotateCcw size={13} /> Replay the failover
-        <span className="text-faint">{unavailable}</span>
-      </Button>
-    </Hint>
-  );
-}
-
-function Filter({ marks }: { marks: Marks }) {
-  const { condition, mistake, fitting } = marks;
-  const wordsId = useId();
-  return (
-    <div className="group relative flex min-w-0 flex-1 items-center justify-end gap-2">
-      <span
-        id={wordsId}
-        role="status"
-        className={
-          mistake === null
-            ? 'shrink-0 text-small text-faint'
-            : 'tooltip absolute right-0 bottom-full mb-1 hidden w-max text-bad group-focus-within:block'
-        }
-      >
-        {mistake ??
-          (condition === '' ? '' : `${fitting.length} ${fitting.length === 1 ? 'marker' : 'markers'}`)}
-      </span>
-      <input
-        className="field timeline-filter"
-        aria-label="Search the timeline"
-        maxLength={1000}
-        aria-describedby={wordsId}
-        aria-invalid={mistake !== null}
-        placeholder="Search the timeline"
-        title="Example: term > 4 and role = leader. Kinds: election, process, fault, log, members, you, finding. Fields: term, node, role. Operators: and, or, not."
-        spellCheck={false}
-        value={condition}
-        onChange={(event) => marks.setCondition(event.target.value)}
-        {...emptiedByEscape(condition, marks.setCondition)}
-      />
-    </div>
   );
 }

@@ -3,8 +3,8 @@ import type { KeyboardEvent } from 'react';
 import { shortcutKey } from '../../components/keyboard.ts';
 import { usePast } from '../../components/use-past.ts';
 import { usePanel, useTape } from '../../store/panel-context.tsx';
-import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
 import { TIMELINE_ID } from './focus-timeline.ts';
+import { Legend } from './legend.tsx';
 import { Strips } from './strips.tsx';
 import { PlaybackState, TimelineHead } from './timeline-head.tsx';
 import { onTimelineKey } from './timeline-keys.ts';
@@ -13,11 +13,9 @@ import { useMarks } from './use-marks.ts';
 export function Timeline({ aside }: { aside?: React.ReactNode }) {
   const { tape } = usePanel();
   const marks = useMarks();
-  const isLive = useTape(({ at, range }) => at === null && range.to === null);
-  const isCompact = isLive && marks.condition === '';
+  const isCompact = useTape(({ at, range }) => at === null && range.to === null);
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
-    const isWriting = event.target instanceof HTMLInputElement;
-    if (isWriting || event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
     const isSlider = event.target instanceof Element && event.target.getAttribute('role') === 'slider';
     const pressed = { key: shortcutKey(event), shiftKey: event.shiftKey };
     if (onTimelineKey(pressed, { tape, isSlider, fits: marks.fits })) event.preventDefault();
@@ -30,11 +28,9 @@ export function Timeline({ aside }: { aside?: React.ReactNode }) {
         <Slider>
           <Strips marks={marks.fitting} isCompact={isCompact} />
         </Slider>
-        <div className="timeline-aside">
-          {aside}
-          <RecordingsMenu />
-        </div>
+        <div className="timeline-aside">{aside}</div>
       </div>
+      <Legend />
     </section>
   );
 }

@@ -1,32 +1,22 @@
-// The marks that fit the condition in the timeline's filter.
+// The markers of the timeline whose kinds are switched on.
 import { useMemo, useState } from 'react';
-import { type MarkFacts, markFacts, parseCondition } from '../../../analysis/timeline/filter.ts';
-import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
+import type { MarkKind, OutlineMark } from '../../../analysis/timeline/outline.ts';
 import { useTape } from '../../store/panel-context.tsx';
 
 export interface Marks {
-  condition: string;
-  setCondition: (condition: string) => void;
-  /** What is wrong with the condition, and what would be right; then all marks are shown. */
-  mistake: string | null;
+  hidden: readonly MarkKind[];
+  setHidden: (kinds: readonly MarkKind[]) => void;
   /** In order of time. */
-  fitting: readonly MarkFacts[];
+  fitting: readonly OutlineMark[];
   fits: (mark: OutlineMark) => boolean;
 }
 
 export function useMarks(): Marks {
-  const outline = useTape((state) => state.outline);
-  const names = useTape(({ recording }) => recording?.names);
-  const [condition, setCondition] = useState('');
-  const facts = useMemo(() => (outline === null ? [] : markFacts(outline)), [outline]);
+  const marks = useTape(({ outline }) => outline?.marks);
+  const [hidden, setHidden] = useState<readonly MarkKind[]>([]);
   return useMemo(() => {
-    const all = { condition, setCondition, mistake: null, fitting: facts, fits: () => true };
-    try {
-      const fitting = facts.filter(parseCondition(condition, names));
-      const marks = new Set(fitting.map(({ mark }) => mark));
-      return { ...all, fitting, fits: (mark) => marks.has(mark) };
-    } catch (error) {
-      return { ...all, mistake: error instanceof Error ? error.message : String(error) };
-    }
-  }, [facts, condition, names]);
+    const fits = ({ kind }: OutlineMark): boolean => !hidden.includes(kind);
+    const fitting = (marks ?? []).filter(fits).sort((left, right) => left.at - right.at);
+    return { hidden, setHidden, fitting, fits };
+  }, [marks, hidden]);
 }

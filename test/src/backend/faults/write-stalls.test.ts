@@ -94,3 +94,12 @@ it('adds a second outage to the total', () => {
   stalls.update(view, 3000);
   expect(stalls.measure(view, 0)).toEqual({ kind: 'gap', count: 2, totalMs: 2500, isBound: true });
 });
+
+it('reports no outage for a write that fails before the first leader', () => {
+  const stalls = new WriteStalls();
+  stalls.take('sent', 0);
+  stalls.take('failed', 3000);
+  stalls.update({ nodes: healthy.nodes.map((node) => ({ ...node, status: null })), failovers: [] }, 3000);
+  stalls.update(healthy, 4000);
+  expect(stalls.outages).toEqual([]);
+});

@@ -24,6 +24,7 @@ import {
   incidentRows,
 } from '../../../../../src/renderer/features/charts/incident-rows.ts';
 import { endLabels, type Line, peakLabels } from '../../../../../src/renderer/features/charts/line-labels.ts';
+import { timeLabels } from '../../../../../src/renderer/features/charts/time-labels.ts';
 import {
   restingSamples,
   type ShownSamples,
@@ -245,4 +246,12 @@ test('nodes whose lines end together share a label, and a past peak gets its own
     { text: 'n3', y: 40 },
   ]);
   expect(peakLabels(lines, 0, 100)).toMatchObject([{ text: 'n2', y: 20 }]);
+});
+
+test.each([
+  [4000, ['−3 s', '−2 s', '−1 s']],
+  [32_000, ['−30 s', '−20 s', '−10 s']],
+  [1_000_000, ['−15 min', '−10 min', '−5 min']],
+])('a time axis of %i ms has round labels', (spanMs, texts) => {
+  expect(timeLabels(spanMs).map(({ text }) => text)).toEqual(texts);
 });
