@@ -1,9 +1,8 @@
-// Renders one row of the event log: the time, a colored dot, the sentence and "Why?".
+// Renders one row of the event log: the time, the sentence and "Why?".
 import { ChevronRight } from 'lucide-react';
-import { Moment } from '../../components/moment.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { withoutFileOffsets } from '../../model/text/events.ts';
-import { clockSeconds, count } from '../../model/text/format.ts';
+import { clockSeconds, clockTime, count } from '../../model/text/format.ts';
 import { explainEvent } from '../../model/why/event-explanation.ts';
 import type { Question } from '../../model/why/explanation.ts';
 import { usePanel } from '../../store/panel-context.tsx';
@@ -19,8 +18,7 @@ export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () 
     details.push('Repeated events are omitted');
   return (
     <li className="feed-row" title={headline.text}>
-      <Moment at={timeOf(episode)} format={clockSeconds} />
-      <span className="feed-dot" data-tone={headline.tone} />
+      <Time at={timeOf(episode)} />
       <button type="button" aria-expanded={isOpen} className="min-w-0 text-left" onClick={onToggle}>
         {summary.slice(0, lastWordAt + 1)}
         <span className="whitespace-nowrap">
@@ -29,7 +27,7 @@ export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () 
         </span>
       </button>
       <WhyButton asked={{ episode, item: null }} />
-      {details.length === 0 ? null : <p className="feed-details">{details.join('. ')}.</p>}
+      {details.length === 0 || (episode.after !== null && !isOpen) ? null : <p className="feed-details">{details.join('. ')}.</p>}
     </li>
   );
 }
@@ -41,8 +39,7 @@ export function EventLine({ row }: { row: EventRow }) {
     name === null || (item.source === 'userAction' && sentence.text.split(/[\s:,'’]/).includes(name));
   return (
     <li className="feed-row" data-nested={isNested} title={sentence.text}>
-      <Moment at={item.at} format={clockSeconds} />
-      <span className="feed-dot" data-tone={sentence.tone} />
+      <Time at={item.at} />
       <span className="min-w-0">
         {isNamed ? null : <span className="font-semibold">{name}: </span>}
         {withoutFileOffsets(sentence.text)}
@@ -60,8 +57,7 @@ export function ViolationLine({ row }: { row: ViolationRow }) {
   const { at, text, finding } = row;
   return (
     <li className="feed-row">
-      <Moment at={at} format={clockSeconds} />
-      <span className="feed-dot" data-tone="bad" />
+      <Time at={at} />
       {finding === null ? (
         <span className="min-w-0 font-semibold text-bad">{text}</span>
       ) : (
@@ -77,6 +73,10 @@ export function ViolationLine({ row }: { row: ViolationRow }) {
   );
 }
 
+function Time({ at }: { at: number }) {
+  return <time className="text-dim tabular-nums" title={clockTime(at)}>{clockSeconds(at)}</time>;
+}
+
 function WhyButton({ asked }: { asked: Question }) {
   const { ui } = usePanel();
   const item = asked.item ?? asked.episode.items.at(-1);
@@ -84,7 +84,7 @@ function WhyButton({ asked }: { asked: Question }) {
   return (
     <button
       type="button"
-      className="rounded-sm text-accent hover:underline"
+      className="feed-why rounded-sm text-accent hover:underline"
       onClick={() => ui.setState({ why: asked })}
     >
       Why?

@@ -17,6 +17,10 @@ import { availabilityFigure, type Figure, lossFigure } from './verdict-text.ts';
 export interface StripContent extends Result {
   /** `good`: the cluster has recovered from an incident. */
   tone: 'plain' | 'good' | 'warn' | 'bad' | 'loss';
+  /** The fault and its outcome. */
+  sentence: string;
+  /** The text for a screen reader. Null if there is no result, or while it is being measured. */
+  announcement: string | null;
   figures: readonly Figure[];
   /** Why writes are unavailable, or which entries were lost. */
   warning: string | null;
@@ -38,12 +42,17 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
   const figures = [
     availability && availabilityFigure(availability, isSimulated, now),
     lossFigure(check, loss),
-  ];
+  ].flatMap((figure) => figure ?? []);
+  const sentence = loss === null ? sentenceOf(result, view) : lossHeadline(loss);
+  const isMeasured = availability !== undefined && availability.kind !== 'unavailable' && check?.kind !== 'pending';
+  const isDecided = loss !== null || phase === 'blocked' || (phase === 'working' && (isMeasured || result.kind === 'partition'));
   const content: StripContent = {
     ...result,
     tone: phase === 'blocked' ? 'bad' : toneOf(result, view),
     story: needsRepair ? [...result.story, LAST_RESORTS] : result.story,
-    figures: figures.flatMap((figure) => figure ?? []),
+    sentence,
+    announcement: isDecided ? [sentence, ...figures.map(({ label, value }) => `${label}: ${value}`)].join('. ') : null,
+    figures,
     warning: phase === 'blocked' ? `Writes are unavailable: ${describeObstacle(view)?.reason}.` : null,
     remedies: remediesOf(result, view),
     onDisk: diskPlaceOf(result, view),
@@ -56,10 +65,25 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
     ...content,
     key: undefined,
     tone: 'loss',
-    headline: lossHeadline(loss),
+    headline: sentence,
     story: [context, ...content.story],
     warning: content.warning ?? (loss.finding && capitalized(loss.finding)),
   };
+}
+
+/** A longer list of faults leaves no room for the outcome in the smallest window. */
+const HEADLINE_CHARS_MAX = 50;
+
+function sentenceOf({ kind, headline }: Result, view: ClusterView): string {
+  if (kind !== 'fault' || view.faultResult === undefined) return headline;
+  const { faults, observations, needsWrites, endedAt } = view.faultResult;
+  const cause = headline.length > HEADLINE_CHARS_MAX && faults.length > 1 ? `${count(faults.length)} faults injected` : headline;
+  if (assess(view).phase === 'blocked') return `${cause}; writes are unavailable`;
+  const elected = observations.findLast((each) => each.kind === 'leaderElected');
+  if (elected !== undefined && (endedAt !== null || elected.nodeId === assess(view).leader?.process.nodeId))
+    return `${cause}; ${nodeName(elected.nodeId)} was elected`;
+  if (endedAt !== null) return `${cause}; the fault has ended`;
+  return needsWrites ? `${cause}; no effect until a client writes` : cause;
 }
 
 function diskPlaceOf({ kind }: Result, { faultResult, nodes }: ClusterView): StripContent['onDisk'] {

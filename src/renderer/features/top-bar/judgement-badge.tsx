@@ -71,7 +71,7 @@ function Lamp({
 }) {
   const hasNodes = useView(({ nodes }) => nodes.length > 0);
   return (
-    <output
+    <div
       className="whitespace-nowrap"
       title={hasNodes && !isUndecided ? `${what}. ${NODES_AGREE}` : what}
       data-testid="promises"
@@ -86,7 +86,7 @@ function Lamp({
       >
         {isGood ? <ShieldCheck size={13} /> : <Shield size={13} />} {value}
       </span>
-    </output>
+    </div>
   );
 }
 

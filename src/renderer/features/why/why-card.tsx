@@ -1,14 +1,11 @@
 // Answers one question in the inspector: what happened, with its figures, what would have come of something else, what
 // clients saw, and the rules behind it.
 
-import { ArrowLeft, RotateCcw } from 'lucide-react';
 import { type ReactNode, useRef } from 'react';
 import { useShallow } from 'zustand/react/shallow';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
-import { winsIn } from '../../../analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { killLeaderCount } from '../../../shared/failover-experiment.ts';
-import { Button, IconButton } from '../../components/button.tsx';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
 import { describeObstacle } from '../../model/text/obstacle.ts';
@@ -18,30 +15,13 @@ import { useCluster, useIsSimulated, usePanel, useTape, useView } from '../../st
 import { WhySteps } from './why-steps.tsx';
 
 export function WhyCard({ asked }: { asked: Question }) {
-  const { ui, tape } = usePanel();
   const { episode, explanation } = useAnswer(asked);
-  const tapeFrom = useTape(({ recording, outline }) => (recording?.all ?? outline)?.from ?? 0);
   if (explanation === null) return null;
   const { question, answer, steps, otherwise, clients } = explanation;
-  // What the old leader did when it came back may be long after an election.
-  const to =
-    (asked.item === null && episode.kind === 'election'
-      ? (winsIn(episode).at(-1)?.at ?? episode.to)
-      : null) ??
-    steps.at(-1)?.at ??
-    episode.from;
   return (
     <article aria-label={question} data-testid="why" className="selectable flex flex-col gap-4 px-4 py-3">
       <header>
-        <div className="flex items-start gap-1">
-          <IconButton
-            name="Back"
-            className="-ml-1.5"
-            icon={<ArrowLeft size={14} />}
-            onClick={() => ui.setState({ why: null })}
-          />
-          <h2 className="min-w-0 flex-1 pt-0.5 text-title font-semibold break-words">{question}</h2>
-        </div>
+<h2 className="text-title font-semibold break-words">{question}</h2>
         {answer === null ? null : <p className="mt-1 text-dim">{answer}</p>}
       </header>
       <Part title="What happened">
@@ -49,15 +29,6 @@ export function WhyCard({ asked }: { asked: Question }) {
       </Part>
       {otherwise === null ? null : <Part title={otherwise.title}>{otherwise.text}</Part>}
       {clients === null ? null : <Part title="Effect on clients">{clients}</Part>}
-      {to < tapeFrom ? (
-        <p className="text-dim">This happened before the start of the timeline and cannot be replayed.</p>
-      ) : (
-        <div>
-          <Button onClick={() => void tape.replaySlowly({ from: steps[0]?.at ?? episode.from, to })}>
-            <RotateCcw size={13} aria-hidden="true" /> Replay slowly
-          </Button>
-        </div>
-      )}
       {asked.item === null || episode.kind === 'other' ? null : <Whole episode={episode} />}
     </article>
   );

@@ -1,4 +1,4 @@
-// What happened, step by step: each leads to its moment, and to the rules that were at work.
+// What happened, step by step, with the time of each step and the rules that were at work.
 import { useState } from 'react';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { spanWords } from '../../model/text/episodes.ts';
@@ -42,7 +42,7 @@ interface WhyStepProps {
 }
 
 function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
-  const { tape, ui } = usePanel();
+  const { ui } = usePanel();
   const [open, setOpen] = useState(isOnly ? (rules.at(-1) ?? null) : null);
   const { at, nodeId, text, about } = step;
   // A remark of the panel names its node itself.
@@ -80,17 +80,7 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
             {ruleLabel(rule)}
           </button>
         ))}
-        <button
-          type="button"
-          title="Go to this time"
-          className="text-small text-faint hover:text-accent"
-          onClick={() => {
-            tape.pause();
-            void tape.goTo(at);
-          }}
-        >
-          {time}
-        </button>
+<span className="text-small text-faint">{time}</span>
         {isToCome ? <span className="text-small italic">not reached yet</span> : null}
       </span>
       {open === null ? null : <RuleCard rule={open} />}

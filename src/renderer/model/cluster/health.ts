@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { assess } from '../../../analysis/model/assessment.ts';
-import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
+import { type ClusterView, type NodeView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import { membersOf } from '../../../analysis/model/membership.ts';
 import { alarmSentence } from '../text/alarms.ts';
 import { nodeName } from '../text/appearance.ts';
@@ -36,6 +36,7 @@ export function healthOf(view: ClusterView, recorded: readonly LastingFault[] = 
     ...describeProblems(view),
   ];
   if (faults.length > 0) return { level: 'warn', words: summaryOf(faults) };
+  if (outagesOf(view).at(-1)?.to === null) return { level: 'warn', words: 'Waiting for a write to succeed' };
   const isJoint = membersOf(view).votersOutgoing.length > 0;
   return { level: 'good', words: isJoint ? 'Healthy: membership changing' : 'Healthy' };
 }

@@ -23,6 +23,9 @@ const RULES_OF_ENDS: Partial<Record<LeaderEnd['how'], string>> = {
   deposed: 'E1',
 };
 
+/** Only the first step with such a delay includes this sentence. */
+const UNEXPLAINED = ' The cause of the delay is unknown.';
+
 export function electionSteps(episode: Episode, facts: ElectionFacts): readonly Step[] {
   const { before, after, cause } = episode;
   const { end, campaigns } = facts;
@@ -65,7 +68,9 @@ export function electionSteps(episode: Episode, facts: ElectionFacts): readonly 
     const text = `${nodeName(leaderId)}${had} ${isSecond ? 'also ' : ''}became the leader of term ${after?.term}.`;
     steps.push({ at, nodeId: null, text, rules: ['E4'] });
   }
-  return steps.sort((one, other) => one.at - other.at);
+  steps.sort((one, other) => one.at - other.at);
+  const first = steps.find(({ text }) => text.includes(UNEXPLAINED));
+  return steps.map((step) => (step === first ? step : { ...step, text: step.text.replace(UNEXPLAINED, '') }));
 }
 
 function transferSteps({ items }: Episode): Step[] {
@@ -173,8 +178,8 @@ function slowWords({ at, answers, isForeign }: Campaign): string {
   ];
   // Other programs may record an answer only when it is back.
   if (isForeign) return ` The response from ${whom} was recorded ${later} later.`;
-  const cause = last.delayMs > 0 ? 'The link had an injected delay.' : 'The cause of the delay is unknown.';
-  return ` The request was processed by ${whom} ${later} later. ${cause}`;
+  const cause = last.delayMs > 0 ? ' The link had an injected delay.' : UNEXPLAINED;
+  return ` The request was processed by ${whom} ${later} later.${cause}`;
 }
 
 /** The start of the sentence, up to the verb: `n1 reached its election timeout and`. */

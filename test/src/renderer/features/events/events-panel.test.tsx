@@ -11,7 +11,6 @@ import { EventsPanel } from '../../../../../src/renderer/features/events/events-
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { openRecording } from '../../../../../src/renderer/store/recording.ts';
 import { recordedFeed } from '../../../analysis/recorded-feed.ts';
-import { settled } from '../../hand-turned-host.ts';
 import { MemoryBridge } from '../../memory-bridge.ts';
 import { openPanel } from '../../open-panel.tsx';
 import { failoverOf, killed, START, statusItem, viewAfter } from '../../sample-view.ts';
@@ -111,20 +110,15 @@ test('a search shows the events that it finds, and a kind that is hidden is gone
   expect(screen.queryByTestId('events')).toBeNull();
 });
 
-test('why it happened stands in the inspector, with the text of each rule, and can be shown again', async () => {
-  const { bridge, list, tape } = await openEvents('leader-cut-off');
+test('why it happened stands in the inspector, with the text of each rule', async () => {
+  const { list } = await openEvents('leader-cut-off');
   const [why] = within(list).getAllByRole('button', { name: 'Why?' });
   fireEvent.click(why as HTMLElement);
   const card = screen.getByTestId('why');
   expect(card.textContent).toContain('Why is n2 the leader, and not n1?');
   fireEvent.click(within(card).getByRole('button', { name: 'Election restriction, §5.4.1' }));
   expect(within(card).getByRole('note').textContent).toContain('Election restriction');
-  expect(card.textContent).toContain('before the start of the timeline');
-  act(() => tape.store.setState(({ outline }) => ({ outline: outline && { ...outline, from: 0 } })));
-  fireEvent.click(within(card).getByRole('button', { name: 'Replay slowly' }));
-  await act(settled);
-  expect(bridge.asked('tape:chunk').length).toBe(1);
-  fireEvent.click(within(card).getByRole('button', { name: 'Back' }));
+  fireEvent.click(screen.getByRole('button', { name: 'Close the inspector' }));
   expect(screen.queryByTestId('why')).toBeNull();
 });
 

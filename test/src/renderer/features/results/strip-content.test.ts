@@ -168,3 +168,13 @@ test('Kill leader has the count of its incident', () => {
   const setup = { nodes: 3, term: 1, pace: 1, timing: null };
   expect(killLeaderCount(viewAfter(...items, incident({ setup }))).acknowledged).toBe(90);
 });
+
+test('only a measured result is announced, with the leader, the outage and the loss', () => {
+  const observations = [{ kind: 'leaderElected', nodeId: 1, term: 4, at: START }];
+  const pending = { ...verdict(0), loss: { kind: 'pending', reason: 'checking' } };
+  expect(stripOf(viewAfter()).announcement).toBeNull();
+  expect(stripOf(viewAfter(incident({ verdict: pending }))).announcement).toBeNull();
+  expect(stripOf(viewAfter(incident({ observations }))).announcement).toBe(
+    'Leader n2 killed; n1 was elected. Writes unavailable for: 184 ms. Acknowledged writes lost: 0 of 90',
+  );
+});

@@ -16,6 +16,11 @@ test('three running nodes and a leader are healthy', () => {
   expect(healthOf(viewAfter())).toEqual({ level: 'good', words: 'Healthy' });
 });
 
+test('a cluster with an open outage is not healthy', () => {
+  const view = { ...viewAfter(), outages: [{ from: START, to: null }] };
+  expect(healthOf(view)).toEqual({ level: 'warn', words: 'Waiting for a write to succeed' });
+});
+
 test('a dead follower is named', () => {
   expect(healthOf(viewAfter(dead(2)))).toEqual({ level: 'warn', words: 'Degraded: n2 is down' });
 });

@@ -1,0 +1,43 @@
+// The full story of a result, which Why? opens in the right column.
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { hasDiskFiles } from '../../../shared/mode.ts';
+import { ActionButton } from '../../components/action-button.tsx';
+import { Button } from '../../components/button.tsx';
+import { episodesIn } from '../../model/playback/feed-episodes.ts';
+import { showOnDisk } from '../../store/interface-store.ts';
+import { useMode, usePanel } from '../../store/panel-context.tsx';
+import { WhyCard } from '../why/why-card.tsx';
+import type { StripContent } from './strip-content.ts';
+
+interface ResultDetailsProps {
+  strip: StripContent;
+  feed: readonly FeedItem[];
+  abortReason: string | null;
+}
+
+export function ResultDetails({ strip, feed, abortReason }: ResultDetailsProps) {
+  const { ui } = usePanel();
+  const { kind, headline, story, figures, remedies, gap } = strip;
+  const onDisk = hasDiskFiles(useMode()) ? strip.onDisk : null;
+  const episode = episodesIn(feed).findLast(({ after, linkTroubles }) =>
+    gap === undefined ? kind === 'partition' && linkTroubles.length > 0 : gap.toTerm !== gap.fromTerm && after?.term === gap.toTerm,
+  );
+  return (
+    <div className="selectable flex flex-col gap-2" data-testid="result-details">
+      <p className="text-bad empty:hidden">{strip.warning ?? abortReason}</p>
+      <p data-testid="fault-story">{[headline.replace(/\.?$/, '.'), ...story].join(' ')}</p>
+      <ul className="text-dim">
+        {figures.map(({ label, value, note }) => (
+          <li key={label}>{`${label}: ${value} (${note})`}</li>
+        ))}
+      </ul>
+      <div className="flex gap-2 empty:hidden">
+        {remedies.slice(1).map(({ label, command }) => (
+          <ActionButton key={label} command={command}>{label}</ActionButton>
+        ))}
+        {onDisk && <Button onClick={() => showOnDisk(ui, onDisk.nodeId, onDisk.anchor)}>Show on disk</Button>}
+      </div>
+      <div className="-mx-4">{episode && <WhyCard asked={{ episode, item: null }} />}</div>
+    </div>
+  );
+}
