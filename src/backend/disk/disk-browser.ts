@@ -1,6 +1,11 @@
 // Serves the Disk tab from the nodes' files. It reads only on request, takes no lock and runs no timer.
 
-import type { DiskAnchor, DiskPlace, RecordDetail } from '../../../engine/protocol/control/disk-page.ts';
+import type {
+  DiskAnchor,
+  DiskPage,
+  DiskPlace,
+  RecordDetail,
+} from '../../../engine/protocol/control/disk-page.ts';
 import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
@@ -11,6 +16,7 @@ import type { ClusterHost, DirectoryReader } from '../../cluster/local/cluster-h
 import { settingsOf } from '../../cluster/local/node-settings.ts';
 import type { DiskView } from '../../shared/disk-view.ts';
 import { deriveDurablePosition } from './durable-position.ts';
+import { LastRead } from './last-read.ts';
 
 /** The reader and the prediction of one directory. Both are valid until its files change other than by an append. */
 interface OpenDirectory {
@@ -18,6 +24,8 @@ interface OpenDirectory {
   /** Null while the node is alive. */
   version: string | null;
   invalidation: AbortController;
+  lastPage: LastRead<DiskPage>;
+  lastRecord: LastRead<RecordDetail | null>;
   prediction?: Promise<string>;
 }
 
@@ -35,8 +43,10 @@ export class DiskBrowser {
   }
 
   async readPage(nodeId: NodeId, anchor: DiskAnchor, limit: number): Promise<DiskView> {
-    const page = await this.#read(nodeId, ({ reader }, isLive) =>
-      reader.log.page({ anchor, limit, isLive, bitFlip: this.#bitFlipOf(nodeId) }),
+    const page = await this.#read(nodeId, async ({ reader, lastPage }, isLive) =>
+      lastPage.get(await this.#cacheKey(nodeId, reader, { anchor, limit, isLive }), () =>
+        reader.log.page({ anchor, limit, isLive, bitFlip: this.#bitFlipOf(nodeId) }),
+      ),
     );
     const process = this.#processOf(nodeId);
     const durable = deriveDurablePosition(page, {
@@ -48,8 +58,10 @@ export class DiskBrowser {
   }
 
   readRecord(nodeId: NodeId, place: DiskPlace): Promise<RecordDetail | null> {
-    return this.#read(nodeId, ({ reader }, isLive) =>
-      reader.log.record(place, isLive, this.#bitFlipOf(nodeId)),
+    return this.#read(nodeId, async ({ reader, lastRecord }, isLive) =>
+      lastRecord.get(await this.#cacheKey(nodeId, reader, { place, isLive }), () =>
+        reader.log.record(place, isLive, this.#bitFlipOf(nodeId)),
+      ),
     );
   }
 
@@ -120,6 +132,15 @@ export class DiskBrowser {
     }
   }
 
+  /** Includes the node's progress, because some systems update the times of an open file late. */
+  async #cacheKey(nodeId: NodeId, reader: DirectoryReader, request: object): Promise<string | null> {
+    const version = await reader.readVersion?.();
+    if (version === undefined) return null;
+    const { raft, disk } = this.#statuses.get(nodeId) ?? {};
+    const progress = [raft?.lastIndex, raft?.lastLogTerm, raft?.commitIndex, disk?.syncedIndex];
+    return JSON.stringify([request, version, progress, this.#bitFlipOf(nodeId)]);
+  }
+
   /** Detects changes by other programs, such as `wal repair`. */
   async #checkVersion(nodeId: NodeId, directory: OpenDirectory): Promise<void> {
     const version = (await directory.reader.readVersion?.()) ?? null;
@@ -132,6 +153,8 @@ export class DiskBrowser {
       reader: this.#host.openReader(this.#host.folder.nodeDir(nodeId)),
       version: null,
       invalidation: new AbortController(),
+      lastPage: new LastRead<DiskPage>(),
+      lastRecord: new LastRead<RecordDetail | null>(),
     };
     this.#directories.set(nodeId, directory);
     return directory;

@@ -1,16 +1,25 @@
-// The Disk tab: each node's write-ahead log as it is in the files.
+// The Disk tab: each node's write-ahead log as it is in the files, or its entries where there are no files.
 import { useCallback, useEffect, useState } from 'react';
-import { createPortal } from 'react-dom';
 import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { hasDiskFiles } from '../../../shared/mode.ts';
 import { Button } from '../../components/button.tsx';
+import { InInspector } from '../../components/inspector-slot.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { useLayout } from '../../components/use-layout.ts';
 import { useSize } from '../../components/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
-import { useCluster, useInterface, useIsSimulated, useMode, usePanel } from '../../store/panel-context.tsx';
+import {
+  useCluster,
+  useInterface,
+  useIsSandbox,
+  useIsSimulated,
+  useMode,
+  usePanel,
+} from '../../store/panel-context.tsx';
+import { LogPanel } from '../log/log-panel.tsx';
 import { DiskRow } from './disk-row.tsx';
-import { useDiskSlot } from './disk-slot.tsx';
 import { NodeFiles } from './node-files.tsx';
 import { type DiskSelection, type Disks, indexOf, NEWEST, readDisks, selectRecord } from './read-disks.ts';
 import { RecordBytes } from './record-bytes.tsx';
@@ -20,22 +29,38 @@ import { usePolled } from './use-polled.ts';
 const ROW_MARGIN_PX = 200;
 const RECORD_PX = 58;
 const RECORDS_MIN = 4;
+/** The height of a row, and the height that the toolbar and a record's bytes need. */
+const ROW_PX = 40;
+const TOOLBAR_AND_BYTES_PX = 160;
 
 export function DiskPanel() {
   const { cluster } = usePanel();
+  const mode = useMode();
   // A place in one cluster's files has no meaning in another's.
-  return <ClusterDisks key={useCluster(() => cluster.clusterId)} />;
+  const clusterId = useCluster(() => cluster.clusterId);
+  return hasDiskFiles(mode) && mode.time !== 'past' ? <ClusterDisks key={clusterId} /> : <LogPanel />;
 }
 
 function ClusterDisks() {
   const { ui, cluster, actions } = usePanel();
   const request = useInterface((state) => state.diskRequest);
-  const [selection, select] = useState<DiskSelection>(request ?? { nodeId: null, anchor: NEWEST });
+  const [selection, setSelection] = useState<DiskSelection>(request ?? { nodeId: null, anchor: NEWEST });
+  const isStacked = useLayout() === 'stacked';
+  const isSandbox = useIsSandbox();
+  // Opening the tab replaces neither another selection nor the sandbox's controls.
+  const [isInspecting, setInspecting] = useState(() => {
+    const { why, selectedNode, shownWrite } = ui.getState();
+    return !isSandbox && why === null && selectedNode === null && shownWrite === null;
+  });
+  const select = useCallback((next: DiskSelection): void => {
+    setSelection(next);
+    setInspecting(true);
+  }, []);
   useEffect(() => {
     if (request === null) return;
     select(request);
     ui.setState({ diskRequest: null });
-  }, [ui, request]);
+  }, [ui, request, select]);
   const { ref, size } = useSize<HTMLDivElement>();
   const limit = Math.max(RECORDS_MIN, Math.floor((size.width - ROW_MARGIN_PX) / RECORD_PX));
   const read = useCallback(
@@ -49,6 +74,9 @@ function ClusterDisks() {
     const index = selection.anchor.kind !== 'newest' && disks?.detail && indexOf(disks.detail.record);
     select({ nodeId, anchor: index ? { kind: 'index', index } : NEWEST });
   };
+  const showsBytes = isStacked || size.height >= TOOLBAR_AND_BYTES_PX + (disks?.rows.length ?? 0) * ROW_PX;
+  const record = disks && <SelectedRecord disks={disks} anchor={selection.anchor} onNavigate={navigate} />;
+  const files = disks && <NodeFiles disk={disks.selected} onNavigate={navigate} />;
   return (
     <div ref={ref} className="disk" data-testid="disk">
       <Toolbar disks={disks} anchor={selection.anchor} onNavigate={navigate} />
@@ -71,7 +99,23 @@ function ClusterDisks() {
               />
             ))}
           </div>
-          <Details disks={disks} anchor={selection.anchor} onNavigate={navigate} />
+          {showsBytes && (
+            <ScrollRegion label="Selected record" className="disk-details">
+              {record}
+              {isStacked && files}
+            </ScrollRegion>
+          )}
+          {isInspecting && !isStacked && (
+            <InInspector
+              title={`Disk of ${nodeName(disks.selected.process.nodeId)}`}
+              onClose={() => setInspecting(false)}
+            >
+              <div className="flex flex-col gap-3">
+                {!showsBytes && record}
+                {files}
+              </div>
+            </InInspector>
+          )}
         </>
       )}
     </div>
@@ -85,24 +129,19 @@ interface Navigation {
 
 function Toolbar({ disks, anchor, onNavigate }: Navigation & { disks: Disks | null }) {
   const isSimulated = useIsSimulated();
-  const isPast = useMode().time === 'past';
   const page = disks?.selected.view?.page;
   // `disabled` would drop the keyboard focus at the end of the log.
   const button = (label: string, target: DiskAnchor | null | undefined) => (
-    <Button size="small" aria-disabled={!target} onClick={() => target && onNavigate(target)}>
+    <Button kind="quiet" size="small" aria-disabled={!target} onClick={() => target && onNavigate(target)}>
       {label}
     </Button>
   );
   return (
     <div className="disk-toolbar">
-      <h2 className="text-title font-semibold">Write-ahead logs{isSimulated ? ' (simulated)' : ''}</h2>
-      {isPast ? (
-        <p className="font-medium text-warn">These are the current files, not those of the replay.</p>
-      ) : (
-        <p className="disk-legend">
-          Each frame is one batch. <span>End of durable data</span>
-        </p>
-      )}
+      {isSimulated && <p className="text-small text-dim">Simulated disks</p>}
+      <p className="disk-legend">
+        Each frame is one batch. <span>End of durable data</span>
+      </p>
       <div className="ml-auto flex gap-1.5">
         {button('Older', page?.older)}
         {button('Newer', page?.newer)}
@@ -112,25 +151,17 @@ function Toolbar({ disks, anchor, onNavigate }: Navigation & { disks: Disks | nu
   );
 }
 
-function Details({
+function SelectedRecord({
   disks: { selected, detail, isMissing },
   anchor,
   onNavigate,
 }: Navigation & { disks: Disks }) {
-  const { slot } = useDiskSlot();
   const name = nodeName(selected.process.nodeId);
-  const files = <NodeFiles disk={selected} onNavigate={onNavigate} />;
+  if (detail) return <RecordBytes name={name} detail={detail} onNavigate={onNavigate} />;
   return (
-    <ScrollRegion label="Selected record" className="disk-details">
-      {detail ? (
-        <RecordBytes name={name} detail={detail} onNavigate={onNavigate} />
-      ) : (
-        <p className="text-dim">
-          {(isMissing && missingText(name, anchor)) || 'Select a record to see its bytes.'}
-        </p>
-      )}
-      {slot ? createPortal(files, slot) : files}
-    </ScrollRegion>
+    <p className="text-dim">
+      {(isMissing && missingText(name, anchor)) || 'Select a record to see its bytes.'}
+    </p>
   );
 }
 

@@ -5,7 +5,8 @@ import { NodeTag } from '../../components/node-tag.tsx';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { count } from '../../model/text/format.ts';
-import { pageNote, recordText, recordTitle, removalOf } from './disk-text.ts';
+import { commandOf, pageNote, recordText, recordTitle, removalOf } from './disk-text.ts';
+import { foldBatches } from './fold-batches.ts';
 import { damagePlaceOf, indexOf, isAt, type NodeDisk, recordsOf } from './read-disks.ts';
 
 interface DiskRowProps {
@@ -63,14 +64,15 @@ export function DiskRow({
           aria-activedescendant={position < 0 ? undefined : selectedId}
           onKeyDown={onKeyDown}
         >
-          {view.page.batches.map((batch, number, { length }) => (
+          {foldBatches(view, selectedRecord).map(({ batch, number, length }) => (
             <div
               key={`${batch.file} ${batch.offsetBytes}`}
               className="disk-batch"
               data-damage={batch.damage}
               data-pending={durable && number >= durable.batches ? durable.rest : undefined}
               data-durable-end={
-                number + 1 === durable?.batches && (number + 1 < length || view.page.newer === null)
+                number + 1 === durable?.batches &&
+                (number + 1 < view.page.batches.length || view.page.newer === null)
               }
             >
               {batch.records.map((record) => (
@@ -82,6 +84,7 @@ export function DiskRow({
                 />
               ))}
               <BatchSize batch={batch} />
+              {length > 1 && <span className="disk-batch-size">{length} empty</span>}
             </div>
           ))}
         </div>
@@ -101,6 +104,7 @@ interface RecordCellProps {
 function RecordCell({ record, selectedId, onSelect }: RecordCellProps) {
   const index = indexOf(record);
   const text = recordText(record);
+  const command = commandOf(text);
   const removal = removalOf(record);
   const label = [recordTitle(record), text, removal].filter(Boolean).join(', ');
   return (
@@ -118,8 +122,20 @@ function RecordCell({ record, selectedId, onSelect }: RecordCellProps) {
       onMouseDown={() => onSelect(record)}
       onClick={() => onSelect(record)}
     >
-      {index === null ? null : <b>{count(index)}</b>}
-      {text && <span>{text}</span>}
+      {index === null ? null : (
+        <b>
+          {count(index)} {command?.verb !== 'set' && command?.verb}
+        </b>
+      )}
+      {command ? (
+        <div className="disk-key">
+          <span>
+            <bdi>{command.key}</bdi>
+          </span>
+        </div>
+      ) : (
+        text && <span>{text}</span>
+      )}
     </div>
   );
 }

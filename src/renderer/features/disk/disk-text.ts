@@ -20,6 +20,12 @@ export function recordText(record: DiskRecord): string {
   return record.kind === 'entry' ? record.text : '';
 }
 
+/** Returns the verb and the key of an entry whose text begins with them. */
+export function commandOf(text: string): { verb: string; key: string } | null {
+  const [, verb, key] = /^(set|delete|incr|expire|persist|cas) "((?:[^"\\]|\\.)+)"/.exec(text) ?? [];
+  return verb && key ? { verb, key } : null;
+}
+
 /** Returns why a record in a file is not part of the log, or null if it is. */
 export function removalOf(record: DiskRecord): 'discarded' | 'superseded' | null {
   if (record.isDiscarded) return 'discarded';

@@ -19,7 +19,7 @@ export function RecordBytes({ name, detail, onNavigate }: RecordBytesProps) {
   const removal = removalOf(record);
   const index = indexOf(record);
   return (
-    <div className="selectable flex min-w-0 flex-col gap-1" data-testid="record-bytes">
+    <div className="disk-bytes selectable flex min-w-0 flex-col gap-1" data-testid="record-bytes">
       <div className="flex flex-wrap items-baseline gap-x-2">
         <h3 className="text-title font-semibold">
           {recordTitle(record)} on {name}

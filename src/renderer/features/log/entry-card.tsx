@@ -121,7 +121,8 @@ export function EntryFacts({ logs, log, index, term, client }: EntryFactsProps) 
 
 function DiskLink({ nodeId, index }: Chosen) {
   const { ui } = usePanel();
-  if (!hasDiskFiles(useMode())) return null;
+  const mode = useMode();
+  if (!hasDiskFiles(mode) || mode.time === 'past') return null;
   return (
     <button
       type="button"

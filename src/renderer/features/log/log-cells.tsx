@@ -3,14 +3,12 @@
 import { type KeyboardEvent, type MouseEvent, useMemo, useState } from 'react';
 import { useCanvas } from '../../components/use-canvas.ts';
 import { useSize } from '../../components/use-size.ts';
-import { useWheel } from '../../components/use-wheel.ts';
 import { briefName, nodeName } from '../../model/text/appearance.ts';
-import { count } from '../../model/text/format.ts';
+import { count, UNKNOWN } from '../../model/text/format.ts';
 import { RISK_EXPLANATIONS, riskCaption } from './durability.ts';
 import { EntryDetails } from './entry-details.tsx';
-import { LogSummary } from './log-summary.tsx';
 import { type CellGrid, gridFor, type LogWindow } from './log-window.ts';
-import { entryWords, type Logs, termColours } from './node-logs.ts';
+import { entryWords, isCommitted, type Logs, termColours } from './node-logs.ts';
 import { type Chosen, paintLog, RULER_PX } from './paint-log.ts';
 import { type LogView, useLogWindow } from './use-log-window.ts';
 import { type ShownLogs, useHasLogs, useLogs } from './use-logs.ts';
@@ -33,14 +31,9 @@ function LogsOfNodes() {
   const canvas = useCanvas({ width: size.width, height }, (brush, colour) =>
     paintLog(brush, colour, { ...view, logs, grid, rowHeight, termColours: colours }),
   );
-  useWheel(ref, (event, element) => onWheel(event, element, { view, grid }));
   const close = () => {
     setOpen(false);
-    view.unchoose();
-  };
-  const showFound = () => {
-    setOpen(true);
-    ref.current?.focus();
+    view.follow();
   };
   return (
     <section className="log" aria-label="Logs of all nodes" data-testid="log">
@@ -58,6 +51,7 @@ function LogsOfNodes() {
         ref={ref}
         className="log-cells"
         style={{ height }}
+        title={`Entries from ${count(Math.max(1, view.window.from))}, ${count(view.window.entriesPerCell)} per cell`}
         role="slider"
         tabIndex={0}
         aria-label="Entry"
@@ -69,13 +63,15 @@ function LogsOfNodes() {
         onClick={(event) => {
           const hit = cellAt(event, { view, logs, grid, rowHeight });
           if (hit === null) return close();
-          if (view.window.entriesPerCell > 1) view.goTo(hit);
-          else view.choose(hit);
+          view.choose(hit);
           setOpen(true);
         }}
       >
         <canvas ref={canvas} style={{ width: size.width, height }} />
-        <Captions logs={logs} />
+        <div className="log-head">
+          <Captions logs={logs} />
+          <span className="log-commit">committed: {commitText(logs)}</span>
+        </div>
         {logs.nodeIds.map((nodeId, row) => {
           const note = namedEvery === 1 ? rowNote(logs, nodeId, view.window) : null;
           const place = { top: RULER_PX + row * rowHeight, lineHeight: `${rowHeight - 2}px` };
@@ -86,12 +82,19 @@ function LogsOfNodes() {
           );
         })}
       </div>
-      <LogSummary logs={logs} view={view} onGoTo={showFound} />
       {isOpen && view.chosen !== null ? (
         <EntryDetails logs={logs} chosen={view.chosen} onClose={close} />
       ) : null}
     </section>
   );
+}
+
+function commitText(logs: Logs): string {
+  const { nodes, commitIndex } = logs;
+  const mayBeHigher = nodes.some(
+    (log) => log.lastIndex > commitIndex && isCommitted(logs, log, commitIndex + 1) === null,
+  );
+  return commitIndex === 0 ? UNKNOWN : `${mayBeHigher ? '≥ ' : ''}${count(commitIndex)}`;
 }
 
 /** Describes the entries that are at risk. Each caption has a sample of its pattern, and so serves as the legend. */
@@ -114,9 +117,9 @@ function Captions({ logs }: { logs: ShownLogs }) {
   );
 }
 
-/** Returns the row height in pixels. Rows shrink with the number of nodes, so that the stage keeps its space. */
+/** Returns the row height in pixels. Rows shrink with the number of nodes, so that the election keeps its space. */
 function rowHeightOf(nodes: number): number {
-  return nodes <= 3 ? 22 : nodes <= 5 ? 15 : Math.max(3, Math.min(13, Math.floor(100 / nodes)));
+  return nodes <= 3 ? 16 : Math.max(3, Math.min(11, Math.floor(70 / nodes)));
 }
 
 function rowText({ nodes }: Logs, nodeId: number): string {
@@ -133,7 +136,7 @@ function rowNote(logs: Logs, nodeId: number, { from }: LogWindow): string | null
   if (log === undefined) return 'Waiting for the node to report its log';
   if (log.risks.some(({ kind, last }) => kind === 'repairing' && last >= from)) return null;
   if (log.lastIndex === 0) return 'Empty log';
-  return log.lastIndex >= from ? null : `← Ends at entry ${count(log.lastIndex)}`;
+  return log.lastIndex >= from ? null : `ends at ${count(log.lastIndex)}`;
 }
 
 interface Hit {
@@ -184,7 +187,7 @@ function onKey(
     PageUp: () => along(-grid.columns),
     PageDown: () => along(grid.columns),
     Home: () => choose({ nodeId, index: ends.firstIndex }),
-    End: () => view.follow(),
+    End: close,
   };
   if (chosen !== null) {
     moves.Enter = open;
@@ -194,13 +197,4 @@ function onKey(
   if (move === undefined) return;
   event.preventDefault();
   move();
-}
-
-const WHEEL_CELLS = 0.05;
-
-function onWheel(event: WheelEvent, element: HTMLElement, { view, grid }: Pick<Hit, 'view' | 'grid'>): void {
-  const box = element.getBoundingClientRect();
-  // A pinch arrives as a wheel with Ctrl.
-  if (event.ctrlKey) view.zoom(event.deltaY > 0 ? 1 : -1, (event.clientX - box.left) / box.width);
-  else view.scroll((event.deltaX || event.deltaY) * (event.deltaX === 0 ? WHEEL_CELLS : 1 / grid.pitch));
 }

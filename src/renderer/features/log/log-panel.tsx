@@ -1,4 +1,4 @@
-// The log tab: the whole log as one bar, and the entries at one place of it as rows. Only the rows in sight exist, and
+// The Disk tab without files: the whole log as one bar, and the entries at one place of it as rows. Only the rows in sight exist, and
 // they are found by index, not by pixel: a million entries cost as much as ten, and a snapshot moves nothing.
 import { ChevronsRight } from 'lucide-react';
 import { useMemo, useState } from 'react';

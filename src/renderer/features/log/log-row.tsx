@@ -1,4 +1,4 @@
-// One index in the log tab: the term that each node has there, and what the entry says.
+// One index in the table of entries: the term that each node has there, and what the entry says.
 import { count } from '../../model/text/format.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useTape } from '../../store/panel-context.tsx';

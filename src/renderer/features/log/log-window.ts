@@ -1,5 +1,4 @@
 // Computes which entries the cells show. A cell is for one entry, or for several when the log grows too fast to be followed.
-// Indexes may have fractions while the log is scrolled.
 
 export interface LogWindow {
   /** At the left edge. */
@@ -8,14 +7,14 @@ export interface LogWindow {
 }
 
 export interface CellGrid {
-  /** A multiple of LABEL_CELLS. */
+  /** A multiple of STEP_CELLS. */
   columns: number;
   /** From one cell to the next, in pixels. */
   pitch: number;
 }
 
-/** Every so many cells the index stands above them. */
-export const LABEL_CELLS = 5;
+/** The window moves by this many cells at a time. */
+export const STEP_CELLS = 5;
 const PITCH_MIN = 23;
 /** Free cells behind the last entry: the log is seen to grow into them. */
 const FREE_CELLS = 2;
@@ -25,7 +24,7 @@ const ENTRIES_PER_CELL_MAX = 1_000_000_000;
 
 export function gridFor(width: number): CellGrid {
   // The window moves by one group of cells, so the end of the log needs two groups to stay in sight.
-  const columns = Math.max(2, Math.floor(width / PITCH_MIN / LABEL_CELLS)) * LABEL_CELLS;
+  const columns = Math.max(2, Math.floor(width / PITCH_MIN / STEP_CELLS)) * STEP_CELLS;
   return { columns, pitch: width / columns };
 }
 
@@ -50,36 +49,9 @@ export function followScale(entriesPerSecond: number, { columns }: CellGrid, bef
 
 /** The end of the log. It moves on by five cells at a time, so that the others stand still while it grows. */
 export function followWindow(lastIndex: number, entriesPerCell: number, { columns }: CellGrid): LogWindow {
-  const step = LABEL_CELLS * entriesPerCell;
+  const step = STEP_CELLS * entriesPerCell;
   const from = Math.ceil((lastIndex + (FREE_CELLS - columns) * entriesPerCell) / step) * step;
   return { from: Math.max(0, from), entriesPerCell };
-}
-
-/** The window as near to `wanted` as there are entries; null where it reaches the end, which is followed then. */
-export function scrolledWindow(
-  wanted: LogWindow,
-  { firstIndex, lastIndex }: { firstIndex: number; lastIndex: number },
-  grid: CellGrid,
-): LogWindow | null {
-  const end = lastIndex + (FREE_CELLS - grid.columns) * wanted.entriesPerCell;
-  if (wanted.from >= end) return null;
-  // Some cells before the first one show where the snapshot ends.
-  const first =
-    Math.max(0, Math.floor(firstIndex / wanted.entriesPerCell) - LABEL_CELLS) * wanted.entriesPerCell;
-  return { ...wanted, from: Math.max(wanted.from, Math.min(first, end)) };
-}
-
-/** The next rounder scale in that direction; the entry at `share` of the width stays there. */
-export function zoomedWindow(
-  window: LogWindow,
-  { columns }: CellGrid,
-  direction: 1 | -1,
-  share: number,
-): LogWindow {
-  const { from, entriesPerCell: before } = window;
-  const entriesPerCell = direction === 1 ? roundScale(before + 1) : roundScale(before / 2.5);
-  const anchor = from + share * columns * before;
-  return { entriesPerCell, from: anchor - share * columns * entriesPerCell };
 }
 
 /** Jumping to an entry shows it with a third of the window before it. */

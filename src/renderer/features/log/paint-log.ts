@@ -1,11 +1,9 @@
-// Paints the logs as cells. Committed entries are tinted, the rest are outlined, and what a dead node held has a broken
-// edge. Unsynced entries are hatched, damaged ones crossed, and those under repair dotted. No state depends on color alone.
+// Paints the logs as cells. Committed entries are tinted, the rest are outlined, and those of a node that is down are
+// paler. Unsynced entries are hatched, damaged ones crossed, and those under repair dotted.
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { CANVAS_FONT } from '../../components/use-canvas.ts';
-import { count } from '../../model/text/format.ts';
-import { riskAt } from './durability.ts';
-import { type CellGrid, LABEL_CELLS, type LogWindow } from './log-window.ts';
-import { type LogPart, type Logs, type NodeLog, partsOf, termColour } from './node-logs.ts';
+import type { CellGrid, LogWindow } from './log-window.ts';
+import { type Logs, type NodeLog, partsOf, termAt, termColour } from './node-logs.ts';
 
 export interface Chosen {
   nodeId: NodeId;
@@ -26,114 +24,9 @@ export interface LogScene {
 type Brush = CanvasRenderingContext2D;
 type Colour = (token: string) => string;
 
-/** The indexes stand above the cells. */
+/** The height of the labels above the cells. */
 export const RULER_PX = 15;
 const GAP_PX = 2;
-
-export function paintLog(brush: Brush, colour: Colour, scene: LogScene): void {
-  const { logs, grid, rowHeight } = scene;
-  const width = grid.columns * grid.pitch;
-  brush.save();
-  brush.beginPath();
-  brush.rect(0, 0, width + 1, RULER_PX + logs.nodeIds.length * rowHeight + 4);
-  brush.clip();
-  paintRuler(brush, colour, scene);
-  const cells = cellsOf(scene);
-  const shown = {
-    from: cells[0]?.first ?? 0,
-    to: (cells.at(-1)?.first ?? 0) + scene.window.entriesPerCell - 1,
-  };
-  for (const log of logs.nodes) {
-    const top = RULER_PX + logs.nodeIds.indexOf(log.nodeId) * rowHeight;
-    const parts = partsOf(log, shown);
-    for (const cell of cells) paintCell(brush, colour, scene, { log, top, parts, ...cell });
-    paintSnapshotEdge(brush, colour, scene, { log, top });
-    paintTerms(brush, colour, scene, { log, top, parts });
-    if (log.risks.length > 0)
-      for (const cell of cells) paintDamage(brush, colour, scene, { log, top, parts, ...cell });
-  }
-  paintCommitLine(brush, colour, scene);
-  brush.restore();
-}
-
-interface Cell {
-  /** Its first entry. */
-  first: number;
-  left: number;
-  width: number;
-}
-
-function cellsOf({ window: { from, entriesPerCell }, grid }: LogScene): Cell[] {
-  const firstCell = Math.floor(from / entriesPerCell);
-  return Array.from({ length: grid.columns + 1 }, (_, position) => {
-    const first = (firstCell + position) * entriesPerCell;
-    const left = ((first - from) / entriesPerCell) * grid.pitch;
-    return { first, left: left + GAP_PX / 2, width: grid.pitch - GAP_PX };
-  });
-}
-
-export function xOfEntry(index: number, { from, entriesPerCell }: LogWindow, { pitch }: CellGrid): number {
-  return ((index - from) / entriesPerCell) * pitch;
-}
-
-function paintRuler(brush: Brush, colour: Colour, scene: LogScene): void {
-  const step = scene.window.entriesPerCell * LABEL_CELLS;
-  brush.font = `9.5px ${CANVAS_FONT}`;
-  brush.textBaseline = 'middle';
-  brush.fillStyle = colour('--faint');
-  const { columns, pitch } = scene.grid;
-  for (const { first, left } of cellsOf(scene)) {
-    if (first % step !== 0 || first <= 0) continue;
-    const words = count(first);
-    const isWhole = left + brush.measureText(words).width < columns * pitch;
-    if (isWhole) brush.fillText(words, left + 1, RULER_PX / 2 - 0.5);
-  }
-}
-
-interface PlacedCell extends Cell {
-  log: NodeLog;
-  top: number;
-  /** Of the whole row. */
-  parts: readonly LogPart[];
-}
-
-function partsIn(parts: readonly LogPart[], from: number, to: number): LogPart[] {
-  const inside = parts.filter(({ first, last }) => first <= to && last >= from);
-  return inside.map((part) => ({
-    ...part,
-    first: Math.max(part.first, from),
-    last: Math.min(part.last, to),
-  }));
-}
-
-function paintCell(brush: Brush, colour: Colour, scene: LogScene, cell: PlacedCell): void {
-  const { window, rowHeight, chosen } = scene;
-  const { log, first, left, top, width } = cell;
-  const height = rowHeight - (rowHeight < 8 ? 1 : 2);
-  const last = first + window.entriesPerCell - 1;
-  if (last < 1) return;
-  const parts = partsIn(cell.parts, first, last);
-  brush.lineWidth = 1;
-  if (last < log.firstIndex) {
-    brush.fillStyle = colour('--line-strong');
-    brush.fillRect(left - GAP_PX / 2, top + height / 2 - 1.5, width + GAP_PX, 3);
-  }
-  for (const part of parts) {
-    const share = (index: number) => ((index - first) / window.entriesPerCell) * width;
-    const box = {
-      left: left + share(part.first),
-      top,
-      width: share(part.last + 1) - share(part.first),
-      height,
-    };
-    paintPart(brush, colour, scene, { part, box, log });
-  }
-  if (chosen?.nodeId !== log.nodeId || chosen.index < first || chosen.index > last) return;
-  brush.strokeStyle = colour('--focus');
-  brush.lineWidth = 2;
-  roundedPath(brush, { left: left - 1, top: top - 1, width: width + 2, height: height + 2 });
-  brush.stroke();
-}
 
 interface Box {
   left: number;
@@ -142,28 +35,99 @@ interface Box {
   height: number;
 }
 
-function paintPart(
-  brush: Brush,
-  colour: Colour,
-  { termColours }: LogScene,
-  { part, box, log }: { part: LogPart; box: Box; log: NodeLog },
-): void {
-  const { isDead } = log;
-  const paint = colour(termColour(termColours, part.term));
-  brush.fillStyle = paint;
-  brush.strokeStyle = paint;
-  if (part.isUnsynced) {
-    paintHatched(brush, box);
-    return;
+export function paintLog(brush: Brush, colour: Colour, scene: LogScene): void {
+  brush.font = `11px ${CANVAS_FONT}`;
+  brush.textBaseline = 'middle';
+  for (const log of scene.logs.nodes) {
+    paintEntries(brush, colour, scene, log);
+    paintMarks(brush, colour, scene, log);
   }
-  brush.globalAlpha = part.committed ? (isDead ? 0.18 : 0.34) : 0;
-  roundedPath(brush, box);
-  brush.fill();
-  brush.globalAlpha = 1;
-  if (isDead || !part.committed) {
-    brush.setLineDash(isDead ? [3, 2] : []);
-    brush.stroke();
-    brush.setLineDash([]);
+  paintTerms(brush, colour, scene);
+}
+
+function visibleRange({ window: { from, entriesPerCell }, grid }: LogScene): { from: number; to: number } {
+  return { from: Math.max(1, from), to: from + grid.columns * entriesPerCell - 1 };
+}
+
+function xOfEntry(index: number, { window, grid }: LogScene): number {
+  return Math.round(((index - window.from) / window.entriesPerCell) * grid.pitch);
+}
+
+/** Returns the visible cells, or parts of cells, of the entries from `first` to `last`. Whole pixels are cheap to fill. */
+function boxesOf(scene: LogScene, { nodeId }: NodeLog, first: number, last: number): Box[] {
+  const { logs, rowHeight, window } = scene;
+  const { from, to } = visibleRange(scene);
+  const top = RULER_PX + logs.nodeIds.indexOf(nodeId) * rowHeight;
+  const height = rowHeight - (rowHeight < 8 ? 1 : GAP_PX);
+  const boxes: Box[] = [];
+  for (let index = Math.max(first, from); index <= Math.min(last, to); ) {
+    const left = xOfEntry(index, scene);
+    index = Math.min(last + 1, index - (index % window.entriesPerCell) + window.entriesPerCell);
+    boxes.push({ left, top, width: Math.max(2, xOfEntry(index, scene) - left - GAP_PX), height });
+  }
+  return boxes;
+}
+
+function paintEntries(brush: Brush, colour: Colour, scene: LogScene, log: NodeLog): void {
+  brush.lineWidth = 1;
+  // Compacted entries are a thin line.
+  brush.fillStyle = colour('--line-strong');
+  for (const { left, top, width, height } of boxesOf(scene, log, 1, log.firstIndex - 1))
+    brush.fillRect(left, top + height / 2 - 1, width + GAP_PX, 2);
+  for (const { first, last, term, committed, isUnsynced } of partsOf(log, visibleRange(scene))) {
+    const paint = colour(termColour(scene.termColours, term));
+    brush.fillStyle = paint;
+    brush.strokeStyle = paint;
+    brush.globalAlpha = (committed && !isUnsynced ? 0.34 : 1) * (log.isDead ? 0.6 : 1);
+    const boxes = boxesOf(scene, log, first, last);
+    for (const box of boxes) {
+      if (isUnsynced) paintHatched(brush, box);
+      else if (committed) brush.fillRect(box.left, box.top, box.width, box.height);
+      else outline(brush, box);
+    }
+    brush.globalAlpha = 1;
+    // The labels above the rows cannot name the terms of logs that conflict.
+    const isConflict = term !== 0 && scene.logs.nodes.some((other) => (termAt(other, last) || term) !== term);
+    const box = boxes.at(-1);
+    brush.fillStyle = colour('--text');
+    if (isConflict && box) brush.fillText(String(term), box.left + 4, box.top + box.height / 2 + 1);
+  }
+}
+
+/** Marks damage, repair and the selection. A mark fills its cell, so that one entry is visible at any scale. */
+function paintMarks(brush: Brush, colour: Colour, scene: LogScene, log: NodeLog): void {
+  const { chosen, window } = scene;
+  const cellStart = (index: number): number => index - (index % window.entriesPerCell);
+  brush.lineWidth = 1.5;
+  for (const { kind, first, last } of log.risks) {
+    if (kind === 'unsynced') continue;
+    brush.strokeStyle = colour(kind === 'damaged' ? '--bad' : '--warn');
+    brush.setLineDash(kind === 'damaged' ? [] : [1.5, 2]);
+    for (const box of boxesOf(scene, log, cellStart(first), cellStart(last) + window.entriesPerCell - 1)) {
+      brush.clearRect(box.left, box.top, box.width, box.height);
+      outline(brush, box);
+      if (kind === 'damaged') paintCross(brush, box);
+    }
+  }
+  brush.setLineDash([]);
+  if (chosen?.nodeId !== log.nodeId) return;
+  brush.strokeStyle = colour('--focus');
+  brush.lineWidth = 3;
+  for (const box of boxesOf(scene, log, chosen.index, chosen.index)) outline(brush, box);
+}
+
+/** Labels each term above its first visible entry. Where two labels would overlap, the later one is kept. */
+function paintTerms(brush: Brush, colour: Colour, scene: LogScene): void {
+  const parts = scene.logs.nodes.flatMap((log) => partsOf(log, visibleRange(scene)));
+  const starts = new Map<number, number>();
+  for (const { term, first } of parts.sort((a, b) => a.first - b.first))
+    if (term !== 0 && !starts.has(term)) starts.set(term, xOfEntry(first, scene));
+  brush.fillStyle = colour('--dim');
+  let limit = Number.POSITIVE_INFINITY;
+  for (const [term, x] of [...starts].reverse()) {
+    if (x + brush.measureText(`term ${term} `).width > limit) continue;
+    brush.fillText(`term ${term}`, x, RULER_PX / 2);
+    limit = x;
   }
 }
 
@@ -171,8 +135,7 @@ const HATCH_PX = 5;
 
 function paintHatched(brush: Brush, box: Box): void {
   const { left, top, width, height } = box;
-  roundedPath(brush, box);
-  brush.stroke();
+  outline(brush, box);
   brush.save();
   brush.clip();
   brush.beginPath();
@@ -184,98 +147,18 @@ function paintHatched(brush: Brush, box: Box): void {
   brush.restore();
 }
 
-/** Marks the whole cell if it contains an entry that is damaged or being repaired, so that one entry is visible at any scale. */
-function paintDamage(brush: Brush, colour: Colour, { window, rowHeight }: LogScene, cell: PlacedCell): void {
-  const { log, first, left, top, width } = cell;
-  const risk = log.risks.find(
-    (range) =>
-      range.kind !== 'unsynced' && range.first < first + window.entriesPerCell && range.last >= first,
-  );
-  if (risk === undefined) return;
-  const height = rowHeight - (rowHeight < 8 ? 1 : 2);
-  const isDamaged = risk.kind === 'damaged';
-  roundedPath(brush, { left, top, width, height });
-  brush.fillStyle = colour('--surface');
-  brush.fill();
-  brush.strokeStyle = colour(isDamaged ? '--bad' : '--warn');
-  brush.lineWidth = 1.5;
-  brush.setLineDash(isDamaged ? [] : [1.5, 2]);
-  if (isDamaged) {
-    const [x, y, reach] = [left + width / 2, top + height / 2, height / 4];
-    for (const slope of [1, -1]) {
-      brush.moveTo(x - reach, y - slope * reach);
-      brush.lineTo(x + reach, y + slope * reach);
-    }
+function paintCross(brush: Brush, { left, top, width, height }: Box): void {
+  const [x, y, reach] = [left + width / 2, top + height / 2, height / 4];
+  for (const slope of [1, -1]) {
+    brush.moveTo(x - reach, y - slope * reach);
+    brush.lineTo(x + reach, y + slope * reach);
   }
   brush.stroke();
-  brush.setLineDash([]);
 }
 
-/** Writes each term's number into the first cell that the term mostly fills, or else into a part of a cell. */
-function paintTerms(
-  brush: Brush,
-  colour: Colour,
-  { window, grid, rowHeight }: LogScene,
-  { log, top, parts }: Pick<PlacedCell, 'log' | 'top' | 'parts'>,
-): void {
-  if (rowHeight < 11) return;
-  const { entriesPerCell } = window;
-  brush.font = `600 ${rowHeight > 16 ? 11 : 9.5}px ${CANVAS_FONT}`;
-  brush.textAlign = 'center';
-  let free = 1;
-  for (const { term, first: runFirst, last } of log.runs) {
-    if (term === 0 || !parts.some((part) => part.term === term)) continue;
-    const first = Math.min(last, Math.max(runFirst, Math.ceil(window.from)));
-    const boundary = Math.min(last + 1, Math.ceil(first / entriesPerCell) * entriesPerCell);
-    const end = Math.min(last + 1, boundary + entriesPerCell);
-    const [from, to] = end - boundary >= 1.5 * (boundary - first) ? [boundary, end] : [first, boundary];
-    const [left, right] = [xOfEntry(from, window, grid), xOfEntry(to, window, grid)];
-    const label = String(term);
-    const width = brush.measureText(label).width;
-    const fits = width + 2 * GAP_PX <= right - left;
-    // The number of a term that is too narrow overflows its cell, and gets a halo.
-    const x = Math.max(free + width / 2, (left + right) / 2);
-    const y = top + (rowHeight - 2) / 2 + 0.5;
-    const hasHalo = !fits || riskAt(log, from) === 'unsynced';
-    if (hasHalo) {
-      brush.strokeStyle = colour('--surface');
-      brush.lineWidth = 3;
-      brush.strokeText(label, x, y);
-    }
-    brush.fillStyle = colour('--text');
-    brush.fillText(label, x, y);
-    free = x + width / 2 + 2 * GAP_PX;
-  }
-  brush.textAlign = 'left';
-}
-
-function roundedPath(brush: Brush, { left, top, width, height }: Box): void {
+function outline(brush: Brush, { left, top, width, height }: Box): void {
   brush.beginPath();
   // Edges on half pixels are sharp.
-  brush.roundRect(left + 0.5, top + 0.5, Math.max(0.5, width - 1), height - 1, Math.min(3, width / 3));
-}
-
-/** A wedge that points back at what the snapshot has, while the log still has that too. */
-function paintSnapshotEdge(
-  brush: Brush,
-  colour: Colour,
-  { window, grid, rowHeight }: LogScene,
-  { log, top }: Pick<PlacedCell, 'log' | 'top'>,
-): void {
-  if (log.snapshotIndex < log.firstIndex) return;
-  const x = xOfEntry(log.snapshotIndex + 1, window, grid) - GAP_PX;
-  const height = rowHeight - (rowHeight < 8 ? 1 : 2);
-  brush.beginPath();
-  brush.moveTo(x, top);
-  brush.lineTo(x - Math.min(7, height), top + height / 2);
-  brush.lineTo(x, top + height);
-  brush.fillStyle = colour('--text');
-  brush.fill();
-}
-
-function paintCommitLine(brush: Brush, colour: Colour, { logs, window, grid, rowHeight }: LogScene): void {
-  if (logs.commitIndex === 0) return;
-  const x = xOfEntry(logs.commitIndex + 1, window, grid);
-  brush.fillStyle = colour('--text');
-  brush.fillRect(x - 1, RULER_PX - 3, 2, logs.nodeIds.length * rowHeight + 4);
+  brush.rect(left + 0.5, top + 0.5, width - 1, height - 1);
+  brush.stroke();
 }

@@ -1,32 +1,23 @@
-// Which part of the log is shown, and which entry is chosen. The end is followed until the user scrolls, and stands still
-// while an entry is chosen.
+// Holds the strip's visible range and selected entry. The range follows the end of the log unless an entry is selected.
 import { useEffect, useRef, useState } from 'react';
 import { useTape, useView } from '../../store/panel-context.tsx';
 import {
   type CellGrid,
   followScale,
   followWindow,
-  LABEL_CELLS,
   type LogWindow,
   revealing,
-  scrolledWindow,
+  STEP_CELLS,
   windowAround,
-  zoomedWindow,
 } from './log-window.ts';
 import { endsOf, type Logs } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
 import { useLogFocus } from './use-log-focus.ts';
 
-interface Stay {
-  window: LogWindow;
-  /** False when the window moved only to show the chosen entry: then it ends with the choice. */
-  isScrolled: boolean;
-}
-
 export type LogView = ReturnType<typeof useLogWindow>;
 
 export function useLogWindow(logs: Logs, grid: CellGrid) {
-  const [stay, setStay] = useState<Stay | null>(null);
+  const [stay, setStay] = useState<LogWindow | null>(null);
   const [chosen, setChosen] = useState<Chosen | null>(null);
   const recording = useTape((state) => state.recording);
   const replays = useTape((state) => state.replays);
@@ -40,47 +31,25 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
   const entriesPerCell = useFollowScale(grid);
   const ends = endsOf(logs);
   // In the past the log may not reach so far yet.
-  const isThere = stay !== null && stay.window.from <= ends.lastIndex;
+  const isThere = stay !== null && stay.from <= ends.lastIndex;
   const end = followWindow(ends.lastIndex, entriesPerCell, grid);
   const cutIndex = useTruncation();
   const focus = useLogFocus(logs) ?? cutIndex;
   const isOutOfSight =
-    focus !== null && (focus < end.from || (focus !== cutIndex && focus < end.from + LABEL_CELLS));
+    focus !== null && (focus < end.from || (focus !== cutIndex && focus < end.from + STEP_CELLS));
   const around = isOutOfSight ? windowAround(focus, grid) : end;
   const followed = { ...around, from: Math.max(0, around.from) };
-  const window = isThere ? stay.window : followed;
-  const look = (wanted: LogWindow) => {
-    const next = scrolledWindow(wanted, ends, grid);
-    setStay(next === null ? null : { window: next, isScrolled: true });
-  };
+  const window = isThere ? stay : followed;
   const choose = (next: Chosen) => {
     const index = Math.min(ends.lastIndex, Math.max(1, next.index));
     setChosen({ ...next, index });
-    setStay({ window: revealing(window, index, grid), isScrolled: stay?.isScrolled ?? false });
+    setStay(window.entriesPerCell > 1 ? windowAround(index, grid) : revealing(window, index, grid));
   };
-  return {
-    window,
-    ends,
-    chosen,
-    choose,
-    isFollowing: stay === null,
-    unchoose: () => {
-      setChosen(null);
-      if (stay?.isScrolled === false) setStay(null);
-    },
-    follow: () => {
-      setChosen(null);
-      setStay(null);
-    },
-    scroll: (cells: number) => look({ ...window, from: window.from + cells * window.entriesPerCell }),
-    zoom: (direction: 1 | -1, share: number) => look(zoomedWindow(window, grid, direction, share)),
-    /** Shows it among its neighbours, one entry a cell. */
-    goTo: (next: Chosen) => {
-      const index = Math.min(ends.lastIndex, Math.max(1, next.index));
-      setChosen({ ...next, index });
-      setStay({ window: windowAround(index, grid), isScrolled: false });
-    },
+  const follow = () => {
+    setChosen(null);
+    setStay(null);
   };
+  return { window, ends, chosen, choose, follow };
 }
 
 /** So long before and after a log is cut back, that place is shown. */

@@ -1,4 +1,5 @@
 // The window over a cluster that somebody else has started.
+
 import { act, fireEvent, screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { App } from '../../../../../src/renderer/app.tsx';
@@ -7,6 +8,7 @@ import { settled } from '../../hand-turned-host.ts';
 import { INFO, MemoryBridge } from '../../memory-bridge.ts';
 import { openPanel } from '../../open-panel.tsx';
 import { processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
+import { openEntry } from '../log/open-entry.ts';
 
 const ATTACHED = { id: 'theirs', engine: 'quorumlab', target: '10.0.0.5:7001', canDetach: true } as const;
 
@@ -105,9 +107,7 @@ it('the card of an entry says that its members keep to themselves what it holds'
   bridge.answers['node:entries'] = () => {
     throw new Error('Members show their entries only to the program that has started them.');
   };
-  const field = screen.getByRole('textbox', { name: 'Go to entry' });
-  fireEvent.change(field, { target: { value: '100' } });
-  fireEvent.submit(field);
+  openEntry(100);
   await act(settled);
   const says = () => screen.getByTestId('entry').textContent;
   expect(says()).toMatch(/on n1, n2 and n3. An attached cluster does not report/);

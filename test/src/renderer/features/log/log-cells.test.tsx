@@ -1,4 +1,5 @@
-// The log under the topology, by keyboard and by number.
+// The log strip of the Overview.
+
 import { act, fireEvent, screen } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
@@ -7,6 +8,7 @@ import { LogCells } from '../../../../../src/renderer/features/log/log-cells.tsx
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { openPanel } from '../../open-panel.tsx';
 import { killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
+import { openEntry } from './open-entry.ts';
 
 function Log() {
   return useCluster(({ view }) => view !== null) ? (
@@ -20,7 +22,7 @@ test('says how far each log goes, and what is committed', async () => {
   const { happen } = await openPanel(<Log />);
   const log = screen.getByTestId('log');
   expect(log.textContent).toContain('n1: last index 120');
-  expect(log.textContent).toContain('commit index 118');
+  expect(log.textContent).toContain('committed: 118');
   happen(statusItem(1, { raft: { role: 'leader', lastIndex: 125, commitIndex: 122 } }));
   happen({ type: 'process', process: killed(1) });
   expect(log.textContent).toContain('n1: last index 125');
@@ -51,9 +53,7 @@ test('an entry says what it holds and what has become of it, also when some node
     const entry = { index: from, term: 4, kind: 'command', sizeBytes: 52, fields: {}, life } as const;
     return { entries: [{ ...entry, words: 'set "colour" = "black"' }], firstIndex: 1, lastIndex: 120 };
   };
-  const field = screen.getByRole('textbox', { name: 'Go to entry' });
-  fireEvent.change(field, { target: { value: '100' } });
-  fireEvent.submit(field);
+  openEntry(100);
   await screen.findByText('set "colour" = "black"');
   expect(screen.getByTestId('entry').textContent).toContain('committed after 2.00 ms');
   expect(screen.getByRole('list', { name: 'Stages of the write' }).textContent).toContain('1.50');
@@ -66,9 +66,7 @@ test('in the past, an entry tells nothing of what came later', async () => {
   const entries = [{ ...entry, life: { ...times, followers: [] } }];
   bridge.answers['node:entries'] = () => ({ entries, firstIndex: 1, lastIndex: 120 });
   act(() => cluster.jumpTo(viewAfter(), START + 10, []));
-  const field = screen.getByRole('textbox', { name: 'Go to entry' });
-  fireEvent.change(field, { target: { value: '120' } });
-  fireEvent.submit(field);
+  openEntry(120);
   await screen.findByText('set x');
   expect(screen.getByTestId('entry').textContent).toContain('not committed. Stored on');
   expect(screen.getByRole('list', { name: 'Stages of the write' }).textContent).toMatch(
@@ -112,10 +110,10 @@ test('a recording shows each entry as it came, between two statuses too', async 
   const log = screen.getByTestId('log');
   await act(() => panel.tape.goTo(START + 12));
   expect(log.textContent).toContain('n1: last index 122');
-  expect(log.textContent).toContain('commit index 118');
+  expect(log.textContent).toContain('committed: 118');
   await act(() => panel.tape.goTo(START + 20));
   expect(log.textContent).toContain('n1: last index 125');
-  expect(log.textContent).toContain('commit index 121');
+  expect(log.textContent).toContain('committed: 121');
   await act(() => panel.tape.goTo(START + 5));
   expect(log.textContent).toContain('n1: last index 120');
 });
@@ -133,33 +131,21 @@ test('a recording knows the times of an entry around an election, and says where
     ...{ received: [[119, 119, START + 10]], synced: [[119, 119, START + 12.5]], followers: [] },
   });
   await act(() => panel.tape.goTo(START + 100));
-  const field = screen.getByRole('textbox', { name: 'Go to entry' });
-  const card = async (index: string) => {
-    fireEvent.change(field, { target: { value: index } });
-    fireEvent.submit(field);
+  const card = async (index: number) => {
+    openEntry(index);
     await screen.findByText(/Recordings do not include/);
     return screen.getByTestId('entry').textContent;
   };
-  expect(await card('50')).toContain('Timings are unavailable');
-  await card('119');
+  expect(await card(110)).toContain('Timings are unavailable');
+  await card(119);
   expect(screen.getByRole('list', { name: 'Stages of the write' }).textContent).toBe('n1 fsync 2.50 ms');
-});
-
-test('any entry is found by its number', async () => {
-  await openPanel(<Log />);
-  const field = screen.getByRole('textbox', { name: 'Go to entry' });
-  fireEvent.change(field, { target: { value: '1,7' } });
-  fireEvent.submit(field);
-  expect(screen.getByTestId('entry').textContent).toContain('Entry 17');
-  fireEvent.click(screen.getByRole('button', { name: 'Follow the newest entries' }));
-  expect(screen.queryByTestId('entry')).toBeNull();
 });
 
 test('a node that is out of range shows its last index, and keeps its row during a restart', async () => {
   const { happen } = await openPanel(<Log />);
   const log = screen.getByTestId('log');
   happen(statusItem(2, { raft: { lastIndex: 2430 } }));
-  expect(log.textContent).toContain('← Ends at entry 120');
+  expect(log.textContent).toContain('ends at 120');
   happen({ type: 'process', process: killed(1) });
   happen({ type: 'process', process: processOf(1, { state: 'starting', pid: 99 }) });
   const names = screen.getAllByRole('listitem').map((row) => row.textContent?.slice(0, 2));
@@ -173,19 +159,6 @@ test('unsynced entries are marked only while the disk is impaired, and are not c
   expect(screen.queryByTestId('log-captions')).toBeNull();
   happen(statusItem(3, { disk: { syncedIndex: 110 }, alarms: ['noSpace'] }));
   expect(screen.getByTestId('log-captions').textContent).toBe('n3: 10 entries only in memory');
-  const field = screen.getByRole('textbox', { name: 'Go to entry' });
-  fireEvent.change(field, { target: { value: '111' } });
-  fireEvent.submit(field);
+  openEntry(111);
   expect(screen.getByTestId('entry').textContent).toContain('Stored on n1 and n2. On n3: only in memory.');
-});
-
-test('Escape after Go to entry follows the newest entries again', async () => {
-  await openPanel(<Log />);
-  const follow = () => screen.queryByRole('button', { name: 'Follow the newest entries' });
-  const field = screen.getByRole('textbox', { name: 'Go to entry' });
-  fireEvent.change(field, { target: { value: '5' } });
-  fireEvent.submit(field);
-  expect(follow()).not.toBeNull();
-  fireEvent.keyDown(screen.getByRole('slider', { name: 'Entry' }), { key: 'Escape' });
-  expect(follow()).toBeNull();
 });

@@ -7,8 +7,6 @@ import {
   gridFor,
   revealing,
   roundScale,
-  scrolledWindow,
-  zoomedWindow,
 } from '../../../../../src/renderer/features/log/log-window.ts';
 
 const grid = gridFor(700);
@@ -37,19 +35,6 @@ test('the faster the log grows, the more a cell stands for, and a small change c
 
 test('scales are round', () => {
   expect([0, 1, 2, 3, 6, 11, 1500, 5e12].map(roundScale)).toEqual([1, 1, 2, 5, 10, 20, 2000, 1e9]);
-});
-
-test('scrolling ends at both ends of the log, and at the newer one it is followed again', () => {
-  const ends = { firstIndex: 5001, lastIndex: 1_000_000 };
-  expect(scrolledWindow({ from: 700_000.5, entriesPerCell: 1 }, ends, grid)?.from).toBe(700_000.5);
-  expect(scrolledWindow({ from: -50, entriesPerCell: 1 }, ends, grid)?.from).toBe(4996);
-  expect(scrolledWindow({ from: 999_999, entriesPerCell: 1 }, ends, grid)).toBeNull();
-});
-
-test('what is under the pointer stays there while the log is zoomed', () => {
-  const out = zoomedWindow({ from: 100, entriesPerCell: 1 }, grid, 1, 0.5);
-  expect(out).toEqual({ from: 85, entriesPerCell: 2 });
-  expect(zoomedWindow(out, grid, -1, 0.5)).toEqual({ from: 100, entriesPerCell: 1 });
 });
 
 test('a chosen entry comes into sight by the shortest way', () => {
