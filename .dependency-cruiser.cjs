@@ -64,7 +64,6 @@ const AREAS = {
     types: ['engine/raft'],
     packages: [
       'cmdk',
-      'html-to-image',
       'lucide-react',
       'radix-ui',
       'react',

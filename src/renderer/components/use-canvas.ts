@@ -39,7 +39,7 @@ export function useCanvas({ width, height }: Size, paint: Paint) {
   return canvas;
 }
 
-/** Returns a token's color. System colors are resolved, because they differ on a canvas and in a saved image. */
+/** Returns a token's color. System colors are resolved, because they differ on a canvas. */
 export function resolvedColour(token: string): string {
   const probe = document.head.appendChild(document.createElement('span'));
   probe.style.color = `var(${token})`;

@@ -26,8 +26,6 @@ export interface NodeLog {
   isDead: boolean;
   /** What comes before is in the snapshot. */
   firstIndex: number;
-  /** Where its newest snapshot ends; 0 without one. The log keeps entries before that, for followers that lag. */
-  snapshotIndex: number;
   /** Below `firstIndex` while the log is empty. */
   lastIndex: number;
   /** Oldest first, without gaps. */
@@ -138,7 +136,6 @@ function logOf(node: NodeView, damage: NodeDamage | undefined, isStepping: boole
         nodeId,
         isDead: isDown(node),
         firstIndex: 1,
-        snapshotIndex: 0,
         lastIndex: 0,
         runs: [],
         risks: [],
@@ -149,17 +146,16 @@ function logOf(node: NodeView, damage: NodeDamage | undefined, isStepping: boole
   }
   const status = node.status ?? node.lastWords;
   if (status === null || !reports(status, 'log')) return null;
-  const { raft, disk } = status;
+  const { raft } = status;
   const { firstIndex, lastIndex, logTerms } = raft;
   const runs = logTerms.map(([first, term], position) => {
     return { first, term, last: (logTerms[position + 1]?.[0] ?? lastIndex + 1) - 1 };
   });
-  const snapshotIndex = Math.max(0, ...(disk.snapshots ?? []).map(({ index }) => index));
   const oldest = runs[0]?.first ?? lastIndex + 1;
   if (oldest > firstIndex) runs.unshift({ first: firstIndex, last: oldest - 1, term: 0 });
   const risks = risksOf(status, damage, isStepping);
   return {
-    log: { nodeId, isDead: isDown(node), firstIndex, snapshotIndex, lastIndex, runs, risks },
+    log: { nodeId, isDead: isDown(node), firstIndex, lastIndex, runs, risks },
     commitIndex: raft.commitIndex,
     lastTerm: raft.lastLogTerm,
   };
