@@ -2,10 +2,32 @@
 // it can start now, and describes its result.
 
 import type { NodeId } from '../../engine/raft/types.ts';
-import type { ClusterView, FailoverFindings } from '../analysis/model/cluster-view.ts';
+import type { ClusterView, FailoverFindings, FailoverSeries } from '../analysis/model/cluster-view.ts';
 import { leaderOf } from '../analysis/model/leader.ts';
 import { followedLeader } from '../analysis/model/membership.ts';
 import { type Obstacle, quorumState } from '../analysis/model/quorum.ts';
+
+export const ROUNDS_DEFAULT = 10;
+export const ROUNDS_MAX = 50;
+
+export function seriesOf({ experiment }: ClusterView): FailoverSeries | undefined {
+  return experiment !== null && 'series' in experiment ? experiment.series : undefined;
+}
+
+/** Returns a node that the user has killed and not restarted. */
+export function killedNode({ faultResult }: ClusterView): NodeId | undefined {
+  return faultResult?.faults.find(({ kind, endedAt }) => kind === 'kill' && endedAt === null)?.nodeId;
+}
+
+/** Returns why a series cannot start or continue. One killed node is no obstacle, because the series restarts it. */
+export function seriesRefusal(view: ClusterView): string | null {
+  if (view.lesson !== null) return 'Failovers are not measured during a lesson. Close the lesson first.';
+  const active = view.faultResult?.faults.filter(({ endedAt }) => endedAt === null) ?? [];
+  const hasKilled = killedNode(view) !== undefined;
+  if (active.length > (hasKilled ? 1 : 0) || view.nodes.some(({ process }) => process.damage))
+    return 'Another fault is active and would distort the measurement. Choose Heal all first.';
+  return hasKilled ? null : killLeaderRefusal(view);
+}
 
 /** Returns why Kill leader cannot show a failover now and what to do first, or null if it can. */
 export function killLeaderRefusal(view: Pick<ClusterView, 'nodes'>): string | null {

@@ -271,10 +271,18 @@ export const FEED_MAX = 1000;
 export const FAILOVERS_MAX = 100;
 export const RECOVERY_NOTES_MAX = 20;
 
+/** The progress of a repeated Kill leader. `round` starts at 1. */
+export interface FailoverSeries {
+  round: number;
+  rounds: number;
+}
+
 export type FailoverExperiment =
   | {
       /** `writing`: before the kill. `electing`: until a write is acknowledged again. `checking`: reads the writes back. */
       stage: 'writing' | 'electing' | 'checking';
+      /** In a series, `checking` lasts until the victim has restarted and caught up. */
+      series?: FailoverSeries;
       /** Whom it killed, or is about to kill. */
       victim: NodeId;
       /** Writes so far. */

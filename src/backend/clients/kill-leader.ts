@@ -1,5 +1,6 @@
 // The command "Kill leader": an ordinary kill with a writer that runs before and after it. The fault tracker produces the
-// verdict. This file records the progress as `experiment`, and removes the writer's keys.
+// verdict. This file records the progress as `experiment`, and removes the writer's keys. In a series, each
+// round also restarts its victim and waits for the incident to end, so that every kill has its own result.
 
 import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -7,12 +8,19 @@ import {
   type ClusterView,
   type FailoverExperiment,
   type FailoverFindings,
+  type FailoverSeries,
   paceOf,
   timingOf,
 } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { votingSides } from '../../analysis/model/membership.ts';
-import { findingsWords, killLeaderRefusal } from '../../shared/failover-experiment.ts';
+import { confirmationOf } from '../../shared/console/confirmation.ts';
+import {
+  findingsWords,
+  killedNode,
+  killLeaderRefusal,
+  seriesRefusal,
+} from '../../shared/failover-experiment.ts';
 import type { FaultTracker } from '../faults/fault-tracker.ts';
 import { DEMO_RATE_PER_SECOND } from './demo-load.ts';
 import { RouteTracker } from './route-tracker.ts';
@@ -32,6 +40,7 @@ interface KillLeaderOptions extends Pick<WriteCheckerOptions, 'onAcknowledged'> 
   connect: () => WriteCheckerClient;
   view: () => ClusterView;
   kill: (nodeId: NodeId) => Promise<void>;
+  restart: (nodeId: NodeId) => Promise<void>;
   verify: FaultTracker['verify'];
   onChange: (experiment: FailoverExperiment) => void;
   /** Receives the findings for the event log. */
@@ -43,6 +52,7 @@ interface Run {
   writer: WriteChecker;
   route: RouteTracker;
   stopping: AbortController;
+  series: FailoverSeries | undefined;
   /** Null while the run only removes keys. */
   progress: { stage: 'writing' | 'electing' | 'checking'; victim: NodeId } | null;
 }
@@ -62,21 +72,32 @@ export class KillLeader {
   }
 
   /** Throws if the leader cannot be killed now. */
-  start(): void {
+  start(series?: FailoverSeries): void {
     if (this.#run?.progress) throw new Error('A failover test is already running.');
-    const run = this.#open({ stage: 'writing', victim: victimOf(this.#options.view()) });
+    const view = this.#options.view();
+    const refusal = series && seriesRefusal(view);
+    if (refusal) throw new Error(refusal);
+    const victim = (series && killedNode(view)) ?? victimOf(view);
+    const run = this.#open({ stage: 'writing', victim }, series);
     const end = (experiment: FailoverExperiment): void => {
       if (this.#run !== run) return;
       run.progress = null;
       this.#options.onChange(experiment);
       if (experiment.stage === 'done')
         this.#options.onRemark(Object.values(findingsWords(experiment)).join(' '));
+      if (series && experiment.stage === 'stopped') this.#options.onRemark(experiment.why);
       void cleanUp(run);
     };
-    this.#perform(run).then(
-      (findings) => end({ stage: 'done', ...findings }),
-      (error: Error) => end({ stage: 'stopped', why: error.message }),
-    );
+    const place = series ? `Stopped in round ${series.round} of ${series.rounds}. ` : '';
+    (series ? this.#performRound(run, victim) : this.#perform(run))
+      .then((findings) => {
+        if (!series || series.round === series.rounds) return end({ stage: 'done', ...findings });
+        run.stopping.signal.throwIfAborted();
+        if (findings.lost > 0) throw new Error('Acknowledged writes were lost.');
+        run.progress = null;
+        return this.start({ ...series, round: series.round + 1 });
+      })
+      .catch((error: Error) => end({ stage: 'stopped', why: place + error.message }));
   }
 
   /** Stops the writer. A node that was killed stays down. */
@@ -93,7 +114,7 @@ export class KillLeader {
     this.#wasAbandoned = true;
   }
 
-  #open(progress: Run['progress']): Run {
+  #open(progress: Run['progress'], series?: FailoverSeries): Run {
     this.abandon();
     const { connect, onAcknowledged } = this.#options;
     const client = connect();
@@ -109,8 +130,27 @@ export class KillLeader {
         onAcknowledged(ack);
       },
     });
-    this.#run = { client, writer, route, progress, stopping: new AbortController() };
+    this.#run = { client, writer, route, progress, series, stopping: new AbortController() };
     return this.#run;
+  }
+
+  async #performRound(run: Run, victim: NodeId): Promise<FailoverFindings> {
+    const { view } = this.#options;
+    if (!hasRecovered(view())) await this.#recover(run, victim);
+    run.progress = { stage: 'writing', victim: victimOf(view()) };
+    const findings = await this.#perform(run);
+    await this.#recover(run, findings.victim);
+    return findings;
+  }
+
+  /** Restarts the victim unless the user has done so, and waits until the incident has its verdict. */
+  async #recover(run: Run, victim: NodeId): Promise<void> {
+    const { view, restart } = this.#options;
+    run.progress = { stage: 'checking', victim };
+    this.#report(run);
+    const state = view().nodes.find(({ process }) => process.nodeId === victim)?.process.state;
+    if (killedNode(view()) === victim && state !== 'starting' && state !== 'running') await restart(victim);
+    await this.#until(run, () => hasRecovered(view()) || undefined, 'The cluster did not recover within');
   }
 
   async #perform(run: Run): Promise<FailoverFindings> {
@@ -120,6 +160,7 @@ export class KillLeader {
     await writer.removeKeys();
     await this.#write(run);
     const victim = victimOf(view());
+    if (run.series) checkUnattendedKill(view());
     const lastId = view().failovers.at(-1)?.id ?? 0;
     const findGap = () => view().failovers.find(({ id, gapMs }) => id > lastId && gapMs !== null);
     run.progress = { stage: 'electing', victim };
@@ -155,7 +196,11 @@ export class KillLeader {
   }
 
   /** Polls `find`. Rejects if the run is stopped, loses its quorum or times out. */
-  async #until<T>(run: Run, find: () => T | undefined): Promise<T> {
+  async #until<T>(
+    run: Run,
+    find: () => T | undefined,
+    timeoutText = 'No write was acknowledged for',
+  ): Promise<T> {
     const view = this.#options.view();
     const timeoutMs = timingOf(view).electionTimeoutMs[1] * (paceOf(view) ?? 1);
     const limitMs = Math.max(FAILOVER_MS_MAX, ELECTION_TIMEOUTS_MAX * timeoutMs);
@@ -169,13 +214,18 @@ export class KillLeader {
         throw new Error(`Only ${short.up} of ${short.voters.length} nodes were up, which is not a quorum.`);
       await sleep(LOOK_INTERVAL_MS);
     }
-    throw new Error(`No write was acknowledged for ${limitMs / 1000} s.`);
+    throw new Error(`${timeoutText} ${limitMs / 1000} s.`);
   }
 
-  #report({ stopping, progress, writer, route }: Run): void {
+  #report({ stopping, progress, series, writer, route }: Run): void {
     stopping.signal.throwIfAborted();
     if (progress !== null)
-      this.#options.onChange({ ...progress, ...route.report(), acknowledged: writer.acknowledged });
+      this.#options.onChange({
+        ...progress,
+        ...(series && { series }),
+        ...route.report(),
+        acknowledged: writer.acknowledged,
+      });
   }
 }
 
@@ -183,6 +233,18 @@ async function cleanUp({ writer, client }: Run): Promise<void> {
   await writer.stop();
   await writer.removeKeys(CLEANING_MS_MAX).catch(() => undefined);
   client.close();
+}
+
+function hasRecovered({ faultResult: incident }: ClusterView): boolean {
+  return incident === undefined || (incident.endedAt !== null && incident.verdict.loss.kind !== 'pending');
+}
+
+/** Throws if the kill would need a confirmation, or would share its result with another fault. */
+function checkUnattendedKill(view: ClusterView): void {
+  const warning = confirmationOf({ type: 'killLeader' }, view);
+  const reason = warning ? [warning.description, ...warning.details].join(' ') : seriesRefusal(view);
+  if (reason !== null || view.faultResult?.endedAt === null)
+    throw new Error(reason ?? 'The cluster has not recovered from another fault. Choose Heal all first.');
 }
 
 function victimOf(view: ClusterView): NodeId {

@@ -9,7 +9,7 @@ import {
   timingWarning,
 } from '../../../engine/protocol/control/election-timing.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ClusterView, FailoverSeries } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
@@ -28,7 +28,7 @@ export interface ClusterCommandsOptions {
   changes: MemberChanges;
   view: () => ClusterView;
   loads: { start(request: WorkloadRequest): void; startDemo(): void; stop(): void };
-  experiment: { start(): void; stop(): void };
+  experiment: { start(series?: FailoverSeries): void; stop(): void };
   dismiss: () => void;
   setTiming: (timing: Timing) => Promise<void>;
   /** Resolves to the path of the old files, if they were kept. */
@@ -73,6 +73,9 @@ export class ClusterCommands {
       case 'killLeader':
         experiment.start();
         return done('Started the failover test');
+      case 'killLeaderRepeat':
+        experiment.start({ round: 1, rounds: command.rounds });
+        return done(`Started ${counted(command.rounds, 'failover test')}. Run "kill-leader stop" to cancel`);
       case 'killLeaderStop':
         experiment.stop();
         return done('The failover test is stopped');

@@ -178,6 +178,7 @@ function createExperiment(context: Context): KillLeader {
     connect: () => judge.observe(clients.connect(ownCluster(supervisor, cluster.folder))),
     view: () => recorder.view(),
     kill: (nodeId) => supervisor.kill(nodeId),
+    restart: (nodeId) => supervisor.restart(nodeId),
     verify: (keys) => faults.verify(keys),
     onAcknowledged: (ack) => stopwatch.acknowledged(ack),
     onChange: (experiment) => recorder.add({ type: 'experiment', experiment }),

@@ -1,8 +1,10 @@
 // Validates the commands that the window's controls send. Key commands and queries arrive only as console lines.
+
 import { z } from 'zod';
 import { diskFault, faultId, linkFault } from '../../../engine/protocol/control/fault-schemas.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { HOLDABLE_TYPES } from '../../../engine/protocol/control/stepping.ts';
+import { ROUNDS_MAX } from '../failover-experiment.ts';
 import type { ConsoleCommand } from './command.ts';
 import { ENTRIES_MAX, LAST_TERM_MAX, TERM_MAX } from './logs-grammar.ts';
 import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './step-commands.ts';
@@ -28,6 +30,7 @@ function of<const Type extends string, Fields extends z.ZodRawShape>(types: Type
 export const commandSchema: z.ZodType<ConsoleCommand> = z.lazy(() =>
   z.discriminatedUnion('type', [
     of(['killLeader', 'killLeaderStop', 'dismiss', 'repair', 'loadDemo', 'loadStop'], {}),
+    of(['killLeaderRepeat'], { rounds: positive.max(ROUNDS_MAX) }),
     of(['settle', 'sandboxReset', 'sandboxClose'], {}),
     of(['undo', 'redo'], { moves: positive.max(MOVES_MAX).optional() }),
     of(['jump'], { move: z.int().min(0).max(MOVES_MAX) }),

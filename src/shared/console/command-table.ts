@@ -83,6 +83,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   campaign: { isMove: true, needsNode: 'running', needs: 'elections' },
   snapshot: { isMove: true, needsNode: 'running', needs: 'snapshots' },
   killLeader: { needsTime: 'The failover test', lab: true },
+  killLeaderRepeat: { needsTime: 'The failover test', isUndrafted: true },
   killLeaderStop: {},
   dismiss: { isUndrafted: true },
   wipe: { ...DISK, needsNode: 'any', needs: 'wipe' },

@@ -84,6 +84,7 @@ export type ConsoleCommand =
   | { type: 'heal'; repair?: Flag }
   /** Removes every link fault, every cut, or the faults of the link between two nodes. */
   | { type: 'healLinks'; links: 'all' | 'cuts' | readonly [NodeTarget, NodeTarget] }
+  | { type: 'killLeaderRepeat'; rounds: number }
   | { type: 'killLeader' | 'killLeaderStop' | 'dismiss' | 'repair' }
   | { type: 'load'; ratePerSecond: number; clients: number; valueBytes: number; writeRatio: number }
   | { type: 'loadStop' | 'loadDemo' }

@@ -127,9 +127,12 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     name: 'kill-leader',
     aliases: [],
     group: 'nodes',
-    arguments: [option('stop')],
+    arguments: [
+      { name: 'stop|repeat', kind: 'choice', choices: ['stop', 'repeat'], optional: true },
+      { name: 'rounds', kind: 'number', optional: true },
+    ],
     summary: 'Kill the leader during writes, then verify every acknowledged write.',
-    examples: ['kill-leader', 'kill-leader stop'],
+    examples: ['kill-leader', 'kill-leader repeat 10', 'kill-leader stop'],
   },
   {
     name: 'pause',

@@ -9,6 +9,7 @@ import {
   namedDiskFault,
 } from '../../../engine/protocol/control/faults.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
+import { ROUNDS_DEFAULT, ROUNDS_MAX } from '../failover-experiment.ts';
 import {
   checkCount,
   locatedAt,
@@ -185,10 +186,19 @@ function parsePlain(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   }
 }
 
+function parseRepeat(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  checkCount(help, words, 1, 2);
+  const rounds = Number(words[1]?.text ?? ROUNDS_DEFAULT);
+  if (!Number.isInteger(rounds) || rounds < 1 || rounds > ROUNDS_MAX)
+    wrongArguments(help, `Expected 1 to ${ROUNDS_MAX} rounds, not "${words[1]?.text}".`);
+  return { type: 'killLeaderRepeat', rounds };
+}
+
 function parseClusterCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   const first = words[0]?.text.toLowerCase();
   switch (help.name) {
     case 'kill-leader':
+      if (first === 'repeat') return parseRepeat(help, words);
       checkCount(help, words, 0, first === 'stop' ? 1 : 0);
       return { type: first === 'stop' ? 'killLeaderStop' : 'killLeader' };
     case 'heal':

@@ -11,7 +11,7 @@ import { type ClusterView, type NodeView, paceOf, timingOf } from '../../analysi
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { NODES_MAX } from '../../analysis/model/membership.ts';
 import { damagesMajority, needsRepair, survivesRestart } from '../../analysis/model/quorum.ts';
-import { killLeaderRefusal } from '../failover-experiment.ts';
+import { killLeaderRefusal, seriesOf, seriesRefusal } from '../failover-experiment.ts';
 import type { Mode } from '../mode.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
@@ -56,6 +56,8 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
     case 'killLeader':
       if (mode.cluster === 'lab') return unless(leaderOf(view), NO_LEADER);
       return isTesting ? TEST_RUNS : killLeaderRefusal(view);
+    case 'killLeaderRepeat':
+      return isTesting ? TEST_RUNS : seriesRefusal(view);
     case 'step':
       if (!command.isOn || mode.cluster === 'lab' || step !== undefined) return null;
       // A lesson stops its background writer only when the lesson itself enters step mode.
@@ -64,6 +66,7 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
       return unmanaged ?? changing ?? unless(!isTesting, TEST_RUNS);
     case 'pace':
     case 'timing': {
+      if (seriesOf(view)) return TEST_RUNS;
       const timing = { ...timingOf(view), ...(command.type === 'timing' && command.settings) };
       const pace = command.type === 'pace' ? command.factor : (command.pace ?? paceOf(view) ?? 1);
       const isDefault = pace === 1 && isSameTiming(timing, DEFAULT_TIMING);

@@ -23,7 +23,7 @@ export function DeleteKeys({ list, onClose }: { list: KeyList; onClose: () => vo
   const { total, revision, isWhole, trouble } = useCount(filter);
   const words = `${count(total)} ${total === 1 ? 'key' : 'keys'}`;
   const refusal = trouble ?? (isWhole ? (total === 0 ? 'No keys match.' : null) : `${words} counted so far…`);
-  const named = list.rows.slice(0, NAMED_KEYS).map(({ key }) => keyWords(key));
+  const named = list.rows.slice(0, NAMED_KEYS).map(({ key, firstKey }) => keyWords(firstKey ?? key));
   return (
     <Confirm
       refusal={refusal}

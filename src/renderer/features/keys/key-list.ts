@@ -1,7 +1,8 @@
 // The keys that fit one filter, as far as they have been loaded. What is in sight is read again when the cluster changes.
 import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
 import type { CallArgument } from '../../../shared/contract.ts';
-import type { KeyPage, KeyRow } from '../../../shared/key-view.ts';
+import type { KeyPage } from '../../../shared/key-view.ts';
+import { foldGroups, GROUP_KEYS_MIN, type ListRow } from './key-groups.ts';
 
 const PAGE_ROWS = 500;
 /** After rows were read again, the list rests for so many times as long as that took. After a failure it does not. */
@@ -12,7 +13,7 @@ export type ListKeys = (asked: CallArgument<'keys:list'>) => Promise<KeyPage>;
 export class KeyList {
   readonly filter: string;
   /** In the order of keys. Changed in place, because copying a million rows is slow. Each change raises `version`. */
-  readonly rows: KeyRow[] = [];
+  readonly rows: ListRow[] = [];
   version = 0;
   /** There may be more keys behind the last row. */
   hasMore = true;
@@ -28,7 +29,8 @@ export class KeyList {
 
   constructor(filter: string, ask: ListKeys) {
     this.filter = filter;
-    this.#ask = ask;
+    this.#ask = async ({ after, limit }) =>
+      foldGroups(await ask({ filter, after, limit: limit + GROUP_KEYS_MIN }), filter, limit);
   }
 
   /** Returns the unsubscribe. Without a listener nothing more is loaded. */
@@ -99,7 +101,7 @@ export class KeyList {
       missing -= page.rows.length;
       after = page.next;
     } while (after !== null && missing > 0 && (end === null || after < end) && this.#listeners.size > 0);
-    if (reachesEnd && !this.hasMore && missing === 0 && after !== null) {
+    if (reachesEnd && !this.hasMore && missing <= 0 && after !== null) {
       // Keys were added behind the last one.
       this.hasMore = true;
       this.#loadedTo = after;
@@ -116,7 +118,7 @@ export class KeyList {
   }
 
   /** The row before or behind a key, which need not be there any more. */
-  step(key: ByteString | null, by: 1 | -1): { row: KeyRow; at: number } | null {
+  step(key: ByteString | null, by: 1 | -1): { row: ListRow; at: number } | null {
     const behind = key === null ? 0 : this.#firstBehind(key);
     const isThere = this.rows[behind - 1]?.key === key;
     const at = by === 1 ? behind : behind - (isThere ? 2 : 1);

@@ -1,14 +1,14 @@
 // The list of keys. Only rows in sight exist: all have one height, so their places need no measuring, however many there are.
 // They move as one block, a few rows at a time: what a fast scroll costs is the layout of rows that changed.
-import { LoaderCircle, SearchX, Timer } from 'lucide-react';
+import { ChevronRight, LoaderCircle, SearchX, Timer } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useState, useSyncExternalStore } from 'react';
 import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
-import type { KeyRow } from '../../../shared/key-view.ts';
 import { Button } from '../../components/button.tsx';
 import { EmptyState } from '../../components/empty-state.tsx';
 import { useWallTime } from '../../components/use-now.ts';
 import { bytes } from '../../model/text/format.ts';
 import { endWords, keyWords } from '../../model/text/keys.ts';
+import { GROUP_KEYS_MIN, type ListRow } from './key-groups.ts';
 import type { KeyList } from './key-list.ts';
 
 const ROW_PX = 24;
@@ -27,10 +27,11 @@ export interface KeyRowsProps {
   changes: string | null;
   selected: ByteString | null;
   onSelect: (key: ByteString) => void;
+  onOpen: (prefix: string) => void;
 }
 
 /** Another list needs another `key`: it begins at its top. */
-export function KeyRows({ list, height, changes, selected, onSelect }: KeyRowsProps) {
+export function KeyRows({ list, height, changes, selected, onSelect, onOpen }: KeyRowsProps) {
   useSyncExternalStore(list.subscribe, () => list.version);
   const [topStep, setTopStep] = useState(0);
   // What comes after an empty list is seen from its top.
@@ -54,12 +55,21 @@ export function KeyRows({ list, height, changes, selected, onSelect }: KeyRowsPr
     1000,
     shown.some(({ expiresAt }) => expiresAt !== null),
   );
+  // The arrow keys can stop at a group, which has no value to show.
+  const [group, setGroup] = useState<ListRow | null>(null);
+  const current = group?.key ?? selected;
+  const select = (row: ListRow): void => {
+    setGroup(row.prefix ? row : null);
+    if (!row.prefix) onSelect(row.key);
+  };
+  const activate = (row: ListRow): void => (row.prefix ? onOpen(row.prefix) : select(row));
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
+    if (event.key === 'Enter' && group) activate(group);
     if (event.key !== 'ArrowDown' && event.key !== 'ArrowUp') return;
     event.preventDefault();
-    const next = list.step(selected, event.key === 'ArrowDown' ? 1 : -1);
+    const next = list.step(current, event.key === 'ArrowDown' ? 1 : -1);
     if (next === null) return;
-    onSelect(next.row.key);
+    select(next.row);
     keepInSight(event.currentTarget, next.at);
   };
   if (list.rows.length === 0) return <NoRows list={list} />;
@@ -77,7 +87,7 @@ export function KeyRows({ list, height, changes, selected, onSelect }: KeyRowsPr
         <div className="absolute inset-x-0" style={{ top: first * ROW_PX }}>
           {shown.map((row, at) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: rows out of sight are used again for those that come, which is cheaper than new ones.
-            <Row key={at} row={row} now={now} isSelected={row.key === selected} onSelect={onSelect} />
+            <Row key={at} row={row} now={now} isSelected={row.key === current} onSelect={activate} />
           ))}
         </div>
         {list.hasMore ? <RowsToCome list={list} /> : null}
@@ -110,7 +120,7 @@ function keepInSight(element: HTMLElement, row: number): void {
   else if (element.scrollTop < highest) element.scrollTop = highest;
 }
 
-function Row(props: { row: KeyRow; now: number; isSelected: boolean; onSelect: (key: ByteString) => void }) {
+function Row(props: { row: ListRow; now: number; isSelected: boolean; onSelect: (row: ListRow) => void }) {
   const { row, now, isSelected, onSelect } = props;
   const ends = endWords(row.expiresAt, now);
   return (
@@ -120,12 +130,12 @@ function Row(props: { row: KeyRow; now: number; isSelected: boolean; onSelect: (
       tabIndex={-1}
       aria-selected={isSelected}
       className="key-row"
-      onClick={() => onSelect(row.key)}
+      onClick={() => onSelect(row)}
     >
-      <span className="truncate">{keyWords(row.key)}</span>
-      <span className="truncate text-dim">{row.preview}</span>
+      <span className="truncate">{row.prefix ? `${row.prefix}…` : keyWords(row.key)}</span>
+      <span className="truncate text-dim">{row.prefix ? `${GROUP_KEYS_MIN} or more keys` : row.preview}</span>
       {ends === null ? (
-        <span>{bytes(row.valueBytes)}</span>
+        <span>{row.prefix ? <ChevronRight size={13} /> : bytes(row.valueBytes)}</span>
       ) : (
         <span title={`TTL: ${ends}`}>
           <Timer size={11} aria-label="TTL" /> {ends}

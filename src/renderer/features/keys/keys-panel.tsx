@@ -1,7 +1,7 @@
 // The keys of the cluster: a list that is as long as it likes, and everything about one of them.
 
 import { Download, Ellipsis, KeyRound, Plus, RotateCw, Trash2, Upload, X } from 'lucide-react';
-import { useMemo, useState } from 'react';
+import { type Ref, useMemo, useRef, useState } from 'react';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { PATTERN_CHARACTERS } from '../../../shared/key-view.ts';
 import { ActionButton } from '../../components/action-button.tsx';
@@ -42,7 +42,7 @@ export function KeysPanel() {
       title="Keys are not available during playback"
       action={<Button onClick={() => tape.live()}>Back to live</Button>}
     >
-      The Log tab shows the entries at the playback position.
+      The Disk tab shows the entries at the playback position.
     </EmptyState>
   );
 }
@@ -68,6 +68,7 @@ function Keys() {
   const { draft, begin } = useKeyDraft(null);
   const [isDeleting, setDeleting] = useState(false);
   const changes = useChanges();
+  const filterField = useRef<HTMLInputElement>(null);
   const place = useSize<HTMLDivElement>();
   // Whatever a pattern fits, etcd looks at all keys: in a cluster of somebody else only when a person asks, or changes keys.
   const isOnDemand = useAttached() !== null && PATTERN_CHARACTERS.test(filter);
@@ -83,6 +84,7 @@ function Keys() {
       <div className="flex min-w-0 flex-col border-r border-line">
         <Head
           filter={filter}
+          filterField={filterField}
           onLookAgain={isOnDemand ? () => lookForKeysAgain(ui) : null}
           onWrite={write}
           onDelete={() => setDeleting(true)}
@@ -95,6 +97,11 @@ function Keys() {
             height={place.size.height}
             changes={isOnDemand ? null : changes}
             selected={selected}
+            onOpen={(keyFilter) => {
+              // The list is replaced, so the focus moves to the filter, where Esc leaves the group.
+              filterField.current?.focus();
+              ui.setState({ keyFilter });
+            }}
             onSelect={(key) => ui.setState({ selectedKey: key, isWritingNewKey: false })}
           />
         </div>
@@ -122,6 +129,7 @@ function Keys() {
 
 interface HeadProps {
   filter: string;
+  filterField: Ref<HTMLInputElement>;
   /** Null: the list follows changes by itself. */
   onLookAgain: (() => void) | null;
   onWrite: () => void;
@@ -162,6 +170,7 @@ function Head(props: HeadProps) {
   return (
     <div className="flex h-9 shrink-0 items-center gap-1 border-b border-line px-3">
       <input
+        ref={props.filterField}
         className="field min-w-0 flex-1 font-mono"
         placeholder="Prefix or pattern"
         title="A prefix such as user: or a pattern with *, ? or [a-z]"

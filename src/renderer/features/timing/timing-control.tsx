@@ -1,7 +1,7 @@
 // The Timing button of the top bar. Its label names every setting that differs from the default.
 import { ChevronDown } from 'lucide-react';
 import { Popover } from 'radix-ui';
-import { useRef, useState } from 'react';
+import { useState } from 'react';
 import { describeTiming, presetOf } from '../../../../engine/protocol/control/election-timing.ts';
 import { paceOf, timingOf } from '../../../analysis/model/cluster-view.ts';
 import { Button } from '../../components/button.tsx';
@@ -12,16 +12,13 @@ const TimingForm = deferred('TimingForm');
 
 export function TimingControl() {
   const [isOpen, setOpen] = useState(false);
-  const trigger = useRef<HTMLButtonElement>(null);
-  // The comparison closes the form, so it must return the focus to the trigger.
-  const focusTrigger = (): void => trigger.current?.focus();
   const isStepping = useView(({ step }) => step !== undefined);
   // The form starts again from the cluster's settings whenever they change.
   const formKey = useView((view) => `${paceOf(view)} ${describeTiming(timingOf(view))}`);
   return (
     <Popover.Root open={isOpen} onOpenChange={setOpen}>
       <Popover.Trigger asChild>
-        <Button ref={trigger} data-testid="timing">
+        <Button data-testid="timing">
           Timing {isStepping ? <span className="timing-label">Step</span> : <TimingLabel />}
           <ChevronDown size={13} />
         </Button>
@@ -34,7 +31,7 @@ export function TimingControl() {
           collisionPadding={8}
           aria-label="Timing"
         >
-          <TimingForm key={formKey} onCompare={focusTrigger} onDone={() => setOpen(false)} />
+          <TimingForm key={formKey} onDone={() => setOpen(false)} />
         </Popover.Content>
       </Popover.Portal>
     </Popover.Root>

@@ -11,12 +11,11 @@ import { paceOf, timingOf } from '../../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { Button } from '../../components/button.tsx';
 import { useActions, useRefusal, useView } from '../../store/panel-context.tsx';
-import { CompareButton } from './compare-button.tsx';
 import { ElectionFields } from './election-fields.tsx';
 
 const SLOW_FACTOR = 20;
 
-export function TimingForm({ onDone, onCompare }: { onDone: () => void; onCompare: () => void }) {
+export function TimingForm({ onDone }: { onDone: () => void }) {
   const { perform } = useActions();
   const activePace = useView(paceOf) ?? 1;
   const activeTiming = useView(timingOf);
@@ -94,7 +93,6 @@ export function TimingForm({ onDone, onCompare }: { onDone: () => void; onCompar
           {error ?? timingWarning(timing, pace)}
         </output>
         <div className="flex flex-wrap gap-2">
-          <CompareButton size="normal" onClickCapture={onCompare} />
           <Button
             className="ml-auto"
             disabled={

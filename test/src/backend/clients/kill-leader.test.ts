@@ -79,6 +79,7 @@ function sampleCluster() {
       happen({ type: 'process', process: sampleProcess(nodeId, 'crashed') });
       onKill.do();
     },
+    restart: async (nodeId) => happen({ type: 'process', process: sampleProcess(nodeId) }),
     verify: async (counts) => counts,
     onAcknowledged: () => {},
     onChange: (experiment) => happen({ type: 'experiment', experiment }),

@@ -4,6 +4,7 @@ import { presetOf } from '../../../../engine/protocol/control/election-timing.ts
 import { timingOf } from '../../../../src/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../../src/analysis/model/leader.ts';
 import type { PanelHost } from '../../../../src/backend/cluster-backend.ts';
+import { compareRows } from '../../../../src/renderer/features/compare/compare-rows.ts';
 import { eventually } from '../../../support/wait-until.ts';
 import { openMemoryBackend } from '../memory-launches.ts';
 
@@ -82,4 +83,30 @@ test("a lesson runs with the default timing, and then restores the user's", asyn
   await untilPreset('default');
   await host.call('lesson:stop', undefined);
   await untilPreset('paper');
+});
+
+const untilStage = (stage: string) =>
+  eventually(stage, async () => (await view()).experiment?.stage === stage);
+
+test('a series restarts each killed node, and each round has its own dot', async () => {
+  await killLeader();
+  expect(await run('kill-leader repeat 0')).toContain('Expected 1 to 50 rounds');
+  await run('kill-leader repeat 2');
+  expect(await run('timing paper')).toContain('A failover test is running');
+  await untilStage('done');
+  const { nodes, results = [] } = await view();
+  expect(nodes.map(({ process }) => process.state)).toEqual(['running', 'running', 'running']);
+  const [row] = compareRows(results.slice(1));
+  expect(row).toMatchObject({ label: 'Default', kills: [{ hasLoss: false }, { hasLoss: false }] });
+  expect(row?.medianMs).toBeCloseTo(row?.kills.reduce((sum, { outageMs }) => sum + outageMs / 2, 0) ?? 0);
+});
+
+test('a series stops with the reason instead of costing the quorum', async () => {
+  await run('set key value');
+  await untilLeader();
+  await run('kill-leader repeat');
+  await run('pause follower');
+  await untilStage('stopped');
+  expect((await view()).experiment).toMatchObject({ why: expect.stringMatching(/round 1 of 10.*quorum/) });
+  expect(await run('kill-leader repeat')).toContain('Another fault is active');
 });

@@ -178,3 +178,16 @@ test('of many wishes to read again the last one counts, also when it came while 
   await first;
   expect(keysOf(list)).toEqual([...store.keys]);
 });
+
+test('a large group is one row until it shrinks', async () => {
+  const store = new Store();
+  for (const key of ['color', 'user:1', 'user:2']) store.keys.add(key);
+  for (let at = 0; at < 1000; at++) store.keys.add(`load:${at}`);
+  const list = open(store);
+  await list.more();
+  await list.refresh(0, 10);
+  expect(list.rows.map(({ key, prefix }) => prefix ?? key)).toEqual(['color', 'load:', 'user:1', 'user:2']);
+  for (let at = 1; at < 1000; at++) store.keys.delete(`load:${at}`);
+  await list.refresh(0, 10);
+  expect(keysOf(list)).toEqual(['color', 'load:0', 'user:1', 'user:2']);
+});

@@ -19,7 +19,9 @@ test('whoever is at the end of a list that comes slowly sees it grow to its end'
     return { rows, next: from + 10 < KEYS ? last : null };
   };
   const list = new KeyList('*7*', page);
-  const ui = render(<KeyRows list={list} height={400} changes={null} selected={null} onSelect={() => {}} />);
+  const ui = render(
+    <KeyRows list={list} height={400} changes={null} selected={null} onSelect={() => {}} onOpen={() => {}} />,
+  );
   await waitFor(() => expect(list.rows.length).toBeGreaterThan(0));
   const place = ui.container.querySelector(
     '[role="listbox"], .overflow-auto, .overflow-y-auto',
@@ -40,7 +42,9 @@ test('the end of a list that is not whole says so, and why', async () => {
     '*o*',
     async (asked) => (await answers.shift()?.(asked)) ?? { rows: [], next: null },
   );
-  render(<KeyRows list={list} height={400} changes={null} selected={null} onSelect={() => {}} />);
+  render(
+    <KeyRows list={list} height={400} changes={null} selected={null} onSelect={() => {}} onOpen={() => {}} />,
+  );
   expect(await screen.findByText('Nobody leads.')).toBeTruthy();
   fireEvent.click(screen.getByRole('button', { name: 'Retry' }));
   expect(await screen.findByText('Loading more keys…')).toBeTruthy();
