@@ -20,7 +20,6 @@ import { followWatches } from './store/watch-lines.ts';
 const AttachDialog = deferred('AttachDialog');
 const LessonList = deferred('LessonList');
 const CommandPalette = deferred('CommandPalette');
-const CompareDialog = deferred('CompareDialog');
 
 export function App() {
   const theme = useTheme();
@@ -63,7 +62,6 @@ export function App() {
         <WarningDialog />
         <DialogGuard>
           <ShortcutsDialog />
-          <CompareDialog />
           <CommandPalette />
           <LessonList />
           <AttachDialog />

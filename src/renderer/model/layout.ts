@@ -4,15 +4,10 @@ import type { Mode } from '../../shared/mode.ts';
 /** What the user has opened, and what there is to show. */
 export interface Selection {
   inspected: 'details' | 'why' | 'node' | null;
-  isPresenting: boolean;
   hasLesson: boolean;
   /** There are findings, or the outcome of a test. */
   hasReport: boolean;
   hasSteps: boolean;
-  /** There is an election that the result strip does not draw. */
-  hasElection: boolean;
-  /** The Disk tab is open beside the column. */
-  hasDisk: boolean;
   hasWhatIf: boolean;
   /** Also true for the recording of a sandbox. */
   isSandbox: boolean;
@@ -21,28 +16,26 @@ export interface Selection {
 /** The panels of the right column. A lesson is shown below both. */
 interface Layout {
   upper: 'steps' | 'findings' | 'charts' | null;
-  lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'whatIf' | 'election' | 'disk' | 'events' | null;
+  lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'whatIf' | 'events' | null;
 }
 
 export function layoutOf(mode: Mode, selection: Selection): Layout {
   const { inspected } = selection;
   const resting = restingLayout(mode, selection);
   if (inspected === null) return resting;
-  if (inspected === 'why') return { upper: null, lower: 'inspector' };
-  return { upper: resting.upper, lower: inspected === 'node' ? 'inspector' : 'details' };
+  // An explanation is long, so it replaces any upper panel except the charts.
+  if (inspected === 'why' && resting.upper !== 'charts') return { upper: null, lower: 'inspector' };
+  return { upper: resting.upper, lower: inspected === 'details' ? 'details' : 'inspector' };
 }
 
 function restingLayout({ time }: Mode, selection: Selection): Layout {
-  const { hasLesson, hasReport, hasSteps, isSandbox, isPresenting } = selection;
+  const { hasLesson, hasReport, hasSteps, isSandbox } = selection;
   const upper = hasSteps ? 'steps' : 'charts';
-  const log = isPresenting ? null : 'events';
-  const history = selection.hasElection ? 'election' : log;
-  const lower = selection.hasDisk ? 'disk' : history;
   if (hasLesson)
     return { upper: isSandbox || hasSteps || selection.inspected ? null : 'charts', lower: null };
   if (isSandbox && selection.hasWhatIf && time !== 'past') return { upper: null, lower: 'whatIf' };
   if (isSandbox) return { upper, lower: 'sandbox' };
-  if (!hasReport) return { upper, lower };
+  if (!hasReport) return { upper, lower: 'events' };
   // Held messages cannot be released in the past, so the findings keep their place there.
-  return hasSteps && time !== 'past' ? { upper, lower: 'findings' } : { upper: 'findings', lower };
+  return hasSteps && time !== 'past' ? { upper, lower: 'findings' } : { upper: 'findings', lower: 'events' };
 }

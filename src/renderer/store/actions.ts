@@ -172,8 +172,8 @@ function consoleActions(
     line: string,
     { isQuiet = false, confirmed = false } = {},
   ): Promise<ConsoleReply> => {
-    // Help is of no use as one line, but a presentation keeps its stage.
-    if (shortCommandOf(line)?.type === 'help' && !ui.getState().isPresenting) openTab(ui, 'console');
+    // Help is of no use as one line.
+    if (shortCommandOf(line)?.type === 'help') openTab(ui, 'console');
     const id = addEntry(line, null, isQuiet);
     ui.setState((state) => ({ consoleLines: remembered(historyOf(state.consoleLines), line).lines }));
     const reply = await run(line, confirmed).catch(refusal);

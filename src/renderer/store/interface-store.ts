@@ -14,11 +14,10 @@ import type { ValueForm } from '../model/text/keys.ts';
 import type { Question } from '../model/why/explanation.ts';
 import { recall, remember } from './remember.ts';
 
-export type Tab = 'console' | 'keys' | 'members' | 'log' | 'disk' | 'messages' | 'charts';
-export type DrawerState = 'closed' | 'open' | 'maximized';
+export type Tab = 'overview' | 'disk' | 'keys' | 'console' | 'messages';
 export type StageView = 'nodes' | 'diagram' | 'table';
 export type Theme = 'system' | 'dark' | 'light';
-export type Overlay = 'palette' | 'shortcuts' | 'lessons' | 'attach' | 'compare' | null;
+export type Overlay = 'palette' | 'shortcuts' | 'lessons' | 'attach' | null;
 
 export interface ConsoleEntry {
   id: number;
@@ -96,7 +95,10 @@ export interface InterfaceState {
   /** What the stage shows for third-party nodes. */
   stageView: StageView;
   tab: Tab;
-  drawer: DrawerState;
+  /** The user has chosen the tab, so a fault does not change it. */
+  isTabChosen: boolean;
+  /** The Overview shows the comparison of results in place of the election. */
+  isComparing: boolean;
   /** The place that the Disk tab shows next. The tab clears it. */
   diskRequest: { nodeId: NodeId | null; anchor: DiskAnchor } | null;
   theme: Theme;
@@ -135,17 +137,13 @@ export interface InterfaceState {
   begunRestore: BegunRestore | null;
   hiddenKinds: readonly EventKind[];
   loadRequest: WorkloadRequest;
-  chartMinutes: number;
 }
 
 export const CONSOLE_ENTRIES_MAX = 400;
 export const WATCH_LINES_MAX = 200;
-/** Up to what SAMPLES_MAX holds at two samples a second. */
-export const CHART_MINUTES = [1, 2, 5] as const;
 
 export const THEMES: readonly Theme[] = ['system', 'dark', 'light'];
-const TABS: readonly Tab[] = ['console', 'keys', 'members', 'log', 'disk', 'messages', 'charts'];
-const DRAWER_STATES: readonly DrawerState[] = ['closed', 'open', 'maximized'];
+export const DEFAULT_TAB = { tab: 'overview', isTabChosen: false, isComparing: false } as const;
 const KINDS: readonly EventKind[] = ['election', 'members', 'vote', 'log', 'process', 'fault', 'you'];
 
 export type InterfaceStore = StoreApi<InterfaceState>;
@@ -159,8 +157,7 @@ export function createInterfaceStore(): InterfaceStore {
     selectedRule: null,
     dismissedResult: recall('dismissed-result', String, ''),
     stageView: 'nodes',
-    drawer: recall('drawer', oneOf(DRAWER_STATES), 'closed'),
-    tab: recall('tab', oneOf(TABS), 'console'),
+    ...DEFAULT_TAB,
     theme: recall('theme', oneOf(THEMES), 'system'),
     diskRequest: null,
     overlay: null,
@@ -185,25 +182,25 @@ export function createInterfaceStore(): InterfaceStore {
     begunRestore: recall<BegunRestore | null>('restore', begunRestoreIn, null),
     hiddenKinds: recall('hidden-kinds', listOf(KINDS), []),
     loadRequest: recall<WorkloadRequest>('load', requestIn, { ...LOAD_DEFAULTS }),
-    chartMinutes: recall('chart-minutes', oneOf(CHART_MINUTES), 2),
   }));
   store.subscribe((state, before) => {
-    if (state.tab !== before.tab) remember('tab', state.tab);
-    if (state.drawer !== before.drawer) remember('drawer', state.drawer);
     if (state.dismissedResult !== before.dismissedResult) remember('dismissed-result', state.dismissedResult);
     if (state.theme !== before.theme) remember('theme', state.theme);
     if (state.consoleLines !== before.consoleLines) remember('console-history', state.consoleLines);
     if (state.begunRestore !== before.begunRestore) remember('restore', state.begunRestore);
     if (state.hiddenKinds !== before.hiddenKinds) remember('hidden-kinds', state.hiddenKinds);
     if (state.loadRequest !== before.loadRequest) remember('load', state.loadRequest);
-    if (state.chartMinutes !== before.chartMinutes) remember('chart-minutes', state.chartMinutes);
   });
   return store;
 }
 
-/** Shows a tab of the drawer, and opens the drawer if it is closed. */
+/** Shows a tab that the user has chosen. */
 export function openTab(ui: InterfaceStore, tab: Tab): void {
-  ui.setState(({ drawer }) => ({ tab, drawer: drawer === 'closed' ? 'open' : drawer }));
+  ui.setState({ tab, isTabChosen: true });
+}
+
+export function showComparison(ui: InterfaceStore): void {
+  ui.setState({ tab: 'overview', isComparing: true });
 }
 
 /** Opens the Disk tab at a place in a node's log. Without a node, the tab chooses one. */

@@ -124,12 +124,12 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
   };
 }
 
-/** Selects the broken link or else the first violation, and its node, and opens or closes the drawer accordingly. */
+/** Selects the broken link or else the first violation, and its node, and opens the tab that shows it. */
 function arrangeFor(ui: InterfaceStore, recording: Recording): void {
   const violation = brokenLinkOf(recording.diagnosis) ?? recording.findings?.find(({ isHint }) => !isHint);
   const isOfNodes = violation !== undefined && violation.rule !== 'linearizable';
   if (recording.verdict !== null && !isOfNodes) openTab(ui, 'messages');
-  else if (recording.isTest) ui.setState({ drawer: 'closed' });
+  else if (recording.isTest) ui.setState({ tab: 'overview' });
   ui.setState({ selectedRule: null, selectedNode: violation?.nodeId ?? null, stageView: 'nodes' });
 }
 

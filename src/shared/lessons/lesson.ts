@@ -3,7 +3,7 @@
 import type { SandboxKind, SandboxRule } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
-/** The tabs of the drawer, and `stage`, which closes the drawer and the inspector. */
+/** The values of `show`, besides the name of a node. */
 export const VIEWS = ['stage', 'console', 'keys', 'log', 'disk', 'messages', 'members', 'metrics'] as const;
 
 export interface Lesson {

@@ -4,13 +4,14 @@ import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import { MenuButton } from '../../../src/renderer/components/menu.tsx';
 import { FaultControls } from '../../../src/renderer/features/actions/fault-controls.tsx';
+import { ConsolePrompt } from '../../../src/renderer/features/console/console-prompt.tsx';
 import { EventsPanel } from '../../../src/renderer/features/events/events-panel.tsx';
 import { LoadPopover } from '../../../src/renderer/features/load/load-popover.tsx';
 import { CommandPalette } from '../../../src/renderer/features/top-bar/command-palette.tsx';
 import { ShortcutsDialog } from '../../../src/renderer/features/top-bar/dialogs.tsx';
 import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
 import { WarningDialog } from '../../../src/renderer/features/workspace/action-dialogs.tsx';
-import { Drawer } from '../../../src/renderer/features/workspace/drawer.tsx';
+import { TabPanel } from '../../../src/renderer/features/workspace/tab-panel.tsx';
 import type { Question } from '../../../src/renderer/model/why/explanation.ts';
 import type { InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
 import { useCluster } from '../../../src/renderer/store/panel-context.tsx';
@@ -29,7 +30,8 @@ function Keyboard() {
       <MenuButton label="A menu" entries={[{ kind: 'item', label: 'Save', onSelect: () => {} }]}>
         <button type="button">Menu</button>
       </MenuButton>
-      <Drawer>{null}</Drawer>
+      <TabPanel />
+      <ConsolePrompt />
       <EventsPanel />
       <WarningDialog />
       <ShortcutsDialog />
@@ -59,7 +61,7 @@ test.each([
   ['nothing', () => {}],
   ['a button', () => screen.getByText('Kill leader').focus()],
   ['a scrolling list', () => screen.getByTestId('console-output').focus()],
-  ['another tab', () => fireEvent.mouseDown(tab('Members'))],
+  ['another tab', () => fireEvent.mouseDown(tab('Overview'))],
 ])(
   'with the focus on %s, typed text is written in the console from its first letter',
   async (name, focus) => {

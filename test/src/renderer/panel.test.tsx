@@ -176,7 +176,7 @@ test('the console shows the answer, its tone and its receipt, and remembers the 
   });
   const input = await typeLine('set greeting hello');
   expect(screen.getByTestId('console-reply').textContent).toContain('OK');
-  expect(screen.getByTestId('drawer').dataset.state).toBe('closed');
+  expect(screen.queryByTestId('console-output')).toBeNull();
   fireEvent.keyDown(input, { key: 'Enter' });
   await act(settled);
   const output = within(screen.getByTestId('console-output'));

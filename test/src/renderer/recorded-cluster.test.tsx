@@ -18,8 +18,6 @@ async function openRecorded({ hasLive, rows = ROWS }: { hasLive: boolean; rows?:
   panel.tape.store.setState({ hasLive });
   const recording = await openRecording(new Blob([rows.join('\n')]), 'other.jsonl');
   await act(async () => recording && (await panel.tape.open(recording)));
-  // The console speaks with the live cluster, and says so.
-  act(() => panel.ui.setState({ drawer: 'closed' }));
   return panel;
 }
 
@@ -47,7 +45,7 @@ test('a recording in the live window has no buttons that would act on the live c
 test('a page that carries a recording has no console, and no cluster to go back to', async () => {
   const { ui } = await openRecorded({ hasLive: false });
   fireEvent.keyDown(document.body, { key: 'x' });
-  expect(ui.getState().drawer).toBe('closed');
+  expect(ui.getState().tab).toBe('overview');
   expect(screen.queryByTestId('console-input')).toBeNull();
   expect(buttons()).toEqual([]);
   expect(palette().filter((label) => ACTS.test(label) || /live|console|keys/i.test(label))).toEqual([]);
@@ -56,9 +54,10 @@ test('a page that carries a recording has no console, and no cluster to go back 
 test('what a tape does not tell is not shown as zero', async () => {
   const { ui } = await openRecorded({ hasLive: false });
   expect(screen.getByTestId('operations').textContent).toBe('–');
-  act(() => ui.setState({ tab: 'members', drawer: 'open' }));
-  const cells = within(await screen.findByTestId('members')).getAllByRole('cell');
-  expect(cells.map(({ textContent }) => textContent).filter((text) => /^0/.test(text))).toEqual([]);
+  act(() => ui.setState({ selectedNode: 1 }));
+  const detail = within(await screen.findByTestId('inspector'));
+  for (const name of ['Commit index', 'Last applied'])
+    expect(detail.getByText(name).nextElementSibling?.textContent).toBe('–');
 });
 
 test('a tape of clients alone says what came of judging them', async () => {

@@ -10,8 +10,7 @@ import { Timeline } from '../../../src/renderer/features/timeline/timeline.tsx';
 import { JudgementBadge } from '../../../src/renderer/features/top-bar/judgement-badge.tsx';
 import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
 import { TopBar } from '../../../src/renderer/features/top-bar/top-bar.tsx';
-import { Topology } from '../../../src/renderer/features/topology/topology.tsx';
-import { Drawer } from '../../../src/renderer/features/workspace/drawer.tsx';
+import { Board } from '../../../src/renderer/features/workspace/board.tsx';
 import { useCluster } from '../../../src/renderer/store/panel-context.tsx';
 import { settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';
@@ -24,8 +23,7 @@ function Window() {
   return (
     <Tooltip.Provider>
       <TopBar />
-      <Topology />
-      <Drawer>{null}</Drawer>
+      <Board />
       <Timeline aside={<JudgementBadge />} />
     </Tooltip.Provider>
   );

@@ -20,18 +20,15 @@ export function ConsolePrompt() {
   const { notify } = useActions();
   const { cluster, time, host } = useMode();
   const { ui } = usePanel();
-  const latest = useInterface(({ consoleEntries, consoleText, drawer, tab }) =>
-    consoleText === '' && (drawer === 'closed' || tab !== 'console')
-      ? consoleEntries.findLast(({ isQuiet }) => !isQuiet)
-      : undefined,
+  const latest = useInterface(({ consoleEntries, consoleText, tab }) =>
+    consoleText === '' && tab !== 'console' ? consoleEntries.findLast(({ isQuiet }) => !isQuiet) : undefined,
   );
-  const isUsed = useInterface(({ consoleEntries }) => consoleEntries.some(({ isQuiet }) => !isQuiet));
   const echo = latest?.line.slice(0, ECHO_CHARS_MAX);
   const listId = useId();
   const hintId = useId();
   const shown = prompt.candidates.slice(0, CANDIDATES_SHOWN);
   return (
-    <div className="font-mono" data-used={isUsed}>
+    <div className="font-mono">
       <div className="prompt-help" hidden={prompt.text === '' && prompt.waiting === 0}>
         {time === 'past' ? (
           <p role="status" className="px-4 py-1 font-sans text-small text-accent">

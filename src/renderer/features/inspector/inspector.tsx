@@ -22,8 +22,14 @@ import { useCluster, useInterface, usePanel, useView } from '../../store/panel-c
 import { WhyCard } from '../why/why-card.tsx';
 import { AlarmsSection, LogSection, RecoverySection, SnapshotsSection } from './disk-sections.tsx';
 import { EtcdSections } from './etcd-sections.tsx';
+import { NodeMetrics } from './node-metrics.tsx';
 import { DownNote, FaultsSection, LinksSection, ProcessSection } from './node-sections.tsx';
-import { PersistentStateSection, ProgressSection, VolatileStateSection } from './raft-sections.tsx';
+import {
+  MembershipSection,
+  PersistentStateSection,
+  ProgressSection,
+  VolatileStateSection,
+} from './raft-sections.tsx';
 
 /** Figures that change all the time are updated once a second, so that an idle window is not drawn again and again. */
 const FIGURES_MS = 1000;
@@ -130,6 +136,7 @@ function NodeDetails({ node }: { node: NodeView }) {
       {isDown(node) ? <DownNote process={node.process} /> : null}
       <AlarmsSection node={node} />
       {isPartial ? null : <FaultsSection node={node} />}
+      {isPartial ? null : <MembershipSection raft={status.raft} />}
       {status.etcd === undefined ? (
         <>
           <PersistentStateSection status={status} />
@@ -146,6 +153,9 @@ function NodeDetails({ node }: { node: NodeView }) {
         </>
       ) : (
         <EtcdSections status={status} etcd={status.etcd} process={node.process} />
+      )}
+      {node.process.isSimulated ? null : (
+        <NodeMetrics nodeId={node.process.nodeId} isLeader={node.status?.raft.role === 'leader'} />
       )}
       {isPartial ? <FaultsSection node={node} /> : null}
       <ProcessSection process={node.process} status={node.status} />

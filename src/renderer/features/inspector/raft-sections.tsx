@@ -29,6 +29,23 @@ import { Facts, Section } from './section.tsx';
 /** Under load a follower is always some entries behind; only staying behind is worth a colour. */
 export const LATE_MS = 250;
 
+export function MembershipSection({ raft: { configuration } }: { raft: RaftStatus }) {
+  const names = (ids: readonly NodeId[]): string => ids.map(briefName).join(' ') || 'none';
+  return (
+    <Section title="Membership">
+      <Facts
+        facts={[
+          ['Voters', names(configuration.voters)],
+          ['Learners', names(configuration.learners)],
+        ]}
+      />
+      {configuration.votersOutgoing.length === 0 ? null : (
+        <Facts facts={[['Outgoing voters', names(configuration.votersOutgoing)]]} />
+      )}
+    </Section>
+  );
+}
+
 export function PersistentStateSection({ status }: { status: NodeStatus }) {
   const { raft } = status;
   const { votedFor, lastIndex, lastLogTerm } = reportedFigures(status);

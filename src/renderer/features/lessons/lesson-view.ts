@@ -1,28 +1,31 @@
 // Opens the view that a step of a lesson asks for with its `show` key.
 import { useEffect } from 'react';
+import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { LessonView } from '../../../analysis/model/cluster-view.ts';
-import { VIEWS } from '../../../shared/lessons/lesson.ts';
-import { closeInspector, type InterfaceStore, openTab, showOnDisk } from '../../store/interface-store.ts';
-import { usePanel } from '../../store/panel-context.tsx';
+import { leaderOf } from '../../../analysis/model/leader.ts';
+import { closeInspector, DEFAULT_TAB, type InterfaceStore } from '../../store/interface-store.ts';
+import { usePanel, useView } from '../../store/panel-context.tsx';
 
 /** Outlives the panel, which is mounted again when Present mode changes, so that a closed view stays closed. */
 const lastShownAt = new WeakMap<InterfaceStore, number>();
 
 export function useStepView({ show }: LessonView): void {
   const { ui } = usePanel();
+  const memberId = useView((view) => (leaderOf(view) ?? view.nodes[0])?.process.nodeId ?? null);
   useEffect(() => {
     if (show === undefined || lastShownAt.get(ui) === show.at) return;
     lastShownAt.set(ui, show.at);
     // After the window's own effects, which close the inspector when a lesson starts.
-    queueMicrotask(() => openView(ui, show.view));
-  }, [show, ui]);
+    queueMicrotask(() => openView(ui, show.view, memberId));
+  }, [show, ui, memberId]);
 }
 
-function openView(ui: InterfaceStore, name: string): void {
+/** `stage`, `log` and `metrics` all show the Overview beside the charts. `members` adds the detail of `memberId`. */
+function openView(ui: InterfaceStore, name: string, memberId: NodeId | null): void {
   closeInspector(ui);
-  const view = VIEWS.find((known) => known === name);
-  if (view === 'stage') ui.setState({ drawer: 'closed' });
-  else if (view === 'disk') showOnDisk(ui, null);
-  else if (view !== undefined) openTab(ui, view === 'metrics' ? 'charts' : view);
-  else if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });
+  if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });
+  else if (name === 'disk')
+    ui.setState({ tab: name, diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });
+  else if (name === 'keys' || name === 'console' || name === 'messages') ui.setState({ tab: name });
+  else ui.setState({ ...DEFAULT_TAB, selectedNode: name === 'members' ? memberId : null });
 }

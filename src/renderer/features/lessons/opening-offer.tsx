@@ -13,13 +13,13 @@ export function OpeningOffer() {
   const { actions, tape } = usePanel();
   const { host, cluster } = useMode();
   const hasLesson = useOpenLesson() !== null;
-  const needsRoom = useInterface(({ isPresenting, drawer }) => isPresenting || drawer !== 'closed');
+  const isPresenting = useInterface((state) => state.isPresenting);
   const [isStarting, setStarting] = useState(false);
   const [isDismissed, setDismissed] = useState(
     () => recall(DISMISSED, (value) => value === true, false) || takenLessons().includes(OPENING_LESSON),
   );
   const isFirstScreen = host === 'page' && cluster !== 'sandbox' && cluster !== 'recording' && !hasLesson;
-  if (!isFirstScreen || needsRoom || isDismissed) return null;
+  if (!isFirstScreen || isPresenting || isDismissed) return null;
   const start = async (): Promise<void> => {
     setStarting(true);
     tape.live();

@@ -9,7 +9,13 @@ import { Modal } from '../../components/modal.tsx';
 import { allActions } from '../../model/actions/cluster-actions.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { pickFile } from '../../store/files.ts';
-import { closeInspector, type Overlay, openTab, THEMES } from '../../store/interface-store.ts';
+import {
+  closeInspector,
+  type Overlay,
+  openTab,
+  showComparison,
+  THEMES,
+} from '../../store/interface-store.ts';
 import {
   type Panel,
   useCluster,
@@ -155,7 +161,7 @@ function windowItems({ actions, ui, tape }: Panel, { cluster, time, host }: Mode
     hasLive && time === 'past' && item('Back to live', () => tape.live(), 'Esc'),
     hasLessons && item('Lessons…', open('lessons'), 'guided experiments'),
     hasLessons && item('Save as lesson', () => void actions.saveLesson(), 'from recent console commands'),
-    cluster === 'own' && item('Compare results', open('compare'), 'with their timing'),
+    cluster === 'own' && item('Compare results', () => showComparison(ui), 'with their timing'),
     gap !== undefined && item('Replay the last failover slowly', () => void tape.replayFailover(gap)),
     item('Open a recording…', () => pickFile((file) => void actions.openRecording(file))),
     canSave && item('Save the last 10 minutes as a recording', save('recording')),
@@ -166,7 +172,7 @@ function windowItems({ actions, ui, tape }: Panel, { cluster, time, host }: Mode
     canSwitch && host !== 'page' && item('Attach to a cluster…', open('attach'), 'Quorumlab or etcd'),
     hasLive && item('Focus the console', focusConsole),
     hasLive && item('Clear the console', actions.clearConsole),
-    item('Present', () => ui.setState({ isPresenting: true, drawer: 'closed' })),
+    item('Present', () => ui.setState({ isPresenting: true })),
     ...THEMES.map((theme) => item(`Theme: ${theme}`, () => ui.setState({ theme }))),
     item('Keyboard shortcuts', open('shortcuts'), '?'),
     item('Show events', () => closeInspector(ui)),

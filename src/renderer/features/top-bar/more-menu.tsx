@@ -6,6 +6,7 @@ import { RESET, setupActions } from '../../model/actions/cluster-actions.ts';
 import type { Overlay, Theme } from '../../store/interface-store.ts';
 import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { useActionMenu } from '../actions/use-action-menu.tsx';
+import { useRecordingsMenu } from '../recordings/use-recordings-menu.ts';
 
 const THEMES: readonly (readonly [Theme, string])[] = [
   ['system', 'System'],
@@ -20,9 +21,11 @@ export function MoreMenu() {
   const canAttach = cluster !== 'recording' && cluster !== 'lab' && host !== 'page';
   const setup = useActionMenu(setupActions);
   const reset = useActionMenu(() => [RESET]);
+  const recordings = useRecordingsMenu();
   const open = (overlay: Overlay) => () => ui.setState({ overlay });
   const entries: (MenuEntry | false)[] = [
     ...setup,
+    recordings,
     canAttach && { kind: 'item', label: 'Attach to a cluster…', onSelect: open('attach') },
     {
       kind: 'sub',

@@ -17,7 +17,6 @@ import {
 import { FaultControls } from '../actions/fault-controls.tsx';
 import { SaveAsPage } from '../links/save-as-page.tsx';
 import { LoadControl } from '../load/load-control.tsx';
-import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
 import { HoldControl } from '../step/lab-controls.tsx';
 import { TimingControl, TimingLabel } from '../timing/timing-control.tsx';
 import { WhatIfButton } from '../what-if/what-if-button.tsx';
@@ -39,7 +38,7 @@ export function TopBar() {
   const isFull = useLayout() === 'full';
   const togglePresenting = (): void => {
     closeInspector(ui);
-    ui.setState(isPresenting ? { isPresenting: false } : { isPresenting: true, drawer: 'closed' });
+    ui.setState({ isPresenting: !isPresenting });
   };
   return (
     <header
@@ -62,7 +61,6 @@ export function TopBar() {
         <LoadControl />
         {isPresenting ? null : <CopyLink />}
         {time !== 'past' && !isPresenting && !hasLesson ? <SaveAsPage /> : null}
-        {cluster === 'sandbox' && time !== 'past' && !isPresenting && isFull ? <RecordingsMenu /> : null}
         {cluster === 'lab' ? <HoldControl /> : cluster === 'own' ? <TimingControl /> : <TimingLabel />}
         <WhatIfButton />
         {cluster === 'own' || cluster === 'sandbox' ? (

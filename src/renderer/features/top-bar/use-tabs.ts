@@ -1,4 +1,4 @@
-// The tabs of the drawer that the mode has. The drawer and the palette list them.
+// The tabs that the mode has. The tab panel and the palette list them.
 import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import type { Tab } from '../../store/interface-store.ts';
@@ -6,31 +6,26 @@ import { useIsSandbox, useMode, useTape } from '../../store/panel-context.tsx';
 import { useHasLogs } from '../log/use-logs.ts';
 
 const TABS: readonly { id: Tab; label: string; paletteLabel: string }[] = [
-  { id: 'console', label: 'Console', paletteLabel: 'Show the console' },
-  { id: 'keys', label: 'Keys', paletteLabel: 'Show keys' },
-  { id: 'log', label: 'Log', paletteLabel: 'Show the log' },
+  { id: 'overview', label: 'Overview', paletteLabel: 'Show the overview' },
   { id: 'disk', label: 'Disk', paletteLabel: 'Show the write-ahead logs on disk' },
+  { id: 'keys', label: 'Keys', paletteLabel: 'Show keys' },
+  { id: 'console', label: 'Console', paletteLabel: 'Show the console' },
   { id: 'messages', label: 'Messages', paletteLabel: 'Show messages' },
-  { id: 'members', label: 'Members', paletteLabel: 'Show members' },
-  { id: 'charts', label: 'Metrics', paletteLabel: 'Show metrics' },
 ];
 
 export function useTabs(): typeof TABS {
   const mode = useMode();
   const { cluster, engine } = mode;
   const hasLive = useTape((state) => state.hasLive);
-  const isTest = useTape(({ recording }) => recording?.isTest === true);
-  // Time in a sandbox does not pass by itself, so rates, latencies and the time axis of messages mean nothing there.
+  // Time in a sandbox does not pass by itself, so the time axis of messages means nothing there.
   const isSandbox = useIsSandbox();
   const reportsMessages = cluster !== 'attached' && !('messages' in PROFILES[engine].unsupported);
   const isAvailable: Record<Tab, boolean> = {
+    overview: true,
     console: hasLive,
     keys: hasLive && cluster !== 'lab' && !isSandbox,
-    log: useHasLogs() && !isSandbox,
-    disk: hasDiskFiles(mode),
+    disk: (useHasLogs() && !isSandbox) || hasDiskFiles(mode),
     messages: (reportsMessages && !isSandbox) || cluster === 'recording',
-    members: cluster !== 'lab',
-    charts: cluster !== 'lab' && !isTest && !isSandbox,
   };
   return TABS.filter(({ id }) => isAvailable[id]);
 }

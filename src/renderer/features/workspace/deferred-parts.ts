@@ -1,7 +1,7 @@
 // The components that load after the first paint, as one chunk. See deferred.tsx.
 import { AttachDialog } from '../attach/attach-dialog.tsx';
-import { ChartsPanel } from '../charts/charts-panel.tsx';
 import { SideCharts } from '../charts/side-charts.tsx';
+import { CompareView } from '../compare/compare-view.tsx';
 import { ConsolePanel } from '../console/console-panel.tsx';
 import { DiskPanel } from '../disk/disk-panel.tsx';
 import { EventsPanel } from '../events/events-panel.tsx';
@@ -14,13 +14,9 @@ import { LessonReport } from '../lessons/lesson-report.tsx';
 import { CopyLink } from '../links/copy-link.tsx';
 import { EntryCard, EntryFacts } from '../log/entry-card.tsx';
 import { LargeLogs } from '../log/large-logs.tsx';
-import { LogPanel } from '../log/log-panel.tsx';
-import { MembersPanel } from '../members/members-panel.tsx';
 import { CallTable } from '../messages/call-table.tsx';
 import { MessagesPanel } from '../messages/messages-panel.tsx';
-import { CompareDialog } from '../results/compare-dialog.tsx';
-import { ElectionDrawing, ElectionLegend } from '../results/election-drawing.tsx';
-import { ElectionPanel } from '../results/election-panel.tsx';
+import { ElectionActions, ElectionView } from '../results/election-view.tsx';
 import { RulesPopover } from '../step/rules-popover.tsx';
 import { SandboxPanel } from '../step/sandbox-panel.tsx';
 import { StepPanel } from '../step/step-panel.tsx';
@@ -32,15 +28,13 @@ import { WhatIfPanel } from '../what-if/what-if-panel.tsx';
 export const PARTS = {
   AttachDialog,
   CallTable,
-  ChartsPanel,
   CommandPalette,
-  CompareDialog,
+  CompareView,
   ConsolePanel,
   CopyLink,
   DiskPanel,
-  ElectionDrawing,
-  ElectionLegend,
-  ElectionPanel,
+  ElectionActions,
+  ElectionView,
   EntryCard,
   EntryFacts,
   EventsPanel,
@@ -52,8 +46,6 @@ export const PARTS = {
   LessonList,
   LessonPanel,
   LessonReport,
-  LogPanel,
-  MembersPanel,
   MessagesPanel,
   RulesPopover,
   SandboxPanel,

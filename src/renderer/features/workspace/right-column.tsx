@@ -3,16 +3,12 @@
 import { deferred } from '../../components/deferred.tsx';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
-import { useLayout } from '../../components/use-layout.ts';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { layoutOf } from '../../model/layout.ts';
 import { useDiagnosis, useFindings, useSelectedFinding } from '../../store/findings.ts';
 import { useInterface, useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
 import { useWhatIf } from '../../store/what-if-store.ts';
-import { DiskSlot, useIsDiskOpen } from '../disk/disk-slot.tsx';
-import { useColumnElection } from '../results/election-place.ts';
 
-const ElectionPanel = deferred('ElectionPanel');
 const SideCharts = deferred('SideCharts');
 const EventsPanel = deferred('EventsPanel');
 const FindingsPanel = deferred('FindingsPanel');
@@ -24,7 +20,6 @@ const StepPanel = deferred('StepPanel');
 const WhatIfPanel = deferred('WhatIfPanel');
 
 export function RightColumn() {
-  const isPresenting = useInterface((state) => state.isPresenting);
   const inspected = useInterface(({ detailsId, why, selectedNode }) => {
     if (detailsId !== null) return 'details';
     if (why !== null) return 'why';
@@ -43,19 +38,13 @@ export function RightColumn() {
   const hasSelectedFinding = useSelectedFinding() !== undefined;
   const isTest = useTape(({ recording }) => recording?.isTest === true);
   const step = useView((view) => view.step);
-  const election = useColumnElection();
-  const isDiskOpen = useIsDiskOpen();
   const hasWhatIf = useWhatIf(({ isOpen }) => isOpen);
-  const isStacked = useLayout() === 'stacked';
   const { upper, lower } = layoutOf(mode, {
     inspected,
-    isPresenting,
     isSandbox,
     hasWhatIf,
     hasLesson: lesson !== null,
     hasReport: hasFindings || isTest,
-    hasElection: election !== null,
-    hasDisk: isDiskOpen && !isStacked,
     hasSteps: step !== undefined,
   });
   const panels = {
@@ -65,9 +54,7 @@ export function RightColumn() {
     details: null,
     inspector: <Inspector />,
     sandbox: <SandboxPanel events={<EventsPanel />} />,
-    election: election && <ElectionPanel election={election} />,
     whatIf: <WhatIfPanel />,
-    disk: <DiskSlot />,
     events: <EventsPanel />,
   };
   const reportKind = hasSelectedFinding || hasChain ? 'finding' : 'outcome';

@@ -1,4 +1,4 @@
-// The layout of the window: top bar, stage, log strip, drawer, right column and timeline.
+// The layout of the window: top bar, stage, tab panel, prompt, right column and timeline.
 
 import { useLayoutEffect, useRef } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
@@ -16,9 +16,9 @@ import { JudgementBadge } from '../top-bar/judgement-badge.tsx';
 import { TopBar } from '../top-bar/top-bar.tsx';
 import { Board } from './board.tsx';
 import { ConnectionNotice } from './connection-states.tsx';
-import { Drawer } from './drawer.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
 import { RightColumn } from './right-column.tsx';
+import { useAutomaticTab } from './use-automatic-tab.ts';
 
 const MessagesPanel = deferred('MessagesPanel');
 
@@ -33,12 +33,11 @@ export function Workspace() {
   // A live sandbox has Undo and Redo in place of the timeline.
   const hasTimeline = time === 'past' || (cluster !== 'sandbox' && layout === 'full' && !isPresenting);
   useReplayFocus(time === 'past');
+  useAutomaticTab();
   if (!hasNodes) return <ClientHistory />;
   const board = (
     <DrawingGuard>
-      <Drawer>
-        <Board />
-      </Drawer>
+      <Board />
     </DrawingGuard>
   );
   return (

@@ -33,7 +33,6 @@ async function type(line: string) {
 
 it('there is no button that breaks a node, and a way back', async () => {
   const { bridge } = await openAttached();
-  fireEvent.mouseDown(screen.getByRole('tab', { name: 'Metrics' }));
   const names = screen
     .getAllByRole('button')
     .map((button) => button.getAttribute('aria-label') ?? button.textContent ?? '');
@@ -95,11 +94,8 @@ it('a member that follows somebody else is marked, and one out of reach says why
   const exit = { code: null, signal: null, reason: 'connection refused', at: START };
   happen({ type: 'process', process: processOf(3, { state: 'unreachable', exit }) });
   expect(screen.getByTestId('node-3').textContent).toContain('Unreachable');
-  fireEvent.mouseDown(screen.getByRole('tab', { name: 'Members' }), { button: 0 });
-  await act(settled);
-  const rows = within(screen.getByTestId('members')).getAllByRole('row');
-  expect(rows[2]?.dataset.disagrees).toBe('true');
-  expect(rows[3]?.textContent).toContain('connection refused');
+  await click('Inspect n3');
+  expect(screen.getByTestId('inspector').textContent).toContain('connection refused');
 });
 
 it('the card of an entry says that its members keep to themselves what it holds', async () => {

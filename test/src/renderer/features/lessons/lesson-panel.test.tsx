@@ -155,7 +155,7 @@ test('opens the view of a step, and stays visible beside the inspector', async (
   expect(ui.getState().selectedNode).toBe(2);
   expect(screen.queryByTestId('lesson')).not.toBeNull();
   await act(async () => happen(lesson({ show: { at: START + 1, view: 'members' } })));
-  expect(ui.getState()).toMatchObject({ selectedNode: null, tab: 'members', drawer: 'open' });
+  expect(ui.getState()).toMatchObject({ selectedNode: 1, tab: 'overview' });
 });
 
 test('says at the end how much was foreseen, and what was not as expected', async () => {

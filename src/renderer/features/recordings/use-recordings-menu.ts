@@ -1,0 +1,47 @@
+// The submenu that opens and saves recordings.
+import type { MenuEntry } from '../../components/menu.tsx';
+import { edgesOf } from '../../model/playback/time-range.ts';
+import { pickFile } from '../../store/files.ts';
+import { useMode, usePanel, useTape } from '../../store/panel-context.tsx';
+import { SHIPPED } from '../../store/shipped-recordings.ts';
+
+const RANGES: readonly (readonly [label: string, lastMs: number | null])[] = [
+  ['Visible range', null],
+  ['Last minute', 60_000],
+  ['Last 10 minutes', 600_000],
+  ['Entire history', Number.MAX_SAFE_INTEGER],
+];
+
+export function useRecordingsMenu(): MenuEntry {
+  const { tape, actions } = usePanel();
+  const { cluster, host } = useMode();
+  const hasLive = useTape((state) => state.hasLive);
+  const saves = (as: 'recording' | 'page'): MenuEntry[] =>
+    RANGES.map(([label, lastMs]) => ({
+      kind: 'item',
+      label,
+      onSelect: () => {
+        const all = tape.edges();
+        const seen = edgesOf(tape.store.getState().range, all);
+        void actions.saveRecording(lastMs === null ? seen : { from: all.to - lastMs, to: all.to }, as);
+      },
+    }));
+  const entries: MenuEntry[] = [
+    {
+      kind: 'item',
+      label: 'Open a recording…',
+      hint: 'or drop a file on the window',
+      onSelect: () => pickFile((file) => void actions.openRecording(file)),
+    },
+  ];
+  for (const shipped of hasLive ? SHIPPED : [])
+    entries.push({ kind: 'item', label: shipped.title, onSelect: () => void actions.openShipped(shipped) });
+  if (cluster !== 'recording') {
+    entries.push({ kind: 'separator', id: 'save' });
+    entries.push({ kind: 'sub', label: 'Save as a recording', entries: saves('recording') });
+    // The template of a web page is a file that the playground page cannot load.
+    if (host !== 'page')
+      entries.push({ kind: 'sub', label: 'Save as a standalone web page', entries: saves('page') });
+  }
+  return { kind: 'sub', label: 'Recordings', entries };
+}

@@ -1,0 +1,69 @@
+// The tabs below the stage, and the content of the current tab.
+import { Tabs } from 'radix-ui';
+import { type ComponentType, createElement } from 'react';
+import { Button } from '../../components/button.tsx';
+import { deferred } from '../../components/deferred.tsx';
+import { DrawingGuard } from '../../components/drawing-guard.tsx';
+import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { openTab, type Tab } from '../../store/interface-store.ts';
+import { useActions, useInterface, useMode, usePanel, useView } from '../../store/panel-context.tsx';
+import { useTabs } from '../top-bar/use-tabs.ts';
+import { Overview, OverviewActions } from './overview.tsx';
+
+const RulesPopover = deferred('RulesPopover');
+const BODIES: Record<Tab, ComponentType> = {
+  overview: Overview,
+  disk: deferred('DiskPanel'),
+  keys: deferred('KeysPanel'),
+  console: deferred('ConsolePanel'),
+  messages: deferred('MessagesPanel'),
+};
+
+export function TabPanel() {
+  const { ui } = usePanel();
+  const tabs = useTabs();
+  const shown = useInterface(({ tab }) => (tabs.some(({ id }) => id === tab) ? tab : 'overview'));
+  return (
+    <Tabs.Root
+      value={shown}
+      onValueChange={(value) => openTab(ui, value as Tab)}
+      activationMode="manual"
+      className="flex h-full flex-col bg-surface"
+    >
+      <div className="tab-bar">
+        <Tabs.List aria-label="Panels" className="mr-auto flex h-8">
+          {tabs.map(({ id, label }) => (
+            <Tabs.Trigger
+              key={id}
+              value={id}
+              className="tab"
+              // A click on the current tab changes no value, but it is a choice too.
+              onClick={() => openTab(ui, id)}
+              {...(id !== shown && { 'aria-controls': undefined })}
+            >
+              {label}
+            </Tabs.Trigger>
+          ))}
+        </Tabs.List>
+        {shown === 'overview' ? <OverviewActions /> : null}
+        <SandboxAction />
+      </div>
+      <Tabs.Content value={shown} className="relative min-h-0 flex-1" tabIndex={-1}>
+        <DrawingGuard key={shown}>{createElement(BODIES[shown])}</DrawingGuard>
+      </Tabs.Content>
+    </Tabs.Root>
+  );
+}
+
+function SandboxAction() {
+  const actions = useActions();
+  const moveCount = useView(({ step }) => step?.moves?.count);
+  const hasLesson = useOpenLesson() !== null;
+  if (useMode().cluster === 'recording' || moveCount === undefined) return null;
+  if (hasLesson) return <RulesPopover />;
+  return (
+    <Button kind="quiet" size="small" disabled={moveCount === 0} onClick={() => void actions.saveLesson()}>
+      Save as lesson
+    </Button>
+  );
+}
