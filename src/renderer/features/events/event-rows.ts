@@ -66,6 +66,7 @@ export function rowsOf(
     const events = folded(episode).filter(({ sentence }) => !hidden.includes(sentence.kind));
     const [only] = events;
     if (only === undefined) return [];
+    if (wanted === '' && events.every(repeatsFailover)) return [];
     const found = wanted === '' ? events : events.filter((row) => textOf(row).includes(wanted));
     if (episode.kind === 'other' && events.length === 1) return found.map(standalone);
     const headline = headlineOf(episode);
@@ -147,6 +148,11 @@ export function timeOf({ from, to, after }: Episode): number {
 
 function standalone(row: EventRow): Group {
   return { at: row.item.at, rows: [{ ...row, isNested: false }] };
+}
+
+/** The summary that Kill leader records repeats the election's row, unless it reports a loss. */
+function repeatsFailover({ item }: EventRow): boolean {
+  return item.source === 'userAction' && item.text.includes('took over as leader. No acknowledged write was lost');
 }
 
 function altersLog({ item }: EventRow): boolean {

@@ -10,6 +10,7 @@ import { App } from '../../../../../src/renderer/app.tsx';
 import { EventsPanel } from '../../../../../src/renderer/features/events/events-panel.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { openRecording } from '../../../../../src/renderer/store/recording.ts';
+import { findingsWords } from '../../../../../src/shared/failover-experiment.ts';
 import { recordedFeed } from '../../../analysis/recorded-feed.ts';
 import { MemoryBridge } from '../../memory-bridge.ts';
 import { openPanel } from '../../open-panel.tsx';
@@ -77,6 +78,14 @@ test('what belongs together is one row, which unfolds; what is said again stands
   expect(list.textContent).toContain('the previous election timed out · 3 times');
   fireEvent.click(within(list).getByRole('button', { name: /n2 elected leader \(term 4\)/ }));
   expect(rows()).toEqual(folded);
+});
+
+test.each([0, 1])('the summary of Kill leader has a row only for a loss: %i lost', async (lost) => {
+  const { happen, rows } = await openEvents('leader-killed');
+  const findings = { failoverId: 1, victim: 3, successor: 1, writesStoppedMs: 9, acknowledged: 9, lost };
+  const text = findingsWords({ ...findings, unknown: { count: 0, written: 0 } }).headline;
+  happen({ type: 'userAction', at: START, nodeId: null, text });
+  expect(rows().filter((row) => row === text)).toHaveLength(lost);
 });
 
 test('the repair of a log conflict is visible while its incident is collapsed', async () => {

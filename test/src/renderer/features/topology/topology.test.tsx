@@ -26,6 +26,10 @@ const press = async (name: string | RegExp) => {
   await act(settled);
 };
 const strip = () => screen.getByTestId('experiment').textContent;
+const why = async () => {
+  await press('Why?');
+  return screen.getByTestId('result-details').textContent;
+};
 const leads = (nodeId: number, currentTerm: number) =>
   statusItem(nodeId, { raft: { role: 'leader', currentTerm, leaderId: nodeId } });
 const cut = (...peers: number[]) => ({
@@ -48,7 +52,7 @@ test('Kill leader runs the test, which can be stopped and ends with a verdict', 
   await press('Kill leader');
   expect(bridge.commands).toEqual([{ type: 'killLeader' }]);
   happen({ type: 'experiment', experiment: { stage: 'electing', victim: 1, acknowledged: 1 } });
-  expect(strip()).toContain('n1 killedStopAcknowledged writes: 1');
+  expect(strip()).toContain('n1 killed Acknowledged writes: 1');
   await press('Stop');
   expect(bridge.commands.at(-1)).toEqual({ type: 'killLeaderStop' });
   happen(...FAILOVER);
@@ -77,7 +81,7 @@ test('a dismissed result stays dismissed when the stage is mounted again', async
 test('a partition shows its sides and the stale leader, and healing removes its cuts', async () => {
   const { bridge, happen } = await openPanel(<Stage />);
   happen(statusItem(1, { raft: { role: 'leader' }, faults: cut(2, 3) }), leads(2, 5));
-  expect(strip()).toMatch(/^Partition n1 \| n2 n3.*n2 is the leader of term 5. n1 is a stale leader/);
+  expect(await why()).toMatch(/^Partition n1 \| n2 n3.*n2 is the leader of term 5. n1 is a stale leader/);
   expect(screen.getByTestId('node-1').textContent).toContain('stale leader');
   await press('Dismiss the result');
   expect(strip()).not.toContain('stale leader');
@@ -121,10 +125,11 @@ test('a candidate shows its votes, and the badge of a fault removes it', async (
   ]);
 });
 
-test('without a majority, the strip points to Heal all', async () => {
+test('without a majority, the strip offers Heal all', async () => {
   const { happen } = await openPanel(<Stage />);
   happen({ type: 'process', process: killed(2) }, { type: 'process', process: killed(3) });
-  expect(strip()).toMatch(/^n2 and n3 are down.*Choose Heal all above.*Writes are unavailable/);
+  expect(strip()).toMatch(/^n2 and n3 are down.*Heal all/);
+  expect(await why()).toContain('Writes are unavailable');
 });
 
 test('when a majority has lost entries, the strip explains how to recover [E11]', async () => {
@@ -134,7 +139,8 @@ test('when a majority has lost entries, the strip explains how to recover [E11]'
     statusItem(1, { raft }),
     ...[2, 3].map((id) => statusItem(id, { raft, alarms: ['refetching', 'noQuorum'] })),
   );
-  expect(strip()).toMatch(/RepairStart over.*loses all keys.*n2 and n3 lost entries and cannot vote/);
+  expect(strip()).toContain('Repair');
+  expect(await why()).toMatch(/n2 and n3 lost entries and cannot vote.*loses all keys.*Start over/);
 });
 
 test.each([
@@ -143,7 +149,7 @@ test.each([
 ] as const)('Kill leader is disabled while a follower has the alarm %s', async (alarm, text) => {
   const { bridge, happen } = await openPanel(<Stage />);
   happen(statusItem(2, { alarms: [alarm] }));
-  expect(strip()).toContain(text);
+  expect(await why()).toContain(text);
   expect(button('Kill leader').getAttribute('aria-disabled')).toBe('true');
   await press('Kill leader');
   expect(bridge.commands).toEqual([]);
