@@ -56,7 +56,7 @@ export class PanelPage {
   }
 
   recordings(...path: string[]): Promise<void> {
-    return this.chooseFrom('Recordings', ...path);
+    return this.chooseFrom('More actions', 'Recordings', ...path);
   }
 
   /** Filters the event log, which first has to replace an open inspector. Returns the list. */
