@@ -97,7 +97,6 @@ async function filmDisk(page) {
   await page.getByTestId('health').and(page.locator('[data-level="good"]')).waitFor({ timeout: LIMIT_MS });
   await page.waitForTimeout(WARM_UP_MS);
   await submit('corrupt follower');
-  await page.getByRole('button', { name: 'Show on disk' }).click();
   await page.getByTestId('flipped-bit').waitFor();
   await page.mouse.move(SIZE.width / 4, 2);
   await page.waitForTimeout(READING_MS);

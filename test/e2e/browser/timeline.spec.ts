@@ -36,7 +36,7 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   await expect(victim).toHaveAttribute('data-state', 'crashed');
 
   const rolesShown = await panel.recordRoles();
-  await page.getByRole('button', { name: 'Replay the last failover' }).click();
+  await panel.button('Replay slowly').click();
   await expect(page.getByRole('button', { name: /^Speed: 0\.\d+ ×/ })).toBeVisible();
   // The replay returns to the previous leader, which then loses its role.
   await expect.poll(async () => (await rolesShown()).join()).toMatch(/leader.*,(crashed|\w*candidate)/i);
@@ -49,8 +49,10 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
 
   // Its author is dead, and the others still know when they got it.
   await page.getByTestId('timeline').press('Escape');
-  await page.getByLabel('Go to entry').fill('5');
-  await page.getByLabel('Go to entry').press('Enter');
+  await page.getByRole('tab', { name: 'Overview' }).click();
+  const logStrip = page.getByRole('slider', { name: 'Entry' });
+  for (const key of ['Home', ...Array<string>(4).fill('ArrowRight'), 'Enter']) await logStrip.press(key);
+  await expect(page.getByTestId('entry')).toContainText('Entry 5 on');
   await expect(page.getByTestId('entry')).toContainText('starts at the earliest known step');
   // The card asks nothing, so typed text is the console's.
   await page.keyboard.type('get colour');
@@ -58,7 +60,9 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   await panel.button('Close the inspector').click();
   await expect(page.getByTestId('entry')).toBeHidden();
 
-  await page.getByRole('tab', { name: 'Log' }).click();
+  // The past has no files, so the Disk tab lists the entries.
+  await panel.button('Pause playback').click();
+  await page.getByRole('tab', { name: 'Disk' }).click();
   await page.getByRole('slider', { name: 'Position in the log' }).press('Home');
   await expect(page.getByRole('row', { name: /^1 .*no-op entry/ })).toBeVisible();
 });
