@@ -60,11 +60,13 @@ export function electionContent(
 
 /** Keeps the responses that decided each of the winner's rounds, the rejections, and the requests that they answer. */
 function winnersPath(election: RecordedElection, all: readonly TapeMessage[], endAt: number): TapeMessage[] {
-  const { leaderId, path, electedAt, drawnFrom } = election;
+  const { leaderId, path, votes, electedAt, drawnFrom } = election;
   const recent = all.filter((each) => beginOf(each) >= (path[0]?.at ?? drawnFrom) - CLOCK_MS);
   const exchanges = (type: TapeMessage['type'], decidedAt: number): TapeMessage[] => {
     const requests = recent.filter((each) => each.type === type && each.from === leaderId);
     const responses = recent.filter((each) => {
+      const isVote = type === 'RequestVote' && each.body.voteGranted === true;
+      if (isVote && votes.length > 0 && !votes.includes(each.from)) return false;
       const deadline = each.body.voteGranted === false ? endAt : decidedAt;
       return (
         each.type === `${type}Response` &&

@@ -37,6 +37,8 @@ export interface RecordedElection {
   /** The first log index of the new term, if the leader reported it. */
   firstIndex: number | undefined;
   term: number;
+  /** The voters that formed the majority. Empty if the winner did not report them. */
+  votes: readonly NodeId[];
   /** The end of the failover. */
   endedAt: number;
   /** The time at which the old leader's process failed, or null if it did not. */
@@ -92,6 +94,7 @@ export function recordedElection(feed: readonly FeedItem[], wonTerm?: number): R
     endedAt: Math.max(at, facts.failover?.firstAcknowledgedAt ?? at),
     downAt: facts.end?.how === 'died' ? facts.end.at : null,
     firstIndex,
+    votes,
     steps,
     rounds: roundsOf(campaigns, path, at),
     path,

@@ -4,11 +4,12 @@ import type { FeedItem } from '../../../../../src/analysis/model/cluster-view.ts
 import { electionContent } from '../../../../../src/renderer/features/results/election-messages.ts';
 import {
   firstCommitAt,
+  incidentTerm,
   recordedElection,
 } from '../../../../../src/renderer/features/results/election-steps.ts';
 import { recordedFeed } from '../../../analysis/recorded-feed.ts';
 import { splitVote } from '../../../analysis/split-vote.ts';
-import { failoverOf, START } from '../../sample-view.ts';
+import { START } from '../../sample-view.ts';
 
 const item = (ms: number, nodeId: number, event: object) =>
   ({ id: ms, at: START + ms, source: 'node', nodeId, event: { reason: '', rule: '', ...event } }) as FeedItem;
@@ -19,8 +20,8 @@ const vote = (ms: number, voter: number, preVote: boolean, granted = true) =>
 const won = (ms: number) =>
   item(ms, 2, { type: 'leaderElected', term: 5, leaderId: 2, votes: [2, 3], firstIndex: 40 });
 const stepsOf = (...feed: FeedItem[]) =>
-  recordedElection(feed, failoverOf())?.steps.map(({ label, at }) => `${label} ${at - START}`);
-const textOf = ({ label, value }: { label: string; value: string }) => `${label} ${value}`;
+  recordedElection(feed)?.steps.map(({ label, at }) => `${label} ${at - START}`);
+const textOf = ({ label, value }: { label: string; value: string }) => `${label} ${value}`.trim();
 
 describe('the drawing of an election', () => {
   const message = (ms: number, type: string, from: number, to: number, body = {}) => ({
@@ -37,7 +38,6 @@ describe('the drawing of an election', () => {
   });
   const election = recordedElection(
     [campaign(0, true, 'electionTimeout'), campaign(3000, false, 'preVoteWon'), won(3006)],
-    failoverOf(),
   );
   const recorded = [
     message(3000, 'RequestVote', 2, 3),
@@ -64,16 +64,15 @@ describe('the drawing of an election', () => {
     expect(draw(900).arrows.map(({ shapes }) => shapes[0].colour)).toEqual([
       'dim',
       'bad',
-      'good',
+      'text',
       'dim',
-      'good',
+      'text',
     ]);
   });
 
-  it('keeps messages legible after a long wait, and maps a click back to its time', () => {
-    const { arrows, timeAt } = draw(900);
+  it('keeps messages legible after a long wait', () => {
+    const { arrows } = draw(900);
     expect(Math.min(...arrows.map(({ x1, x2 }) => x2 - x1))).toBeGreaterThan(30);
-    expect(timeAt((arrows[1].x1 + arrows[1].x2) / 2) - START).toBeCloseTo(3002.5);
   });
 
   it('omits a pre-vote caption before it lets captions overlap', () => {
@@ -84,37 +83,50 @@ describe('the drawing of an election', () => {
   });
 
   it('names a split vote', () => {
-    const split = recordedElection(splitVote(), failoverOf({ fromTerm: 0, toTerm: 2 }));
-    expect(electionContent(split, [], null).rounds.map(textOf)).toEqual([
-      'PreVote term 1',
-      'Split vote term 1',
-      'PreVote term 2',
+    const split = recordedElection(splitVote(), 2);
+    expect(split.rounds.map(textOf)).toEqual([
+'term 1: split vote','PreVote',
       'RequestVote term 2',
     ]);
   });
 
   it('keeps the winning votes in their round when an isolated node asks for pre-votes', () => {
     const isolated = { ...campaign(5, true, 'electionTimeout'), nodeId: 1 };
-    const contested = recordedElection([campaign(0, false, 'preVoteWon'), isolated, won(9)], failoverOf());
-    expect(electionContent(contested, [], null).rounds.map(textOf)).toEqual(['RequestVote term 5']);
+    const contested = recordedElection([campaign(0, false, 'preVoteWon'), isolated, won(9)]);
+    expect(contested.rounds.map(textOf)).toEqual(['RequestVote term 5']);
   });
 
-  it('counts the rounds that it omits', () => {
-    const rounds = Array.from({ length: 9 }, (_, round) => campaign(round * 100, true, 'electionTimeout'));
-    expect(recordedElection([...rounds, won(810)], failoverOf())).toMatchObject({
-      omittedRounds: 3,
-      drawnFrom: START + 300,
-    });
-  });
+it('draws rivals and surplus votes only among all messages', () => {
+const path = [message(3000, 'RequestVote', 2, 3), message(3004, 'RequestVoteResponse', 3, 2, { voteGranted: true })];
+const all = [...path, message(3004, 'PreVote', 5, 2), message(3004, 'RequestVote', 2, 4), message(3006, 'RequestVoteResponse', 4, 2, { voteGranted: true })];
+expect(electionContent(election, all, null).messages).toEqual(path);
+expect(electionContent(election, all, null, true).messages).toEqual(all);
+});
+
+it('folds repeated pre-votes into one span', () => {
+const rounds = Array.from({ length: 9 }, (_, round) => campaign(round * 100, true, 'electionTimeout'));
+expect(recordedElection([...rounds, won(810)]).rounds).toMatchObject([{ label: 'term 5: pre-vote failed', at: START, until: START + 800 }, { label: 'PreVote' }]);
+});
+
+it('folds several split votes into one span', () => {
+const splits = [2, 3, 4].flatMap((term) => [1, 3].map((id) => item(term * 100 + id, id, { type: 'electionStarted', term, preVote: false })));
+const { rounds } = recordedElection([...splits, campaign(500, false, 'voteRoundTimeout'), won(510)]);
+expect(rounds.map(textOf)).toEqual(['terms 2–4: split votes', 'RequestVote term 5']);
+});
+
+it('stays with the election that followed the last fault', () => {
+const observations = [2, 3, 4].map((term) => ({ kind: 'leaderElected', term, at: term * 10 }));
+expect(incidentTerm({ faultResult: { faults: [{ at: 15 }, { at: 25 }], observations } })).toBe(3);
+});
 });
 
 describe('the recorded steps of an election', () => {
   it('count from the signal, although the exit is reported after the first campaign', () => {
-    const election = recordedElection(recordedFeed('leader-killed'), failoverOf({ fromTerm: 1, toTerm: 2 }));
+    const election = recordedElection(recordedFeed('leader-killed'), 2);
     expect(electionContent(election, [], null).steps.map(textOf)).toEqual([
       'n3 killed 0 ms',
       'Connection closed 132 ms',
-      'n1 elected 409 ms',
+      'n1 elected with 2 votes 409 ms',
     ]);
   });
 
@@ -126,16 +138,16 @@ describe('the recorded steps of an election', () => {
       campaign(600, true, 'electionTimeout'),
       vote(601, 3, true),
     ];
-    expect(stepsOf(...rounds, won(610))).toEqual(['n2 timed out 300', 'n2 elected 610']);
+    expect(stepsOf(...rounds, won(610))).toEqual(['n2 timed out 300', 'n2 elected with 2 votes 610']);
   });
 
   it('omit steps that were not recorded', () => {
-    expect(stepsOf(campaign(3, true, 'campaignRequested'), won(12))).toEqual(['n2 elected 12']);
+    expect(stepsOf(campaign(3, true, 'campaignRequested'), won(12))).toEqual(['n2 elected with 2 votes 12']);
     expect(stepsOf(campaign(3, true, 'leaderConnectionClosed'))).toBeUndefined();
   });
 
   it('take the first commit from the new leader and from the first entry of its term', () => {
-    const election = recordedElection([won(12)], failoverOf());
+    const election = recordedElection([won(12)]);
     const report = (nodeId: number, first: number, last: number, ms: number) => ({
       item: {
         type: 'event',
