@@ -35,6 +35,8 @@ interface ElectionInput
   steps: readonly Caption[];
   /** Shown below the lanes. */
   rounds: readonly Caption[];
+  /** Whether a lost request is a label on its receiver's lane instead of a stub at its sender. */
+  labelsLosses?: boolean;
 }
 
 export interface ElectionDiagram {
@@ -97,9 +99,16 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
     ...nodes
       .flatMap((id, lane) => nodeShapes(spaceTime, scale, id, names[lane] ?? ''))
       .map((shape) => (isLarge ? enlarged(shape) : shape)),
-    ...arrows.flatMap(arrowShapes),
+    ...arrows.flatMap((arrow) =>
+      input.labelsLosses && arrow.message.lost ? lossLabel(arrow, scale) : arrowShapes(arrow),
+    ),
   ];
   return { shapes, arrows, captions, isStacked, fontSize, xOf };
+}
+
+function lossLabel({ message, x1 }: Arrow, { yOf, pitch }: Scale): Shape {
+  const y = yOf(message.to) + (pitch > 20 ? 9 : 0);
+  return { kind: 'text', x: x1, y, text: '× not delivered', colour: 'dead', size: 12 };
 }
 
 function enlarged(shape: Shape): Shape {

@@ -242,13 +242,13 @@ export class TapeCursor {
   }
 
   /** Replays the time between two moments in slow motion, and then pauses. `startAt` omits the lead-in. */
-  async replaySlowly({ from, to }: Edges, startAt?: number): Promise<void> {
+  async replaySlowly({ from, to }: Edges): Promise<void> {
     const room = Math.max(20, (to - from) * 0.15);
     const spanMs = to - from + 2 * room;
     const slowest = SPEEDS[0];
     const speed = SPEEDS.findLast((each) => each <= 1 && spanMs / each >= REPLAY_MS) ?? slowest;
     this.pause();
-    await this.goTo(startAt ?? from - room);
+    await this.goTo(from - room);
     const { at } = this.store.getState();
     if (at === null) return;
     if (at > to) return this.store.setState({ failure: 'The recording no longer covers that time.' });

@@ -1,5 +1,5 @@
 // Draws an election from its recorded messages, because the election itself is too fast to watch.
-import { type MouseEvent, memo, useMemo } from 'react';
+import { type MouseEvent, memo, useMemo, useState } from 'react';
 import { drawElection, type ElectionDiagram } from '../../../analysis/diagram/election-diagram.ts';
 import { nearestOf } from '../../../analysis/diagram/message-arrows.ts';
 import { messagesIn } from '../../../analysis/timeline/messages.ts';
@@ -40,7 +40,7 @@ export const ElectionDrawing = memo(function ElectionDrawing({ election, showsAl
 function Drawing({ election, showsAll }: ElectionDrawingProps) {
   const { ref, size } = useSize<HTMLFieldSetElement>();
   const diagram = useDiagram({ election, showsAll }, size);
-  const canvas = useCanvas(size, (brush, colour) => paintShapes(brush, colour, diagram.shapes));
+  const canvas = useCanvas(size, (brush, colour) => paintShapes(brush, colour, diagram?.shapes ?? []));
   // Present mode zooms the page, so client pixels differ from the drawing's.
   const pointOf = ({ currentTarget, clientX, clientY }: MouseEvent): [number, number] => {
     const { left, top, width } = currentTarget.getBoundingClientRect();
@@ -50,34 +50,40 @@ function Drawing({ election, showsAll }: ElectionDrawingProps) {
     <fieldset
       ref={ref}
       className="election-drawing"
-      style={{ fontSize: diagram.fontSize }}
+      style={{ fontSize: diagram?.fontSize }}
       data-testid="election-sequence"
-      data-stacked={diagram.isStacked}
+      data-stacked={diagram?.isStacked}
       aria-label={`Election of ${nodeName(election.leaderId)}`}
     >
       <canvas
         ref={canvas}
         style={size}
         onMouseMove={(event) => {
-          const arrow = nearestOf(diagram.arrows, ...pointOf(event));
+          const arrow = nearestOf(diagram?.arrows ?? [], ...pointOf(event));
           event.currentTarget.title = arrow === null ? 'Time is not to scale' : lineOf(wordsOf(arrow, true));
         }}
       />
-      {diagram.captions.map(({ label, value, at, box }) => (
+      {diagram?.captions.map(({ label, value, at, box }) => (
         <p key={`${label} ${at}`} style={box}>
           {label} <span>{value}</span>
         </p>
       ))}
-      <Cursor diagram={diagram} />
+      {diagram && <Cursor diagram={diagram} />}
     </fieldset>
   );
 }
 
-function useDiagram({ election, showsAll }: ElectionDrawingProps, { width, height }: Size): ElectionDiagram {
+/** Returns null until the recording has been read. */
+function useDiagram(
+  { election, showsAll }: ElectionDrawingProps,
+  { width, height }: Size,
+): ElectionDiagram | null {
   const items = useReadItems(election.drawnFrom - REPORT_DELAY_MS, election.endedAt + REPORT_DELAY_MS);
+  const [unread] = useState(items);
   const spans = useTape(({ outline }) => outline?.spans);
   const ids = useView(({ nodes }) => nodes.map(({ process }) => process.nodeId).join(' '));
   return useMemo(() => {
+    if (items === unread) return null;
     const { episode, originAt, endedAt } = election;
     const lanes = nodesWithin(
       spansByNode({ spans: spans ?? [] }),
@@ -93,12 +99,13 @@ function useDiagram({ election, showsAll }: ElectionDrawingProps, { width, heigh
       ),
       spans: withLeaderDown(spans ?? [], election),
       nodes: [...new Set([...episode.nodes, ...lanes.keys()])].sort((a, b) => a - b),
+      labelsLosses: !showsAll,
       nameOf: nodeName,
       measure: textWidth,
       width,
       height,
     });
-  }, [election, showsAll, items, spans, ids, width, height]);
+  }, [election, showsAll, items, unread, spans, ids, width, height]);
 }
 
 function Cursor({ diagram }: { diagram: ElectionDiagram }) {

@@ -78,10 +78,11 @@ function winnersPath(election: RecordedElection, all: readonly TapeMessage[], en
     // Third-party nodes need not record their responses.
     if (responses.length === 0) return requests;
     // The lost requests of one round suffice to show a partition.
-    const shown = requests.filter(({ to, lost }) =>
-      lost ? type === 'RequestVote' : responses.some(({ from }) => from === to),
-    );
-    return [...shown, ...responses];
+    const lost = requests.filter((each) => each.lost && type === 'RequestVote');
+    const isAnswered = (request: TapeMessage): boolean =>
+      !request.lost &&
+      responses.some((each) => each.from === request.to && endOf(each) >= endOf(request) - CLOCK_MS);
+    return [...lost, ...requests.filter(isAnswered), ...responses];
   };
   const kept = new Set([
     ...exchanges('PreVote', path[1]?.at ?? electedAt),

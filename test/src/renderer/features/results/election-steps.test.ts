@@ -36,9 +36,11 @@ describe('the drawing of an election', () => {
     untold: 0,
     delayMs: 0,
   });
-  const election = recordedElection(
-    [campaign(0, true, 'electionTimeout'), campaign(3000, false, 'preVoteWon'), won(3006)],
-  );
+  const election = recordedElection([
+    campaign(0, true, 'electionTimeout'),
+    campaign(3000, false, 'preVoteWon'),
+    won(3006),
+  ]);
   const recorded = [
     message(3000, 'RequestVote', 2, 3),
     message(3002, 'RequestVoteResponse', 1, 2, { voteGranted: false }),
@@ -84,10 +86,7 @@ describe('the drawing of an election', () => {
 
   it('names a split vote', () => {
     const split = recordedElection(splitVote(), 2);
-    expect(split.rounds.map(textOf)).toEqual([
-'term 1: split vote','PreVote',
-      'RequestVote term 2',
-    ]);
+    expect(split.rounds.map(textOf)).toEqual(['term 1: split vote', 'PreVote', 'RequestVote term 2']);
   });
 
   it('keeps the winning votes in their round when an isolated node asks for pre-votes', () => {
@@ -96,28 +95,41 @@ describe('the drawing of an election', () => {
     expect(contested.rounds.map(textOf)).toEqual(['RequestVote term 5']);
   });
 
-it('draws rivals and surplus votes only among all messages', () => {
-const path = [message(3000, 'RequestVote', 2, 3), message(3004, 'RequestVoteResponse', 3, 2, { voteGranted: true })];
-const all = [...path, message(3004, 'PreVote', 5, 2), message(3004, 'RequestVote', 2, 4), message(3006, 'RequestVoteResponse', 4, 2, { voteGranted: true })];
-expect(electionContent(election, all, null).messages).toEqual(path);
-expect(electionContent(election, all, null, true).messages).toEqual(all);
-});
+  it('draws rivals and surplus votes only among all messages', () => {
+    const path = [
+      message(3000, 'RequestVote', 2, 3),
+      message(3004, 'RequestVoteResponse', 3, 2, { voteGranted: true }),
+    ];
+    const all = [
+      ...path,
+      message(3004, 'PreVote', 5, 2),
+      message(3004, 'RequestVote', 2, 4),
+      message(3006, 'RequestVoteResponse', 4, 2, { voteGranted: true }),
+    ];
+    expect(electionContent(election, all, null).messages).toEqual(path);
+    expect(electionContent(election, all, null, true).messages).toEqual(all);
+  });
 
-it('folds repeated pre-votes into one span', () => {
-const rounds = Array.from({ length: 9 }, (_, round) => campaign(round * 100, true, 'electionTimeout'));
-expect(recordedElection([...rounds, won(810)]).rounds).toMatchObject([{ label: 'term 5: pre-vote failed', at: START, until: START + 800 }, { label: 'PreVote' }]);
-});
+  it('folds repeated pre-votes into one span', () => {
+    const rounds = Array.from({ length: 9 }, (_, round) => campaign(round * 100, true, 'electionTimeout'));
+    expect(recordedElection([...rounds, won(810)]).rounds).toMatchObject([
+      { label: 'term 5: pre-vote failed', at: START, until: START + 800 },
+      { label: 'PreVote' },
+    ]);
+  });
 
-it('folds several split votes into one span', () => {
-const splits = [2, 3, 4].flatMap((term) => [1, 3].map((id) => item(term * 100 + id, id, { type: 'electionStarted', term, preVote: false })));
-const { rounds } = recordedElection([...splits, campaign(500, false, 'voteRoundTimeout'), won(510)]);
-expect(rounds.map(textOf)).toEqual(['terms 2–4: split votes', 'RequestVote term 5']);
-});
+  it('folds several split votes into one span', () => {
+    const splits = [2, 3, 4].flatMap((term) =>
+      [1, 3].map((id) => item(term * 100 + id, id, { type: 'electionStarted', term, preVote: false })),
+    );
+    const { rounds } = recordedElection([...splits, campaign(500, false, 'voteRoundTimeout'), won(510)]);
+    expect(rounds.map(textOf)).toEqual(['terms 2–4: split votes', 'RequestVote term 5']);
+  });
 
-it('stays with the election that followed the last fault', () => {
-const observations = [2, 3, 4].map((term) => ({ kind: 'leaderElected', term, at: term * 10 }));
-expect(incidentTerm({ faultResult: { faults: [{ at: 15 }, { at: 25 }], observations } })).toBe(3);
-});
+  it('stays with the election that followed the last fault', () => {
+    const observations = [2, 3, 4].map((term) => ({ kind: 'leaderElected', term, at: term * 10 }));
+    expect(incidentTerm({ faultResult: { faults: [{ at: 15 }, { at: 25 }], observations } })).toBe(3);
+  });
 });
 
 describe('the recorded steps of an election', () => {
