@@ -241,7 +241,7 @@ export class TapeCursor {
     this.store.setState({ plays: false });
   }
 
-  /** Replays the time between two moments in slow motion, and then pauses. `startAt` omits the lead-in. */
+  /** Replays the time between two moments in slow motion, and then pauses. */
   async replaySlowly({ from, to }: Edges): Promise<void> {
     const room = Math.max(20, (to - from) * 0.15);
     const spanMs = to - from + 2 * room;

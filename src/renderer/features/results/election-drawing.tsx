@@ -18,10 +18,10 @@ import { firstCommitAt, type RecordedElection, withLeaderDown } from './election
 /** Nodes report their messages and commit times within this time. */
 const REPORT_DELAY_MS = 1200;
 
-export interface ElectionDrawingProps {
+interface ElectionDrawingProps {
   election: RecordedElection;
   /** Whether to draw more than the winner's path. */
-  showsAll?: boolean | undefined;
+  showsAll: boolean;
 }
 
 /** Fills its parent. */
@@ -111,8 +111,4 @@ function useDiagram(
 function Cursor({ diagram }: { diagram: ElectionDiagram }) {
   const x = useCluster(({ pastAt }) => (pastAt === null ? null : Math.round(diagram.xOf(pastAt))));
   return x === null ? null : <div className="election-cursor" style={{ translate: x }} />;
-}
-
-export function ElectionLegend(_: ElectionDrawingProps) {
-  return null;
 }
