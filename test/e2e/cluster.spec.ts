@@ -41,6 +41,7 @@ test('a failover appears in the charts, the explanations and a saved recording',
   await window.emulateMedia({ reducedMotion: 'no-preference' });
   await panel.setLoad(true);
   await expect(window.getByTestId('operations')).toHaveText(/^[1-9]/);
+  const layout = await panel.layout();
   const tallyShown = window.waitForFunction(() =>
     [...document.querySelectorAll('[data-testid="vote-tally"]')].some((tally) =>
       tally.textContent.includes('2 of 3'),
@@ -69,7 +70,7 @@ test('a failover appears in the charts, the explanations and a saved recording',
     await expect(window.getByTestId('health')).toHaveText(/Healthy/);
   });
 
-  await test.step('Why?, the log, the messages and the metrics show it', async () => {
+  await test.step('Why?, the log, the messages and the metrics show it, and no card or chart moves', async () => {
     const election = window
       .getByTestId('events')
       .locator('li', { hasText: `n${killed} was killed by SIGKILL` });
@@ -82,13 +83,17 @@ test('a failover appears in the charts, the explanations and a saved recording',
     await expect(why).toContainText(
       /No write was acknowledged for [\d.]+ m?s\..*Acknowledged writes lost: 0 of [1-9]/,
     );
-    await expect(window.getByTestId('log')).toContainText(/commit index [\d,]+/);
-    await window.getByRole('tab', { name: 'Messages' }).click();
+    expect(await panel.layout()).toEqual(layout);
+    await expect(await panel.story()).toContainText(`n${killed} restarted and caught up`);
+    expect(await panel.layout()).toEqual(layout);
+    await expect(window.getByTestId('log')).toContainText(/committed: [\d,]+/);
+    await panel.tab('Messages').click();
     await expect(window.getByTestId('messages')).toHaveAttribute('data-count', /^[1-9]/);
-    await window.getByRole('tab', { name: 'Metrics' }).click();
+    await panel.button(`Inspect n${killed}`).click();
     await expect(
-      window.getByRole('tabpanel', { name: 'Metrics' }).locator('figure svg svg').first(),
-    ).toBeVisible();
+      window.getByRole('figure', { name: 'fsync time' }).locator('path.recharts-curve').first(),
+    ).toBeAttached();
+    expect(await panel.layout()).toEqual(layout);
   });
 
   await test.step('a saved recording opens when it is dropped on the window', async () => {
@@ -116,8 +121,8 @@ test('faults of nodes and links', async ({ window }) => {
     await expect(sides.and(window.locator('[data-quorum="false"]'))).toContainText('1 of 3');
     const isLeftOfWall = async (id: number) =>
       (await leftOf(panel.node(id))) < (await leftOf(window.getByTestId('partition-wall')));
-    await expect(result).toContainText(/Partition .* was elected in term/);
-    const isolated = Number(/n(\d)/.exec(await result.getByRole('status').innerText())?.[1]);
+    await expect(result).toContainText(/Partition .* was elected/);
+    const isolated = Number(/n(\d)/.exec(await result.locator('.experiment-headline').innerText())?.[1]);
     for (const other of panel.followersOf(isolated))
       await expect
         .poll(async () => (await isLeftOfWall(other)) !== (await isLeftOfWall(isolated)))

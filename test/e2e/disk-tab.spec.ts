@@ -16,13 +16,20 @@ test('a corruption can be followed from the button to the bit and its repair', a
     await window.getByTestId('console-input').fill(line);
     await window.keyboard.press('Enter');
   };
-  for (const key of 'abcdef') await panel.run(`set ${key} <b>1</b>`);
+  for (const key of 'abcdef') {
+    await submit(`set ${key} <b>1</b>`);
+    await expect(window.getByTestId('console-reply')).toHaveAttribute('data-ok', 'true');
+  }
   const dataDir = (await panel.processes()).find((process) => process.nodeId === nodeId)?.dataDir ?? '';
   const segment = join(dataDir, 'segment-000000000001.log');
   await expect.poll(async () => (await readFile(segment)).includes('f\b<b>1</b>')).toBe(true);
   const intact = await readFile(segment);
 
   await panel.choose(nodeId, 'Disk fault', /^Corrupt record/);
+  // The fault opens the Disk tab, because the user has not chosen a tab.
+  await expect(selected).toContainText('corrupt');
+  await panel.tab('Overview').click();
+  await panel.story();
   await panel.button('Show on disk').click();
   await expect(selected).toContainText('corrupt');
   await expect(bytes).toContainText('The checksum does not match');
@@ -40,11 +47,17 @@ test('a corruption can be followed from the button to the bit and its repair', a
   await expect(bytes).toContainText('The checksum matches');
   await expect(bytes.getByRole('heading')).toHaveText(title);
 
-  await submit('set last <i>2</i>');
   await panel.button('Follow the end').click();
-  await expect(selected).toContainText('<i>2</i>');
+  // After an unplanned election, the newest entry is the new leader's, so the write is repeated.
+  let key = '';
+  let attempts = 0;
+  await expect(async () => {
+    key = `<i>${++attempts}</i>`;
+    await submit(`set ${key} last`);
+    await expect(selected).toContainText(key, { timeout: 10_000 });
+  }).toPass({ timeout: 30_000 });
   await row.getByRole('listbox').press('ArrowLeft');
   await expect(bytes).toContainText('Head of batch');
   await panel.button('Older').click();
-  await expect(row).not.toContainText('<i>2</i>');
+  await expect(row).not.toContainText(key);
 });

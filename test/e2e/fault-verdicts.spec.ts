@@ -62,35 +62,36 @@ for (const role of ['leader', 'follower'] as const) {
   test(`each disk fault on a ${role} ends with a verdict`, async ({ window }) => {
     const panel = new PanelPage(window);
     const strip = window.getByTestId('experiment');
-    const story = window.getByTestId('fault-story');
+    const sentence = strip.locator('.experiment-headline');
     const health = window.getByTestId('health');
-    const verdict = [/^(No outage|[\d.]+ m?s in )/, /^0 of [1-9]/];
+    const verdict = [/^(No outage|[\d.]+ m?s)$/, /^0 of [1-9]/];
     await panel.ready();
     await panel.setLoad(true);
+    await panel.tab('Overview').click();
     for (const { item, headline, during, replacesLeader, remedy, after } of CASES) {
       await test.step(item, async () => {
         const { nodeId: leader, term } = await panel.ready();
         const target = role === 'leader' ? leader : panel.followersOf(leader)[0];
         const named = (text: string) => text.replaceAll('n#', `n${target}`);
-        const place = await panel.node(target).boundingBox();
+        const layout = await panel.layout();
         await panel.chooseFrom(`Disk fault on n${target}`, new RegExp(`^${item}`));
-        await expect(strip.getByRole('status')).toHaveText(
-          new RegExp(`${headline.source} (leader )?n${target}$`),
-        );
+        await expect(sentence).toHaveText(new RegExp(`${headline.source} (leader )?n${target}(;|$)`));
         // The node may have had the other role only if an election has intervened.
-        const hitLeader = (await strip.getByRole('status').innerText()).includes('leader');
+        const hitLeader = (await sentence.innerText()).includes('leader');
         if (hitLeader !== (role === 'leader')) expect((await panel.leader()).term).toBeGreaterThan(term);
-        await expect(story).toHaveAttribute('title', new RegExp(named(during)));
+        const story = await panel.story();
+        await expect(story).toContainText(new RegExp(named(during)));
         if (hitLeader && replacesLeader)
-          await expect(story).toHaveAttribute('title', /was elected in term|transferred leadership/);
+          await expect(story).toContainText(/was elected in term|transferred leadership/);
         if (item === 'Corrupt record') await expect(panel.node(target)).toContainText(/entry [\d,]+ corrupt/);
         await expect(health).not.toContainText(/Healthy|more fault/);
         await expect(strip.locator('dd')).toHaveText(verdict);
-        expect(await panel.node(target).boundingBox()).toEqual(place);
+        expect(await panel.layout()).toEqual(layout);
+        await expect(panel.tab('Overview')).toHaveAttribute('aria-selected', 'true');
 
         await panel.button(`Next step: ${named(remedy)}`).click();
-        await expect(strip).toContainText('Recovered');
-        await expect(story).toHaveAttribute('title', new RegExp(named(after)));
+        await expect(strip).toHaveAttribute('data-tone', 'good');
+        await expect(story).toContainText(new RegExp(named(after)));
         await expect(strip.locator('dd')).toHaveText(verdict);
         await expect(health).toHaveText('Healthy');
       });

@@ -37,15 +37,20 @@ test('the first screen', async ({ window, desktop }) => {
   const panel = new PanelPage(window);
   const { nodeId } = await panel.ready();
 
-  await test.step('shows the leader and its term', async () => {
+  await test.step('shows the leader, its term and the election of the launch', async () => {
     await expect(window.getByTestId('health')).toHaveText(/Healthy/);
     await expect(async () => {
       const leader = await panel.leader();
       expect((await panel.cards()).map(({ term }) => term)).toEqual(Array(3).fill(leader.term));
+      // An unplanned election replaces the drawing, which must then show the new leader.
+      await expect(window.getByTestId('election-sequence')).toContainText(
+        new RegExp(`RequestVote term ${leader.term}.*n${leader.nodeId} elected`),
+        { timeout: 3000 },
+      );
     }).toPass({ timeout: 30_000 });
   });
 
-  await test.step('shows the stage, both charts, the events and the fault buttons at every size', async () => {
+  await test.step('shows the stage, the election, both charts, the events and the fault buttons at every size', async () => {
     await panel.setLoad(true);
     await expect(window.getByTestId('operations')).toHaveText(/^[1-9]/);
     for (const [width, height] of SIZES) {
@@ -53,17 +58,32 @@ test('the first screen', async ({ window, desktop }) => {
       const nodeButtons = [1, 2, 3].flatMap((id) => [`Kill n${id}`, `Disk fault on n${id}`]);
       const buttons = [...nodeButtons, 'Kill leader', 'Partition', 'Heal all', 'More actions'];
       await Promise.all([
-        ...['chart-throughput', 'chart-lag', 'events'].map((id) => expectOnScreen(window.getByTestId(id))),
+        ...['election-sequence', 'log', 'chart-throughput', 'chart-lag', 'events'].map((id) =>
+          expectOnScreen(window.getByTestId(id)),
+        ),
         ...buttons.map((name) => expectOnScreen(panel.button(name))),
       ]);
     }
     await panel.setLoad(false);
     const stage = await box(window.locator('.topology'));
-    expect((stage.width * stage.height) / (1440 * 900)).toBeGreaterThanOrEqual(0.45);
+    const overview = await box(window.getByRole('tabpanel', { name: 'Overview' }));
+    expect(stage.height).toBeGreaterThan(overview.height);
+    expect((stage.width * (stage.height + overview.height)) / (1440 * 900)).toBeGreaterThanOrEqual(0.45);
     for (const colorScheme of ['dark', 'light'] as const) {
       await window.emulateMedia({ colorScheme });
       await expect(window.locator('html')).toHaveAttribute('data-theme', colorScheme);
       expect(await panel.barriers()).toEqual([]);
+    }
+  });
+
+  await test.step('no tab moves a card or a chart', async () => {
+    const layout = await panel.layout();
+    expect(Object.keys(layout)).toHaveLength(5);
+    for (const name of ['Disk', 'Keys', 'Console', 'Messages', 'Overview']) {
+      await panel.tab(name).click();
+      await expect(window.getByRole('tabpanel', { name })).not.toBeEmpty();
+      if (name === 'Disk') await expect(window.getByTestId('inspector')).toContainText('Disk of');
+      expect(await panel.layout(), name).toEqual(layout);
     }
   });
 
@@ -83,18 +103,13 @@ test('the first screen', async ({ window, desktop }) => {
     await expect(window.getByTestId('timeline')).toBeVisible();
   });
 
-  await test.step('typed text goes to the console, which replies beside the prompt, and the drawer is remembered', async () => {
-    const drawer = window.getByTestId('drawer');
+  await test.step('typed text goes to the console, which replies beside the prompt', async () => {
     await window.keyboard.type('status');
     await expect(window.getByTestId('console-input')).toHaveValue('status');
-    await expect(drawer).toHaveAttribute('data-state', 'closed');
     await window.keyboard.press('Enter');
     await expect(window.getByTestId('console-reply')).toHaveAttribute('data-ok', 'true');
-    await expect(drawer).toHaveAttribute('data-state', 'closed');
-    await window.getByRole('tab', { name: 'Console' }).click();
+    await expect(panel.tab('Overview')).toHaveAttribute('aria-selected', 'true');
+    await panel.tab('Console').click();
     await expect(window.getByTestId('console-output')).toContainText(/leader|follower|candidate/i);
-    await panel.button('Maximize the drawer').click();
-    await window.reload();
-    await expect(drawer).toHaveAttribute('data-state', 'maximized');
   });
 });

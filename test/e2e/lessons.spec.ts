@@ -134,7 +134,7 @@ steps:
   await call(window)('console:execute', { line: 'pause n3' });
   await expect(stall).toContainText('Expected: n1 is down');
   await call(window)('console:execute', { line: 'resume n3' });
-  await expect(window.getByRole('tab', { name: 'Members' })).toHaveAttribute('aria-selected', 'true');
+  await expect(window.getByRole('region', { name: 'Membership' })).toContainText(/Voters\s*n1 n2 n3/);
 
   await panel.button('Skip').click();
   await expect(lesson).toContainText('Lesson complete');

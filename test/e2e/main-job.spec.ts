@@ -40,6 +40,7 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
   });
 
   await test.step('the window shows the election, the outage and the lag of the killed node', async () => {
+    await panel.tab('Overview').click();
     const survivor = `n[${panel.followersOf(victim).join('')}]`;
     await expect(window.getByTestId('election-sequence')).toContainText(
       new RegExp(`RequestVote.*${survivor} elected`),
@@ -62,9 +63,9 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
   await test.step('a failing fsync stops a node, and no acknowledged write is lost', async () => {
     await panel.chooseFrom('Disk fault', /^Failing fsync/);
     const failed = await panel.crashedNode();
-    await expect(result).toContainText(`n${failed} exited after fsync failed with EIO`);
+    await expect(await panel.story()).toContainText(`n${failed} exited after fsync failed with EIO`);
     await panel.button(`Next step: Restart n${failed}`).click();
-    await expect(result).toContainText('Recovered');
+    await expect(result).toHaveAttribute('data-tone', 'good');
     await expect(result).toContainText(/Acknowledged writes lost\s*0 of [1-9]/);
   });
 

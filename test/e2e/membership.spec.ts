@@ -33,7 +33,8 @@ test('members', async ({ window }) => {
     await expect(window.getByRole('menuitem', { name: 'Theme' })).toBeVisible();
     await expect(window.getByRole('menuitem', { name: /^Delete/ })).toHaveCount(0);
     await window.keyboard.press('Escape');
-    await window.getByRole('tab', { name: 'Members' }).click();
+    await panel.button('Inspect n3').click();
+    await expect(window.getByRole('region', { name: 'Membership' })).toContainText(/Voters\s*n1 n2 n3/);
     expect(await panel.barriers()).toEqual([]);
     await panel.button('Detach').click();
     await expect(panel.button('Kill leader')).toBeVisible();

@@ -59,6 +59,26 @@ export class PanelPage {
     return this.chooseFrom('More actions', 'Recordings', ...path);
   }
 
+  tab(name: string): Locator {
+    return this.page.getByRole('tab', { name, exact: true });
+  }
+
+  /** Opens Why? of the current result, unless it is open. Returns the result's story. */
+  async story(): Promise<Locator> {
+    const why = this.page.getByTestId('experiment').getByRole('button', { name: 'Why?' });
+    if ((await why.getAttribute('aria-expanded')) === 'false') await why.click();
+    return this.page.getByTestId('fault-story');
+  }
+
+  /** Returns the position and size of each card and of both charts, by test ID. */
+  layout(): Promise<Record<string, DOMRectInit>> {
+    return this.page
+      .locator(`${CARDS}, [data-testid="chart-throughput"], [data-testid="chart-lag"]`)
+      .evaluateAll((parts) =>
+        Object.fromEntries(parts.map((part) => [part.dataset.testid, part.getBoundingClientRect().toJSON()])),
+      );
+  }
+
   /** Filters the event log, which first has to replace an open inspector. Returns the list. */
   async events(search: string): Promise<Locator> {
     if (await this.page.getByTestId('inspector').isVisible())
@@ -156,7 +176,7 @@ export class PanelPage {
     const output = this.page.getByTestId('console-output');
     const answers = output.locator('[data-ok]');
     // Earlier answers can be counted only while the console is shown.
-    if (!(await output.isVisible())) await this.page.getByRole('tab', { name: 'Console' }).click();
+    if (!(await output.isVisible())) await this.tab('Console').click();
     await expect(output).toBeVisible();
     const before = await answers.count();
     await this.page.getByTestId('console-input').pressSequentially(line);
