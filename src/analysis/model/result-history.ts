@@ -1,7 +1,7 @@
 // The results of the incidents since the launch, reduced to the values that a comparison needs.
 import type { FaultResult, IncidentSetup } from './fault-result.ts';
 
-export const RESULTS_MAX = 100;
+const RESULTS_MAX = 100;
 
 export interface ResultSummary extends Pick<FaultResult, 'id' | 'faults' | 'verdict'> {
   setup: IncidentSetup;

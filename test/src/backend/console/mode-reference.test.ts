@@ -54,7 +54,7 @@ The table shows which modes accept each [console](console.md) command and its co
 | Commands | ${Object.keys(MODES).join(' | ')} |
 |---|${'---|'.repeat(Object.keys(MODES).length)}
 ${rows.join('\n')}
-| The Disk tab | ${cellsWhere(hasDiskFiles)} |
+| Files in the Disk tab | ${cellsWhere(hasDiskFiles)} |
 `;
 }
 
