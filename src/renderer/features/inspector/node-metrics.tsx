@@ -1,11 +1,11 @@
-// A node's fsync time over the last minutes and, on the leader, the write latency.
+// A node's fsync time over the last minute and, on the leader, the write latency.
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { Chart } from '../charts/chart.tsx';
 import { LATENCY, nodeSeries } from '../charts/series.ts';
 import { useChartData } from '../charts/use-chart-data.ts';
 
-const SPAN_MS = 120_000;
+const SPAN_MS = 60_000;
 
 function axisTime(ms: number): string {
   return ms >= 1000 ? `${ms / 1000} s` : `${Math.round(ms * 100) / 100} ms`;

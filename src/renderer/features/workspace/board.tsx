@@ -33,7 +33,7 @@ export function Board() {
           </DrawingGuard>
         </Panel>
         <Separator className="handle" aria-label="Height of the panel" />
-        <Panel id="tabs-panel" defaultSize={isFull ? height : '38%'} minSize={100}>
+        <Panel id="tabs-panel" defaultSize={isFull ? height : '42%'} minSize={100}>
           <TabPanel />
         </Panel>
       </Group>
