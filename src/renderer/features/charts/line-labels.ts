@@ -40,7 +40,7 @@ export function endLabels(lines: readonly Line[], right: number): LineLabel[] {
   }
   let below = Number.POSITIVE_INFINITY;
   return groups.map(({ line, y, names }, position) => {
-    const roomAbove = (groups.length - position - 0.5) * HEIGHT_PX;
+    const roomAbove = (groups.length - position - 0.3) * HEIGHT_PX;
     below = Math.max(roomAbove, Math.min(y, below - HEIGHT_PX));
     const joined = names.sort().join(', ');
     const text = names.length > 1 && joined.length > CHARACTERS_MAX ? `${names.length} nodes` : joined;

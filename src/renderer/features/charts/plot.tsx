@@ -1,11 +1,12 @@
-// The drawing area of a chart. It uses recharts' shapes and ticks directly: the chart containers keep a Redux store each, whose
+// The drawing area of a chart. It uses recharts' shapes directly: the chart containers keep a Redux store each, whose
 // updates cost more than the drawing.
 import { Fragment, type MouseEvent, useState } from 'react';
-import { Curve, getNiceTickValues, Surface } from 'recharts';
+import { Curve, Surface } from 'recharts';
 import { PointerLine } from '../../components/pointer-line.tsx';
 import { useSize } from '../../components/use-size.ts';
 import { clockSeconds, clockTime, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { usePanel } from '../../store/panel-context.tsx';
+import { timeLabels, valueTicks } from './axes.ts';
 import { type ChartRow, withWriteGaps } from './chart-data.ts';
 import {
   type ChartMarker,
@@ -16,7 +17,6 @@ import {
 } from './chart-markers.ts';
 import { endLabels, LINE_LABELS_PX, type Line, peakLabels } from './line-labels.ts';
 import type { Series } from './series.ts';
-import { timeLabels } from './time-labels.ts';
 import type { ChartData } from './use-chart-data.ts';
 
 export interface PlotProps {
@@ -59,7 +59,7 @@ export function Plot(props: PlotProps) {
   const hasWrites = series.some(({ key }) => key === 'writes');
   const rows = hasWrites ? withWriteGaps(data.rows, gaps) : data.rows;
   const highest = Math.max(axisMin, ...series.flatMap(({ key }) => rows.map((row) => row[key] ?? 0)));
-  const ticks = getNiceTickValues([0, highest], height > 300 ? 5 : 3, true, 'snap125');
+  const ticks = valueTicks(highest);
   const left = Math.max(32, ...ticks.map((tick) => axisFormat(tick).length * 6.5 + 6));
   const right = width - LINE_LABELS_PX;
   const labelRows = hasMarkerLabels ? (height < TWO_ROWS_MIN_PX ? 1 : 2) : 0;
@@ -217,11 +217,11 @@ function LineLabels({
     ({ text, colour, x, y, anchor, dash }, position) => (
       // biome-ignore lint/suspicious/noArrayIndexKey: labels have no state, and their texts can repeat
       <Fragment key={position}>
-        <text x={x} y={y + 2} textAnchor={anchor} fontWeight={500} fill={colour}>
+        <text x={x} y={y} textAnchor={anchor} fontWeight={500} fill={colour}>
           {text}
         </text>
         {dash === undefined ? null : (
-          <path d={`M${x} ${y + 4.5}h24`} stroke={colour} strokeDasharray={dash} />
+          <path d={`M${x} ${y + 2.5}h24`} stroke={colour} strokeDasharray={dash} />
         )}
       </Fragment>
     ),

@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest';
 import { TIMING_RESTART } from '../../../../../engine/protocol/control/process-view.ts';
 import type { FeedItem, RateSample } from '../../../../../src/analysis/model/cluster-view.ts';
+import { timeLabels, valueTicks } from '../../../../../src/renderer/features/charts/axes.ts';
 import {
   type ChartRow,
   chartRows,
@@ -24,7 +25,6 @@ import {
   incidentRows,
 } from '../../../../../src/renderer/features/charts/incident-rows.ts';
 import { endLabels, type Line, peakLabels } from '../../../../../src/renderer/features/charts/line-labels.ts';
-import { timeLabels } from '../../../../../src/renderer/features/charts/time-labels.ts';
 import {
   restingSamples,
   type ShownSamples,
@@ -254,4 +254,8 @@ test.each([
   [1_000_000, ['−15 min', '−10 min', '−5 min']],
 ])('a time axis of %i ms has round labels', (spanMs, texts) => {
   expect(timeLabels(spanMs).map(({ text }) => text)).toEqual(texts);
+});
+
+test('a value axis ends at the next round value', () => {
+  expect([10, 20, 101, 450].map((highest) => valueTicks(highest).at(-1))).toEqual([10, 20, 200, 500]);
 });

@@ -1,4 +1,4 @@
-// Chooses the labels of a chart's time axis.
+// Chooses the labels of a chart's axes.
 
 const ROUND_SECONDS = [2, 5, 10, 20, 60, 300, 600, 1800];
 
@@ -12,4 +12,11 @@ export function timeLabels(spanMs: number): { ageMs: number; text: string }[] {
     ageMs: seconds * 1000,
     text: step % 60 === 0 ? `−${seconds / 60} min` : `−${seconds} s`,
   }));
+}
+
+/** Returns zero and two round values, of which the second is at least `highest`. */
+export function valueTicks(highest: number): number[] {
+  const magnitude = 10 ** Math.floor(Math.log10(highest / 2));
+  const step = magnitude * ([1, 2, 2.5, 5].find((factor) => 2 * factor * magnitude >= highest) ?? 10);
+  return [0, step, 2 * step];
 }
