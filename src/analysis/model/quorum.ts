@@ -140,12 +140,12 @@ export function survivesRestart(view: View): boolean {
 /** Returns whether so many voters have detected damage that the cluster cannot work even with all nodes running. */
 export function needsRepair(view: View): boolean {
   const hasLeader = view.nodes.some(isLeader);
-  return !hasMajorityExcept(
-    view,
-    (node) =>
-      hasAlarm(node, 'diverged') ||
-      (!hasLeader && (hasAlarm(node, 'refetching') || node.process.damage?.isDetected === true)),
-  );
+  const cannotVote = (node: NodeView): boolean =>
+    hasAlarm(node, 'diverged') ||
+    (!hasLeader && (hasAlarm(node, 'refetching') || node.process.damage?.isDetected === true));
+  // A log that has lost a membership change lists removed nodes as voters again.
+  const present = view.nodes.filter(({ process }) => process.isElsewhere || process.state !== 'unreachable');
+  return !hasMajorityExcept(view, cannotVote) || (present.length > 0 && present.every(cannotVote));
 }
 
 /**

@@ -180,7 +180,8 @@ export class DamageRepair {
 
   #canElect(without?: NodeId): boolean {
     const { damage, supervisor } = this.#parts;
-    return damage.hasMajority(supervisor.nodeIds, (id) => id !== without && !damage.of(id)?.isDetected);
+    const canVote = (id: NodeId): boolean => id !== without && !damage.of(id)?.isDetected;
+    return supervisor.nodeIds.some(canVote) && damage.hasMajority(supervisor.nodeIds, canVote);
   }
 
   #hasDiverged({ nodeId }: ManagedNode): boolean {

@@ -92,9 +92,11 @@ export class HeadlessWindow {
     const triggersFault = this.view.nodes.some(
       ({ process }) => faulty.includes(process.nodeId) && process.exit?.code === 74,
     );
+    // An injected disk fault can also fail a snapshot, or keep a membership change from committing.
+    const reportsFault = faulty.length > 0 && /\(injected\)|the outcome is unknown/.test(text);
     this.assert(
       1,
-      reply.ok || revealsDamage || triggersFault,
+      reply.ok || revealsDamage || triggersFault || reportsFault,
       `${command.type} is enabled but failed with ${reply.code}: ${text}`,
     );
   }

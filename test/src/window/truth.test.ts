@@ -65,6 +65,11 @@ const CASES: Record<string, Step[]> = {
     WRITE,
     WRITE,
   ],
+  'damage that loses the removal of two nodes': [
+    typed('member remove n1'),
+    typed('member remove n2'),
+    typed('kill n3', 'corrupt n3 2'),
+  ],
   'a rejected write on an idle cluster': [click('kill', 2), WRITE, click('heal')],
   'refused commands in each mode': [REFUSED, typed('step on'), REFUSED, typed('sandbox'), REFUSED],
   'a change of timing with a damaged majority': [click('corrupt', 2), typed('timing paper')],
