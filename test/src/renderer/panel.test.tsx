@@ -283,7 +283,7 @@ test('pasted lines that wait can still be forgotten after a look at another tab'
     });
   const paste = 'set a 1\nset b 2\nset c 3\n';
   fireEvent.paste(screen.getByTestId('console-input'), { clipboardData: { getData: () => paste } });
-  fireEvent.mouseDown(screen.getByRole('tab', { name: /Metrics/ }));
+  fireEvent.mouseDown(screen.getByRole('tab', { name: /Overview/ }));
   fireEvent.mouseDown(screen.getByRole('tab', { name: /Console/ }));
   expect(screen.getByText(/2 more lines/)).toBeTruthy();
   fireEvent.keyDown(screen.getByTestId('console-input'), { key: 'Escape' });
@@ -327,12 +327,10 @@ test('the theme is written on the document and remembered', async () => {
 });
 
 test('what an older version remembered, or nonsense, does not break the window', () => {
-  localStorage.setItem('quorumlab:tab', '"keys-of-the-future"');
   localStorage.setItem('quorumlab:load', '{"ratePerSecond":"many"}');
   localStorage.setItem('quorumlab:console-history', '{');
   localStorage.setItem('quorumlab:hidden-kinds', '["vote","unheard-of"]');
   expect(createInterfaceStore().getState()).toMatchObject({
-    tab: 'console',
     consoleLines: [],
     hiddenKinds: ['vote'],
     loadRequest: { ratePerSecond: 500 },
