@@ -1,17 +1,10 @@
 // The search field and the category toggles of the event log.
 import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
+import { KindSwitches } from '../../components/kind-switches.tsx';
 import type { EventKind } from '../../model/text/events.ts';
 import { useInterface, usePanel } from '../../store/panel-context.tsx';
 
-const KINDS: readonly { kind: EventKind; label: string }[] = [
-  { kind: 'election', label: 'Elections' },
-  { kind: 'members', label: 'Members' },
-  { kind: 'vote', label: 'Votes' },
-  { kind: 'log', label: 'Log' },
-  { kind: 'process', label: 'Processes' },
-  { kind: 'fault', label: 'Faults' },
-  { kind: 'you', label: 'Actions' },
-];
+const KINDS: readonly EventKind[] = ['election', 'members', 'vote', 'log', 'process', 'fault', 'you'];
 
 export function EventFilters({ search, onSearch }: { search: string; onSearch: (search: string) => void }) {
   const { ui } = usePanel();
@@ -29,21 +22,7 @@ export function EventFilters({ search, onSearch }: { search: string; onSearch: (
         onChange={(event) => onSearch(event.target.value)}
         {...emptiedByEscape(search, onSearch)}
       />
-      {KINDS.map(({ kind, label }) => {
-        const isShown = !hidden.includes(kind);
-        const hiddenKinds = isShown ? [...hidden, kind] : hidden.filter((other) => other !== kind);
-        return (
-          <button
-            key={kind}
-            type="button"
-            aria-pressed={isShown}
-            className={`h-6 rounded-full px-2 ${isShown ? 'bg-hover text-text' : 'text-faint line-through hover:text-text'}`}
-            onClick={() => ui.setState({ hiddenKinds })}
-          >
-            {label}
-          </button>
-        );
-      })}
+      <KindSwitches kinds={KINDS} hidden={hidden} onChange={(hiddenKinds) => ui.setState({ hiddenKinds })} />
     </div>
   );
 }

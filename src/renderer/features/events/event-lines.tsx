@@ -27,7 +27,9 @@ export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () 
         </span>
       </button>
       <WhyButton asked={{ episode, item: null }} />
-      {details.length === 0 || (episode.after !== null && !isOpen) ? null : <p className="feed-details">{details.join('. ')}.</p>}
+      {details.length === 0 || (episode.after !== null && !isOpen) ? null : (
+        <p className="feed-details">{details.join('. ')}.</p>
+      )}
     </li>
   );
 }
@@ -74,7 +76,11 @@ export function ViolationLine({ row }: { row: ViolationRow }) {
 }
 
 function Time({ at }: { at: number }) {
-  return <time className="text-dim tabular-nums" title={clockTime(at)}>{clockSeconds(at)}</time>;
+  return (
+    <time className="text-dim tabular-nums" title={clockTime(at)}>
+      {clockSeconds(at)}
+    </time>
+  );
 }
 
 function WhyButton({ asked }: { asked: Question }) {

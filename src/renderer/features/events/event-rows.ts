@@ -152,7 +152,9 @@ function standalone(row: EventRow): Group {
 
 /** The summary that Kill leader records repeats the election's row, unless it reports a loss. */
 function repeatsFailover({ item }: EventRow): boolean {
-  return item.source === 'userAction' && item.text.includes('took over as leader. No acknowledged write was lost');
+  return (
+    item.source === 'userAction' && item.text.includes('took over as leader. No acknowledged write was lost')
+  );
 }
 
 function altersLog({ item }: EventRow): boolean {

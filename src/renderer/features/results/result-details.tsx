@@ -20,7 +20,9 @@ export function ResultDetails({ strip, feed, abortReason }: ResultDetailsProps) 
   const { kind, headline, story, figures, remedies, gap } = strip;
   const onDisk = hasDiskFiles(useMode()) ? strip.onDisk : null;
   const episode = episodesIn(feed).findLast(({ after, linkTroubles }) =>
-    gap === undefined ? kind === 'partition' && linkTroubles.length > 0 : gap.toTerm !== gap.fromTerm && after?.term === gap.toTerm,
+    gap === undefined
+      ? kind === 'partition' && linkTroubles.length > 0
+      : gap.toTerm !== gap.fromTerm && after?.term === gap.toTerm,
   );
   return (
     <div className="selectable flex flex-col gap-2" data-testid="result-details">
@@ -33,7 +35,9 @@ export function ResultDetails({ strip, feed, abortReason }: ResultDetailsProps) 
       </ul>
       <div className="flex gap-2 empty:hidden">
         {remedies.slice(1).map(({ label, command }) => (
-          <ActionButton key={label} command={command}>{label}</ActionButton>
+          <ActionButton key={label} command={command}>
+            {label}
+          </ActionButton>
         ))}
         {onDisk && <Button onClick={() => showOnDisk(ui, onDisk.nodeId, onDisk.anchor)}>Show on disk</Button>}
       </div>

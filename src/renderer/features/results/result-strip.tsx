@@ -4,11 +4,13 @@ import { type MouseEvent, useEffect, useState } from 'react';
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { IconButton } from '../../components/button.tsx';
+import { deferred } from '../../components/deferred.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { useNow } from '../../components/use-now.ts';
 import { useInterface, usePanel } from '../../store/panel-context.tsx';
-import { ResultDetails } from './result-details.tsx';
 import { type StripContent, stripOf } from './strip-content.ts';
+
+const ResultDetails = deferred('ResultDetails');
 
 export function ResultStrip({ view }: { view: ClusterView }) {
   const { ui } = usePanel();
@@ -23,7 +25,13 @@ export function ResultStrip({ view }: { view: ClusterView }) {
   const hasDetails = kind === 'advice' ? tone !== 'plain' || abortReason !== null : kind !== 'progress';
   if (isExplained && !hasDetails) setExplained(false);
   return (
-    <div className="experiment result" tabIndex={-1} data-testid="experiment" data-kind={kind} data-tone={tone}>
+    <div
+      className="experiment result"
+      tabIndex={-1}
+      data-testid="experiment"
+      data-kind={kind}
+      data-tone={tone}
+    >
       <p className="result-sentence">
         <span className="experiment-headline">
           {abortReason === null || tone === 'loss' ? sentence : 'The failover test did not finish'}
@@ -41,7 +49,12 @@ export function ResultStrip({ view }: { view: ClusterView }) {
         </dl>
       )}
       {hasDetails ? (
-        <button type="button" className="text-accent hover:underline" aria-expanded={isExplained} data-no-image onClick={() => setExplained(!isExplained)}>
+        <button
+          type="button"
+          className="text-accent hover:underline"
+          aria-expanded={isExplained}
+          onClick={() => setExplained(!isExplained)}
+        >
           Why?
         </button>
       ) : null}
@@ -50,7 +63,6 @@ export function ResultStrip({ view }: { view: ClusterView }) {
           key={remedy.label}
           command={remedy.command}
           kind={kind === 'progress' ? 'plain' : 'primary'}
-          data-no-image
           aria-label={kind === 'progress' ? remedy.label : `Next step: ${remedy.label}`}
           onClickCapture={guardRemedy}
         >
@@ -58,9 +70,13 @@ export function ResultStrip({ view }: { view: ClusterView }) {
         </ActionButton>
       )}
       {key === undefined ? null : (
-        <IconButton data-no-image name="Dismiss the result" icon={<X size={14} />} onClick={() => ui.setState({ dismissedResult: key })} />
+        <IconButton
+          name="Dismiss the result"
+          icon={<X size={14} />}
+          onClick={() => ui.setState({ dismissedResult: key })}
+        />
       )}
-      <p role="status" className="sr-only" data-no-image>
+      <p role="status" className="sr-only">
         {abortReason ?? announcement}
       </p>
       {isExplained ? (

@@ -44,14 +44,20 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
     lossFigure(check, loss),
   ].flatMap((figure) => figure ?? []);
   const sentence = loss === null ? sentenceOf(result, view) : lossHeadline(loss);
-  const isMeasured = availability !== undefined && availability.kind !== 'unavailable' && check?.kind !== 'pending';
-  const isDecided = loss !== null || phase === 'blocked' || (phase === 'working' && (isMeasured || result.kind === 'partition'));
+  const isMeasured =
+    availability !== undefined && availability.kind !== 'unavailable' && check?.kind !== 'pending';
+  const isDecided =
+    loss !== null ||
+    phase === 'blocked' ||
+    (phase === 'working' && (isMeasured || result.kind === 'partition'));
   const content: StripContent = {
     ...result,
     tone: phase === 'blocked' ? 'bad' : toneOf(result, view),
     story: needsRepair ? [...result.story, LAST_RESORTS] : result.story,
     sentence,
-    announcement: isDecided ? [sentence, ...figures.map(({ label, value }) => `${label}: ${value}`)].join('. ') : null,
+    announcement: isDecided
+      ? [sentence, ...figures.map(({ label, value }) => `${label}: ${value}`)].join('. ')
+      : null,
     figures,
     warning: phase === 'blocked' ? `Writes are unavailable: ${describeObstacle(view)?.reason}.` : null,
     remedies: remediesOf(result, view),
@@ -77,7 +83,10 @@ const HEADLINE_CHARS_MAX = 50;
 function sentenceOf({ kind, headline }: Result, view: ClusterView): string {
   if (kind !== 'fault' || view.faultResult === undefined) return headline;
   const { faults, observations, needsWrites, endedAt } = view.faultResult;
-  const cause = headline.length > HEADLINE_CHARS_MAX && faults.length > 1 ? `${count(faults.length)} faults injected` : headline;
+  const cause =
+    headline.length > HEADLINE_CHARS_MAX && faults.length > 1
+      ? `${count(faults.length)} faults injected`
+      : headline;
   if (assess(view).phase === 'blocked') return `${cause}; writes are unavailable`;
   const elected = observations.findLast((each) => each.kind === 'leaderElected');
   if (elected !== undefined && (endedAt !== null || elected.nodeId === assess(view).leader?.process.nodeId))

@@ -36,7 +36,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
   const close = () => open(null);
   const details =
     outcomes.length === 0 || step.action !== undefined ? null : (
-      <Button size="small" data-no-image onClick={() => open('outcomes')}>
+      <Button size="small" onClick={() => open('outcomes')}>
         {outcomes.length === 1 ? 'Details' : `All ${count(outcomes.length)} outcomes`}
       </Button>
     );
@@ -63,7 +63,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
               </p>
             )}
           </div>
-          <div className="result-actions" data-no-image>
+          <div className="result-actions">
             {violations.length === 0 ? null : (
               <Button size="small" data-testid="step-violation" onClick={() => open('violations')}>
                 <ShieldAlert size={13} className="text-bad" aria-hidden="true" />
@@ -118,7 +118,7 @@ export function ViolationStrip({
           <Cause {...latest} />
         </p>
       </div>
-      <Button size="small" data-no-image onClick={() => setOpen(true)}>
+      <Button size="small" onClick={() => setOpen(true)}>
         {violations.length === 1 ? 'Show violation' : `All ${count(violations.length)} violations`}
       </Button>
       {children}

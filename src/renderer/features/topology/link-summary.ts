@@ -14,7 +14,11 @@ export interface LinkSummary {
 }
 
 /** `leaders` are the nodes in the leader role. The rates are in the link's details. */
-export function summarizeLink(link: LinkState, leaders: readonly NodeId[], activity: ActivityState): LinkSummary {
+export function summarizeLink(
+  link: LinkState,
+  leaders: readonly NodeId[],
+  activity: ActivityState,
+): LinkSummary {
   const silent = (kind: LinkSummary['kind'], ...texts: string[]) => ({ kind, texts, from: null });
   const condition = linkCondition(link);
   if (condition === 'cut') return silent('fault', 'cut');

@@ -145,13 +145,7 @@ function Line({ id, link, place, summary, isSelected, isQuiet, onSelect }: LineP
     >
       {/* biome-ignore lint/a11y/noStaticElementInteractions: this widens the pointer target; the label is the button. */}
       <polyline className="link-target" points={points} fill="none" onClick={() => onSelect(id)} />
-      <polyline
-        points={points}
-        fill="none"
-        stroke={stroke}
-        strokeWidth={width}
-        strokeDasharray={dash}
-      />
+      <polyline points={points} fill="none" stroke={stroke} strokeWidth={width} strokeDasharray={dash} />
     </svg>
   );
 }

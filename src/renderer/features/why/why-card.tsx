@@ -21,7 +21,7 @@ export function WhyCard({ asked }: { asked: Question }) {
   return (
     <article aria-label={question} data-testid="why" className="selectable flex flex-col gap-4 px-4 py-3">
       <header>
-<h2 className="text-title font-semibold break-words">{question}</h2>
+        <h2 className="text-title font-semibold break-words">{question}</h2>
         {answer === null ? null : <p className="mt-1 text-dim">{answer}</p>}
       </header>
       <Part title="What happened">

@@ -80,7 +80,7 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
             {ruleLabel(rule)}
           </button>
         ))}
-<span className="text-small text-faint">{time}</span>
+        <span className="text-small text-faint">{time}</span>
         {isToCome ? <span className="text-small italic">not reached yet</span> : null}
       </span>
       {open === null ? null : <RuleCard rule={open} />}

@@ -17,6 +17,7 @@ import { LargeLogs } from '../log/large-logs.tsx';
 import { CallTable } from '../messages/call-table.tsx';
 import { MessagesPanel } from '../messages/messages-panel.tsx';
 import { ElectionActions, ElectionView } from '../results/election-view.tsx';
+import { ResultDetails } from '../results/result-details.tsx';
 import { RulesPopover } from '../step/rules-popover.tsx';
 import { SandboxPanel } from '../step/sandbox-panel.tsx';
 import { StepPanel } from '../step/step-panel.tsx';
@@ -47,6 +48,7 @@ export const PARTS = {
   LessonPanel,
   LessonReport,
   MessagesPanel,
+  ResultDetails,
   RulesPopover,
   SandboxPanel,
   SideCharts,
