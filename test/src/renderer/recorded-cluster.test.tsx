@@ -25,7 +25,7 @@ const buttons = () =>
   screen
     .getAllByRole('button')
     .map((button) => button.getAttribute('aria-label') ?? button.textContent ?? '')
-    .filter((name) => name !== 'Pause playback' && ACTS.test(name));
+    .filter((name) => !['Pause playback', 'Elections', 'Faults'].includes(name) && ACTS.test(name));
 
 function palette(): string[] {
   fireEvent.keyDown(document.body, { key: 'k', ctrlKey: true });
