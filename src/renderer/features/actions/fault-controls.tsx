@@ -30,7 +30,7 @@ export function FaultControls() {
       : '';
   });
   return (
-    <div className="flex items-center gap-1.5 empty:hidden">
+    <div className="fault-controls flex items-center gap-1.5 empty:hidden">
       <ActionButton
         kind={needsHealing ? 'plain' : 'primary'}
         command={{ type: 'killLeader' }}
