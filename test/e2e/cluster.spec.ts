@@ -73,7 +73,7 @@ test('a failover appears in the charts, the explanations and a saved recording',
   await test.step('Why?, the log, the messages and the metrics show it, and no card or chart moves', async () => {
     const election = window
       .getByTestId('events')
-      .locator('li', { hasText: `n${killed} was killed by SIGKILL` });
+      .getByRole('listitem', { name: `n${killed} was killed by SIGKILL` });
     // The episode as a whole, and the death in it.
     await election.getByRole('button', { name: 'Why?' }).first().click();
     const why = window.getByTestId('why');

@@ -9,7 +9,14 @@ import { usePanel } from '../../store/panel-context.tsx';
 import { showFinding } from '../../store/show-finding.ts';
 import { type EpisodeRow, type EventRow, timeOf, type ViolationRow } from './event-rows.ts';
 
-export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () => void }) {
+interface IncidentLineProps {
+  row: EpisodeRow;
+  /** A search also matches the details, which a folded election otherwise omits. */
+  isSearchResult: boolean;
+  onToggle: () => void;
+}
+
+export function IncidentLine({ row, isSearchResult, onToggle }: IncidentLineProps) {
   const { episode, headline, isOpen } = row;
   const [summary = '', ...details] = withoutFileOffsets(headline.text).split('. ');
   // The chevron wraps together with the last word.
@@ -27,7 +34,7 @@ export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () 
         </span>
       </button>
       <WhyButton asked={{ episode, item: null }} />
-      {details.length === 0 || (episode.after !== null && !isOpen) ? null : (
+      {details.length === 0 || (episode.after !== null && !isOpen && !isSearchResult) ? null : (
         <p className="feed-details">{details.join('. ')}.</p>
       )}
     </li>

@@ -88,6 +88,7 @@ export const EventsPanel = memo(function EventsPanel() {
                   <IncidentLine
                     key={`incident ${row.episode.id}`}
                     row={row}
+                    isSearchResult={search.trim() !== ''}
                     onToggle={() => setUnfolded(toggled(unfolded, row.episode.id))}
                   />
                 ),
