@@ -94,9 +94,9 @@ test('the first screen', async ({ window, desktop }) => {
     await panel.button('Present').click();
     await expect.poll(async () => (await box(kill)).width).toBeGreaterThan(normal.width * 1.15);
     await expect(window.locator('.topology')).toContainText('Leader');
-    for (const id of ['log', 'chart-throughput', 'chart-lag', 'console-input'])
+    for (const id of ['election-sequence', 'log', 'chart-throughput', 'chart-lag', 'events', 'console-input'])
       await expectOnScreen(window.getByTestId(id));
-    for (const id of ['timeline', 'events']) await expect(window.getByTestId(id)).toHaveCount(0);
+    await expect(window.getByTestId('timeline')).toHaveCount(0);
     await expectOnScreen(panel.button('Lessons'));
     expect(await panel.barriers()).toEqual([]);
     await panel.button('Exit presentation').click();

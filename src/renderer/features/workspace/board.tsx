@@ -19,11 +19,14 @@ export function Board() {
   const isSandbox = useIsSandbox();
   const isThirdParty = useIsThirdParty();
   const isFull = useLayout() === 'full';
+  const isPresenting = useInterface((state) => state.isPresenting);
+  // Present zooms the page, so the stage needs a larger share to keep its full cards.
+  const clusterRows = isPresenting ? (['present-rows', '37%'] as const) : (['rows', '46%'] as const);
   const [name, height] = isSandbox
     ? ['sandbox-rows', '42%']
     : isThirdParty
       ? ['lab-rows', '30%']
-      : ['rows', '46%'];
+      : clusterRows;
   return (
     <div translate="no" className="flex h-full flex-col">
       <Group key={name} orientation="vertical" className="min-h-0 flex-1" {...rememberedLayout(name)}>
