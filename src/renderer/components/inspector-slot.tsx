@@ -4,6 +4,7 @@ import { type ReactNode, useEffect, useId, useRef } from 'react';
 import { createPortal } from 'react-dom';
 import { useInterface, usePanel } from '../store/panel-context.tsx';
 import { IconButton } from './button.tsx';
+import { scrollInPage } from './host-page.ts';
 import { ScrollRegion } from './scroll-region.tsx';
 
 export const INSPECTOR_SLOT_ID = 'inspector-slot';
@@ -32,7 +33,13 @@ export function InInspector({ title, onClose, children }: InInspectorProps) {
   }, [ui, id]);
   if (!useInterface(({ detailsId }) => detailsId === id)) return null;
   return createPortal(
-    <aside className="flex h-full flex-col bg-surface" aria-label={title} data-testid="inspector">
+    <aside
+      // On a phone, the right column is below the screen.
+      ref={scrollInPage}
+      className="flex h-full flex-col bg-surface"
+      aria-label={title}
+      data-testid="inspector"
+    >
       <header className="flex h-9 shrink-0 items-center justify-between border-b border-line pr-2 pl-4">
         <h2 className="text-title font-semibold">{title}</h2>
         <IconButton name="Close the inspector" icon={<X size={14} />} onClick={onClose} />

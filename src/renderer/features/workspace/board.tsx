@@ -36,7 +36,7 @@ export function Board() {
           </DrawingGuard>
         </Panel>
         <Separator className="handle" aria-label="Height of the panel" />
-        <Panel id="tabs-panel" defaultSize={isFull ? height : '42%'} minSize={100}>
+        <Panel id="tabs-panel" defaultSize={isFull ? height : '44%'} minSize={100}>
           <TabPanel />
         </Panel>
       </Group>
