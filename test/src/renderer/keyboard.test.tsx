@@ -166,7 +166,7 @@ test('a line that is typed into an open menu chooses nothing; after an arrow, En
 });
 
 test.each([
-  ['log', 'Show the log'],
+  ['log', 'Show the write-ahead logs on disk'],
   ['record', 'Open a recording…'],
   ['reset', 'Delete all data…'],
   ['n1', 'Inspect n1'],
