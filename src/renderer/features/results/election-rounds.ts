@@ -6,6 +6,23 @@ import { count } from '../../model/text/format.ts';
 /** More failed terms than this share one caption. */
 const FAILED_TERMS_MAX = 2;
 
+/**
+ * Returns the successful pre-vote and vote among the winner's campaigns for its term. A grant still counts if it arrives after
+ * the pre-vote was repeated, so the successful pre-vote need not be the last one.
+ */
+export function winningCampaigns(own: readonly Campaign[], majority: number): Campaign[] {
+  const vote = own.findLast(({ preVote }) => !preVote);
+  const preVotes = own.filter(({ preVote }) => preVote);
+  const granted = preVotes.findLast((_, position) => {
+    const grants = preVotes
+      .slice(position)
+      .flatMap(({ answers }) => answers)
+      .filter((each) => each.granted && !each.isLost && each.at <= (vote?.at ?? each.at));
+    return new Set(grants.map(({ voter }) => voter)).size + 1 >= majority;
+  });
+  return [granted ?? preVotes.at(-1), vote].filter((each) => each !== undefined);
+}
+
 /** `path` holds the winner's successful pre-vote and vote. Each round lasts until the next one starts. */
 export function roundsOf(
   campaigns: readonly Campaign[],

@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { Caption } from '../../../analysis/diagram/election-diagram.ts';
-import type { ClusterView, FeedItem } from '../../../analysis/model/cluster-view.ts';
+import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import type { TimedItem } from '../../../analysis/model/recording-line.ts';
 import {
   type Campaign,
@@ -16,7 +16,7 @@ import type { OutlineSpan } from '../../../analysis/timeline/outline.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { electionSteps } from '../../model/why/election-steps.ts';
-import { roundsOf } from './election-rounds.ts';
+import { roundsOf, winningCampaigns } from './election-rounds.ts';
 
 interface ElectionStep {
   label: string;
@@ -54,13 +54,6 @@ export interface RecordedElection {
   drawnFrom: number;
 }
 
-/** Returns the term of the first election after the incident's last fault, or else of its last election. */
-export function incidentTerm({ faultResult }: Pick<ClusterView, 'faultResult'>): number | undefined {
-  const wins = faultResult?.observations.filter((each) => each.kind === 'leaderElected') ?? [];
-  const faultAt = faultResult?.faults.at(-1)?.at ?? 0;
-  return (wins.find(({ at }) => at >= faultAt) ?? wins.at(-1))?.term;
-}
-
 /** Returns the election of `wonTerm`, by default the latest one, or null if the feed does not contain it. */
 export function recordedElection(feed: readonly FeedItem[], wonTerm?: number): RecordedElection | null {
   const episode = episodesIn(feed).findLast(
@@ -82,7 +75,7 @@ export function recordedElection(feed: readonly FeedItem[], wonTerm?: number): R
   ].filter((step) => step !== null);
   const originAt = electionSteps(episode, facts)[0]?.at ?? at;
   const own = campaigns.filter((each) => each.candidate === leaderId && each.term === term);
-  const path = [true, false].flatMap((preVote) => own.findLast((each) => each.preVote === preVote) ?? []);
+  const path = winningCampaigns(own, votes.length);
   const isTruncated = campaigns.length > CAMPAIGNS_MAX;
   const campaignsFrom = Math.min(campaigns.slice(-CAMPAIGNS_MAX)[0]?.at ?? at, path[0]?.at ?? at);
   return {

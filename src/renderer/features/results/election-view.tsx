@@ -4,8 +4,8 @@ import { create } from 'zustand';
 import { Button } from '../../components/button.tsx';
 import { useCluster, useInterface, usePanel, useView } from '../../store/panel-context.tsx';
 import { ElectionDrawing } from './election-drawing.tsx';
-import { incidentTerm, type RecordedElection, recordedElection } from './election-steps.ts';
-import { latestResult } from './latest-result.ts';
+import { type RecordedElection, recordedElection } from './election-steps.ts';
+import { incidentTerm, latestResult } from './latest-result.ts';
 
 interface ElectionChoice {
   showsAll: boolean;

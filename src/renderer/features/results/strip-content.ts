@@ -11,7 +11,7 @@ import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
 import { describeObstacle } from '../../model/text/obstacle.ts';
 import { capitalized, damageNow } from './fault-text.ts';
-import { latestResult, type Result } from './latest-result.ts';
+import { incidentTerm, latestResult, type Result } from './latest-result.ts';
 import { availabilityFigure, type Figure, lossFigure } from './verdict-text.ts';
 
 export interface StripContent extends Result {
@@ -88,9 +88,14 @@ function sentenceOf({ kind, headline }: Result, view: ClusterView): string {
       ? `${count(faults.length)} faults injected`
       : headline;
   if (assess(view).phase === 'blocked') return `${cause}; writes are unavailable`;
-  const elected = observations.findLast((each) => each.kind === 'leaderElected');
+  const wins = observations.filter((each) => each.kind === 'leaderElected');
+  const elected = wins.at(-1);
+  // The Overview keeps the election that followed the fault, which another node may have won.
+  const drawnTerm = incidentTerm(view);
+  const drawn = wins.find(({ term }) => term === drawnTerm);
+  const order = drawn && drawn.nodeId !== elected?.nodeId ? ` after ${nodeName(drawn.nodeId)}` : '';
   if (elected !== undefined && (endedAt !== null || elected.nodeId === assess(view).leader?.process.nodeId))
-    return `${cause}; ${nodeName(elected.nodeId)} was elected`;
+    return `${cause}; ${nodeName(elected.nodeId)} was elected${order}`;
   if (endedAt !== null) return `${cause}; the fault has ended`;
   return needsWrites ? `${cause}; no effect until a client writes` : cause;
 }

@@ -4,9 +4,9 @@ import type { FeedItem } from '../../../../../src/analysis/model/cluster-view.ts
 import { electionContent } from '../../../../../src/renderer/features/results/election-messages.ts';
 import {
   firstCommitAt,
-  incidentTerm,
   recordedElection,
 } from '../../../../../src/renderer/features/results/election-steps.ts';
+import { incidentTerm } from '../../../../../src/renderer/features/results/latest-result.ts';
 import { recordedFeed } from '../../../analysis/recorded-feed.ts';
 import { splitVote } from '../../../analysis/split-vote.ts';
 import { START } from '../../sample-view.ts';
@@ -116,6 +116,18 @@ describe('the drawing of an election', () => {
       { label: 'term 5: pre-vote failed', at: START, until: START + 800 },
       { label: 'PreVote' },
     ]);
+  });
+
+  it('does not call a pre-vote failed if its grant arrived after it was repeated', () => {
+    const { rounds } = recordedElection([
+      campaign(0, true, 'electionTimeout'),
+      vote(150, 3, true),
+      campaign(200, true, 'preVoteRoundTimeout'),
+      campaign(201, false, 'preVoteWon'),
+      vote(205, 3, true),
+      won(220),
+    ]);
+    expect(rounds).toMatchObject([{ label: 'PreVote', at: START }, { label: 'RequestVote' }]);
   });
 
   it('folds several split votes into one span', () => {
