@@ -1,7 +1,9 @@
 // Applies the rules of the window's controls to a user's command. The stored lines of lessons and links skip them.
 
+import { sleep } from '../../../engine/client/timer.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
+import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { confirmationOf } from '../../shared/console/confirmation.ts';
 import { refusalOf } from '../../shared/console/refusal.ts';
 import { NOTHING_HELD } from '../../shared/console/state-obstacle.ts';
@@ -9,6 +11,38 @@ import type { AppInfo, Confirmed, ConsoleReply } from '../../shared/contract.ts'
 import { modeOf } from '../../shared/mode.ts';
 import { done } from './console.ts';
 import { failed, succeeded } from './replies.ts';
+
+/** The time in which even a busy node reports the effect of a command. */
+const REPORT_MS = 250;
+
+type Interceptor = (
+  command: ConsoleCommand,
+  source: Confirmed,
+  run: () => Promise<ConsoleReply>,
+) => Promise<ConsoleReply>;
+
+/** Returns a function that runs a command unless it is intercepted. A pasted line is not refused for an outdated report. */
+export function createInterceptor(info: AppInfo, view: () => ClusterView): Interceptor {
+  let reportedAt = 0;
+  return async (command, source, run) => {
+    let reply = interceptCommand(command, source, info, view());
+    const waitMs = reportedAt - performance.now();
+    // In step mode, every command already waits for the reports.
+    if (
+      reply?.code === 'WRONG_STATE' &&
+      COMMAND_TABLE[command.type].readsReports &&
+      waitMs > 0 &&
+      !view().step
+    ) {
+      await sleep(waitMs);
+      reply = interceptCommand(command, source, info, view());
+    }
+    if (reply !== null) return reply;
+    return run().finally(() => {
+      reportedAt = performance.now() + REPORT_MS;
+    });
+  };
+}
 
 /** Returns the reply to a command that is needless, refused or unconfirmed, or null if it may run. */
 export function interceptCommand(

@@ -6,7 +6,7 @@ import type { AppInfo, CallChannel } from '../../shared/contract.ts';
 import { decodeSandbox, encodeSandbox, formatFragment } from '../../shared/link-format.ts';
 import { modeOf } from '../../shared/mode.ts';
 import type { CallHandlers } from '../backend.ts';
-import { interceptCommand } from '../console/intercept-command.ts';
+import { createInterceptor } from '../console/intercept-command.ts';
 import { commandHandlers, type Perform } from '../console/replies.ts';
 import { replayLink } from '../steps/replay-link.ts';
 import type { Parts } from './parts.ts';
@@ -94,13 +94,13 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     ]);
     return Object.fromEntries(guarded);
   };
-  const perform: Perform = async (command, source) => {
-    const { line } = source;
-    return (
-      interceptCommand(command, source, info, recorder.windowView()) ??
-      (line === undefined ? parts.panelConsole.perform(command) : parts.typed.perform(command, line))
+  const intercepted = createInterceptor(info, () => recorder.windowView());
+  const perform: Perform = (command, source) =>
+    intercepted(command, source, () =>
+      source.line === undefined
+        ? parts.panelConsole.perform(command)
+        : parts.typed.perform(command, source.line),
     );
-  };
   return {
     'app:info': () => info,
     'cluster:view': () => recorder.view(),

@@ -27,6 +27,8 @@ interface CommandTraits {
   seeks?: true;
   /** The target node loses its memory, and reads its files at its next start. */
   endsProcess?: true;
+  /** A refusal depends on the nodes' periodic reports, which may not show the previous command yet. */
+  readsReports?: true;
   isStepping?: true;
   readsOnly?: true;
   /** A lesson that is drafted from the console omits the command. */
@@ -39,6 +41,7 @@ const QUERY = { isClient: true, readsOnly: true, isUndrafted: true } as const;
 const NETWORK = { isMove: true, lab: true } as const;
 const DISK = { isMove: true, needs: 'disks', lab: LAB_LIMITS.disks } as const;
 const MEMBERS = {
+  readsReports: true,
   isMove: true,
   needs: 'members',
   needsTime: 'A membership change',
@@ -81,13 +84,13 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   stop: { isMove: true, endsProcess: true, needsNode: 'alive' },
   stepDown: { isMove: true, needsNode: 'running' },
   campaign: { isMove: true, needsNode: 'running', needs: 'elections' },
-  snapshot: { isMove: true, needsNode: 'running', needs: 'snapshots' },
+  snapshot: { readsReports: true, isMove: true, needsNode: 'running', needs: 'snapshots' },
   killLeader: { needsTime: 'The failover test', lab: true },
   killLeaderRepeat: { needsTime: 'The failover test', isUndrafted: true },
   killLeaderStop: {},
   dismiss: { isUndrafted: true },
   wipe: { ...DISK, needsNode: 'any', needs: 'wipe' },
-  corrupt: { ...DISK, needsNode: 'any' },
+  corrupt: { ...DISK, readsReports: true, needsNode: 'any' },
   powerCut: { ...DISK, endsProcess: true, needsNode: 'running' },
   fault: { ...DISK, needsNode: 'running' },
   faultClear: { isMove: true, needsNode: 'running', lab: true },

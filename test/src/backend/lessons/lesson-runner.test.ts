@@ -275,8 +275,9 @@ it('a reset that is refused leaves it as it is', async () => {
 });
 
 it('one about a node that has left does not begin', async () => {
-  await run('member remove n3');
-  await run('member add');
+  // A membership change is refused until the cluster has a leader.
+  await eventually('n3 is removed', async () => (await run('member remove n3')).includes('was removed'));
+  await eventually('a node is added', async () => (await run('member add')).includes('has caught up'));
   const started = host.call('lesson:start', { name: 'rolling-restart' });
   await expect(started).rejects.toThrow('about n3, which has left');
 });
