@@ -32,7 +32,7 @@ export function signColour({
   if (type === 'PreVote') return 'var(--pre-candidate)';
   if (type === 'RequestVote') return 'var(--candidate)';
   if (type === 'AppendEntriesResponse') return 'var(--follower)';
-  return 'var(--leader)';
+  return 'var(--dim)';
 }
 
 /** Returns an upper estimate of the size of a `.flight` or `.link-label` element. */
