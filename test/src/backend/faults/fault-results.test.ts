@@ -14,10 +14,21 @@ const hasVerdict = () =>
   view.faultResult?.endedAt != null && view.faultResult.verdict.loss.kind === 'checked';
 const observed = (kind) => view.faultResult.observations.filter((observation) => observation.kind === kind);
 
+/** Returns the log indexes of the writes. An election can add an entry between any two. */
 async function write(count, value = 'v') {
-  for (let done = 0; done < count; done++)
-    expect((await host.call('console:execute', { line: `set key ${value}` })).ok).toBe(true);
+  const indexes = [];
+  while (indexes.length < count) {
+    const { ok, receipt } = await host.call('console:execute', { line: `set key ${value}` });
+    expect(ok).toBe(true);
+    indexes.push(receipt.index);
+  }
+  return indexes;
 }
+
+const allHave = (index) =>
+  until('all nodes have the writes', () =>
+    view.nodes.every(({ status }) => status?.disk.syncedIndex >= index),
+  );
 
 let cluster: ReturnType<typeof persistentMemoryCluster>;
 
@@ -30,12 +41,9 @@ beforeEach(async () => {
 afterEach(() => host.close());
 
 it('reports a corrupted entry until it is detected and repaired from the leader', async () => {
-  await write(10);
+  await allHave((await write(10))[9]);
   const leader = leaderOf(view).process.nodeId;
   const nodeId = (leader % 3) + 1;
-  await until('all nodes have the writes', () =>
-    view.nodes.every(({ status }) => status?.disk.syncedIndex > 10),
-  );
   await run(`corrupt n${nodeId} 5`);
   await until('the damage is reported', () => view.faultResult !== undefined);
   expect(view.faultResult.damage).toEqual([{ nodeId, index: 5, state: 'undetected' }]);
@@ -65,16 +73,12 @@ it('counts the writes that a power cut loses when fsync lies on every node', asy
 });
 
 it.each([
-  { damaged: [3, 5, 7], lost: 0 },
-  { damaged: [7, 7, 7], lost: 5 },
-])('counts $lost lost writes after Repair of the entries $damaged', async ({ damaged, lost }) => {
-  await write(10);
-  await until('all nodes have the writes', () =>
-    view.nodes.every(({ status }) => status?.disk.syncedIndex > 10),
-  );
-  // Each election adds an entry before the ten writes.
-  const offset = leaderOf(view).status.raft.lastIndex - 11;
-  for (const [at, index] of damaged.entries()) await run(`corrupt n${at + 1} ${index + offset}`);
+  { damaged: [2, 4, 6], lost: 0 },
+  { damaged: [6, 6, 6], lost: 5 },
+])('counts $lost lost writes after Repair of the writes $damaged', async ({ damaged, lost }) => {
+  const indexes = await write(10);
+  await allHave(indexes[9]);
+  for (const [at, nth] of damaged.entries()) await run(`corrupt n${at + 1} ${indexes[nth - 1]}`);
   await run('power-cut all');
   await run('heal');
   await until('all nodes detect the damage', () => view.nodes.every(({ status }) => status?.raft.refetching));
