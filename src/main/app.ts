@@ -23,7 +23,7 @@ import { createSwitchableHost } from '../backend/switchable-backend.ts';
 import { searchThread } from '../backend/what-if/search-thread.ts';
 import { ENGINES } from '../cluster/engines.ts';
 import { forwardBatches, registerCalls } from './ipc-transport.ts';
-import { installMenu } from './menu.ts';
+import { installContextMenu, installMenu } from './menu.ts';
 import { filesAmong, OpenedFiles } from './opened-files.ts';
 import { extendSearchPath } from './search-path.ts';
 import { createUtilityLauncher } from './utility-launcher.ts';
@@ -50,6 +50,8 @@ const opened = new OpenedFiles();
 let window: BrowserWindow | null = null;
 let host: WindowHost | null = null;
 let closing = false;
+/** Settles when the cluster's directory is open and `host` is set, or when that has failed. */
+let opening: Promise<unknown> = Promise.resolve();
 
 /** Must finish before Electron is ready. The app starts when it is. */
 export async function launch(): Promise<void> {
@@ -85,22 +87,21 @@ export async function launch(): Promise<void> {
   } else if (app.requestSingleInstanceLock()) {
     app.on('second-instance', (_event, args, folder) => {
       if (closing) {
-        // The nodes are stopping, and the window is gone: the app starts again behind them.
-        const others = args.slice(1).filter((arg) => filesAmong([arg], folder).length === 0);
+        // The app starts again after its nodes have stopped. The second instance has the same data directory, and Chromium
+        // may have separated its flags from their values, so only its files are used.
+        const others = process.argv.slice(1).filter((arg) => filesAmong([arg], folder).length === 0);
         app.relaunch({ args: [...others, ...filesAmong(args.slice(1), folder)] });
         return;
       }
       opened.open(filesAmong(args.slice(1), folder));
       raiseWindow();
     });
-    app.on('window-all-closed', () => app.quit());
     app.on('before-quit', (event) => {
-      if (host === null) return;
       event.preventDefault();
-      if (!closing) void stop(host);
+      if (!closing) void stop();
       closing = true;
     });
-    // The nodes must end with this process. They also watch for its end themselves.
+    // The nodes must end with this process. If it is killed, Chromium ends them.
     process.on('exit', () => host?.killNow());
     // Not awaited here: Electron becomes ready only after this function has returned.
     app.whenReady().then(start).catch(fail);
@@ -131,6 +132,24 @@ function asked<Answer>(flag: (args: readonly string[]) => Answer): Answer {
 }
 
 async function start(): Promise<void> {
+  if (closing) return;
+  // The nodes are launched first, because creating the window blocks this process. They elect a leader while it loads.
+  opening = openHost();
+  await opening;
+  if (closing || host === null) return;
+  installMenu();
+  serveWindowFiles(files.rendererDir, opened);
+  window = createWindow(files.preload, windowDir);
+  // `window-all-closed` would be too late: closing first aborts the loading of the page, which looks like a failed launch.
+  window.once('close', () => app.quit());
+  installContextMenu(window);
+  registerCalls(window, host);
+  forwardBatches(window, host);
+  await loadWindow(window);
+  opened.showIn(window);
+}
+
+async function openHost(): Promise<void> {
   const program = {
     host: 'desktop' as const,
     version: readVersion(files.packageFile),
@@ -154,25 +173,18 @@ async function start(): Promise<void> {
       return createAttachedHost({ request, program, canDetach: true });
     },
   });
-  // The nodes were launched first, because creating the window blocks this process. They elect a leader while it loads.
-  installMenu();
-  serveWindowFiles(files.rendererDir, opened);
-  window = createWindow(files.preload, windowDir);
-  registerCalls(window, host);
-  forwardBatches(window, host);
-  await loadWindow(window);
-  opened.showIn(window);
 }
 
-/** Hides the window at once, and then gives the nodes time to stop gracefully. */
-async function stop(running: WindowHost): Promise<void> {
+/** Hides the window immediately, and then gives the nodes time to stop gracefully, even if they are still being launched. */
+async function stop(): Promise<void> {
   if (window !== null && !window.isDestroyed()) {
     // Quitting does not close it.
     rememberPlace(window, windowDir);
     window.hide();
   }
   try {
-    await running.close();
+    await Promise.allSettled([opening]);
+    await host?.close();
   } finally {
     try {
       if (ephemeral) rmSync(dataDir, { recursive: true, force: true });

@@ -107,8 +107,6 @@ export function createWindow(preloadPath: string, folder: string): BrowserWindow
       spellcheck: false,
       // By default, Chromium caches the code of a script only at its second load.
       v8CacheOptions: 'bypassHeatCheck',
-      // Otherwise Electron slows down a minimized window, which would then fall behind.
-      backgroundThrottling: false,
     },
   });
   window.on('close', () => rememberPlace(window, folder));

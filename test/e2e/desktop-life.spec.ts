@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { lockFolder } from '../../engine/node/disk/folder-lock.ts';
 import { listen } from '../../engine/node/peers/listen.ts';
+import { launchPlainApp } from '../../scripts/lib/plain-app.mjs';
 import { type Desktop, test } from './fixtures.ts';
 import { livePids, processesOn } from './live-processes.ts';
 import { PanelPage } from './panel-page.ts';
@@ -28,6 +29,8 @@ test('the app isolates its window, keeps its size across a restart, and leaves n
   const before = await panel.ready();
   await panel.setLoad(false);
   const pids = (await panel.processes()).map(({ pid }) => pid);
+  await test.step('the zoom keys and the context menu work, and Ctrl+W does not quit', () =>
+    hasDesktopControls(first));
   await test.step('a call that the contract does not know, or that carries nonsense, is refused in words', () =>
     refusesNonsense(first));
   await test.step('the window has no Node.js, goes nowhere, opens nothing and reaches no other site', () =>
@@ -69,6 +72,88 @@ test('it plays the recording that it is started with, though another program has
   await expect(window.getByTestId('lesson')).toBeVisible();
   await expect(window.getByTestId('past')).toHaveCount(0);
 });
+
+test('the app exits cleanly if it is asked to quit during its launch', async ({ dataDir }) => {
+  const onWindow = (action: string) =>
+    `electron.app.once('browser-window-created', (_, window) => setImmediate(() => ${action}))`;
+  for (const before of [
+    "electron.app.once('ready', () => electron.app.quit())",
+    "electron.app.once('ready', () => setTimeout(() => electron.app.quit()))",
+    onWindow('window.close()'),
+    onWindow("process.kill(process.pid, 'SIGTERM')"),
+  ]) {
+    const app = await launchPlainApp('.', { QUORUMLAB_DATA_DIR: dataDir }, { before });
+    try {
+      await expect.poll(() => app.child.exitCode ?? app.child.signalCode, before).toBe(0);
+    } finally {
+      app.child.kill('SIGKILL');
+    }
+    expect(app.errors()).not.toContain('cannot start');
+    await expect.poll(() => processesOn(dataDir)).toEqual([]);
+  }
+});
+
+test('a hidden window pauses the demo load, and is current when it returns', async ({ dataDir }) => {
+  const app = await launchPlainApp('.', { QUORUMLAB_DATA_DIR: dataDir }, { args: ['--disable-gpu'] });
+  const rate = async () => (await app.view()).samples.at(-1)?.writesPerSecond;
+  try {
+    await app.awaitLeader();
+    await expect.poll(rate).toBeGreaterThan(0);
+    await app.inMain('window.hide()');
+    await expect.poll(async () => (await app.view()).workload.running).toBe(false);
+    await expect.poll(rate).toBe(0);
+    await app.execute('kill n1');
+    await app.inMain('window.show()');
+    await expect
+      .poll(() => app.inPage("document.querySelector('[data-testid=node-1]').dataset.state"))
+      .toBe('crashed');
+    await expect.poll(rate).toBeGreaterThan(0);
+  } finally {
+    app.child.kill();
+    await app.exited;
+  }
+});
+
+/** The keys are sent from the main process, because Playwright's keys do not reach the menu. */
+async function hasDesktopControls({ app, window }: Desktop): Promise<void> {
+  const contents = await app.evaluateHandle(
+    ({ BrowserWindow }) => BrowserWindow.getAllWindows()[0].webContents,
+  );
+  const press = (keyCode: string) =>
+    contents.evaluate((contents, keyCode) => {
+      contents.focus();
+      for (const type of ['keyDown', 'keyUp'])
+        contents.sendInputEvent({ type, keyCode, modifiers: ['control'] });
+    }, keyCode);
+  const prompt = window.getByTestId('console-input');
+  await prompt.fill('get color');
+  await press('w');
+  for (const [key, level] of [
+    ['=', 0.5],
+    ['numadd', 1],
+    ['numsub', 0.5],
+    ['0', 0],
+  ]) {
+    await press(key);
+    await expect.poll(() => contents.evaluate((contents) => contents.getZoomLevel())).toBe(level);
+  }
+  const menus = await app.evaluateHandle(({ Menu }) => {
+    const shown: string[] = [];
+    Menu.prototype.popup = function () {
+      shown.push(this.items.flatMap(({ role }) => role ?? []).join());
+    };
+    return shown;
+  });
+  await prompt.click({ button: 'right' });
+  await expect.poll(() => menus.jsonValue()).toEqual(['undo,redo,cut,copy,paste,selectall']);
+  const text = window
+    .getByTestId('events')
+    .getByText(/leader/)
+    .first();
+  await text.selectText();
+  await text.click({ button: 'right', position: { x: 5, y: 5 } });
+  await expect.poll(async () => (await menus.jsonValue()).at(-1)).toBe('copy');
+}
 
 async function refusesNonsense({ window }: Desktop): Promise<void> {
   const refusals = await window.evaluate(async () => {
@@ -143,6 +228,7 @@ async function staysInItsBox({ app, window }: Desktop): Promise<void> {
 }
 
 async function passesOnLateFile({ app }: Desktop): Promise<void> {
+  const ownArgs = await app.evaluate(() => process.argv.slice(1));
   const closed = app.waitForEvent('close');
   const next = await app.evaluate(({ app }) => {
     let args: readonly string[] | undefined;
@@ -150,9 +236,9 @@ async function passesOnLateFile({ app }: Desktop): Promise<void> {
       args = options?.args;
     };
     app.quit();
-    app.emit('second-instance', {}, ['quorumlab', '--engine=etcd', 'mine.lesson.yaml'], '/somewhere');
+    app.emit('second-instance', {}, ['quorumlab', '--data-dir', '--other', 'dir', 'a.lesson.yaml'], '/cwd');
     return args;
   });
-  expect(next).toEqual(['--engine=etcd', '/somewhere/mine.lesson.yaml']);
+  expect(next).toEqual([...ownArgs, '/cwd/a.lesson.yaml']);
   await closed;
 }

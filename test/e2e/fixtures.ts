@@ -13,7 +13,7 @@ import {
   type Page,
   type TestInfo,
 } from '@playwright/test';
-import { resolveElectronRuntime } from '../../scripts/electron-runtime.mjs';
+import { missingSandbox, resolveElectronRuntime } from '../../scripts/electron-runtime.mjs';
 import { freeFirstPort } from '../support/free-ports.ts';
 import { PanelPage } from './panel-page.ts';
 
@@ -58,8 +58,10 @@ async function launchDesktop(dataDir: string, options: LaunchOptions = {}): Prom
   if (runtime.source === 'npm') process.env.ELECTRON_OVERRIDE_DIST_PATH = runtime.distPath;
   const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
   const app = await electron.launch({
+    // Playwright turns the sandbox off by default. Users have it on, but it cannot run as root.
+    chromiumSandbox: !isRoot && (await missingSandbox(runtime)) === undefined,
     // Without a GPU, Chromium would emulate one, which costs more than its software compositor.
-    args: [...(isRoot ? ['--no-sandbox'] : []), '--disable-gpu', projectRoot, ...(options.args ?? [])],
+    args: ['--disable-gpu', projectRoot, ...(options.args ?? [])],
     cwd: projectRoot,
     env: await environment(dataDir, options.env),
     timeout: START_LIMIT_MS,

@@ -13,7 +13,6 @@ export interface ControlChannel {
 interface ParentPort {
   postMessage(message: unknown): void;
   on(event: 'message', listener: (event: { data: unknown }) => void): void;
-  on(event: 'close', listener: () => void): void;
 }
 
 /** Null when the process was started without such a channel. */
@@ -23,7 +22,8 @@ export function openControlChannel(): ControlChannel | null {
     return {
       send: (message) => parentPort.postMessage(message),
       onMessage: (listener) => parentPort.on('message', ({ data }) => isMessage(data) && listener(data)),
-      onGone: (listener) => parentPort.on('close', listener),
+      // The port has no event for this. Chromium ends a utility process when its parent is gone.
+      onGone: () => {},
     };
   }
   if (process.send === undefined) return null;
