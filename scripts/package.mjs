@@ -8,6 +8,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { pathToFileURL } from 'node:url';
 import { resolveElectronRuntime } from './electron-runtime.mjs';
+import { proxyEnvironment } from './lib/electron-download.mjs';
 import { isNpmRuntime } from './lib/electron-from-npm.mjs';
 import { withLock } from './lib/lock.mjs';
 import { signAdHoc } from './lib/mac-signature.mjs';
@@ -17,7 +18,9 @@ import { findProgram, run, runNpm } from './lib/processes.mjs';
 import { PlainError, runMain, say, step } from './lib/terminal.mjs';
 
 const TOOLS = ['@electron/packager@18.4.4', 'electron-installer-debian@3.2.0', 'yazl@3.3.1'];
-const toolsFolder = join(cacheRoot, 'packaging-1');
+const toolsFolder = join(cacheRoot, 'packaging-2');
+/** The packager's extractor asks for yauzl 2, which never finishes a large file on Node.js 24.16 and later. */
+const OVERRIDES = { yauzl: '3.4.0' };
 const dist = inProject('dist');
 
 /** A package out of the cache. @param {string} name */
@@ -32,7 +35,10 @@ async function fetchTools() {
   if (existsSync(stamp)) return;
   await step('downloading the packaging tools (43 MB, once)', async () => {
     await mkdir(toolsFolder, { recursive: true });
-    await writeFile(join(toolsFolder, 'package.json'), '{ "private": true }\n');
+    await writeFile(
+      join(toolsFolder, 'package.json'),
+      JSON.stringify({ private: true, overrides: OVERRIDES }),
+    );
     const manner = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
     const { code, output } = await runNpm(['install', ...TOOLS, ...manner], { cwd: toolsFolder });
     if (code !== 0)
@@ -86,6 +92,7 @@ async function buildFolder(work) {
     const archive = `electron-v${electronVersion}-${process.platform}-${process.arch}.zip`;
     await zipRuntime(runtime.distPath, join(work, archive));
   }
+  Object.assign(process.env, proxyEnvironment());
   const { packager } = await tool('@electron/packager');
   const [folder] = await packager({
     ...{ dir: join(work, 'app'), out: dist, name, electronVersion, executableName: 'quorumlab' },

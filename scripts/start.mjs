@@ -19,7 +19,7 @@ async function findDesktop() {
     const runtime = await resolveElectronRuntime();
     const missing = await missingLibraries(runtime);
     if (missing.length > 0) {
-      const remedy = `On Debian, as root: ${installCommand(DESKTOP_PACKAGES)}`;
+      const remedy = `On Debian or Ubuntu, as root: ${installCommand(DESKTOP_PACKAGES)}`;
       return { reason: `the Electron runtime needs the missing libraries ${missing.join(', ')}. ${remedy}` };
     }
     const remedy = await missingSandbox(runtime);

@@ -9,22 +9,25 @@ const ATTEMPTS = 3;
 /** One that gave nothing at all is not waited for again. */
 let isOutOfReach = false;
 
-/** The shared libraries of Electron's runtime, a display without a screen, and a font to draw with. */
+/**
+ * The shared libraries of Electron's runtime, a display without a screen, and a font to draw with. The lists have the syntax
+ * of Debian's dependencies. Ubuntu 24.04 and Debian 13 have renamed the libraries whose time_t became 64 bits wide.
+ */
 export const DESKTOP_PACKAGES = [
   'xvfb',
   'xauth',
   'libnss3',
-  'libatk-bridge2.0-0',
-  'libgtk-3-0',
+  'libatk-bridge2.0-0t64 | libatk-bridge2.0-0',
+  'libgtk-3-0t64 | libgtk-3-0',
   'libgbm1',
-  'libasound2',
+  'libasound2t64 | libasound2',
   'libdrm2',
   'libxss1',
   'libxtst6',
   'libnotify4',
   'libsecret-1-0',
   'libxshmfence1',
-  'libcups2',
+  'libcups2t64 | libcups2',
   'dbus',
   'fonts-liberation',
 ];
@@ -32,27 +35,15 @@ export const DESKTOP_PACKAGES = [
 export const REDIS_PACKAGES = ['redis-server', 'redis-tools', 'python3-redis'];
 /** The Go toolchain without a C compiler, which the tests do not need. */
 export const GO_PACKAGES = ['golang-go'];
-export const BROWSER_PACKAGES = ['chromium', 'fonts-liberation'];
+export const BROWSER_PACKAGES = ['chromium | chromium-browser', 'fonts-liberation'];
 
 /** @param {string[]} packages */
 export function installCommand(packages) {
-  return `apt-get update && apt-get install -y --no-install-recommends ${packages.join(' ')}`;
+  return `apt-get update && apt-get satisfy -y --no-install-recommends '${packages.join(', ')}'`;
 }
 
 /** apt-get allows one at a time. @type {Promise<unknown>} */
 let lastInstallation = Promise.resolve();
-
-/** Newer releases renamed libraries whose time_t became 64 bits wide: libgtk-3-0 is libgtk-3-0t64 there. */
-async function namesInThisRelease(/** @type {string[]} */ packages) {
-  const names = [];
-  for (const name of packages) {
-    const { output } = await run('apt-cache', ['show', '--no-all-versions', `${name}t64`], {
-      timeLimitMs: 20_000,
-    });
-    names.push(output.includes(`Package: ${name}t64`) ? `${name}t64` : name);
-  }
-  return names;
-}
 
 /**
  * @param {string} what for whom, in words
@@ -84,8 +75,7 @@ async function install(what, packages) {
     // An installation that was ended in its middle leaves packages without their configuration, and apt-get then refuses.
     await run('dpkg', ['--configure', '-a'], options);
     const update = await aptGet('update');
-    const names = await namesInThisRelease(packages);
-    const result = await aptGet('install', '-y', '--no-install-recommends', ...names);
+    const result = await aptGet('satisfy', '-y', '--no-install-recommends', packages.join(', '));
     if (result.code === 0) return;
     isOutOfReach = update.timedOut;
     output = `${update.code === 0 ? '' : update.output}${result.output}`;

@@ -21,6 +21,14 @@ export async function downloadFailedLately() {
   return stamp !== undefined && Date.now() - stamp.mtimeMs < RETRY_AFTER_MS;
 }
 
+/** Returns the variables that make Electron's downloader use the proxy of the environment, or else that of npm. */
+export function proxyEnvironment({ env } = process) {
+  const http = env.http_proxy || env.HTTP_PROXY || env.npm_config_proxy;
+  const https = env.https_proxy || env.HTTPS_PROXY || env.npm_config_https_proxy || http;
+  if (!https) return {};
+  return { ELECTRON_GET_USE_PROXY: 'true', https_proxy: https, ...(http && { http_proxy: http }) };
+}
+
 /** Returns undefined if a file was moved while it was being counted. @param {string[]} directories */
 function bytesIn(directories) {
   try {
@@ -64,6 +72,7 @@ export async function downloadOfficialRuntime({
       // Node.js reads TEMP and TMP on Windows, and TMPDIR elsewhere.
       const env = {
         ...process.env,
+        ...proxyEnvironment(),
         TMPDIR: temporary,
         TEMP: temporary,
         TMP: temporary,

@@ -52,6 +52,11 @@ export function runMain(main) {
   // A pipe takes only so much at once, and `process.exit` would drop the rest: the verdict.
   const exit = (/** @type {number} */ code) =>
     process.stdout.write('', () => process.stderr.write('', () => process.exit(code)));
+  // Node.js exits with 0 when nothing is left to wait for, even if a library has lost a callback of the script.
+  process.once('beforeExit', () => {
+    say(red('The script stopped before its work was finished: an operation never completed.'));
+    process.exitCode = 1;
+  });
   main().then(
     (code) => exit(code ?? 0),
     (error) => {

@@ -1,9 +1,14 @@
 // The scripts and the checkout on imitations of Windows and macOS.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { downloadOfficialRuntime, watchForStall } from '../../scripts/lib/electron-download.mjs';
+import { DESKTOP_PACKAGES, installCommand } from '../../scripts/lib/debian-packages.mjs';
+import {
+  downloadOfficialRuntime,
+  proxyEnvironment,
+  watchForStall,
+} from '../../scripts/lib/electron-download.mjs';
 import { signAdHoc } from '../../scripts/lib/mac-signature.mjs';
 import { PORTABLE_TESTS } from '../../scripts/lib/portable-tests.mjs';
 import { findProgram, npmCommand } from '../../scripts/lib/processes.mjs';
@@ -88,4 +93,24 @@ test('a checkout with core.autocrlf=true keeps LF', () => {
 
 test('the portable tests exist', () => {
   expect(PORTABLE_TESTS.filter((path) => !existsSync(path))).toEqual([]);
+});
+
+test("Electron's download uses the proxy of the environment or of npm, and none otherwise", () => {
+  const proxy = 'http://127.0.0.1:1';
+  const used = { ELECTRON_GET_USE_PROXY: 'true', https_proxy: proxy };
+  expect(proxyEnvironment({ env: { HTTPS_PROXY: proxy } })).toEqual(used);
+  expect(proxyEnvironment({ env: { npm_config_proxy: proxy } })).toEqual({ ...used, http_proxy: proxy });
+  expect(proxyEnvironment({ env: {} })).toEqual({});
+});
+
+test('a script whose work never completes fails', () => {
+  const script = "(await import('./scripts/lib/terminal.mjs')).runMain(() => new Promise(() => {}))";
+  const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script]);
+  expect([status, String(stderr)]).toEqual([1, expect.stringContaining('before its work was finished')]);
+});
+
+test('the printed apt-get command has the package names of both Debian 12 and Ubuntu 24.04', () => {
+  expect(installCommand(DESKTOP_PACKAGES)).toMatch(
+    /apt-get satisfy .*'.*, libasound2t64 \| libasound2, .*'$/,
+  );
 });
