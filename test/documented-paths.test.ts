@@ -41,3 +41,9 @@ test('the tests that `npm run explore` selects exist', () => {
   expect(paths.length).toBeGreaterThan(30);
   expect(paths.filter((path) => !existsSync(path))).toEqual([]);
 });
+
+test('the examples of the Playwright guide are the files that the suites run', () => {
+  const examples = Array.from(readFileSync('docs/guides/playwright.md', 'utf8').matchAll(/```ts\n(.*?)```/gs));
+  const specs = ['test/e2e/guide-example.spec.ts', 'test/e2e/browser/guide-example.spec.ts'];
+  expect(examples.map(([, code]) => code)).toEqual(specs.map((spec) => readFileSync(spec, 'utf8')));
+});

@@ -51,6 +51,13 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
     await expect.poll(() => panel.curveHeight('chart-lag')).toBeGreaterThan(0);
   });
 
+  await test.step('each button of a node has a name of its own', async () => {
+    const [survivor] = panel.followersOf(victim);
+    const names = ['Kill', 'Disk fault on', 'More for', 'Inspect'].map((name) => `${name} n${survivor}`);
+    for (const name of [...names, `Restart n${victim}`]) await expect(panel.button(name)).toHaveCount(1);
+    await expect(panel.node(survivor).getByRole('button')).toHaveCount(names.length);
+  });
+
   await test.step('the console reads the key from the two survivors', async () => {
     expect(await panel.run('get color')).toContain('"blue"');
   });
