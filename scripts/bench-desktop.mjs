@@ -1,5 +1,5 @@
-// `npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--launch | --motion | --page]`: compares the cost
-// of two builds of the desktop app, or with --page the startup of the app and the playground.
+// `npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--launch | --motion | --page | --used N]`:
+// compares the cost of two builds of the desktop app, or with --page the startup of the app and the playground.
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -10,9 +10,10 @@ import { measurePage } from './lib/page-cost.mjs';
 import { projectRoot } from './lib/paths.mjs';
 import { findProgram, runInForeground } from './lib/processes.mjs';
 import { PlainError, runMain, step } from './lib/terminal.mjs';
+import { measureUsedApp } from './lib/used-app-cost.mjs';
 
 const USAGE =
-  'Usage: npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--launch | --motion | --page]';
+  'Usage: npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--launch | --motion | --page | --used N]';
 const LAUNCH_ROUNDS = '9';
 /** How long the first launch stays open. The app writes its code cache in this time. */
 const FIRST_USE_MS = 4000;
@@ -29,6 +30,7 @@ function readFlags() {
         launch: { type: 'boolean' },
         motion: { type: 'boolean' },
         page: { type: 'boolean' },
+        used: { type: 'string' },
         help: { type: 'boolean', short: 'h' },
       },
     }).values;
@@ -95,10 +97,12 @@ runMain(async () => {
   if (flags.help) return void process.stdout.write(`${USAGE}\n`);
   const seconds = positiveInteger('--seconds', flags.seconds);
   const roundsCount = positiveInteger('--rounds', flags.rounds ?? (flags.launch ? LAUNCH_ROUNDS : '1'));
-  if (flags.launch && (flags.motion || flags.page))
-    throw new PlainError(`--launch cannot be combined with --motion or --page.\n${USAGE}`);
-  if (flags.page && (flags.motion || flags.before !== undefined))
-    throw new PlainError(`--page cannot be combined with --before or --motion.\n${USAGE}`);
+  const writes = flags.used === undefined ? null : positiveInteger('--used', flags.used);
+  if ([flags.launch, flags.motion, flags.page, writes].filter(Boolean).length > 1)
+    throw new PlainError(`Choose only one of --launch, --motion, --page and --used.\n${USAGE}`);
+  if (flags.page && flags.before !== undefined)
+    throw new PlainError(`--page cannot be combined with --before.\n${USAGE}`);
+  if (writes !== null && process.platform !== 'linux') throw new PlainError('--used needs Linux.');
   const subject = flags.page ? 'startup' : flags.motion ? 'motion' : 'cluster';
   const builds = [
     ...(flags.before === undefined ? [] : [{ name: 'before', root: resolve(flags.before) }]),
@@ -116,6 +120,8 @@ runMain(async () => {
     return await runInForeground('xvfb-run', ['-a', '-s', '-screen 0 1600x1000x24', ...again], {});
   }
   if (flags.launch) await measureLaunches(builds, roundsCount);
+  else if (writes !== null)
+    await alternate(builds, roundsCount, ({ root }) => measureUsedApp(root, seconds, writes));
   else
     await alternate(builds, roundsCount, ({ name, root }) =>
       name === 'page' ? measurePage(root) : measureDesktop(root, seconds, subject),

@@ -16,7 +16,7 @@ import { PlainError } from './terminal.mjs';
 const LIMIT_MS = 60_000;
 const SIZE = { width: 1440, height: 900 };
 /** The time for animations to end and for hot code to be compiled. */
-const SETTLE_MS = 8000;
+export const SETTLE_MS = 8000;
 /** The time for the main process to learn that the window has loaded. */
 const LOADED_MS = 500;
 const FRAMES_MS = 4000;
