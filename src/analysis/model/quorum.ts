@@ -120,13 +120,12 @@ export function isIdle(node: NodeView, leader: NodeView | null): boolean {
 
 /** Returns whether damage to `nodeIds`, added to existing damage and faults that lose data, leaves no intact majority. */
 export function damagesMajority(view: View, nodeIds: readonly NodeId[]): boolean {
-  return !hasMajorityExcept(
-    view,
-    ({ process, disk }) =>
-      nodeIds.includes(process.nodeId) ||
-      process.damage !== undefined ||
-      disk.some((fault) => diskFaultCost(fault) === 'data'),
-  );
+  return !hasMajorityExcept(view, (node) => nodeIds.includes(idOf(node)) || mayLackData(node));
+}
+
+/** Returns whether the node's files are damaged, or have a fault that loses data. */
+export function mayLackData({ process, disk }: NodeView): boolean {
+  return process.damage !== undefined || disk.some((fault) => diskFaultCost(fault) === 'data');
 }
 
 /** Returns whether a majority could vote after all nodes restart. Only a power cut loses unsynced data. */

@@ -20,15 +20,16 @@ export class Outsiders {
   readonly #members = new Map<NodeId, AskedMember>();
   readonly #ownIds: () => readonly NodeId[];
   readonly #openSource: ((clusterId: string) => MemberSource) | undefined;
-  /** Nodes of the panel that have left, and which one that is behind may still list. */
-  readonly #left = new Set<NodeId>();
   #source: MemberSource | null = null;
   /** How new the list of members is that counts. */
   #listed = { term: 0, index: 0 };
   #addresses: readonly MemberAddress[] = [];
   #isClosed = false;
 
-  /** `ownIds`: the nodes that the panel runs. Without `openSource`, no other member is followed. */
+  /**
+   * `ownIds` returns the nodes that the panel runs or has removed, because a log that is behind or damaged still lists the
+   * latter. Without `openSource`, no other member is followed.
+   */
   constructor(
     listener: AttachedListener,
     ownIds: () => readonly NodeId[],
@@ -51,10 +52,7 @@ export class Outsiders {
       if (!events.some(({ event }) => TIDINGS.includes(event.type))) return;
       for (const member of this.#members.values()) member.urge();
     },
-    onGone: (nodeId) => {
-      this.#left.add(nodeId);
-      this.#listener.onGone(nodeId);
-    },
+    onGone: (nodeId) => this.#listener.onGone(nodeId),
   };
 
   get addresses(): MemberAddress[] {
@@ -71,7 +69,7 @@ export class Outsiders {
     for (const nodeId of this.#members.keys())
       if (members.every(({ id }) => id !== nodeId)) this.#drop(nodeId);
     for (const { id, client } of members) {
-      if (this.#left.has(id) || this.#ownIds().includes(id)) continue;
+      if (this.#ownIds().includes(id)) continue;
       const known = this.#members.get(id);
       if (known === undefined) this.#meet(id, client, clusterId);
       else if (known.process.state === 'unreachable' && known.address !== client) {
@@ -86,7 +84,6 @@ export class Outsiders {
     this.#source?.close();
     this.#source = null;
     this.#listed = { term: 0, index: 0 };
-    this.#left.clear();
   }
 
   close(): void {

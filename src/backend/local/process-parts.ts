@@ -46,7 +46,11 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
     onEvents: (list) => events.emit('events', list),
     onGone: (nodeId) => events.emit('gone', nodeId),
   };
-  const outsiders = new Outsiders(nodes, () => supervisor.nodeIds, options.openMemberSource);
+  const outsiders = new Outsiders(
+    nodes,
+    () => folder.nodes.map(({ nodeId }) => nodeId),
+    options.openMemberSource,
+  );
   const supervisor: Supervisor = new Supervisor({
     folder,
     ports,

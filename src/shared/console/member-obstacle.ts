@@ -4,7 +4,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { forecastRemoval, majorityOf } from '../../analysis/model/membership.ts';
-import { isIdle, quorumState, reaches } from '../../analysis/model/quorum.ts';
+import { isIdle, mayLackData, quorumState, reaches } from '../../analysis/model/quorum.ts';
 import type { Mode } from '../mode.ts';
 
 /** Names the moves that the leader of a sandbox needs before it accepts any change. */
@@ -53,6 +53,10 @@ export function memberObstacle(
   if (promoted && (isBehind || unable.includes(promoted))) return `n${promoted} has not caught up.`;
   if (!promoted && !voters.some((id) => id === removed)) return null;
   const after = [...voters.filter((id) => id !== removed), ...(promoted ? [promoted] : [])];
-  if (after.filter((id) => !unable.includes(id)).length >= majorityOf(after.length)) return null;
-  return 'Too few healthy voters would remain for a quorum. Choose Heal all first.';
+  const hasMajorityWithout = (excluded: readonly NodeId[]): boolean =>
+    after.filter((id) => !excluded.includes(id)).length >= majorityOf(after.length);
+  if (!hasMajorityWithout(unable))
+    return 'Too few healthy voters would remain for a quorum. Choose Heal all first.';
+  if (hasMajorityWithout(view.nodes.filter(mayLackData).map(({ process }) => process.nodeId))) return null;
+  return 'Too few voters with intact data would remain to start the cluster again. Choose Heal all first.';
 }

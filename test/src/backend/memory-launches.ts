@@ -24,6 +24,7 @@ export function persistentMemoryCluster(
   nodes = 3,
   overrides: Partial<BackendPlatform> = {},
   seed: number = OPTIONS.seed,
+  options = {},
 ) {
   const cluster = openMemoryCluster({ nodes, isSandbox: false, seed });
   const platform = () => ({ ...memoryPlatform(cluster.connect, OPTIONS.lessons), ...overrides });
@@ -34,7 +35,7 @@ export function persistentMemoryCluster(
       close: { value: async () => {} },
     });
     return createClusterBackend(
-      { ...OPTIONS, seed },
+      { ...OPTIONS, ...options, seed },
       {
         cluster: { ...cluster, folder, ports: await cluster.choosePorts() },
         platform: platform(),
