@@ -130,7 +130,9 @@ function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
     const damage = damageOf(view, node);
     if (damage !== undefined) found.push({ nodeId, kind: 'damage', damage });
     const progress = leader?.raft.progress.find(({ id, learner }) => id === nodeId && !learner);
-    if (found.length === 0 && progress?.recentActive && progress.lagMs > CATCHING_UP_MS) {
+    // A restarted node is behind before the leader has reported its first reply.
+    const isReachable = progress?.recentActive || status?.raft.leaderId === leader?.nodeId;
+    if (found.length === 0 && progress && isReachable && progress.lagMs > CATCHING_UP_MS) {
       const entries = entriesBehind(view, progress) ?? progress.lagEntries;
       if (entries > 0) found.push({ nodeId, kind: 'lag', entries });
     }

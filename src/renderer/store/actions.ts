@@ -3,9 +3,10 @@
 
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { readsOnly } from '../../shared/console/command-table.ts';
+import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
 import { confirmationOf, type Warning } from '../../shared/console/confirmation.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { IN_REPLAY } from '../../shared/console/refusal.ts';
 import type { AttachRequest, Bridge, CallArgument, Confirmed, ConsoleReply } from '../../shared/contract.ts';
 import { isLesson } from '../../shared/openable.ts';
 import { historyOf, remembered } from '../model/console/console-history.ts';
@@ -64,7 +65,7 @@ export function createActions(options: ActionsOptions) {
   };
   const recordings = recordingActions({ bridge, ui, tape, notify });
   const lessons = lessonActions({ ask, bridge, notify });
-  const lines = consoleActions({ bridge, ui, attached }, permit, warn);
+  const lines = consoleActions({ bridge, ui, attached, tape }, permit, warn);
   return {
     /** Tells a person what could not be done, and why. */
     notify,
@@ -104,7 +105,7 @@ function createAsk({ bridge, tape, notify }: ActionsOptions): Ask {
     const { at, hasLive } = tape.store.getState();
     if (hasLive && at !== null) {
       const way = { label: 'Back to live', go: () => tape.live() };
-      notify(`Did not ${what}`, 'The window shows a replay. Press Esc to return to the live cluster.', way);
+      notify(`Did not ${what}`, IN_REPLAY, way);
       return false;
     }
     try {
@@ -136,7 +137,12 @@ function attachActions(ask: Ask, bridge: Bridge, attached: KeyActionsOptions['at
 }
 
 function consoleActions(
-  { bridge, ui, attached }: Pick<KeyActionsOptions, 'bridge' | 'ui' | 'attached'>,
+  {
+    bridge,
+    ui,
+    attached,
+    tape,
+  }: Pick<KeyActionsOptions, 'bridge' | 'ui' | 'attached'> & Pick<ActionsOptions, 'tape'>,
   permit: Permit,
   warn: Warn,
 ) {
@@ -151,6 +157,10 @@ function consoleActions(
     };
   };
   const run = async (line: string, confirmed: boolean) => {
+    // Only the window knows that it shows a replay, in which the controls of nodes and faults are disabled.
+    const command = tape.store.getState().at === null ? null : shortCommandOf(line);
+    if (command !== null && !COMMAND_TABLE[command.type].isClient && !readsOnly(command))
+      throw new Error(IN_REPLAY);
     if (!changesOthers(line, attached)) {
       const reply = await bridge.call('console:execute', confirmed ? { line, confirmed } : { line });
       return reply.warning ? askFirst(line, reply.warning) : reply;

@@ -20,6 +20,7 @@ export interface Refusal {
 }
 
 export const NOT_WHEN_ATTACHED = 'This action is not available on an attached cluster.';
+export const IN_REPLAY = 'The window shows a replay. Press Esc to return to the live cluster.';
 
 /** Returns null if the backend accepts the command in the state that `view` shows. */
 export function refusalOf(command: ConsoleCommand, mode: Mode, view: ClusterView): Refusal | null {
@@ -32,8 +33,7 @@ export function refusalOf(command: ConsoleCommand, mode: Mode, view: ClusterView
 export function modeRefusalOf(command: ConsoleCommand, mode: Mode): Refusal | null {
   const reason = unsupportedReason(command, mode);
   if (reason !== null) return { code: 'UNSUPPORTED', reason };
-  if (mode.time === 'past')
-    return { code: 'REPLAY', reason: 'The window shows a replay. Press Esc to return to the live cluster.' };
+  if (mode.time === 'past') return { code: 'REPLAY', reason: IN_REPLAY };
   if (command.type === 'redis' && mode.time === 'stepping')
     return { code: 'STEP_MODE', reason: redisUnavailable(command.argv[0], 'in step mode') };
   if (mode.cluster !== 'own') return null;

@@ -92,7 +92,11 @@ test('in the past nothing acts on the cluster, and each view says that it is the
   expect(bridge.commands).toEqual([]);
   expect(notices).toEqual([]);
   expect(screen.getByLabelText('Kill n1').title).toContain('The window shows a replay.');
-  expect(screen.getByText(/Commands run on the live cluster/)).toBeDefined();
+  expect(screen.getByText(/Reads and writes go to the live cluster/)).toBeDefined();
+  fireEvent.change(screen.getByTestId('console-input'), { target: { value: 'kill n1' } });
+  fireEvent.keyDown(screen.getByTestId('console-input'), { key: 'Enter' });
+  await act(settled);
+  expect(screen.getByTestId('console-reply').textContent).toContain('The window shows a replay.');
   fireEvent.click(within(screen.getByTestId('moment')).getByText('Back to live'));
   fireEvent.click(screen.getByLabelText('Kill n2'));
   await act(settled);

@@ -79,6 +79,11 @@ function failoverOf(view: ClusterView): Result | null {
   const gap = failovers.at(-1);
   if (gap === undefined || isOutdated(view, gap.firstAcknowledgedAt) || assess(view).obstacle !== null)
     return null;
+  // An incident that has been closed, as by a lesson, has reported this failover or came after it.
+  const lastFault = view.results?.at(-1)?.faults.at(-1);
+  const reportedUntil =
+    lastFault === undefined ? 0 : (lastFault.endedAt ?? lastFault.at + EXIT_REPORT_MS_MAX);
+  if (gap.gapMs !== null && gap.lastAcknowledgedAt <= reportedUntil) return null;
   const { id, fromLeader, fromTerm, toLeader, gapMs } = gap;
   const verdict: Partial<FaultVerdict> = { availability: availabilityOf(view, gap) };
   const writes = experiment?.stage === 'done' && experiment.failoverId === id && killLeaderCount(view);

@@ -39,10 +39,10 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
   const result = latest === null || (latest.key === dismissedKey && loss === null) ? adviceOf(view) : latest;
   const { availability, loss: check } = result.verdict ?? {};
   const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
-  const figures = [
-    availability && availabilityFigure(availability, isSimulated, now),
-    lossFigure(check, loss),
-  ].flatMap((figure) => figure ?? []);
+  const outage = availability && availabilityFigure(availability, isSimulated, now);
+  const figures = [outage, lossFigure(check, loss)].flatMap((figure) => figure ?? []);
+  // The length of an open outage would be outdated before it has been read aloud.
+  const spoken = figures.filter((figure) => figure !== outage || availability?.kind !== 'unavailable');
   const sentence = loss === null ? sentenceOf(result, view) : lossHeadline(loss);
   const isMeasured =
     availability !== undefined && availability.kind !== 'unavailable' && check?.kind !== 'pending';
@@ -56,7 +56,7 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
     story: needsRepair ? [...result.story, LAST_RESORTS] : result.story,
     sentence,
     announcement: isDecided
-      ? [sentence, ...figures.map(({ label, value }) => `${label}: ${value}`)].join('. ')
+      ? [sentence, ...spoken.map(({ label, value }) => `${label}: ${value}`)].join('. ')
       : null,
     figures,
     warning: phase === 'blocked' ? `Writes are unavailable: ${describeObstacle(view)?.reason}.` : null,

@@ -88,7 +88,7 @@ export function TimingForm({ onDone }: { onDone: () => void }) {
         <ElectionFields timing={timing} onChange={setTiming} />
       )}
       <footer>
-        <p>A change restarts all nodes and clears faults. Data is kept.</p>
+        <p>A change restarts all nodes and clears faults.{error === null && ' Data is kept.'}</p>
         <output className={error === null ? 'text-warn' : 'text-bad'}>
           {error ?? timingWarning(timing, pace)}
         </output>

@@ -34,7 +34,8 @@ export function HealthSummary() {
       data-testid="health"
       data-level={level}
       data-past={past !== null}
-      aria-live="polite"
+      // The result announces each fault once, whereas this text changes with every count.
+      aria-live="off"
       className={`flex min-h-7 py-0.5 max-w-105 min-w-25 items-center gap-1.5 font-semibold ${HEALTH_COLOURS[level]}`}
       title={words}
     >

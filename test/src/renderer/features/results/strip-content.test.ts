@@ -178,3 +178,23 @@ test('only a measured result is announced, with the leader, the outage and the l
     'Leader n2 killed; n1 was elected. Writes unavailable for: 184 ms. Acknowledged writes lost: 0 of 90',
   );
 });
+
+test('the length of an open outage is not announced', () => {
+  const availability = { kind: 'unavailable', since: START };
+  const blocked = viewAfter(
+    node(2, killed(2)),
+    node(3, killed(3)),
+    incident({ verdict: { ...verdict(0), availability } }),
+  );
+  expect(stripOf(blocked).announcement).toMatch(
+    /writes are unavailable\. Acknowledged writes lost: 0 of 90$/,
+  );
+});
+
+test('a failover does not return as the result after its incident is closed', () => {
+  const setup = { nodes: 3, term: 1, pace: 1, timing: null };
+  const closed = [incident({ setup }), { type: 'faultResult', faultResult: null }];
+  const failoverAt = (at) => ({ type: 'failover', failover: failoverOf({ lastAcknowledgedAt: at }) });
+  expect(stripOf(viewAfter(failoverAt(START), ...closed)).kind).toBe('advice');
+  expect(stripOf(viewAfter(...closed, failoverAt(START + 100))).kind).toBe('failover');
+});
