@@ -47,6 +47,8 @@ export class OutgoingConnection {
   /** The peer has this side's proof that it knows the secret, or needs none. */
   #isProven: boolean;
   #isInTlsHandshake = false;
+  #hasAnswered = false;
+  #hasTimedOut = false;
   #open = false;
   #closed = false;
   #chunks: Uint8Array[] = [];
@@ -72,6 +74,7 @@ export class OutgoingConnection {
     this.usesTls = tls !== null;
     this.#socket = tls?.dial(address) ?? connect({ host, port, lookup, noDelay: true });
     this.#openTimer = setTimeout(() => {
+      this.#hasTimedOut = true;
       if (this.#isInTlsHandshake) this.#failHandshake(describeTlsFailure({ cause: 'timeout' }));
       else this.#fail('handshake timed out', false);
     }, OPEN_MS_MAX).unref();
@@ -95,6 +98,11 @@ export class OutgoingConnection {
 
   get open(): boolean {
     return this.#open && !this.#closed;
+  }
+
+  /** Whether a closed connection was refused or closed before the peer's first byte, as on the port of a dead process. */
+  get wasTurnedAway(): boolean {
+    return !this.#hasAnswered && !this.#hasTimedOut;
   }
 
   /** Bytes that were not handed to the operating system yet. */
@@ -175,6 +183,7 @@ export class OutgoingConnection {
 
   #receive(bytes: Uint8Array): void {
     if (this.#closed) return;
+    this.#hasAnswered = true;
     try {
       const messages = this.#decoder.push(bytes);
       if (messages.length > 0 || this.#open) {

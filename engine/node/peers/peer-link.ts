@@ -2,7 +2,8 @@
 // and their faults, counters and round trip.
 //
 // When one of the two connections breaks, the other is closed as well. A process that dies breaks both, and the first
-// one to be noticed is enough; and a link that works in one direction only would be worse than none.
+// one to be noticed is enough; and a link that works in one direction only would be worse than none. A link on which nothing
+// arrives is closed too, because a firewall or NAT can forget a connection without closing it.
 
 import type { Logger } from '../../platform/log.ts';
 import type { PeerAddress, PeerTransportListener } from '../../platform/peers.ts';
@@ -34,6 +35,9 @@ export const REDIAL_MS_MAX = 500;
 const FAILURES_LOGGED_MAX = 16;
 /** When an incoming connection was silent for so long, a new one from the same peer replaces it. */
 const SILENCE_MS_MAX = 3000;
+export const PROBE_INTERVAL_MS = 200;
+/** A link is dialed again after this many calls of `probe` without a byte. Calls are counted so that a stall of this node is not. */
+const SILENT_PROBES_MAX = 25;
 
 /** When the queue is full for entries and snapshots, so much is still taken of other messages. */
 const SMALL_MESSAGES_BYTES_MAX = 1024 * 1024;
@@ -48,6 +52,8 @@ const PROBE_TERM = 0;
  * have taken it, and its heartbeats wait behind it.
  */
 const STILL_ARRIVING = 0;
+/** An answer that matches no probe and bypasses injected faults, so that the peer does not take a fault for a dead connection. */
+const KEEP_ALIVE = 2 ** 31 - 1;
 /** The interval between probes on a link without faults whose round trip is steady. Each probe wakes both nodes. */
 const STEADY_PROBE_INTERVAL_MS = 900;
 
@@ -64,6 +70,9 @@ export class PeerLink {
   /** The last bytes since the last probe were part of a message. */
   #isInMessage = false;
   #lastProbe = { atMs: 0, origin: 0 };
+  #silence = { sinceMs: 0, probes: 0 };
+  /** Why the peer or the network closed the link. It is reported when the next dial has shown whether the peer is alive. */
+  #unreportedClose: string | null = null;
   #failedDials = 0;
   /** The reasons for failed dials that were logged since the link was last up. */
   readonly #failuresLogged = new Set<string>();
@@ -153,16 +162,18 @@ export class PeerLink {
     this.#outgoing?.flush();
   }
 
-  /** Measures the round trip, and closes a connection that hangs. Called several times a second. */
+  /** Measures the round trip, and closes a connection that hangs or is silent. Called every PROBE_INTERVAL_MS. */
   probe(nowMs: number): void {
     if (this.#outgoing === null || !this.#up) return;
     const isMoving = this.#outgoing.checkProgress(nowMs);
     if (isMoving && this.#outboundFilter.clear) this.#context.listener.onBytesMoved?.(this.address.id);
+    if (this.#up) this.#checkSilence();
     if (!this.#up) return;
-    if (this.#isInMessage) this.#answerProbe(STILL_ARRIVING);
+    if (this.#isInMessage) this.send(this.#answerTo(STILL_ARRIVING));
     this.#isInMessage = false;
     const { nodeId, origin } = this.#context.identity;
     const isClear = this.#outboundFilter.clear && this.#inboundFilter.clear;
+    if (!isClear) this.#enqueue(this.#answerTo(KEEP_ALIVE));
     const isSteady = isClear && this.#roundTrip.isSteady && origin.told === this.#lastProbe.origin;
     if (isSteady && nowMs - this.#lastProbe.atMs < STEADY_PROBE_INTERVAL_MS) return;
     this.#lastProbe = { atMs: nowMs, origin: origin.told };
@@ -267,19 +278,30 @@ export class PeerLink {
     const objection = origin.objection(peer, theirs);
     if (objection === null) origin.heard(peer, theirs);
     else if (this.#up) this.#takeDown(objection, false);
-    this.#answerProbe(readRound);
+    this.send(this.#answerTo(readRound));
   }
 
-  #answerProbe(readRound: number): void {
+  #answerTo(readRound: number): HeartbeatResponse {
     const [from, to] = [this.#context.identity.nodeId, this.address.id];
-    this.send({ type: 'HeartbeatResponse', from, to, term: PROBE_TERM, readRound });
+    return { type: 'HeartbeatResponse', from, to, term: PROBE_TERM, readRound };
+  }
+
+  #checkSilence(): void {
+    const sinceMs = this.#incoming?.heardMs;
+    if (sinceMs !== this.#silence.sinceMs) this.#silence = { sinceMs: sinceMs ?? 0, probes: 0 };
+    else if (++this.#silence.probes >= SILENT_PROBES_MAX)
+      this.#takeDown(
+        `the peer answered no probe for ${(SILENT_PROBES_MAX * PROBE_INTERVAL_MS) / 1000} s`,
+        false,
+      );
   }
 
   #dial(): void {
     this.#redialTimer = null;
     let handshakeError: string | null = null;
-    this.#outgoing = new OutgoingConnection(this.#context.identity, this.address, {
+    const connection: OutgoingConnection = new OutgoingConnection(this.#context.identity, this.address, {
       onOpen: () => {
+        this.#reportClose(false);
         this.#up = true;
         this.#failedDials = 0;
         this.#failuresLogged.clear();
@@ -288,6 +310,7 @@ export class PeerLink {
         this.#context.listener.onConnected(this.address.id);
       },
       onRemoved: (hasSameUid) => {
+        this.#reportClose(false);
         this.#outgoing = null;
         this.#failedDials++;
         this.#scheduleDial();
@@ -299,10 +322,18 @@ export class PeerLink {
       onClosed: (reason, broken) => {
         this.#outgoing = null;
         this.#outgoingError = handshakeError;
+        this.#reportClose(connection.wasTurnedAway);
         if (this.#up) this.#takeDown(reason, broken);
         else this.#dialFailed(reason);
       },
     });
+    this.#outgoing = connection;
+  }
+
+  #reportClose(isPeerGone: boolean): void {
+    const reason = this.#unreportedClose;
+    this.#unreportedClose = null;
+    if (reason !== null) this.#context.listener.onDisconnected(this.address.id, reason, isPeerGone);
   }
 
   #dialFailed(reason: string): void {
@@ -322,11 +353,16 @@ export class PeerLink {
     this.#redialTimer = setTimeout(() => this.#dial(), waitMs).unref();
   }
 
+  /** A `broken` link can start an election, but a living peer also closes a link that it finds silent. So it is dialed first. [E9] */
   #takeDown(reason: string, broken: boolean): void {
     this.#up = false;
     this.#dropConnections();
-    this.#scheduleDial();
-    this.#context.listener.onDisconnected(this.address.id, reason, broken);
+    this.#unreportedClose = reason;
+    if (broken) this.#dial();
+    else {
+      this.#scheduleDial();
+      this.#reportClose(false);
+    }
   }
 
   #dropConnections(): void {

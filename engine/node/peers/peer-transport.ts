@@ -19,7 +19,7 @@ import type { TlsAcceptor, TlsRejection } from '../tls/tls-acceptor.ts';
 import { HANDSHAKE_MS_MAX, IncomingConnection, type IncomingGate } from './incoming-connection.ts';
 import { type Listening, listen } from './listen.ts';
 import { type Origin, objection, type PeerIdentity } from './peer-identity.ts';
-import { PeerLink, type PeerLinkContext } from './peer-link.ts';
+import { PeerLink, type PeerLinkContext, PROBE_INTERVAL_MS } from './peer-link.ts';
 import { RefusalLog } from './refusal-log.ts';
 
 export interface PeerTransportOptions {
@@ -52,7 +52,6 @@ export interface PeerTransportOptions {
 }
 
 const QUEUE_BYTES_MAX = 64 * 1024 * 1024;
-const PROBE_INTERVAL_MS = 200;
 /** The limit on incoming connections without an accepted handshake, and separately on those in the TLS handshake. */
 const UNIDENTIFIED_MAX = 64;
 
