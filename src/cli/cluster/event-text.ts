@@ -3,7 +3,24 @@
 import { diskOperationName } from '../../../engine/protocol/control/faults.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import { eventReasonText } from '../../../engine/protocol/control/reason-text.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 import { pc } from '../common/colours.ts';
+
+/** Returns a describer for the terminal of a single node, which also names each new leader and each peer that returns. */
+export function createNodeDescriber(): typeof describeEvent {
+  const disconnected = new Set<NodeId>();
+  return (event) => {
+    if (event.type === 'leaderChanged' && event.leaderId !== 0)
+      return `${pc.cyan('follower')} in term ${event.term}, leader n${event.leaderId}`;
+    if (event.type === 'peerDisconnected') {
+      disconnected.add(event.peer);
+      return pc.yellow(`lost the connection to n${event.peer}: ${event.reason}`);
+    }
+    if (event.type === 'peerConnected' && disconnected.delete(event.peer))
+      return `connected to n${event.peer} again`;
+    return describeEvent(event);
+  };
+}
 
 export function describeEvent(event: NodeEvent['event']): string | null {
   switch (event.type) {

@@ -6,7 +6,7 @@ import type { NodeConfigInput, PartialSettings } from '../../../engine/protocol/
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
 import { remark } from '../common/terminal.ts';
-import { parsePeers } from './peers-option.ts';
+import { type PeerFlag, parsePeers } from './peers-option.ts';
 
 interface ServeFlags {
   config?: string;
@@ -17,6 +17,7 @@ interface ServeFlags {
   clientPort?: number;
   peerPort?: number;
   peers?: NodeConfigInput['peers'];
+  local?: number;
   json?: true;
   join?: true;
   newCluster?: true;
@@ -41,6 +42,7 @@ const SECRETS = Object.keys(SECRET_VARIABLES) as Secret[];
 const HOST_DEFAULT = '127.0.0.1';
 const CLIENT_PORT_BASE = 7000;
 const PEER_PORT_BASE = 7100;
+const LOCAL_NODES_MAX = 9;
 
 export function addServe(program: Command): void {
   program
@@ -57,6 +59,14 @@ export function addServe(program: Command): void {
       '--peers <list>',
       'all members, including this node: id=host:peerPort/host:clientPort,…',
       parsePeers,
+    )
+    .addOption(
+      new Option(
+        '--local <count>',
+        'instead of --peers: nodes 1 to <count> on this machine, on their default ports',
+      )
+        .argParser(integer(1, LOCAL_NODES_MAX))
+        .conflicts(['peers', 'host', 'clientPort', 'peerPort']),
     )
     .option(
       '--host <host>',
@@ -92,8 +102,8 @@ export function addServe(program: Command): void {
     .addHelpText(
       'after',
       `
-Give every node the same --peers. Without --peers, the node forms a single-node cluster. Nodes with empty data
-directories form a new cluster when all of them are up.
+Give every node the same --peers or --local. Without either, the node forms a single-node cluster. Nodes with empty
+data directories form a new cluster when all of them are up.
 
 Once the cluster has formed, add --was-member to every start, and keep all members in --peers. The flag has no
 effect while the data directory is intact. If the directory is lost, the node catches up or exits, and never forms
@@ -106,6 +116,7 @@ See docs/operations/deploying.md for bootstrap and --was-member, and docs/operat
 
 Examples:
   quorumlab serve --id 1
+  quorumlab serve --id 1 --local 3
   quorumlab serve --id 1 --peers 1=127.0.0.1:7101/127.0.0.1:7001,2=127.0.0.1:7102/127.0.0.1:7002,3=127.0.0.1:7103/127.0.0.1:7003
   quorumlab serve --id 1 --tls-cert n1.pem --tls-key n1.key --tls-ca ca.pem
   quorumlab serve --config n1.json
@@ -121,7 +132,7 @@ Exit codes:
   74  the disk failed`,
     )
     .action(async (flags: ServeFlags) => {
-      const config = await configOf(flags);
+      const { config, hasPeers } = await configOf(flags);
       for (const secret of SECRETS) {
         if (/[\r\n]$/.test(config[secret] ?? ''))
           remark(
@@ -130,13 +141,18 @@ Exit codes:
       }
       // Imported only here, because most of this program's code is the node, and other commands start faster without it.
       const { serveNode } = await import('./serve-node.ts');
-      await serveNode(config, { json: flags.json === true, isNewCluster: flags.newCluster === true });
+      await serveNode(config, {
+        json: flags.json === true,
+        isNewCluster: flags.newCluster === true,
+        hasPeers,
+      });
     });
 }
 
 /** Options come before the file, and the file before defaults. parseNodeConfig checks the result. */
-async function configOf(flags: ServeFlags): Promise<NodeConfigInput> {
-  const { id, clusterId, dataDir, peers, wasMember, join, leaseReads } = flags;
+async function configOf(flags: ServeFlags): Promise<{ config: NodeConfigInput; hasPeers: boolean }> {
+  const { id, clusterId, dataDir, local, wasMember, join, leaseReads } = flags;
+  const peers = local === undefined ? flags.peers : localPeers(local);
   const { tlsCert, tlsKey, tlsCa, tlsMode, tlsClientAuth } = flags;
   // Secrets are not options, because everybody on this machine can see the arguments of a process.
   const overrides = {
@@ -161,6 +177,8 @@ async function configOf(flags: ServeFlags): Promise<NodeConfigInput> {
   const { nodeId } = file;
   if (nodeId === undefined)
     throw new UsageError('the node ID is missing. Pass --id, or set nodeId in the --config file');
+  if (local !== undefined && nodeId > local)
+    throw new UsageError(`--local ${local} has the nodes 1 to ${local}, so --id cannot be ${nodeId}`);
   requireAllTlsFiles(file);
   const named = file.peers?.find((member) => member.id === nodeId);
   const host = flags.host ?? file.client?.host ?? loopbackOf(named?.peer) ?? HOST_DEFAULT;
@@ -170,7 +188,7 @@ async function configOf(flags: ServeFlags): Promise<NodeConfigInput> {
   const alone = [
     { id: nodeId, peer: `${bracketed(host)}:${peerPort}`, client: `${bracketed(host)}:${clientPort}` },
   ];
-  return {
+  const config = {
     ...file,
     nodeId,
     clusterId: file.clusterId ?? 'quorumlab',
@@ -179,6 +197,15 @@ async function configOf(flags: ServeFlags): Promise<NodeConfigInput> {
     peer: { host: flags.host ?? file.peer?.host ?? host, port: peerPort },
     peers: file.peers ?? alone,
   };
+  return { config, hasPeers: file.peers !== undefined };
+}
+
+function localPeers(count: number): PeerFlag[] {
+  return Array.from({ length: count }, (_, index) => index + 1).map((id) => ({
+    id,
+    peer: `${HOST_DEFAULT}:${PEER_PORT_BASE + id}`,
+    client: `${HOST_DEFAULT}:${CLIENT_PORT_BASE + id}`,
+  }));
 }
 
 /** A directory that is literally named `~` may already hold a node's data, so the tilde is never expanded. */

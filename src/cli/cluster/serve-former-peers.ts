@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { HANDSHAKE_MS_MAX } from '../../../engine/node/peers/incoming-connection.ts';
 import { isClusterUid } from '../../../engine/node/peers/peer-identity.ts';
 import { REDIAL_MS_MAX } from '../../../engine/node/peers/peer-link.ts';
 import { readHandshake } from '../../../engine/protocol/peer/handshake.ts';
@@ -10,6 +11,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { StartingNode } from './serve-peer-query.ts';
 
 const LISTEN_MS = REDIAL_MS_MAX + 200;
+const POLL_MS = 20;
 const PENDING_MAX = 64;
 
 /** Listens on the peer port for one redial interval. Resolves to the ID of a member that dialed this node, or to null. */
@@ -36,7 +38,7 @@ export async function detectFormerPeer(
   };
   const acceptor = tls?.acceptor({
     clientAuth: 'require',
-    handshakeMsMax: LISTEN_MS,
+    handshakeMsMax: HANDSHAKE_MS_MAX,
     pendingMax: PENDING_MAX,
     onAccepted: read,
     // A member whose TLS settings differ from this node's still shows that the cluster exists.
@@ -58,6 +60,10 @@ export async function detectFormerPeer(
   }
   server.on('error', () => {});
   await sleep(LISTEN_MS, undefined, { signal }).catch(() => {});
+  // On a busy machine, a member that has connected may not have finished its handshakes yet.
+  const deadline = performance.now() + HANDSHAKE_MS_MAX;
+  while (found === null && sockets.size > 0 && performance.now() < deadline && !signal.aborted)
+    await sleep(POLL_MS);
   const closed = new Promise((resolve) => server.close(resolve));
   acceptor?.close();
   for (const socket of sockets) socket.destroy();

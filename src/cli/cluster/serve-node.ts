@@ -22,19 +22,21 @@ import { pc } from '../common/colours.ts';
 import { CliExitCode, startupError } from '../common/exit-code.ts';
 import { whenAskedToStop, whenNpmEnds } from '../common/stop-signals.ts';
 import { goOnWithoutOutput, printJson, printLine, remark } from '../common/terminal.ts';
-import { describeEvent } from './event-text.ts';
+import { createNodeDescriber } from './event-text.ts';
 import { awaitNewCluster } from './serve-bootstrap.ts';
 import { queryPeer, type StartingNode } from './serve-peer-query.ts';
 
 const ASK_MS_MAX = 2000;
 const ASK_INTERVAL_MS = 100;
+const FORM_CLUSTER =
+  'To form one cluster, start each node on an empty data directory with --local 3, or with --peers across machines';
 
 const memberListSchema = z.object({ members: z.array(z.object({ id: z.number(), role: z.string() })) });
 
 /** Throws a UsageError or an UnavailableError if the node cannot start. `isNewCluster` asserts that the directory is unused. */
 export async function serveNode(
   input: NodeConfigInput,
-  flags: { json: boolean; isNewCluster: boolean },
+  flags: { json: boolean; isNewCluster: boolean; hasPeers: boolean },
 ): Promise<void> {
   const settings = checked(input);
   if (settings.tlsCert !== undefined)
@@ -74,10 +76,11 @@ export async function serveNode(
     );
     if (stopping.signal.aborted) return;
   }
+  const describe = createNodeDescriber();
   const node = await startNode(config, {
     events: (events) => {
       for (const { at, event } of events) {
-        const text = describeEvent(event);
+        const text = describe(event);
         if (text !== null) say(text, at);
         if (
           event.type === 'recovery' &&
@@ -101,6 +104,8 @@ export async function serveNode(
     throw startupError(error);
   });
   announce(node.clientAddress, node.peerAddress);
+  if (!flags.hasPeers && !flags.json && node.status()?.members.length === 1)
+    remark(`n${config.nodeId} is a cluster of its own, because no peers are listed. ${FORM_CLUSTER}`);
   const signal = await stopped;
   if (!flags.json) remark('stopping …');
   await node.stop(signal);

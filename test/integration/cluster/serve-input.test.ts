@@ -6,9 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { freeBlock } from '../../support/free-ports.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.ts';
 import { DEADLINE_MS } from './harness.ts';
 import { startCli } from './run-cli.ts';
 import { runHere } from './run-here.ts';
+import { serveFixture, until } from './serve-fixture.ts';
 
 test('serve warns about a newline in a secret, INFO escapes the cluster ID, and txn accepts its own name', async () => {
   const port = await freeBlock([0, 1]);
@@ -51,4 +53,32 @@ test('serve rejects a new data directory that starts with a tilde', async () => 
     '0',
   ]);
   expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('starts with ~') });
+});
+
+test('each terminal names the new leader and a peer that returns', async () => {
+  const { serve } = await serveFixture();
+  const ids = [1, 2, 3];
+  const nodes = await Promise.all(ids.map((id) => serve(id, ids, [])));
+  const leadersOf = (at) =>
+    [...nodes[at].stdout.matchAll(/leader (?:n(\d)|of term)/g)].map(([, id]) => Number(id ?? at + 1));
+  await until(() => expect(new Set([0, 1, 2].map((at) => leadersOf(at).at(-1) ?? -at)).size).toBe(1));
+  const old = leadersOf(0).at(-1);
+  nodes[old - 1].signal('SIGKILL');
+  await nodes[old - 1].exited();
+  const others = [0, 1, 2].filter((at) => at !== old - 1);
+  for (const at of others) await until(() => expect(leadersOf(at).at(-1)).not.toBe(old));
+  await serve(old, ids, []);
+  for (const at of others)
+    await until(() => expect(nodes[at].stdout).toContain(`connected to n${old} again`));
+});
+
+test('a node without peers says that it is alone, and --local checks its ID', async () => {
+  const ports = ['--client-port', '0', '--peer-port', '0'];
+  const node = await startCli(['serve', '--id', '2', '--data-dir', temporaryDirectory(), ...ports]);
+  onTestFinished(() => node.signal('SIGKILL'));
+  await until(() => expect(node.stderr).toMatch(/n2 is a cluster of its own.*--local 3/));
+  expect(await runHere(['serve', '--id', '4', '--local', '3'])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('--id cannot be 4'),
+  });
 });
