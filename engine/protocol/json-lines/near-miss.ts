@@ -80,7 +80,7 @@ export function intendedField(name: string, known: readonly string[]): string | 
   );
 }
 
-function snakeCase(name: string): string {
+export function snakeCase(name: string): string {
   return name
     .replace(/([a-z])([A-Z])/g, '$1_$2')
     .replaceAll('-', '_')
@@ -88,7 +88,7 @@ function snakeCase(name: string): string {
 }
 
 /** Allows one wrong letter or two swapped letters, and two wrong letters in a long name. Short names must match. */
-function isMisspelling(name: string, real: string): boolean {
+export function isMisspelling(name: string, real: string): boolean {
   if (name[0] !== real[0] || Math.abs(name.length - real.length) > 2) return false;
   if (real.length < 4) return name === real;
   const hasSameLetters = [...name].sort().join('') === [...real].sort().join('');

@@ -46,6 +46,7 @@ import { type MemberRequest, memberRequestOf } from './members.ts';
 import { expectText, operationOf, transactionOf } from './operation.ts';
 import { errorReply } from './reply.ts';
 import { decodeCursor } from './scan-cursor.ts';
+import { rejectUnknownCommand } from './unknown-command.ts';
 import { refuseStrayMembers } from './unknown-fields.ts';
 
 function sessionOf(body: Body): SessionWrite | null {
@@ -229,12 +230,8 @@ function requestOf(id: RequestId, name: unknown, body: Body, context: ParseConte
       return invalid('"command" is missing');
     default:
       if (typeof name !== 'string') invalid('"command" must be a string');
-      return memberRequestOf(id, name, body, invalid) ?? unknownCommand(name);
+      return memberRequestOf(id, name, body, invalid) ?? rejectUnknownCommand(name);
   }
-}
-
-function unknownCommand(name: string): never {
-  throw new Refusal('UNKNOWN_COMMAND', `unknown command ${JSON.stringify(name.slice(0, 64))}`);
 }
 
 function refused(id: RequestId, code: ErrorCode, message: string): RefusedRequest {

@@ -1,8 +1,13 @@
 // The dialogues of docs/reference/json-protocol.md, word for word, with a real node; `…` stands for a number, and the session of the
 // page for the one that the node opens.
+
+import { execFile, spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
+import { COMMANDS } from '../../../engine/protocol/json-lines/unknown-command.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { type InProcessCluster, startCluster } from '../node/in-process-cluster.ts';
 
@@ -54,4 +59,32 @@ test.each(dialogues.map((lines) => [lines[0], lines] as const))('%s', async (_fi
     );
     session = SESSION_OF_PAGE.exec(said()[0] ?? '')?.[0] ?? session;
   }
+});
+
+test.skipIf(spawnSync('python3', ['--version']).status !== 0)(
+  'the Python client works on every node (needs python3)',
+  async () => {
+    const three = await startCluster(3);
+    onTestFinished(() => three.close());
+    await three.elected();
+    const [, program] = /^```python\n([\s\S]*?)^```$/m.exec(page);
+    for (const { node } of three.nodes) {
+      const port = node.clientAddress.split(':')[1];
+      const { stdout } = await promisify(execFile)('python3', ['-c', program.replace('7001', port)]);
+      expect(stdout).toBe('blue\n');
+    }
+  },
+);
+
+test('every suggested command exists', () => {
+  const replyTo = (command) => parseRequest(JSON.stringify({ command }));
+  expect(COMMANDS.filter((command) => replyTo(command).code === 'UNKNOWN_COMMAND')).toEqual([]);
+  const suggested = (command) => /did you mean \\"(\w+)/.exec(replyTo(command).reply)?.[1];
+  expect(['SET', 'put', 'bulkSet', 'delte', 'frobnicate'].map(suggested)).toEqual([
+    'set',
+    'set',
+    'bulk_set',
+    'delete',
+    undefined,
+  ]);
 });
