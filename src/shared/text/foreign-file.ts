@@ -104,9 +104,9 @@ function describeFirstLine(
   return isEtcdItem(fields) ? ETCD_DUMP : undefined;
 }
 
-/** Throws a UsageError if `json`, which may span lines, is one key of an etcd dump. */
-export function rejectEtcdItem(json: string): void {
-  if (isEtcdItem(fieldsOf(json))) reject(ETCD_DUMP);
+/** Throws a UsageError if `json`, the first value of a file for `bulk-set`, belongs to another kind of file. It may span lines. */
+export function rejectForeignValue(json: string): void {
+  reject(describeFirstLine(fieldsOf(json), 'bulk-set'));
 }
 
 function isEtcdItem(fields: Record<string, unknown>): boolean {

@@ -176,6 +176,8 @@ test.each<[Input, string]>([
   ['PK\x03\x04', 'spreadsheet'],
   ['{"nodes":["a"],"tape":1}', 'quorumlab recording check'],
   ['{:process 0, :type :invoke}', 'quorumlab check'],
+  ['{\n  "process": 0,\n  "type": "invoke",\n  "key": "x",\n  "value": 1\n}\n', 'quorumlab check'],
+  ['{\n  "nodes": ["a"],\n  "tape": 1\n}\n', 'quorumlab recording check'],
 ])('rejects %j', async (input, message) => {
   const error = await read(input).catch((thrown) => thrown);
   expect(error).toBeInstanceOf(UsageError);
