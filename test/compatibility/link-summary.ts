@@ -37,8 +37,11 @@ export function transcribeLink(link: string, backend?: CreateBackend): Promise<s
     const transcript: string[] = [];
     let states = (await sandbox.view()).nodes.map(describeNode);
     let lastId = 0;
-    for (const { line } of decoded.moves) {
-      transcript.push((await sandbox.execute(line)) === null ? line : `!${line}`);
+    // A typed line can differ from a stored one, so the link is opened, which checks each result, and then stepped through.
+    await sandbox.openLink(link);
+    for (const [index, { line, ok }] of decoded.moves.entries()) {
+      assert.equal(await sandbox.execute(`jump ${index + 1}`), null);
+      transcript.push(ok ? line : `!${line}`);
       if (line === 'sandbox reset') lastId = 0;
       const { nodes, step } = await sandbox.view();
       assert.ok(step);

@@ -1,13 +1,39 @@
-// Makes text from a file, a key or a peer safe to print in a terminal.
+// Finds and escapes the characters of a file, a key or a peer's text that could control a terminal or mislead a reader.
 
 /** Control characters, and the characters that reorder bidirectional text. */
 const UNPRINTABLE = /[\p{Cc}\p{Bidi_Control}]/gu;
 const UNPRINTABLE_IN_LINES = /(?![\n\t])[\p{Cc}\p{Bidi_Control}]/gu;
 
+const BLANK_LETTERS = String.raw`\u115f\u1160\u3164\uffa0`;
+const VISIBLE_BEYOND_ASCII = String.raw`[^\0-\x7f\p{C}\p{Z}${BLANK_LETTERS}]`;
+const TAG = String.raw`[\u{e0020}-\u{e007f}]`;
+/** A joiner inside an emoji or a word, and the tags of a flag, are part of what the reader sees. */
+const JOINING = String.raw`(?<=${VISIBLE_BEYOND_ASCII})\p{Join_Control}${VISIBLE_BEYOND_ASCII}|(?<=\u{1f3f4}${TAG}{0,7})${TAG}`;
+const BLANK = new RegExp(String.raw`(?! )[\p{Zs}${BLANK_LETTERS}]`, 'gu');
+const INVISIBLE = new RegExp(
+  String.raw`(?=[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}])(?![\t\n]|\r\n|${JOINING}).`,
+  'gsu',
+);
+
+/** Returns the position and the code point, such as `U+200B`, of the first character that a reader cannot see. */
+export function findInvisible(text: string): { position: number; name: string } | null {
+  const position = text.search(INVISIBLE);
+  if (position < 0) return null;
+  return { position, name: `U+${text.codePointAt(position)?.toString(16).toUpperCase().padStart(4, '0')}` };
+}
+
+/** Replaces the characters of `findInvisible`, and those that look like a space, with escapes such as `\u200b`. */
+export function escapeInvisible(text: string): string {
+  const escapeAll = (found: string): string => found.split('').map(unicodeEscape).join('');
+  return text.replaceAll(INVISIBLE, escapeAll).replaceAll(BLANK, escapeAll);
+}
+
+function unicodeEscape(unit: string): string {
+  return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
+
 function escaped(character: string): string {
-  return character < ' '
-    ? JSON.stringify(character).slice(1, -1)
-    : `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return character < ' ' ? JSON.stringify(character).slice(1, -1) : unicodeEscape(character);
 }
 
 export function isPrintable(text: string): boolean {

@@ -1,6 +1,8 @@
 // The console's key commands, through engine/client as any program would send them.
 
+import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
 import type {
   TransactionOperation,
   TransactionRequest,
@@ -9,9 +11,9 @@ import type { TransactionResult } from '../../../engine/protocol/json-lines/clie
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
-import { type Formatted, formatTtlResults, type ReplyFormat } from '../../shared/console/reply-format.ts';
+import { shownKey, shownValue } from '../../shared/console/quoting.ts';
+import { type Formatted, formatTtlResults } from '../../shared/console/reply-format.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
-import { type Answer, shownKey, shownValue } from './console-values.ts';
 
 const KEY_TYPES = ['operations', 'txn', 'scan', 'ping'] as const;
 /** Nothing more is read for an answer that is so long. */
@@ -24,6 +26,21 @@ const PAGE_KEYS = 1000;
 
 export type KeyCommand = Extract<ConsoleCommand, { type: (typeof KEY_TYPES)[number] }>;
 
+type Operations = Formatted<Extract<KeyCommand, { type: 'operations' }>>;
+
+interface Outcomes {
+  results: readonly (TransactionResult | ClientError)[];
+  receipt: Receipt | null;
+}
+
+export interface Answer {
+  lines: ConsoleLine[];
+  receipt: Receipt | null;
+  ok?: boolean;
+  /** The error code of a failed part. */
+  code?: string | undefined;
+}
+
 /** The methods that key commands use. */
 export type KeyClient = Pick<Client, 'run' | 'txn' | 'scanPage' | 'ping'>;
 
@@ -34,9 +51,7 @@ export function isKeyCommand(command: ConsoleCommand): command is KeyCommand {
 export async function answerKeyCommand(client: KeyClient, command: Formatted<KeyCommand>): Promise<Answer> {
   switch (command.type) {
     case 'operations':
-      return command.operations.length > 1 && command.operations[0]?.command === 'get'
-        ? readValues(client, command.operations)
-        : answerOperations(client, command.operations, command.format);
+      return answerOperations(client, command);
     case 'txn':
       return answerTransaction(client, command.request);
     case 'scan':
@@ -48,41 +63,55 @@ export async function answerKeyCommand(client: KeyClient, command: Formatted<Key
   }
 }
 
-async function answerOperations(
-  client: KeyClient,
-  operations: readonly TransactionOperation[],
-  format?: ReplyFormat,
-): Promise<Answer> {
-  const results = await Promise.all(operations.map((operation) => client.run(operation)));
-  const receipt = results.at(-1)?.receipt ?? null;
-  if (format !== undefined)
-    return { lines: [{ tone: 'value', text: formatTtlResults(results, format) }], receipt };
-  const lines =
-    operations.length === 1
-      ? results.map((result) => resultLine(result, shownValue, operations[0]))
-      : results.map((result, at) => lineOf(operations[at], result));
-  const ok = results.every(({ success }) => success !== false);
-  return { ok, lines, receipt };
+async function answerOperations(client: KeyClient, command: Operations): Promise<Answer> {
+  const { operations, format } = command;
+  const { results, receipt } = await (command.isAtomic ? runAtomically : runSeparately)(client, command);
+  const failure = results.find((result) => result instanceof ClientError);
+  const values = results.filter((result): result is TransactionResult => !(result instanceof ClientError));
+  if (failure !== undefined && values.length === 0) throw failure;
+  if (failure === undefined && format !== undefined)
+    return { lines: [{ tone: 'value', text: formatTtlResults(values, format) }], receipt };
+  const ok = failure === undefined && values.every(({ success }) => success !== false);
+  if (operations.length === 1)
+    return { ok, lines: values.map((result) => resultLine(result, shownValue, operations[0])), receipt };
+  const lines: ConsoleLine[] = [];
+  let chars = 0;
+  for (const [at, result] of results.entries()) {
+    if (chars >= ANSWER_CHARS_MAX) break;
+    lines.push(lineOf(operations[at], result));
+    chars += lines[at]?.text.length ?? 0;
+  }
+  const reason = chars >= ANSWER_CHARS_MAX ? ALL_THAT_FIT : 'the others were not read';
+  if (lines.length < operations.length)
+    lines.push({ tone: 'note', text: `${lines.length} of ${operations.length} keys: ${reason}` });
+  return { ok, code: failure?.code, lines, receipt };
 }
 
-/** A few at a time: how long the values are shows only when they come. */
-async function readValues(client: KeyClient, reads: readonly TransactionOperation[]): Promise<Answer> {
-  const answer: Answer = { lines: [], receipt: null };
+function runAtomically(client: KeyClient, { operations, format }: Operations): Promise<Outcomes> {
+  // etcd cannot read a TTL in a transaction, and any read shows whether a key exists.
+  const asCount = (operation: TransactionOperation): TransactionOperation =>
+    operation.command === 'ttl' && format === 'count' ? { command: 'strlen', key: operation.key } : operation;
+  return client.txn({ success: operations.map(asCount) });
+}
+
+/** Reads a few values at a time, because their length shows only when they arrive. */
+async function runSeparately(client: KeyClient, { operations }: Operations): Promise<Outcomes> {
+  const atOnce = operations[0]?.command === 'get' ? READS_AT_ONCE : operations.length;
+  const results: Outcomes['results'][number][] = [];
+  let receipt: Receipt | null = null;
   let chars = 0;
-  for (let from = 0; from < reads.length; from += READS_AT_ONCE) {
-    if (chars >= ANSWER_CHARS_MAX) {
-      answer.lines.push({ tone: 'note', text: `${from} of ${reads.length} keys: ${ALL_THAT_FIT}` });
-      break;
+  while (results.length < operations.length && chars < ANSWER_CHARS_MAX) {
+    const some = operations.slice(results.length, results.length + atOnce);
+    for (const outcome of await Promise.allSettled(some.map((operation) => client.run(operation)))) {
+      if (outcome.status === 'rejected' && !(outcome.reason instanceof ClientError)) throw outcome.reason;
+      results.push(outcome.status === 'rejected' ? outcome.reason : outcome.value);
+      if (outcome.status === 'rejected') continue;
+      receipt = outcome.value.receipt;
+      chars += shownValue(outcome.value.value).length;
     }
-    const some = reads.slice(from, from + READS_AT_ONCE);
-    for (const [at, result] of (await Promise.all(some.map((read) => client.run(read)))).entries()) {
-      const line = lineOf(some[at], result);
-      chars += line.text.length;
-      answer.lines.push(line);
-      answer.receipt = result.receipt;
-    }
+    if (results.some((result) => result instanceof ClientError)) break;
   }
-  return answer;
+  return { results, receipt };
 }
 
 async function answerTransaction(client: KeyClient, request: TransactionRequest): Promise<Answer> {
@@ -98,9 +127,16 @@ async function answerTransaction(client: KeyClient, request: TransactionRequest)
 }
 
 /** The result of one of several operations. */
-function lineOf(operation: TransactionOperation | undefined, result: TransactionResult): ConsoleLine {
+function lineOf(
+  operation: TransactionOperation | undefined,
+  result: TransactionResult | ClientError,
+): ConsoleLine {
   const name = operation?.command.replace('_', '-') ?? '';
   const of = operation !== undefined && 'key' in operation ? ` ${shownKey(operation.key)}` : '';
+  if (result instanceof ClientError) {
+    const outcome = result.outcome === 'unknown' ? ' (outcome unknown)' : '';
+    return { tone: 'error', text: `${name}${of}: ${result.code}: ${result.message}${outcome}` };
+  }
   return { tone: 'table', text: `${name}${of}: ${resultLine(result, shownValue, operation).text}` };
 }
 

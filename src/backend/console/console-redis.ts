@@ -3,7 +3,8 @@
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { SendRedis } from '../../../engine/client/redis-request.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
-import { type Answer, shownValue } from './console-values.ts';
+import { shownValue } from '../../shared/console/quoting.ts';
+import type { Answer } from './console-keys.ts';
 
 export async function answerRedisCommand(
   client: Client,

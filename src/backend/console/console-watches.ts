@@ -6,7 +6,7 @@ import type { Timer } from '../../../engine/client/timer.ts';
 import type { Watch, WatchEvent } from '../../../engine/client/watch.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { shownKey, shownValue } from './console-values.ts';
+import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 
 export const WATCHES_MAX = 8;
 /** Lines of one watch in one step; what comes faster is counted instead of shown. */

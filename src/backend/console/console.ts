@@ -22,10 +22,10 @@ import { NOT_WHEN_ATTACHED } from '../../shared/console/refusal.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
 import { errorWords } from '../cluster/error-text.ts';
+import type { Answer } from './console-keys.ts';
 import { answerKeyCommand, isKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
 import { answerRedisCommand } from './console-redis.ts';
 import { memberLines, statusLines } from './console-status.ts';
-import type { Answer } from './console-values.ts';
 import type { ConsoleWatches } from './console-watches.ts';
 import { performLine, replyTo, succeeded } from './replies.ts';
 
@@ -154,7 +154,7 @@ async function replyOf(
 ): Promise<ConsoleReply> {
   const startedAt = wallClockMs();
   try {
-    const { lines, receipt, ok = true } = await answer();
+    const { lines, receipt, ok = true, code = 'FAILED' } = await answer();
     const at = wallClockMs();
     const shown = receipt && shownReceipt(receipt);
     // Reads have no term. Step mode has no `onAcknowledged`, because it does not run in real time.
@@ -165,7 +165,7 @@ async function replyOf(
     }
     return {
       ok,
-      ...(!ok && { code: 'FAILED' }),
+      ...(!ok && { code }),
       lines,
       receipt: shown,
     };

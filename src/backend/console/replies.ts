@@ -4,13 +4,14 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { prefixOptionHint } from '../../shared/console/dialects.ts';
+import { storedLineOf } from '../../shared/console/exact-lines.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { modeRefusalOf } from '../../shared/console/refusal.ts';
 import type { Confirmed, ConsoleReply, Permitted } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
 import type { CallHandlers } from '../backend.ts';
 
-/** `line` is absent if the command came from a control. */
+/** `line` is the command as a lesson or link would store it. It is absent if the command came from a control. */
 export type Perform = (
   command: ConsoleCommand,
   source: Permitted & Confirmed & { line?: string },
@@ -21,7 +22,7 @@ export function commandHandlers(perform: Perform): CallHandlers<'command' | 'con
     command: ({ command, ...source }) => perform(command, source),
     'console:execute': (source) =>
       performLine(source.line, 'typed', async (command) => {
-        const reply = await perform(command, source);
+        const reply = await perform(command, { ...source, line: storedLineOf(source.line, command) });
         const text = reply.ok ? prefixOptionHint(command) : null;
         return text === null ? reply : { ...reply, lines: [...reply.lines, { tone: 'note', text }] };
       }),

@@ -10,6 +10,7 @@ import { type ClusterView, type LessonTally, outagesOf } from '../../analysis/mo
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { shownValue } from '../../shared/console/quoting.ts';
 import {
   type ClusterRequests,
   lossWords,
@@ -29,7 +30,6 @@ import { WriteChecker, type WriteCheckerOptions } from '../clients/write-checker
 import { errorWords } from '../cluster/error-text.ts';
 import type { Timing } from '../cluster/timing.ts';
 import type { PanelConsole } from '../console/console.ts';
-import { shownValue } from '../console/console-values.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
 import { prepareLesson } from './prepare-lesson.ts';
 

@@ -1,11 +1,13 @@
 // Finds stale reads in the client history of a sandbox. It compares values, because log indexes prove nothing once a
 // safety rule is off.
 
+import type { Receipt } from '../../../engine/client/call.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
+import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
+import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 import type { KeyClient } from '../console/console-keys.ts';
-import { shownKey, shownValue } from '../console/console-values.ts';
 
 interface Write {
   /** Null if the write may change any key. */
@@ -37,22 +39,45 @@ export class StaleReads {
       ping: () => client.ping(),
       scanPage: (options) => client.scanPage(options),
       txn: (request) => {
+        if ('success' in request && !request.compare?.length)
+          return this.#record(
+            request.success ?? [],
+            isRetry,
+            () => client.txn(request),
+            ({ results }) => results,
+          );
         const write = this.#begin({ key: null, value: null });
-        return client.txn(request).catch((error: unknown) => this.#fail(write, error));
+        return client.txn(request).catch((error: unknown) => this.#fail([write], error));
       },
-      run: async (operation) => {
-        const write = isRead(operation.command) ? null : this.#begin(effectOf(operation));
-        const start = ++this.#position;
-        const result = await client.run(operation).catch((error: unknown) => this.#fail(write, error));
-        if (!isRetry && write !== null && write.value !== null && result.error === null)
-          write.end = ++this.#position;
-        if (operation.command === 'get' && result.error === null) {
-          const value = result.revision === null ? NIL : shownValue(result.value);
-          this.#checkRead({ key: shownKey(operation.key), value, start }, `n${result.receipt.nodeId}`);
-        }
-        return result;
-      },
+      run: (operation) =>
+        this.#record(
+          [operation],
+          isRetry,
+          () => client.run(operation),
+          (result) => [result],
+        ),
     };
+  }
+
+  /** Records one request, all of whose operations run. */
+  async #record<Reply extends { receipt: Receipt }>(
+    operations: readonly TransactionOperation[],
+    isRetry: boolean,
+    send: () => Promise<Reply>,
+    resultsOf: (reply: Reply) => readonly TransactionResult[],
+  ): Promise<Reply> {
+    const writes = operations.map((each) => (isRead(each.command) ? null : this.#begin(effectOf(each))));
+    const start = ++this.#position;
+    const reply = await send().catch((error: unknown) => this.#fail(writes, error));
+    for (const [at, result] of resultsOf(reply).entries()) {
+      const [operation, write] = [operations[at], writes[at]];
+      if (result.error !== null) continue;
+      if (!isRetry && write && write.value !== null) write.end = ++this.#position;
+      if (operation?.command !== 'get') continue;
+      const value = result.revision === null ? NIL : shownValue(result.value);
+      this.#checkRead({ key: shownKey(operation.key), value, start }, `n${reply.receipt.nodeId}`);
+    }
+    return reply;
   }
 
   forget(): void {
@@ -66,9 +91,9 @@ export class StaleReads {
   }
 
   /** Rethrows the error. A write that was definitely not applied cannot explain a read, so it leaves the history. */
-  #fail(write: Write | null, error: unknown): never {
+  #fail(writes: readonly (Write | null)[], error: unknown): never {
     if (error instanceof ClientError && error.outcome === 'definite')
-      this.#writes = this.#writes.filter((other) => other !== write);
+      this.#writes = this.#writes.filter((other) => !writes.includes(other));
     throw error;
   }
 

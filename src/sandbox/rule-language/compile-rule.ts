@@ -1,6 +1,7 @@
 // Compiles an edited rule. Rules arrive in untrusted links and lessons, so they are never evaluated as JavaScript. The
 // language has no loops, strings, properties or assignments: a rule always ends, and can read only its inputs.
 import { type AnyNode, type Program, parse } from 'acorn';
+import { findInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import {
   EDITABLE_RULES,
   type EditableRule,
@@ -115,8 +116,8 @@ function parseSource(source: string, fail: Fail): { program: Program; code: stri
       `The rule has ${source.length} characters, and the limit is ${RULE_CHARS_MAX}.`,
     );
   // Even in a comment, these could control a terminal or make the rule look like a different one.
-  const hidden = source.search(/(?![\t\n]|\r\n)[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u);
-  if (hidden >= 0) fail(at(hidden), 'Remove the invisible character.');
+  const hidden = findInvisible(source);
+  if (hidden !== null) fail(at(hidden.position), `Remove the invisible character ${hidden.name}.`);
   let code = source;
   try {
     const program = parse(source, {

@@ -47,8 +47,8 @@ export type SteppingCommand =
 
 export type ConsoleCommand =
   | SteppingCommand
-  /** One after the other, and not as one transaction. */
-  | { type: 'operations'; operations: readonly TransactionOperation[] }
+  /** With `isAtomic` they are one transaction, and otherwise separate requests. */
+  | { type: 'operations'; operations: readonly TransactionOperation[]; isAtomic?: true }
   /** Runs on a node's Redis API. `argv` starts with the name in lower case. */
   | { type: 'redis'; argv: readonly [string, ...string[]]; target?: NodeTarget }
   | { type: 'txn'; request: TransactionRequest }

@@ -3,9 +3,9 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ArgumentHelp, CommandHelp } from './command.ts';
 import { argumentText, COMMAND_HELP } from './commands.ts';
-import { curlyQuoteIn } from './curly-quotes.ts';
 import { DIALECT_HELP, findAnyCommand } from './dialects.ts';
 import { splitWords, type Word } from './line.ts';
+import { shownKey } from './quoting.ts';
 
 export interface CompletionContext {
   nodeIds: readonly NodeId[];
@@ -104,7 +104,7 @@ function argumentOptions(argument: ArgumentHelp, context: CompletionContext): re
     case 'choice':
       return argument.choices ?? [];
     case 'text':
-      return argument.name === 'key' || argument.name === 'prefix' ? context.keys.map(quoted) : [];
+      return argument.name === 'key' || argument.name === 'prefix' ? context.keys.map(shownKey) : [];
     case 'number':
       return [];
   }
@@ -112,10 +112,4 @@ function argumentOptions(argument: ArgumentHelp, context: CompletionContext): re
 
 function flagOf(argument: ArgumentHelp): string[] {
   return argument.name.startsWith('--') ? [argument.name.split(' ')[0] ?? ''] : [];
-}
-
-/** A key as it must be typed, in quotes if it needs them. */
-function quoted(key: string): string {
-  if (key !== '' && !/[\s"'\\]/.test(key) && curlyQuoteIn(key) === null) return key;
-  return `"${key.replace(/["\\]/g, (character) => `\\${character}`)}"`;
 }

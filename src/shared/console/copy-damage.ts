@@ -1,4 +1,4 @@
-// Finds the typographic quotes that word processors and chat programs substitute for straight ones.
+// Finds the typographic quotes and dashes that word processors, slides and chat programs substitute for plain ones.
 
 const CURLY = /[“”„‟‘’‚‛]/;
 
@@ -17,4 +17,12 @@ export function curlyQuoteIn(typed: string): string | null {
     else if (mayOpen && CURLY.test(character) && (character !== '’' || typed.endsWith('’'))) return character;
   }
   return null;
+}
+
+/** Returns the refusal for a word that starts with a long dash where an option has two hyphens, or null. */
+export function longDashRefusal(word: string): string | null {
+  const [dash, name] = /^(-?[\u2010-\u2015\u2212]+-?)(\p{L}.{0,40})/u.exec(word)?.slice(1) ?? [];
+  return dash === undefined
+    ? null
+    : `"${dash}${name}" starts with a long dash (${dash}). Type "--${name}" for an option.`;
 }

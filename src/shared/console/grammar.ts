@@ -25,12 +25,13 @@ import {
 import type { CommandHelp, ConsoleCommand, NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { FAULT_CHOICES, findCommand, LOAD_DEFAULTS } from './commands.ts';
-import { curlyQuoteIn } from './curly-quotes.ts';
+import { curlyQuoteIn } from './copy-damage.ts';
 import { parseDialect } from './dialects.ts';
+import { EXACT_PREFIX, exactCommand, refuseCopyDamage } from './exact-lines.ts';
 import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
-import { splitWords, type Word } from './line.ts';
+import { type LineOrigin, splitWords, type Word } from './line.ts';
 import { LOAD_OPTIONS } from './options.ts';
 import { parseStepCommand } from './step-grammar.ts';
 import { parseTiming } from './timing-grammar.ts';
@@ -56,15 +57,23 @@ export type ParsedLine =
 
 /**
  * The console's own grammar has priority. A line that it rejects may be in the form of Redis, etcdctl or JSON.
- * `del --prefix job` is rejected if it is typed, but deletes two keys in a stored lesson or link.
+ * `del --prefix job` is rejected if it is typed, but deletes two keys in a stored lesson or link. See also exact-lines.ts.
  */
-export function parseConsoleLine(line: string, origin: 'stored' | 'typed' = 'stored'): ParsedLine {
-  const words = splitWords(line, WORDS_MAX + 1).map((word) => ({ ...word, isStored: origin === 'stored' }));
+export function parseConsoleLine(source: string, origin: LineOrigin = 'stored'): ParsedLine {
+  const line = source.replace(EXACT_PREFIX, (prefix) => ' '.repeat(prefix.length));
+  const escapes = origin === 'typed' || line !== source;
+  const words = splitWords(line, WORDS_MAX + 1, { escapes }).map((word) => ({ ...word, origin }));
   if (words[0] === undefined || words[0].text.startsWith('#')) return { ok: true, command: null };
-  const own = attempt(line, () => parseWords(checkWords(line, words)));
+  const parse = (given: readonly Word[], read: () => ConsoleCommand): ParsedLine =>
+    attempt(line, () => {
+      if (origin === 'typed') refuseCopyDamage(line, given);
+      return escapes ? exactCommand(read(), given) : read();
+    });
+  const own = parse(words, () => parseWords(checkWords(line, words)));
   if (own.ok) return own;
-  const jsonWords = splitWords(line, WORDS_MAX + 1, { json: true });
-  const other = attempt(line, () => parseOtherForms(line, jsonWords));
+  const jsonWords = splitWords(line, WORDS_MAX + 1, { json: true, escapes });
+  if (origin === 'file') for (const word of jsonWords) word.origin = origin;
+  const other = parse(jsonWords, () => parseOtherForms(line, jsonWords));
   if (other.ok || jsonWords.findIndex(({ json }) => json === 'invalid') < 1) return other;
   return { ...other, message: `A value that starts with { or [ is not valid JSON. ${other.message}` };
 }

@@ -18,6 +18,7 @@ import {
 import { checkCount, locatedAt, Refusal, refuse, splitOptions, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, ConsoleCommand } from './command.ts';
 import { findCommand } from './commands.ts';
+import { longDashRefusal } from './copy-damage.ts';
 import { parseDuration } from './durations.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import type { Word } from './line.ts';
@@ -115,10 +116,13 @@ const NO_FURTHER_KEY = /^(#|\/\/|--|;|[<>!&|]|(and|or|then|else)$)|=/i;
 /** Behind a first key: what begins a comment, an option, a condition or another command. `delete` would take all of it for keys. */
 function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
   const isOperation = (text: string) => OPERATION_COMMANDS.some((each) => each === findCommand(text));
-  for (const [at, { text, quoted, isStored }] of words.entries()) {
+  for (const [at, { text, quoted, origin }] of words.entries()) {
     const goesOn = at < words.length - 1 && /[;,]$/.test(text);
     const beginsOther = at > 0 && (NO_FURTHER_KEY.test(text) || CONDITION.test(text) || isOperation(text));
-    const isOption = !isStored && words.length > 1 && !isRead(help.name) && text.startsWith('--');
+    const mayBeOption = origin !== 'stored' && words.length > 1 && !isRead(help.name);
+    const isOption = mayBeOption && text.startsWith('--');
+    const dash = mayBeOption && origin === 'file' && !quoted ? longDashRefusal(text) : null;
+    if (dash !== null) wrongArguments(help, `${dash} If it is a key, put it in quotes.`);
     if (!quoted && (isOption || goesOn || beginsOther))
       wrongArguments(help, `${help.name} accepts only keys. If "${text}" is a key, put it in quotes.`);
   }
@@ -132,6 +136,12 @@ export function parseArguments(help: CommandHelp, words: readonly string[]): Tra
     !isRead(help.name) && help.arguments[0]?.repeated && words.slice(1).find((word) => CONDITION.test(word));
   if (condition)
     return `${help.name} accepts only keys. Use txn for a condition. If "${condition}" is a key, pass it in a separate command.`;
+  const dash =
+    !isRead(help.name) &&
+    help.arguments[0]?.repeated &&
+    words.length > 1 &&
+    words.map(longDashRefusal).find(Boolean);
+  if (dash) return `${dash} If it is a key, pass it in a separate command.`;
   try {
     return parseOperations(
       help,

@@ -2,10 +2,14 @@
 // pair of bulk-set. Elsewhere they are plain characters, so that {"a":1} and name="bob" can be typed as they are.
 import { ParseBudget } from '../../../engine/protocol/bytes/json-source.ts';
 import { findCommand } from './commands.ts';
+import { decodeBytes, readEscape } from './escapes.ts';
+
+/** `stored`: a line of a lesson or link. `file`: the input of `quorumlab txn`. */
+export type LineOrigin = 'stored' | 'typed' | 'file';
 
 export interface Word {
-  /** The word is from a lesson or link, where the first of several keys may start with `--`. */
-  isStored?: boolean;
+  /** In a stored line, the first of several keys may start with `--`. */
+  origin?: LineOrigin;
   text: string;
   /** The word's characters in the line are those from `start` to before `end`. */
   start: number;
@@ -39,9 +43,14 @@ const ESCAPES: Record<string, string> = { n: '\n', r: '\r', t: '\t' };
 
 /**
  * Never throws. When a quote is not closed, the last word is `open`. Text right after a closing quote is another word.
- * With `json`, a JSON object or array is one word, even if it contains spaces.
+ * With `json`, a JSON object or array is one word, even if it contains spaces. With `escapes`, double quotes also
+ * have the escapes of escapes.ts.
  */
-export function splitWords(line: string, wordsMax = Infinity, { json = false } = {}): Word[] {
+export function splitWords(
+  line: string,
+  wordsMax = Infinity,
+  { json = false, escapes = false } = {},
+): Word[] {
   let budget = json ? new ParseBudget() : null;
   const words: Word[] = [];
   let position = runAt(line, 0, SPACE).length;
@@ -54,7 +63,7 @@ export function splitWords(line: string, wordsMax = Infinity, { json = false } =
     }
     if (beginsLine && place.isTransaction) place = { ...place, command: null };
     const isOption = place.command === 'scan' && line.startsWith('--', position);
-    const plain = readWord(line, position, isOption || place.command === 'bulk-set');
+    const plain = readWord(line, position, isOption || place.command === 'bulk-set', escapes);
     const word: Word = budget === null ? plain : extendOverJson(line, plain, place, budget);
     // Searching again after each unclosed bracket would take quadratic time.
     if (word.json === 'invalid') budget = null;
@@ -94,7 +103,7 @@ function placeAfter({ text, quoted }: Word, place: Place): Place {
   return { command: named(text.slice(semicolon + 1)), isTransaction };
 }
 
-function readWord(line: string, start: number, isPair: boolean): Word {
+function readWord(line: string, start: number, isPair: boolean, escapes: boolean): Word {
   const word: Word = { text: '', start, end: start, quoted: false, open: false, equals: -1 };
   let position = start;
   while (position < line.length && !isSpace(line[position])) {
@@ -102,7 +111,7 @@ function readWord(line: string, start: number, isPair: boolean): Word {
     const quoteMayOpen =
       position === start || (isPair && word.equals >= 0 && word.equals === word.text.length - 1);
     if (quoteMayOpen && (character === '"' || character === "'")) {
-      position = readQuoted(line, position, word);
+      position = readQuoted(line, position, word, escapes && character === '"');
       // After a key in quotes, `=` continues the word. Anything else begins a new one.
       if (!isPair || line[position] !== '=' || word.equals >= 0) break;
     } else if (character === '=' && word.equals < 0) {
@@ -161,15 +170,20 @@ function isJson(text: string, budget: ParseBudget): boolean {
 /** Pieces are joined in batches, because appending each of millions of escapes would take 32 bytes apiece. */
 const PIECES_MAX = 4096;
 
-function readQuoted(line: string, start: number, word: Word): number {
+function readQuoted(line: string, start: number, word: Word, escapes: boolean): number {
   const quote = line[start];
   const plain = quote === '"' ? IN_DOUBLE_QUOTES : IN_SINGLE_QUOTES;
   word.quoted = true;
   let position = start + 1;
+  let text = '';
   const pieces: string[] = [];
   while (position < line.length && line[position] !== quote) {
     const next = line[position + 1];
-    if (line[position] === '\\' && next !== undefined) {
+    const escaped = escapes && line[position] === '\\' ? readEscape(line, position) : null;
+    if (escaped !== null) {
+      pieces.push(escaped[0]);
+      position += escaped[1];
+    } else if (line[position] === '\\' && next !== undefined) {
       // In single quotes, only the quote and the backslash can be escaped.
       const simple = next === quote || next === '\\';
       pieces.push(simple ? next : quote === '"' ? (ESCAPES[next] ?? `\\${next}`) : `\\${next}`);
@@ -180,9 +194,10 @@ function readQuoted(line: string, start: number, word: Word): number {
       pieces.push(run);
       position += run.length;
     }
-    if (pieces.length === PIECES_MAX) word.text += pieces.splice(0).join('');
+    if (pieces.length === PIECES_MAX) text += pieces.splice(0).join('');
   }
-  word.text += pieces.join('');
+  text += pieces.join('');
+  word.text += escapes ? decodeBytes(text) : text;
   if (position >= line.length) {
     word.open = true;
     return position;

@@ -1,19 +1,20 @@
-// An answer of the console, and values and keys as people read them in it.
+// Writes keys and values so that the console reads the same bytes when they are typed again.
 
-import type { Receipt } from '../../../engine/client/call.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
-import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { curlyQuoteIn, longDashRefusal } from './copy-damage.ts';
 
-export interface Answer {
-  lines: ConsoleLine[];
-  receipt: Receipt | null;
-  ok?: boolean;
-}
+/** The console does not read these escapes of JSON, because they are common in Windows paths. */
+const UNREAD_ESCAPES: Readonly<Record<string, string>> = { '\\b': '\\u0008', '\\f': '\\u000c' };
 
 export function shownValue(value: ReplyValue): string {
   if (value instanceof Uint8Array) return bytesText(value);
-  return value instanceof JsonText ? value.text : JSON.stringify(value);
+  if (value instanceof JsonText) return escapeInvisible(value.text);
+  const json = JSON.stringify(value);
+  return escapeInvisible(
+    /[\b\f]/.test(String(value)) ? json.replace(/\\./g, (found) => UNREAD_ESCAPES[found] ?? found) : json,
+  );
 }
 
 const HEX_DIGITS = '0123456789abcdef';
@@ -34,8 +35,9 @@ function bytesText(bytes: Uint8Array): string {
   return `"${new TextDecoder().decode(text)}"`;
 }
 
-/** Quoted when it could be taken for something else. */
+/** Quotes a key if it would otherwise be read as something else. */
 export function shownKey(key: string | Uint8Array): string {
   if (key instanceof Uint8Array) return bytesText(key);
-  return /^[\x21\x23-\x7e\u00a1-\uffff]+$/.test(key) ? key : JSON.stringify(key);
+  const isPlain = /^[^\s"'][^\s"]*$/.test(key) && escapeInvisible(key) === key;
+  return isPlain && (curlyQuoteIn(key) ?? longDashRefusal(key)) === null ? key : shownValue(key);
 }

@@ -6,9 +6,9 @@ export type ReplyFormat = 'count' | 'keys' | 'type' | 'milliseconds' | 'secondsA
 /** A command with the format of its reply. The format never changes what the command reads or writes. */
 export type Formatted<Command> = Command & { format?: ReplyFormat };
 
-/** Formats the results of `ttl` operations. As in Redis, a time is -2 for a missing key and -1 without a TTL. */
+/** Formats the results of `ttl` operations, or of any reads for `count`. As in Redis, a time is -2 for a missing key and -1 without a TTL. */
 export function formatTtlResults(results: readonly TransactionResult[], format: ReplyFormat): string {
-  const existing = results.filter(({ exists }) => exists);
+  const existing = results.filter(({ exists, revision }) => exists || revision !== null);
   const [first] = existing;
   if (format === 'count') return String(existing.length);
   if (format === 'type') return first === undefined ? 'none' : 'string';

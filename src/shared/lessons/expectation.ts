@@ -1,6 +1,7 @@
 // What a step of a lesson expects of the cluster, such as `new leader within 1s` or `no election for 3s`. This is checked on the
 // ClusterView that the window draws, and on what a client sees that writes all the time.
 
+import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import { RULES } from '../../analysis/checks/recording/rules.ts';
@@ -8,6 +9,7 @@ import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts
 import { STALL_MS_MIN } from '../../analysis/model/fault-result.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { unitMs } from '../console/durations.ts';
+import { shownValue } from '../console/quoting.ts';
 import { normalizeSpaces, STORES_PATTERN, unquote } from './expected-values.ts';
 import { describeReply, type Reply, repliesIn } from './replies.ts';
 import { SPEED_EXPECTATIONS } from './speed-expectations.ts';
@@ -261,7 +263,9 @@ export const EXPECTATIONS: readonly Kind[] = [
     time: AT_ONCE,
     holds: ({ reply }, [, value = '']) =>
       repliesIn(reply).some(({ text }) =>
-        [value, unquote(value)].some((each) => text === each || text === JSON.stringify(each)),
+        [value, unquote(value)].some((each) =>
+          [each, escapeInvisible(each), shownValue(each)].includes(text),
+        ),
       ),
     instead: ({ reply }) => (reply === null ? 'the step has no command' : describeReply(reply)),
   },

@@ -1,7 +1,9 @@
 // What the console makes of the answers to its key commands.
 import { expect, test } from 'vitest';
 import type { Client } from '../../../../engine/client/client.ts';
+import { ClientError } from '../../../../engine/client/client-error.ts';
 import { answerKeyCommand } from '../../../../src/backend/console/console-keys.ts';
+import { openSandbox } from '../steps/sandbox.ts';
 
 test('keys that come in several pages are listed up to the limit', async () => {
   const asked: unknown[] = [];
@@ -35,5 +37,40 @@ test('of many long values only so many are read as fit an answer', async () => {
   const { lines } = await answerKeyCommand({ run } as unknown as Client, { type: 'operations', operations });
   expect(reads).toBe(4);
   expect(lines[0]?.text.slice(0, 16)).toBe('get k: "\\xab\\xab');
-  expect(lines.at(-1)?.text).toBe('4 of 200 keys: the console cannot show more');
+  expect(lines.at(-1)?.text).toBe('2 of 200 keys: the console cannot show more');
+});
+
+test('a partial failure of separate requests lists the result of each key', async () => {
+  const run = async ({ key }) => {
+    if (key === 'b') throw new ClientError('no reply', { code: 'TIMEOUT', outcome: 'unknown' });
+    return { error: null, success: true, count: null, value: null, receipt: null };
+  };
+  const operations = ['a', 'b', 'c'].map((key) => ({ command: 'delete', key }));
+  const { ok, code, lines } = await answerKeyCommand({ run }, { type: 'operations', operations });
+  expect([ok, code]).toEqual([false, 'TIMEOUT']);
+  expect(lines.map(({ text }) => text)).toEqual([
+    'delete a: OK',
+    expect.stringMatching(/^delete b: TIMEOUT: .* \(outcome unknown\)$/),
+    'delete c: OK',
+  ]);
+});
+
+test('a typed command with several keys is one log entry, and replays through undo and a link', async () => {
+  const { host, run, state, view } = await openSandbox();
+  const lastIndex = async () => (await view()).nodes[0].status.raft.lastIndex;
+  await run(String.raw`timeout n1, settle, mset a 1 "\xff" "\x00\xfe", settle`);
+  const before = await lastIndex();
+  await run('del a b, settle');
+  expect(await lastIndex()).toBe(before + 1);
+  await run(String.raw`mget a "\xff", settle, exists a "\xff", settle`);
+  expect((await view()).step.finished.slice(-2).map(({ text }) => text)).toEqual([
+    String.raw`get a: (nil) get "\xff": "\x00\xfe"`,
+    '1',
+  ]);
+  const made = await state();
+  await run('undo 8, redo 8');
+  expect(await state()).toEqual(made);
+  const other = await openSandbox();
+  await other.host.call('sandbox:load', { link: (await host.call('link:create')).split('sandbox=')[1] });
+  expect((await other.state()).logs).toEqual(made.logs);
 });

@@ -1,0 +1,93 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { JsonText } from '../../../../engine/protocol/bytes/json-text.ts';
+import { findCommand } from '../../../../src/shared/console/commands.ts';
+import { storedLineOf } from '../../../../src/shared/console/exact-lines.ts';
+import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
+import { parseArguments } from '../../../../src/shared/console/key-grammar.ts';
+import { shownKey, shownValue } from '../../../../src/shared/console/quoting.ts';
+import { property } from '../../../support/property.ts';
+
+const typed = (line) => parseConsoleLine(line, 'typed');
+const hex = (data) => Buffer.from(data).toString('hex');
+const awkward = fc.constantFrom(
+  ...'\\"\'=;#-—“’ \n\r\b\f\0xubfn{[ä\u00a0\u200b\u200d\u2028\ufeff😀🏴\u3164\u{e0041}',
+);
+const data = fc.oneof(fc.string({ unit: awkward }), fc.string({ unit: 'binary' }), fc.uint8Array());
+
+test('any key and value survive printing and typing, also in their stored line', () => {
+  property(
+    fc.tuple(data, data),
+    ([key, value]) => {
+      for (const line of [
+        `set ${shownKey(key)} ${shownValue(value)}`,
+        `getset ${shownKey(key)} ${shownValue(value)}`,
+      ]) {
+        const { command } = typed(line);
+        const [operation] = command.operations;
+        expect([hex(operation.key), hex(operation.value)]).toEqual([hex(key), hex(value)]);
+        expect(parseConsoleLine(storedLineOf(line, command)).command).toEqual(command);
+      }
+    },
+    { runs: 1000 },
+  );
+});
+
+test('a JSON value survives printing and typing', () => {
+  property(
+    fc.dictionary(fc.string({ unit: awkward }), fc.jsonValue()),
+    (value) => {
+      const text = JSON.stringify(value);
+      const [operation] = typed(`set k ${shownValue(new JsonText(text))}`).command.operations;
+      expect(JSON.parse(operation.value)).toEqual(JSON.parse(text));
+    },
+    { runs: 300 },
+  );
+});
+
+test.each([
+  ['stored', String.raw`set k "\xff\u0041"`, String.raw`\xff\u0041`],
+  ['file', String.raw`set k "\xff\u0041"`, String.raw`\xff\u0041`],
+  ['stored', String.raw`exact set k "\xff\u0041"`, Uint8Array.of(255, 65)],
+  ['typed', String.raw`set k "\xc3\xa4"`, 'ä'],
+  ['typed', String.raw`set k "C:\users\bob\xyz"`, String.raw`C:\users\bob\xyz`],
+  ['typed', String.raw`set k '\xff'`, String.raw`\xff`],
+  ['typed', 'set k 👩‍💻', '👩‍💻'],
+  ['typed', 'set k "—dash"', '—dash'],
+])('the %s line %s has its value', (origin, line, value) => {
+  expect(parseConsoleLine(line, origin).command.operations[0].value).toEqual(value);
+});
+
+test.each([
+  ['del —prefix job', 'long dash (—)'],
+  ['set k v –ttl 5s', 'Type "--ttl"'],
+  ['del job\u200b', 'U+200B after "del job"'],
+  ['\ufeffget job', 'U+FEFF at its start'],
+  ['{"command":"delete","key":"a\u00ad"}', 'U+00AD'],
+  [String.raw`scan "\xff"`, 'only UTF-8'],
+])('the typed line %s is refused', (line, message) => {
+  expect(typed(line).message).toContain(message);
+});
+
+test('a long dash among the keys of a delete is refused on the command line, and kept in a stored line', () => {
+  expect(parseArguments(findCommand('delete'), ['—prefix', 'job'])).toContain('long dash');
+  expect(parseConsoleLine('txn then del —prefix job', 'file').message).toContain('long dash');
+  expect(parseConsoleLine('del —prefix job').command.operations).toHaveLength(2);
+});
+
+test('replies show invisible characters', () => {
+  expect([shownKey('job\u200b'), shownValue('a\u00a0b')]).toEqual(['"job\\u200b"', '"a\\u00a0b"']);
+});
+
+test.each(['MGET a b', 'at n2 del a b', 'exists a b'])(
+  '%s is atomic if it is typed or marked as exact',
+  (line) => {
+    const isAtomic = ({ command }) => (command.command ?? command).isAtomic;
+    const stored = storedLineOf(line, typed(line).command);
+    expect([typed(line), parseConsoleLine(stored), parseConsoleLine(line)].map(isAtomic)).toEqual([
+      true,
+      true,
+      undefined,
+    ]);
+  },
+);
