@@ -6,8 +6,11 @@ type WindowSizes = Size & { minWidth: number; minHeight: number };
 const DEFAULT_SIZE: Size = { width: 1440, height: 900 };
 const SIZE_MIN: Size = { width: 1100, height: 700 };
 
-/** Shows the window once. On Wayland, a hidden window may never be painted, so `ready-to-show` alone is not enough. */
-export function showWhenLoaded(window: BrowserWindow, { isMaximized = false } = {}): void {
+/**
+ * Shows the window once, and returns a function that cancels that. On Wayland, a hidden window may never be painted, so
+ * `ready-to-show` alone is not enough.
+ */
+export function showWhenLoaded(window: BrowserWindow, { isMaximized = false } = {}): () => void {
   let wasShown = false;
   const show = (): void => {
     if (wasShown || window.isDestroyed()) return;
@@ -19,6 +22,9 @@ export function showWhenLoaded(window: BrowserWindow, { isMaximized = false } = 
   window.once('ready-to-show', show);
   window.webContents.once('did-finish-load', show);
   window.webContents.once('did-fail-load', show);
+  return () => {
+    wasShown = true;
+  };
 }
 
 /** Returns sizes that fit the work area, which is about 1280 by 672 on a full HD display with 150% scaling. */

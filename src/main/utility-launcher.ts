@@ -7,6 +7,8 @@ import { finishTask } from '../cluster/local/node-task.ts';
 import { controlProcess } from '../cluster/local/process-control.ts';
 import { logProcess } from '../cluster/local/process-log.ts';
 
+const EXIT_EVENT_MS_MAX = 2000;
+
 export function createUtilityLauncher({ entryPath }: { entryPath: string }): NodeLauncher {
   return {
     runTask(args, signal) {
@@ -33,14 +35,22 @@ export function createUtilityLauncher({ entryPath }: { entryPath: string }): Nod
       const log = logProcess(logPath, { out: child.stdout, error: child.stderr }, listener.onLine);
       const control = controlProcess(launch);
       let ended = false;
+      let hasReported = false;
       child.on('spawn', () => control.spawned(child.pid ?? 0));
       child.on('message', (message: unknown) => {
+        hasReported = true;
         if (!ended && isNodeMessage(message)) control.received(message);
       });
-      child.on('exit', (code) => {
+      const exited = (end: Pick<ProcessEnd, 'code' | 'signal'>): void => {
+        if (ended) return;
         ended = true;
         log.close();
-        control.exited({ ...endOf(code), errorTail: log.tail() });
+        control.exited({ ...end, errorTail: log.tail() });
+      };
+      child.on('exit', (code) => exited(endOf(code)));
+      // Electron emits no `exit` for a process that dies just after its start, as by Ctrl-C. Its output still ends.
+      child.stderr?.once('end', () => {
+        if (!hasReported) setTimeout(() => exited({ code: null, signal: null }), EXIT_EVENT_MS_MAX);
       });
       return {
         ...control.methods,

@@ -124,7 +124,8 @@ export function createWindow(preloadPath: string, folder: string): BrowserWindow
     loadedAt = performance.now();
     window.webContents.reload();
   });
-  showWhenLoaded(window, { isMaximized: place?.isMaximized === true });
+  const cancelShowing = showWhenLoaded(window, { isMaximized: place?.isMaximized === true });
+  app.once('before-quit', cancelShowing);
   return window;
 }
 
