@@ -55,6 +55,8 @@ export interface LogStoreStatus extends LogHealth {
   /** Everything up to here is durable. */
   syncedIndex: number;
   segments: number;
+  /** The file name of the oldest segment. */
+  oldestSegment?: string;
   bytes: number;
   /** Counted since start. */
   syncsTotal: number;

@@ -114,6 +114,8 @@ export interface RaftStatus {
 
 export interface DiskStatus {
   segments: number;
+  /** The file name of the oldest segment. Earlier releases and other engines omit it. */
+  oldestSegment?: string | undefined;
   /** The size of the log segments, including the prepared one. It grows in steps, because space is preallocated. */
   bytes: number;
   syncedIndex: number;

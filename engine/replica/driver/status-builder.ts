@@ -62,6 +62,7 @@ export function buildStatus(sources: StatusSources): NodeStatus {
     members: sources.members,
     disk: {
       segments: store.segments,
+      oldestSegment: store.oldestSegment,
       bytes: store.bytes,
       syncedIndex: store.syncedIndex,
       syncsTotal: store.syncsTotal,

@@ -176,6 +176,7 @@ export class LogWriter implements LogStore {
       lastIndex: this.#lastIndexAppended,
       syncedIndex: this.#syncedIndex,
       segments: older.length + 1,
+      oldestSegment: (older[0] ?? active).name,
       bytes: older.reduce(
         (sum, segment) => sum + segment.sizeBytes,
         active.sizeBytes + this.#options.pool.preparedBytes,

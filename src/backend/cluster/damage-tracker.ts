@@ -10,11 +10,14 @@ export class DamageTracker {
   readonly #lastStatus = new Map<NodeId, NodeStatus>();
   readonly #damage = new Map<NodeId, NodeDamage | undefined>();
   /** The damage that was injected since the node last read its files. */
-  readonly #unread = new Map<NodeId, NodeDamage>();
+  readonly #unread = new Map<NodeId, readonly NodeDamage[]>();
   readonly #onChange: (nodeId: NodeId) => void;
+  readonly #isSandbox: () => boolean;
 
-  constructor(onChange: (nodeId: NodeId) => void) {
+  /** In a sandbox, damage lasts until a restart, because stored links depend on which nodes a repair restarts. */
+  constructor(onChange: (nodeId: NodeId) => void, isSandbox = () => false) {
     this.#onChange = onChange;
+    this.#isSandbox = isSandbox;
   }
 
   of(nodeId: NodeId): NodeDamage | undefined {
@@ -23,7 +26,7 @@ export class DamageTracker {
 
   corrupted(nodeId: NodeId, index: number, place?: DiskPlace): void {
     const damage: NodeDamage = { cause: 'corruption', isDetected: false, index, ...(place && { place }) };
-    this.#unread.set(nodeId, damage);
+    this.#unread.set(nodeId, [...(this.#unread.get(nodeId) ?? []), damage]);
     if (!this.of(nodeId)?.isDetected) this.#set(nodeId, damage);
   }
 
@@ -78,6 +81,7 @@ export class DamageTracker {
     nodeId,
     raft,
     alarms,
+    disk: { oldestSegment = '' },
     faults,
     injectedDamage,
     injectedPlaces,
@@ -87,11 +91,14 @@ export class DamageTracker {
       const known = this.of(nodeId);
       return { cause: 'unknown', ...(known?.cause !== 'diverged' && known), isDetected: true };
     }
-    if (this.#unread.has(nodeId) || injectedDamage === undefined) return this.#unread.get(nodeId);
+    const isCompacted = (place?: DiskPlace): boolean =>
+      !this.#isSandbox() && place?.file.startsWith('segment-') === true && place.file < oldestSegment;
+    const unread = this.#unread.get(nodeId)?.findLast(({ place }) => !isCompacted(place));
+    if (unread !== undefined || injectedDamage === undefined) return unread;
     // Unsynced data is part of the fault while the fault is active.
     const isLying = faults.disk.some(({ effect }) => effect.kind === 'lyingSync');
     const place = injectedPlaces?.[injectedDamage];
-    return injectedDamage === 'unsynced' && isLying
+    return (injectedDamage === 'unsynced' ? isLying : isCompacted(place) && !injectedPlaces?.unsynced)
       ? undefined
       : { cause: injectedDamage, isDetected: false, ...(place && { place }) };
   }

@@ -43,7 +43,10 @@ export interface SupervisorOptions
 
 export class Supervisor {
   readonly stepper: Stepper;
-  readonly #damage = new DamageTracker((nodeId) => this.#report(this.#cluster.node(nodeId).view));
+  readonly #damage = new DamageTracker(
+    (nodeId) => this.#report(this.#cluster.node(nodeId).view),
+    () => this.#options.setRules !== undefined,
+  );
   readonly #injection: DamageInjection;
   readonly #repair: DamageRepair;
   readonly #options: SupervisorOptions;

@@ -55,7 +55,9 @@ export function confirmationOf(command: ConsoleCommand, view: Pick<ClusterView, 
   return {
     title: 'Damage a majority of the nodes?',
     description: `This damages the data of ${listed(victims.map((id) => `n${id}`))}, and leaves no majority of intact nodes.`,
-    details: ['Acknowledged writes can be lost, and the cluster may not start again without Repair.'],
+    details: [
+      'Acknowledged writes can be lost, even those from before the fault, and the cluster may not start again without Repair.',
+    ],
     confirm: 'Damage the data',
   };
 }
@@ -77,7 +79,9 @@ function unsyncedWarning(command: ConsoleCommand, targets: readonly NodeView[]):
   return {
     title: 'Cut the power after fsync did not write?',
     description: `${listed(unsynced.map(({ process }) => `n${process.nodeId}`))} can lose acknowledged entries without noticing.`,
-    details: ['A write can be lost unless a majority of the nodes still has it.'],
+    details: [
+      'A write can be lost unless a majority of the nodes still has it. A snapshot during the fault also puts older writes at risk.',
+    ],
     confirm: 'Cut the power',
   };
 }

@@ -42,7 +42,8 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
   const outage = availability && availabilityFigure(availability, isSimulated, now);
   const figures = [outage, lossFigure(check, loss)].flatMap((figure) => figure ?? []);
   // The length of an open outage would be outdated before it has been read aloud.
-  const spoken = figures.filter((figure) => figure !== outage || availability?.kind !== 'unavailable');
+  const isOpen = phase === 'blocked' || availability?.kind === 'unavailable';
+  const spoken = figures.filter((figure) => figure !== outage || !isOpen);
   const sentence = loss === null ? sentenceOf(result, view) : lossHeadline(loss);
   const isMeasured =
     availability !== undefined && availability.kind !== 'unavailable' && check?.kind !== 'pending';

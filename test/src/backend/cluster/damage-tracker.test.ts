@@ -29,3 +29,16 @@ test('a learner is no voter', () => {
   voters.observe({ ...status, raft: { ...status.raft, configuration } });
   expect([2, 3].map((id) => voters.canDoWithout(id, ALL))).toEqual([false, true]);
 });
+
+test('damage ends when compaction has deleted every damaged segment', () => {
+  const voters = new DamageTracker(() => {});
+  const placeIn = (number) => ({ file: `segment-00000000000${number}.log`, offsetBytes: 0 });
+  const indexAfter = (number) => {
+    const status = sampleStatus(2);
+    voters.observe({ ...status, disk: { ...status.disk, oldestSegment: placeIn(number).file } });
+    return voters.of(2)?.index;
+  };
+  voters.corrupted(2, 90, placeIn(2));
+  voters.corrupted(2, 5, placeIn(1));
+  expect([1, 2, 3].map(indexAfter)).toEqual([5, 90, undefined]);
+});
