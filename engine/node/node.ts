@@ -81,6 +81,7 @@ function processPlatform(config: NodeConfig, log: Logger, tls: NodeTls | null): 
         alternateSecret: config.alternatePeerSecret,
         tls,
         onTlsFailure: (cause) => tlsFailures.add('peer', cause),
+        confirmsFailure: !config.preVote,
         random: Math.random,
         log,
       }),

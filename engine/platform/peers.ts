@@ -23,7 +23,7 @@ export interface PeerTransportListener {
   onConnected(peer: NodeId): void;
   /** A node of this cluster that is no known peer was refused. It may be a new member that this node has not heard of. */
   onUnknownNode?(node: NodeId): void;
-  /** `broken`: the other side or the network closed the connection and refuses a new one, as when that process dies. */
+  /** `broken`: the other side or the network closed an open connection, as when that process dies. */
   onDisconnected(peer: NodeId, reason: string, broken: boolean): void;
 }
 

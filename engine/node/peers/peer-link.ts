@@ -25,6 +25,7 @@ export interface PeerLinkContext {
   readonly random: () => number;
   readonly log: Logger;
   readonly queueBytesMax: number;
+  readonly confirmsFailure: boolean;
   readonly removalNotices: RemovalNotices | undefined;
   /** Messages were queued: call `flush` soon. */
   needsFlush(link: PeerLink): void;
@@ -353,15 +354,15 @@ export class PeerLink {
     this.#redialTimer = setTimeout(() => this.#dial(), waitMs).unref();
   }
 
-  /** A `broken` link can start an election, but a living peer also closes a link that it finds silent. So it is dialed first. [E9] */
+  /** A living peer also closes a link that it finds silent. Without pre-vote, only a dial keeps that from unseating it. [E9] */
   #takeDown(reason: string, broken: boolean): void {
     this.#up = false;
     this.#dropConnections();
     this.#unreportedClose = reason;
-    if (broken) this.#dial();
+    if (broken && this.#context.confirmsFailure) this.#dial();
     else {
       this.#scheduleDial();
-      this.#reportClose(false);
+      this.#reportClose(broken);
     }
   }
 

@@ -44,6 +44,8 @@ export interface PeerTransportOptions {
   isFormerMember?: ((id: NodeId) => boolean) | undefined;
   /** Receives the rejections of peers that list this node as a former member. */
   removalNotices?: RemovalNotices | undefined;
+  /** Reports a closed link as broken only if the peer also refuses a new connection, which delays the report. */
+  confirmsFailure?: boolean | undefined;
   /** Like Math.random: for the time until the next attempt to connect, and for link faults. */
   random: () => number;
   /** Per peer. Beyond it, messages with entries or snapshots are dropped. */
@@ -68,6 +70,7 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
   readonly random: () => number;
   readonly log: Logger;
   readonly queueBytesMax: number;
+  readonly confirmsFailure: boolean;
   readonly removalNotices: RemovalNotices | undefined;
   readonly onTlsFailure: (cause: TlsCause) => void;
   readonly #isFormerMember: PeerTransportOptions['isFormerMember'];
@@ -99,6 +102,7 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
     this.random = options.random;
     this.log = options.log ?? SILENT_LOG;
     this.queueBytesMax = options.queueBytesMax ?? QUEUE_BYTES_MAX;
+    this.confirmsFailure = options.confirmsFailure ?? false;
     this.#refusalLog = new RefusalLog(this.log);
     this.#tlsAcceptor = tls?.acceptor({
       clientAuth: 'require',

@@ -211,7 +211,7 @@ describe('connections', () => {
     expect(await answerTo(await dial(one), handshake(2, 1))).toBeNull();
     clock.mockRestore();
     await waitUntil('connected again', () => one.listener.connected.length === 2);
-    expect(one.listener.disconnections).toMatchObject([{ peer: 2, broken: false }]);
+    expect(one.listener.disconnections).toMatchObject([{ peer: 2, broken: true }]);
     accepted.close();
   });
 
@@ -222,7 +222,7 @@ describe('connections', () => {
     expect(await answerTo(own, handshake(2, 1))).toBeNull();
     own.destroy();
     await waitUntil('the disconnection', () => one.listener.disconnections.length > 0);
-    expect(one.listener.disconnections[0]).toMatchObject({ peer: 2, broken: false });
+    expect(one.listener.disconnections[0]).toMatchObject({ peer: 2, broken: true });
     await waitUntil('connected again', () => one.listener.connected.length === 2);
     accepted.close();
   });

@@ -9,7 +9,7 @@ afterAll(closeAllPeers);
 
 /** Connects two peers, node 2 through a proxy. `forget` makes it drop the bytes of its open connections, as a NAT does. */
 async function pairWithProxy() {
-  const [one, two] = [await openPeer(1), await openPeer(2)];
+  const [one, two] = await Promise.all([1, 2].map((id) => openPeer(id, { confirmsFailure: true })));
   let generation = 0;
   const proxy = createServer((near) => {
     const [far, openedIn] = [connect(one.address.port, '127.0.0.1'), generation];
@@ -57,3 +57,11 @@ test.concurrent.for([{ kind: 'cut' }, { kind: 'delay', delayMs: 60_000, jitterMs
     expect([one.listener.disconnections, two.listener.disconnections]).toEqual([[], []]);
   },
 );
+
+test.concurrent('a peer that refuses the confirming connection is reported as broken', async ({ expect }) => {
+  const [one, two] = await openPeers(2, { confirmsFailure: true });
+  await waitUntil('both connected', () => isConnected(one, 2) && isConnected(two, 1));
+  await two.transport.close();
+  await waitUntil('the disconnection', () => one.listener.disconnections.length > 0);
+  expect(one.listener.disconnections).toMatchObject([{ peer: 2, broken: true }]);
+});
