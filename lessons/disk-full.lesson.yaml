@@ -1,5 +1,6 @@
 title: The disk is full
 about: The leader runs out of disk space, and no acknowledged write is lost.
+earlier-checksums: ["7f9d5242"]
 steps:
   - show: stage
     say: The disk of the leader, $leader, is about to fill up, so every write to its log will fail with ENOSPC. As an extension to Raft, a Quorumlab leader that cannot write gives up its leadership.

@@ -1,5 +1,6 @@
 title: The leader's disk hangs
 about: The leader still sends heartbeats but cannot persist any entry.
+earlier-checksums: ["16907e56"]
 steps:
   - show: stage
     say: As extensions to Raft, each Quorumlab node monitors its own disk, and a leader can transfer its leadership. The leader's fsync calls are about to hang, while its process and network stay healthy.

@@ -1,6 +1,7 @@
 title: Repair of a divergent log
 about: The consistency check finds a conflicting entry, and the leader replaces it (§5.3).
 sandbox: paper
+earlier-checksums: ["1a89146c"]
 steps:
   - show: log
     say: n1 is elected and replicates one entry. It appends a second entry, but those messages are lost.

@@ -1,6 +1,7 @@
 title: The election restriction
 about: A candidate that lacks a committed entry cannot win (§5.4.1).
 sandbox: paper
+earlier-checksums: ["43cada5c"]
 steps:
   - show: log
     say: n1 is elected and commits a write with n2. The message to n3 is lost.

@@ -2,6 +2,7 @@ title: A failed snapshot
 about: An I/O error during a snapshot leaves the previous snapshot and the log intact.
 nodes: 1
 isolated: true
+earlier-checksums: ["58cb9915"]
 steps:
   - show: disk
     say: >-

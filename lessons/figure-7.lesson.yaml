@@ -2,6 +2,7 @@ title: Figure 7
 about: Crashes leave seven different logs, and one leader repairs them all (§5.3).
 sandbox: paper
 nodes: 7
+earlier-checksums: ["c20389ee"]
 steps:
   - show: log
     expect: [no leader, n1 n2 n3 n4 n5 n6 n7 have an empty log]

@@ -2,6 +2,7 @@ title: Figure 8, the other ending
 about: An entry of the leader's own term commits the entries before it (§5.4.2).
 sandbox: paper
 nodes: 5
+earlier-checksums: ["197d1075"]
 steps:
   - show: log
     say: The moves of the lesson "Figure 8" run up to panel (b).

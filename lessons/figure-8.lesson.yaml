@@ -2,6 +2,7 @@ title: Figure 8
 about: An entry of an earlier term is on a majority and is still overwritten (§5.4.2).
 sandbox: paper
 nodes: 5
+earlier-checksums: ["a5ead8d6"]
 steps:
   - show: log
     say: All nodes store an entry of term 1, and n1 is elected in term 2.

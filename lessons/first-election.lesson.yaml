@@ -1,6 +1,7 @@
 title: A first election
 about: A follower times out, collects votes and becomes the leader (§5.1, §5.2).
 sandbox: paper
+earlier-checksums: ["069ea5c5"]
 steps:
   - show: stage
     expect: [n1 follows, n2 follows, n3 follows, n1 n2 n3 have term 0]

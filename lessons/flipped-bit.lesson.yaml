@@ -1,5 +1,6 @@
 title: A flipped bit
 about: A disk silently corrupts one record of a follower's log.
+earlier-checksums: ["a6a42db6"]
 steps:
   - show: stage
     say: One follower is about to be killed. While it is down, one bit of a log record on its disk will be flipped.

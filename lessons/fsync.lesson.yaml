@@ -1,6 +1,7 @@
 title: fsync and a power cut
 about: A node must store an entry durably before it acknowledges the entry (Figure 2).
 sandbox: paper
+earlier-checksums: ["83a0a790"]
 steps:
   - show: log
     say: n1 is elected and commits a write on all three nodes.

@@ -1,6 +1,7 @@
 title: Group commit
 about: Concurrent writes share one fsync, so a slow disk limits latency more than throughput.
 isolated: true
+earlier-checksums: ["5a5aa852"]
 steps:
   - show: disk
     say: >-

@@ -1,6 +1,7 @@
 title: Changing members with joint consensus
 about: A new node replaces the leader, and at no point can two majorities decide independently (§6, Figures 10 and 11).
 sandbox: paper
+earlier-checksums: ["0389aa06"]
 steps:
   - show: stage
     do: [timeout n1, settle, set x 1, settle]

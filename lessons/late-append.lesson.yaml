@@ -1,6 +1,7 @@
 title: A late AppendEntries
 about: A delayed request must not shorten a follower's log (Figure 2, AppendEntries receiver step 3).
 sandbox: paper
+earlier-checksums: ["9ac12f1e"]
 steps:
   - show: log
     say: n1 is elected and receives two writes.

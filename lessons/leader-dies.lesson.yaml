@@ -1,5 +1,6 @@
 title: The leader dies
 about: The leader of three nodes is killed while a client is writing.
+earlier-checksums: ["0b126903"]
 steps:
   - show: stage
     say: $leader is the leader in term $term. A client writes to the cluster continuously.

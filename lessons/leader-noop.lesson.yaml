@@ -1,6 +1,7 @@
 title: A new leader's no-op
 about: A new leader must commit an entry of its own term before it can answer reads (§8).
 sandbox: paper
+earlier-checksums: ["a072d627"]
 steps:
   - show: log
     say: n1 is elected and commits a write. It crashes before its next heartbeat.

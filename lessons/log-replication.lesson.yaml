@@ -1,6 +1,7 @@
 title: Log replication and commit
 about: One write is appended, replicated, committed and applied (§5.3).
 sandbox: paper
+earlier-checksums: ["3d66473a"]
 steps:
   - show: log
     say: n1 is elected.

@@ -1,6 +1,7 @@
 title: A lost update
 about: Two clients read and write one balance. Transactions keep both deposits.
 isolated: true
+earlier-checksums: ["384037b4"]
 steps:
   - show: disk
     say: >-

@@ -2,6 +2,7 @@ title: When fsync lies
 about: If every disk reports an fsync that it did not perform, a power cut loses acknowledged writes.
 isolated: true
 loses: true
+earlier-checksums: ["da7a0e4f"]
 steps:
   - show: disk
     say: A client is about to set balance to 100, on disks that work correctly.

@@ -1,5 +1,6 @@
 title: A partitioned follower rejoins
 about: Pre-vote keeps a returning node from disrupting the leader.
+earlier-checksums: ["63bdef47"]
 steps:
   - show: stage
     say: >-

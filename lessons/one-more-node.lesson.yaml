@@ -1,5 +1,6 @@
 title: Adding a node
 about: The old and new majorities must overlap during a membership change.
+earlier-checksums: ["a32a9300"]
 steps:
   - show: members
     ask: Suppose that a cluster switched directly from three nodes to five, and each node learned of it at a different time. What could go wrong?

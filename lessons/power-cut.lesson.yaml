@@ -1,5 +1,6 @@
 title: All nodes lose power
 about: Every node stops at the same moment, while writes are in flight.
+earlier-checksums: ["28ec117d"]
 steps:
   - show: stage
     say: A load of 500 operations per second is about to start.

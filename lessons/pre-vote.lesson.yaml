@@ -1,6 +1,7 @@
 title: Pre-vote
 about: An isolated follower deposes a healthy leader, unless it asks first (dissertation §9.6).
 sandbox: paper
+earlier-checksums: ["b4b538ee"]
 steps:
   - show: stage
     say: n1 is elected. Then n3 is partitioned from the other nodes, and its election timer expires twice.

@@ -1,6 +1,7 @@
 title: A retried write
 about: A client that gets no reply must retry, and the write must still be applied only once (§8).
 sandbox: paper
+earlier-checksums: ["9a0a568e"]
 steps:
   - show: stage
     do: [timeout n1, settle]

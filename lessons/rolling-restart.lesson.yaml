@@ -1,5 +1,6 @@
 title: A rolling restart
 about: Each node is restarted in turn while a client keeps writing.
+earlier-checksums: ["8a52e391"]
 steps:
   - show: stage
     say: The nodes are about to be restarted one at a time, as during an upgrade.

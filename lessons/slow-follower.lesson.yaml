@@ -1,5 +1,6 @@
 title: A slow follower
 about: One of three nodes has a high network latency to the leader.
+earlier-checksums: ["a0682d31"]
 steps:
   - show: stage
     ask: Every message between the leader and one follower is about to be delayed by 200 ms. The pre-vote extension keeps that follower from starting an election. How much will write latency increase?

@@ -1,6 +1,7 @@
 title: A follower that needs a snapshot
 about: A snapshot replaces committed entries, and the leader sends it to a follower that lacks them (§7, Figures 12 and 13).
 sandbox: paper
+earlier-checksums: ["ad0fdbad"]
 steps:
   - show: stage
     do: [timeout n1, settle, set x 3, settle, kill n3]

@@ -1,6 +1,7 @@
 title: A stale read
 about: A deposed leader must not answer a read from its own state (§8).
 sandbox: paper
+earlier-checksums: ["cf8a74ca"]
 steps:
   - show: stage
     say: n1 is elected and sets x to "old".

@@ -1,6 +1,7 @@
 title: A torn bulk write
 about: A transfer is one log record with one checksum, so both accounts change or neither does.
 sandbox: paper
+earlier-checksums: ["e9cfe49b"]
 steps:
   - show: disk
     do: [timeout n1, settle, bulk-set alice=100 bob=100, settle]

@@ -2,6 +2,7 @@ title: A split vote
 about: Two candidates tie, and one vote per term keeps both from winning (§5.2).
 sandbox: paper
 nodes: 4
+earlier-checksums: ["b67d561a"]
 steps:
   - show: stage
     expect: no leader

@@ -1,5 +1,6 @@
 title: A partitioned leader
 about: Clients write on both sides of a partition, and there is no split brain.
+earlier-checksums: ["663ea412"]
 steps:
   - show: stage
     say: A client is about to set a key to green. Then the leader, $leader, will be partitioned from both followers. One client will be able to reach only $leader.

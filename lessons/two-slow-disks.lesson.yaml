@@ -1,5 +1,6 @@
 title: Two of three disks are slow
 about: Slow disks on a majority raise write latency but lose no data.
+earlier-checksums: ["38c60423"]
 steps:
   - show: metrics
     say: Every fsync on n1 and n2 is about to take 100 ms longer. Under a light load, one slow disk would have no effect, because the other two nodes are a majority.

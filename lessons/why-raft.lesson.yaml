@@ -1,6 +1,7 @@
 title: Why Raft?
 about: Start here. In three minutes, see how three servers keep your data when one of them fails.
 sandbox: paper
+earlier-checksums: ["271ad30f"]
 steps:
   - show: stage
     do: [timeout n1, settle]

@@ -1,6 +1,7 @@
 title: The write-ahead log
 about: A write is on disk before its reply, so replaying the log restores it after a crash.
 isolated: true
+earlier-checksums: ["63334b80"]
 steps:
   - show: disk
     say: >-

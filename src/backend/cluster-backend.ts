@@ -45,7 +45,11 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
   const { cluster, platform, openTemporary } = environment;
   const { folder } = cluster;
   const info = appInfo(options, environment);
-  const parts = createParts(options, cluster, platform, info);
+  const checkGoals: PanelHost['checkGoals'] = async (lesson, goals) => {
+    const host = await openTemporary(lesson.nodes, lesson.sandbox || undefined);
+    return host.started.then(() => host.checkGoals(lesson, goals)).finally(() => host.close());
+  };
+  const parts = createParts({ ...options, checkGoals }, cluster, platform, info);
   parts.faults.restore(platform.lossMarker.read());
   platform.lossMarker.write(null);
   const started = parts.supervisor.startAll();

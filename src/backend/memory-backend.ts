@@ -5,7 +5,6 @@ import { openMemoryCluster } from '../cluster/local/memory-cluster.ts';
 import { SANDBOX_NODES } from '../shared/console/step-commands.ts';
 import { createClusterBackend, type PanelHost } from './cluster-backend.ts';
 import type { LessonSource } from './lessons/lesson-catalog.ts';
-import { WorkRecords } from './lessons/work-record.ts';
 import type { PanelHostOptions } from './local/options.ts';
 import { memoryPlatform } from './local/platform.ts';
 
@@ -25,12 +24,11 @@ export async function createMemoryBackend(options: MemoryBackendOptions): Promis
     throw new Error(`A sandbox has ${min} to ${max} nodes.`);
   const cluster = openMemoryCluster({ nodes, isSandbox: sandbox !== undefined, seed });
   if (sandbox) cluster.setRules?.(initialRules(sandbox));
-  const shared = { ...options, workRecords: options.workRecords ?? new WorkRecords() };
-  return createClusterBackend(shared, {
+  return createClusterBackend(options, {
     cluster,
     platform: memoryPlatform(cluster.connect, lessons),
     system,
     openTemporary: (count, kind) =>
-      createMemoryBackend({ ...shared, nodes: count, sandbox: kind, isStandIn: true }),
+      createMemoryBackend({ ...options, nodes: count, sandbox: kind, isStandIn: true }),
   });
 }

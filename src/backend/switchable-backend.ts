@@ -5,6 +5,7 @@ import { parseCallArgument } from '../shared/contract-schemas.ts';
 import { answerCall, MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
 import { LessonRouter } from './lessons/lesson-router.ts';
 import { SandboxRouter } from './steps/sandbox-router.ts';
+import { TemporaryLoader } from './temporary-loader.ts';
 import { SearchRouter, type StartSearch } from './what-if/search-router.ts';
 
 type Batches = (batch: ClusterBatch) => void;
@@ -44,11 +45,12 @@ export function createSwitchableHost({ own, attach, startSearch }: SwitchableHos
     await next.close();
     throw new Error('The attempt to attach was canceled.');
   };
-  const lessons = new LessonRouter({ own, current: () => current, show });
-  const sandboxes = new SandboxRouter({ own, current: () => current, show });
+  const hosts = { own, current: () => current, show, loader: new TemporaryLoader() };
+  const lessons = new LessonRouter(hosts);
+  const sandboxes = new SandboxRouter(hosts);
   const call = async (channel: CallChannel, argument: unknown): Promise<unknown> => {
     if (channel in searches.handlers) return answerCall(searches.handlers, channel, argument);
-    const switching = sandboxes.handle(channel, argument);
+    const switching = hosts.loader.handle(channel, argument) ?? sandboxes.handle(channel, argument);
     if (switching !== null) return switching;
     if (channel === 'cluster:attach') await attachTo(parseCallArgument(channel, argument));
     else if (channel === 'cluster:detach') {

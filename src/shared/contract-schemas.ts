@@ -7,7 +7,7 @@ import { EDITABLE_RULES, EXTENSIONS, SAFETY_RULES } from '../../engine/protocol/
 import { commandSchema, nodeId } from './console/command-schema.ts';
 import type { CallArgument, CallChannel } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
-import { LINK_CHARACTERS_MAX } from './link-format.ts';
+import { KEPT_WORK_MAX, LINK_CHARACTERS_MAX } from './link-format.ts';
 import { SEARCH_SEED_MAX } from './what-if/report.ts';
 
 /** Milliseconds since 1970. */
@@ -30,6 +30,7 @@ const secret = z.string().max(10_000).optional();
 const pace = z.int().min(1).max(PACE_MAX);
 const lessonOptions = {
   work: z.string().optional(),
+  kept: z.array(z.string()).max(KEPT_WORK_MAX).optional(),
   pace: pace.optional(),
   step: z.int().min(1).optional(),
   replace: z.boolean().optional(),
@@ -124,6 +125,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'lesson:solve': nothing,
   'lesson:resolve': z.strictObject({ choice: z.enum(['retry', 'skip']) }),
   'lesson:draft': nothing,
+  'lesson:work': nothing,
   'lesson:stop': nothing,
   'window:visible': z.strictObject({ windowId: z.string().max(100), isVisible: z.boolean() }),
   'tape:outline': nothing,

@@ -9,7 +9,7 @@ import type { RecoveryReport } from '../../engine/protocol/control/recovery-repo
 import type { ReplayProgress } from '../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import type { ClusterBatch, ClusterView } from '../analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../analysis/model/console-line.ts';
+import type { ConsoleLine, ConsoleReceipt } from '../analysis/model/console-line.ts';
 import type { TapeChunk } from '../analysis/playback/trim-recording.ts';
 import type { Outline } from '../analysis/timeline/outline.ts';
 import type { ConsoleCommand } from './console/command.ts';
@@ -29,16 +29,8 @@ export interface ConsoleReply {
   watchId?: number;
   /** Set in step mode for a read or write that has reached its node and cannot finish yet. */
   isPending?: true;
-  /** Which node has answered a command on keys, and how. Null for other commands. */
-  receipt: {
-    node: NodeId;
-    index: number | null;
-    term: number | null;
-    attempts: number;
-    elapsedMs: number;
-    /** Set for a write outside step mode. `elapsedMs` starts at `sentAt`, a Unix time in milliseconds. */
-    write?: { clusterId: string; sentAt: number };
-  } | null;
+  /** Null unless the command is on keys. */
+  receipt: ConsoleReceipt | null;
 }
 
 export interface WorkloadRequest {
@@ -116,6 +108,10 @@ export interface LessonBrief {
   group: 'learn' | 'operate';
   /** The heading under which the course lists the lesson. The lessons of a section are consecutive. */
   section: string;
+  /** Whether the lesson is on the short path through the course. */
+  isOnPath: boolean;
+  /** For a challenge, the lesson that teaches its rule. */
+  follows?: string | undefined;
   sandbox: boolean;
   /** If the cluster has another number of nodes, the lesson runs on a temporary cluster. */
   nodes: number;
@@ -247,9 +243,13 @@ export interface Calls {
       replace?: boolean | undefined;
       /** The `work` of a link, which is restored. */
       work?: string | undefined;
+      /** The results of `lesson:work` that the window has kept, newest first. The lesson continues its own. */
+      kept?: readonly string[] | undefined;
     },
     undefined,
   ];
+  /** The reader's work on the open lesson, or null if there is none. It replaces kept work with the same `key`. */
+  'lesson:work': [undefined, { key: string; work: string } | null];
   /** Undoes the reader's own moves and continues. `choice` answers a question, counted from 1. */
   'lesson:next': [{ choice?: number | undefined }, undefined];
   /** Returns a sandbox lesson and its sandbox to the previous stop. See `canGoBack` in LessonStop. */

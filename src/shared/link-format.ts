@@ -5,6 +5,7 @@ import { crc32 } from '../../engine/protocol/bytes/crc32.ts';
 import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import { MOVES_MAX, SANDBOX_NODES } from './console/step-commands.ts';
 import type { SavedMove } from './lessons/draft-sandbox-lesson.ts';
+import { DAMAGED, repairFragment } from './link-repair.ts';
 
 // Node.js and browsers both have these globals, but this directory is compiled without the types of either.
 declare const btoa: (binary: string) => string;
@@ -15,9 +16,10 @@ declare const URLSearchParams: new (
 
 /** The moves are not compressed, so this also bounds their decoded size. */
 export const LINK_CHARACTERS_MAX = 64_000;
+/** A window keeps this many records of work. */
+export const KEPT_WORK_MAX = 200;
 /** Precedes a move that failed after it had changed the state. */
 const FAILED = '!';
-const DAMAGED = 'The link is truncated or damaged. Ask its sender for the complete link.';
 
 export interface SandboxLink {
   /** Stored as the version: 2 for `paper`, and otherwise 1. */
@@ -54,14 +56,16 @@ const lessonWork = z.object({
   goals: z.record(stepKey, goalWork),
   /** The moves in effect at the link's stop. */
   current: z.union([z.literal('solution'), savedMoves]),
+  /** That stop, in work that a window keeps. A link has `step` instead. */
+  stop: z.int().min(1).optional(),
 });
 
 export type GoalWork = z.infer<typeof goalWork>;
 export type LessonWork = z.infer<typeof lessonWork>;
 
-/** Returns null if the fragment names nothing to open. Throws if its step is not a number. */
+/** Returns null if the fragment names nothing to open. Throws if its step is not a number, or if its work is damaged. */
 export function parseFragment(fragment: string): LinkTarget | null {
-  const parameters = new URLSearchParams(fragment.replace(/^#/, ''));
+  const parameters = new URLSearchParams(repairFragment(fragment.replace(/^#/, '')));
   const [link, name, step] = [parameters.get('sandbox'), parameters.get('lesson'), parameters.get('step')];
   const work = parameters.get('work') ?? undefined;
   if (link !== null) return { kind: 'sandbox', link, work };

@@ -1,7 +1,19 @@
 // The lines that the console prints.
+import type { NodeId } from '../../../engine/raft/types.ts';
 
 /** `tone` decides how the line is drawn. */
 export interface ConsoleLine {
   tone: 'value' | 'ok' | 'error' | 'note' | 'table';
   text: string;
+}
+
+/** Which node has answered a command on keys, and how. */
+export interface ConsoleReceipt {
+  node: NodeId;
+  index: number | null;
+  term: number | null;
+  attempts: number;
+  elapsedMs: number;
+  /** Set for a write outside step mode. `elapsedMs` starts at `sentAt`, a Unix time in milliseconds. */
+  write?: { clusterId: string; sentAt: number };
 }

@@ -1,6 +1,11 @@
 // The state of a lesson, as part of the ClusterView. Plain data.
 import type { HeldMessage, SandboxRule, StepOutcome } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ConsoleReceipt } from './console-line.ts';
+
+/** The values of a step's `introduce`. */
+export const LESSON_PARTS = ['nodes', 'roles', 'logs', 'terms', 'details'] as const;
+export type LessonPart = (typeof LESSON_PARTS)[number];
 
 /** A lesson as its reader sees it: everything so far, and what it waits for. */
 export interface LessonView {
@@ -18,6 +23,8 @@ export interface LessonView {
   /** Newest last. */
   lines: readonly LessonLine[];
   waitsFor: 'next' | 'answer' | null;
+  /** Whether the reader has seen a question and not answered it. Aids that would answer it are disabled. */
+  hasOpenQuestion?: boolean;
   /** The view that the latest step with a `show` key asked for: a tab, `stage`, or a node such as `n2`. */
   show?: { at: number; view: string } | undefined;
   /** Set while the reader can choose between Retry and Skip. */
@@ -67,7 +74,7 @@ export type LessonLine = { at: number } & (
         afterLine?: number;
       } | null;
     }
-  | { kind: 'did'; line: string; ok: boolean; reply: string }
+  | { kind: 'did'; line: string; ok: boolean; reply: string; receipt?: ConsoleReceipt }
   | {
       kind: 'expected';
       text: string;
@@ -90,6 +97,8 @@ export interface LessonStop {
   details: readonly Extract<LessonLine, { kind: 'did' | 'expected' }>[];
   /** The commands that run between this stop and the next, as written in the file. */
   upcoming: readonly string[];
+  /** The parts of the window that the lesson has not introduced yet. Absent if it introduces none. */
+  hidden?: readonly LessonPart[];
   /** Whether `lesson:back` is possible. It never is on real nodes. */
   canGoBack: boolean;
   /** The number of moves by which the reader has left the script. It is 0 during an unsolved challenge. */
@@ -132,6 +141,8 @@ export interface ChallengePrompt {
   moves: readonly string[];
   /** The expectations in the present state. */
   checks: readonly { text: string; held: boolean; instead: string | null }[];
+  /** Why the moves do not count, although they reach the goal. */
+  objection?: string | null;
   /** While it is null, `waitsFor` is null too, and `lesson:next` has no effect. */
   solvedBy: 'reader' | 'solution' | null;
 }

@@ -2,12 +2,15 @@
 
 import type { SandboxRule } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import type { ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
+import type { ChallengePrompt, ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
+import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { finishedBetween, type Reply } from '../../shared/lessons/replies.ts';
 import type { LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
 import type { Instruction } from '../../shared/lessons/script.ts';
+import type { PanelHostOptions } from '../local/options.ts';
 import type { MadeMove, MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
 import { compareMove, replyOf } from './compare-runs.ts';
+import { UNTOUCHED_GOAL } from './work-record.ts';
 
 export type ChallengeInstruction = Extract<Instruction, { type: 'challenge' }>;
 
@@ -24,6 +27,58 @@ export function attemptReply({ moves }: Pick<Attempt, 'moves'>): Reply | null {
   const last = moves.at(-1);
   const finished = moves.flatMap(({ before, after }) => finishedBetween(before, after));
   return last === undefined ? null : { ...replyOf(last), finished };
+}
+
+export async function challengePrompt(
+  attempt: Attempt,
+  run: LessonRun,
+  hintsShown: number,
+): Promise<ChallengePrompt> {
+  const { challenge, expect, expression } = attempt.instruction;
+  // The last command of a solution may have been refused, and is then not a move.
+  const reply = attempt.solvedBy === 'solution' ? run.memory.reply : attemptReply(attempt);
+  const outcomes = await run.evaluate(expect, reply);
+  const hints = challenge.hints.slice(0, hintsShown).map((hint) => run.fill(hint));
+  return {
+    kind: 'challenge',
+    goal: run.fill(challenge.goal),
+    rule: challenge.rule,
+    ...(expression !== undefined && { expression }),
+    hints,
+    hintsLeft: challenge.hints.length - hints.length,
+    moves: attempt.moves.map(({ line }) => line),
+    checks: outcomes.map(({ text, held, instead }) => ({ text, held, instead })),
+    solvedBy: attempt.solvedBy,
+  };
+}
+
+/** Returns why the checker of a handed-in link would reject moves that reach the goal, or null if it would not. */
+export async function objectionTo(
+  { instruction: { step, challenge }, moves }: Attempt,
+  lesson: Lesson,
+  check: PanelHostOptions['checkGoals'],
+): Promise<string | null> {
+  if (challenge.rule === null || check === undefined) return null;
+  const results = await check(lesson, { [step]: { ...UNTOUCHED_GOAL, moves: [...moves] } });
+  return results.find((each) => each.step === step && each.result === 'notReached')?.reason ?? null;
+}
+
+/** Repeats the moves with the rule on, and returns whether they still reach the goal. It skips a move that fails. */
+export async function reachesGoalWithRule(
+  { start, moves: made }: Pick<Attempt, 'start' | 'moves'>,
+  { challenge: { rule }, expect }: ChallengeInstruction,
+  run: LessonRun,
+  moves: SandboxMoves,
+): Promise<boolean> {
+  if (rule === null) return false;
+  await moves.restore(start);
+  await moves.make({ type: 'rule', rule, isOn: true }, '');
+  for (const { command, line } of made) {
+    await moves.make(command, line).catch(() => null);
+    run.observe();
+  }
+  const outcomes = await run.evaluate(expect, attemptReply({ moves: moves.madeSince(start.position + 1) }));
+  return outcomes.every(({ held }) => held);
 }
 
 /** Returns a warning if the goal holds already. Call it at the start of a challenge. */

@@ -5,7 +5,12 @@ import { scriptOf } from '../../shared/lessons/script.ts';
 import type { GoalWork, LessonWork } from '../../shared/link-format.ts';
 import { replayMoves } from '../steps/replay-link.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
-import { attemptReply, trivialGoalWarning } from './challenge-attempt.ts';
+import {
+  attemptReply,
+  type ChallengeInstruction,
+  reachesGoalWithRule,
+  trivialGoalWarning,
+} from './challenge-attempt.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 import { UNTOUCHED_GOAL } from './work-record.ts';
 
@@ -17,6 +22,9 @@ export interface GoalResult extends Pick<GoalWork, 'hints' | 'solution'> {
   result: 'reached' | 'assisted' | 'notReached' | 'notAttempted' | 'invalid' | 'notChecked';
   reason: string | null;
 }
+
+const RULE_UNUSED =
+  "The same moves reach the goal with Raft's own rule too, so they do not show what that rule prevents.";
 
 type Verdict = Pick<GoalResult, 'result' | 'reason'>;
 
@@ -36,7 +44,7 @@ export async function checkGoals(
       results.push({
         step,
         goal: run.fill(instruction.challenge.goal),
-        ...(failure ?? (await checkGoal(work, instruction.expect, run, moves))),
+        ...(failure ?? (await checkGoal(work, instruction, run, moves))),
         moves: work.moves.map(({ line }) => line),
         hints: work.hints,
         solution: work.solution,
@@ -51,19 +59,25 @@ export async function checkGoals(
 /** Returns the sandbox and the run to the start of the challenge afterwards. */
 async function checkGoal(
   work: GoalWork,
-  expect: readonly string[],
+  instruction: ChallengeInstruction,
   run: LessonRun,
   moves: SandboxMoves,
 ): Promise<Verdict> {
   if (work.moves.length === 0) return { result: 'notAttempted', reason: null };
+  const { expect } = instruction;
   const warning = await trivialGoalWarning(run, expect);
   const [start, memory] = [moves.mark(), run.memory];
   moves.limit({ floor: start.position, areRulesLocked: true });
   try {
     await replayMoves(work.moves, moves, () => run.observe());
-    const outcomes = await run.evaluate(expect, attemptReply({ moves: moves.madeSince(start.position) }));
+    const attempt = { start, moves: moves.madeSince(start.position) };
+    const outcomes = await run.evaluate(expect, attemptReply(attempt));
     const unmet = outcomes.filter(({ held }) => !held).map(({ text, instead }) => `${text}: ${instead}`);
     if (unmet.length > 0) return { result: 'notReached', reason: unmet.join('; ') };
+    moves.limit(null);
+    run.memory = memory;
+    if (await reachesGoalWithRule(attempt, instruction, run, moves))
+      return { result: 'notReached', reason: RULE_UNUSED };
     return {
       result: ['shown', 'skipped'].includes(work.solution) ? 'assisted' : 'reached',
       reason: warning && `Warning: ${warning}.`,

@@ -1,5 +1,5 @@
 // The order and the groups of the built-in lessons.
-import { SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
+import { SAFETY_RULES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
 import type { LessonBrief } from '../../shared/contract.ts';
 
 /** Provides the texts of the built-in lessons. */
@@ -32,6 +32,27 @@ const OTHER_SECTION = 'Failures on real nodes';
 const COURSE = Object.values(SECTIONS).flat();
 /** The lessons that are listed first, in this order. The others follow by name. */
 const FIRST = [...COURSE, 'leader-dies', 'minority-cut-off', 'two-sides', 'slow-follower'];
+
+/** The short path through the course, with the safety rule whose challenge follows a lesson. */
+const PATH: Readonly<Record<string, SafetyRule | null>> = {
+  'why-raft': null,
+  'first-election': 'one-vote',
+  'log-replication': null,
+  'divergent-log': 'consistency-check',
+  'election-restriction': 'election-restriction',
+  'figure-8': 'current-term-commit',
+  fsync: 'fsync-before-reply',
+  'stale-read': 'read-confirmation',
+  snapshot: null,
+  'pre-vote': null,
+  'write-ahead-log': null,
+  'leader-dies': null,
+};
+
+export function placeInCourse(name: string): Pick<LessonBrief, 'isOnPath' | 'follows'> {
+  const follows = Object.keys(PATH).find((lesson) => name === `challenge-${PATH[lesson]}`);
+  return { isOnPath: Object.hasOwn(PATH, name), ...(follows && { follows }) };
+}
 
 export function lessonGroup(name: string): LessonBrief['group'] {
   return COURSE.includes(name) ? 'learn' : 'operate';

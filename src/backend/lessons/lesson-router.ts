@@ -42,6 +42,7 @@ export class LessonRouter {
     const hasLesson = async (): Promise<boolean> =>
       (await host.call('cluster:view', undefined)).lesson !== null;
     const isTemporary = host !== own && (await hasLesson());
+    const kept = await host.call('lesson:work', undefined);
     try {
       await host.call('lesson:restart', undefined);
     } catch (error) {
@@ -52,6 +53,7 @@ export class LessonRouter {
         ...parseCallArgument('lesson:start', this.#request),
         step: undefined,
         work: undefined,
+        kept: kept === null ? [] : [kept.work],
       });
     }
   }
@@ -71,18 +73,16 @@ export class LessonRouter {
   }
 
   async #startOnTemporary(mismatch: NeedsNewCluster, request: unknown): Promise<void> {
-    const { own, current, show } = this.#hosts;
+    const { own, current, show, loader } = this.#hosts;
     if (own.openTemporary === undefined) throw mismatch;
     const before = current();
-    const temporary = await own.openTemporary(mismatch.nodes, { sandbox: mismatch.sandbox });
-    try {
-      await temporary.call('lesson:start', request);
+    const opening = own.openTemporary(mismatch.nodes, { sandbox: mismatch.sandbox });
+    const temporary = await loader.load(opening, async (host) => {
+      await host.call('lesson:start', request);
       if (current() !== before)
         throw new Error('The lesson was canceled because the window switched clusters.');
-    } catch (error) {
-      await temporary.close();
-      throw error;
-    }
+    });
+    if (temporary === null) return;
     this.#request = request;
     show(temporary);
   }

@@ -3,17 +3,25 @@
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { LessonView } from '../../analysis/model/lesson-view.ts';
-import type { CallArgument, LessonBrief } from '../../shared/contract.ts';
+import type { CallArgument, CallResult, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { isStepping, type LessonEvent, type StallChoice } from '../../shared/lessons/run-lesson.ts';
 import { countStops, scriptOf } from '../../shared/lessons/script.ts';
 import { encodeWork, type LessonWork } from '../../shared/link-format.ts';
 import type { Timing } from '../cluster/timing.ts';
 import { lessonRefusal } from '../cluster/unsupported.ts';
+import type { PanelHostOptions } from '../local/options.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
 import { checkGoals, type GoalResult } from './check-goals.ts';
 import { ClusterLesson, type ClusterLessonOptions, nodeIdsOf } from './cluster-lesson.ts';
-import { type LessonSource, lessonGroup, lessonNames, lessonSection, readLesson } from './lesson-catalog.ts';
+import {
+  type LessonSource,
+  lessonGroup,
+  lessonNames,
+  lessonSection,
+  placeInCourse,
+  readLesson,
+} from './lesson-catalog.ts';
 import { LessonTranscript } from './lesson-transcript.ts';
 import {
   type LessonEnd,
@@ -24,7 +32,7 @@ import {
 } from './perform-lesson.ts';
 import { type FindingListener, rehearseSandbox } from './rehearse-sandbox.ts';
 import { SandboxLesson } from './sandbox-lesson.ts';
-import { readWork, type WorkRecord, WorkRecords } from './work-record.ts';
+import { findKeptWork, readWork, WorkRecord } from './work-record.ts';
 
 export interface LessonRunnerOptions extends ClusterLessonOptions {
   /** The built-in lessons. */
@@ -33,7 +41,7 @@ export interface LessonRunnerOptions extends ClusterLessonOptions {
   sandbox: Lesson['sandbox'];
   /** Whether the cluster was created for one lesson and is deleted with it. */
   isTemporary: boolean;
-  workRecords?: WorkRecords | undefined;
+  checkElsewhere: PanelHostOptions['checkGoals'];
   onChange: (lesson: LessonView | null) => void;
 }
 
@@ -64,7 +72,6 @@ export class NeedsNewCluster extends Error {
 
 export class LessonRunner {
   readonly #options: LessonRunnerOptions;
-  readonly #records: WorkRecords;
   #run: ClusterLesson | SandboxLesson | null = null;
   /** The open lesson. It stays set while the cluster is healed for a restart. */
   #started: Started | null = null;
@@ -73,7 +80,6 @@ export class LessonRunner {
 
   constructor(options: LessonRunnerOptions) {
     this.#options = options;
-    this.#records = options.workRecords ?? new WorkRecords();
   }
 
   /** Removes what an earlier panel could not, because nobody led when it closed. Lessons wait for that. */
@@ -93,6 +99,7 @@ export class LessonRunner {
           name,
           group: lessonGroup(name),
           section: lessonSection(name),
+          ...placeInCourse(name),
           title,
           about,
           nodes,
@@ -112,13 +119,17 @@ export class LessonRunner {
 
   /** Rejects if the lesson is invalid, and with NeedsNewCluster if it does not fit the cluster's members. */
   async start(
-    { pace, step = 1, replace, work, ...which }: CallArgument<'lesson:start'>,
+    { pace, step: asked, replace, work, kept = [], ...which }: CallArgument<'lesson:start'>,
     moves: SandboxMoves | null = null,
   ): Promise<void> {
     const text = 'text' in which ? which.text : await readLesson(this.#options.lessons, which.name);
     const lesson = await loadLesson(text);
-    const saved = work === undefined ? undefined : readWork(work, lesson);
+    const linked = work === undefined ? undefined : readWork(work, lesson);
+    const earlier = findKeptWork(kept, lesson, linked);
     const stops = countStops(scriptOf(lesson));
+    const canResume = asked === undefined && linked === undefined && lesson.sandbox && 'name' in which;
+    const resumed = canResume && (earlier?.stop ?? stops) < stops ? earlier : undefined;
+    const [step, saved] = [resumed?.stop ?? asked ?? 1, linked ?? resumed];
     if (step > stops)
       throw new Error(`"${lesson.title}" has no step ${step}. Choose one from 1 to ${stops}.`);
     if (step > 1 && 'text' in which) throw new Error('Only a built-in lesson can start at a later step.');
@@ -133,7 +144,15 @@ export class LessonRunner {
     const name = 'name' in which ? which.name : null;
     const paced = { ...lesson, pace: pace ?? lesson.pace };
     await this.#begin(
-      { lesson: paced, name, moves, record: this.#records.open(lesson, saved) },
+      {
+        lesson: paced,
+        name,
+        moves,
+        record: new WorkRecord(
+          lesson,
+          [earlier, linked].flatMap((each) => each ?? []),
+        ),
+      },
       name === null ? warningOf(paced, this.#options.timing()) : null,
       step,
       saved,
@@ -177,10 +196,19 @@ export class LessonRunner {
 
   /** Returns the `work` of a link to the open lesson, if the reader has done any. */
   encodeWork(): string | undefined {
-    const work = this.#started?.record.save(
-      this.#run instanceof SandboxLesson ? this.#run.currentMoves() : [],
-    );
+    const work = this.#work();
     return work ? encodeWork(work) : undefined;
+  }
+
+  /** Returns the work for the window to keep, with the stop at which the lesson resumes. */
+  keptWork(): CallResult<'lesson:work'> {
+    const work = this.#work();
+    const stop = this.#run instanceof SandboxLesson ? this.#run.stopNumber : undefined;
+    return work ? { key: `${work.version} ${work.id}`, work: encodeWork({ ...work, stop }) } : null;
+  }
+
+  #work(): LessonWork | null | undefined {
+    return this.#started?.record.save(this.#run instanceof SandboxLesson ? this.#run.currentMoves() : []);
   }
 
   async checkGoals(

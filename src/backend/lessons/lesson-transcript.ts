@@ -10,7 +10,7 @@ import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
 import type { LessonEvent, ScriptStop } from '../../shared/lessons/run-types.ts';
-import { countStops, scriptOf } from '../../shared/lessons/script.ts';
+import { countStops, hiddenAt, scriptOf } from '../../shared/lessons/script.ts';
 import type { LessonWork } from '../../shared/link-format.ts';
 import type { WorkRecord } from './work-record.ts';
 
@@ -24,6 +24,8 @@ export class LessonTranscript {
   /** The views that were shown after a skip. */
   readonly #afterSkip = new WeakSet<LessonView>();
   #isClosed = false;
+  /** The steps whose question the reader has seen but not answered. Going back does not close one. */
+  readonly #openQuestions = new Set<number>();
 
   /** Only a transcript with a `reader` has stops. `name` is that of a built-in lesson. */
   constructor(
@@ -36,7 +38,8 @@ export class LessonTranscript {
     this.#record = reader?.record;
     const nothing = { lines: [], waitsFor: null, ended: null };
     this.#view = { at: wallClockMs(), title, about, step: 1, steps: steps.length, ...nothing };
-    const stop: LessonStop = { ...BEFORE_FIRST_STOP, count: countStops(scriptOf(lesson)) };
+    const script = scriptOf(lesson);
+    const stop: LessonStop = { ...BEFORE_FIRST_STOP, count: countStops(script), ...hiddenAt(script, -1) };
     this.show({ ...(reader && { stop }), ...(reader?.name && { name: reader.name }) });
   }
 
@@ -64,7 +67,12 @@ export class LessonTranscript {
         const reply = repliedLines(event)
           .map(({ text }) => text)
           .join('\n');
-        this.#line(event.step, { at: event.at, kind: 'did', line: event.line, ok: event.ok, reply }, at);
+        const { line, ok, receipt } = event;
+        this.#line(
+          event.step,
+          { at: event.at, kind: 'did', line, ok, reply, ...(receipt && { receipt }) },
+          at,
+        );
         return;
       }
       case 'expected':
@@ -82,6 +90,7 @@ export class LessonTranscript {
     const chosen = this.#view.lines.findLast((line) => line.kind === 'question')?.chosen ?? null;
     const prompt = stop.prompt.kind === 'answer' ? { ...stop.prompt, chosen } : stop.prompt;
     const canContinue = prompt.kind === 'challenge' ? prompt.solvedBy !== null : prompt.kind !== 'end';
+    if (prompt.kind === 'question') this.#openQuestions.add(this.#view.step);
     this.#areDetailsSeen = true;
     this.changeStop(
       { ...stop, prompt, canGoBack },
@@ -96,6 +105,7 @@ export class LessonTranscript {
     if (choice === undefined) return false;
     if (choice > prompt.options.length)
       throw new Error(`There is no option ${choice}. Choose one from 1 to ${prompt.options.length}.`);
+    this.#openQuestions.delete(this.#view.step);
     this.changeQuestion({ chosen: choice });
     this.#record?.addAnswer(this.#view.step, choice);
     return true;
@@ -104,6 +114,7 @@ export class LessonTranscript {
   /** Answers the open question as in `saved`, or records that it was skipped. */
   skipQuestion(saved: LessonWork | undefined): void {
     const { step, stop } = this.#view;
+    this.#openQuestions.delete(step);
     if (stop?.prompt.kind === 'question' && !this.accept(saved?.answers[step]?.choice ?? undefined))
       this.#record?.addAnswer(step, null);
   }
@@ -137,6 +148,7 @@ export class LessonTranscript {
   restore(view: LessonView): void {
     this.#hasSkips = this.#afterSkip.has(view);
     this.#view = view;
+    if (view.stop?.prompt.kind === 'question') this.#openQuestions.add(view.step);
     this.#areDetailsSeen = true;
     this.show({});
   }
@@ -155,7 +167,8 @@ export class LessonTranscript {
   }
 
   show(changes: Partial<LessonView>, at = wallClockMs()): void {
-    this.#view = { ...this.#view, ...changes, at };
+    const hasOpenQuestion = this.#openQuestions.size > 0;
+    this.#view = { ...this.#view, ...changes, at, hasOpenQuestion };
     if (this.#hasSkips) this.#afterSkip.add(this.#view);
     if (!this.#isClosed) this.#onChange(this.#view);
   }

@@ -4,7 +4,12 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { type LessonCluster, LessonRun, type Tell } from '../../shared/lessons/run-lesson.ts';
 import { challengeEdit, scriptOf } from '../../shared/lessons/script.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
-import { repeatWithRule, trivialGoalWarning } from './challenge-attempt.ts';
+import {
+  type ChallengeInstruction,
+  reachesGoalWithRule,
+  repeatWithRule,
+  trivialGoalWarning,
+} from './challenge-attempt.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 
 export type FindingListener = (finding: ComparisonPrompt | { kind: 'warning'; message: string }) => void;
@@ -23,15 +28,15 @@ export async function rehearseSandbox(
   await awaitSandbox(cluster);
   const run = new LessonRun(cluster, tell, undefined);
   let start = moves.mark();
+  let challenge: ChallengeInstruction | undefined;
+  const warn = (step: number, text: string): void =>
+    onFinding?.({ kind: 'warning', message: `line ${lesson.steps[step - 1]?.line}: ${text}` });
   for (const instruction of scriptOf(lesson)) {
     if (instruction.type === 'challenge') {
       start = moves.mark();
       const warning = await trivialGoalWarning(run, instruction.expect);
-      if (warning !== null)
-        onFinding?.({
-          kind: 'warning',
-          message: `line ${lesson.steps[instruction.step - 1]?.line}: ${warning}`,
-        });
+      if (warning !== null) warn(instruction.step, warning);
+      challenge = instruction;
     }
     if (!(await run.perform(instruction))) return false;
     const rule = lesson.steps[instruction.step - 1]?.challenge?.rule;
@@ -46,6 +51,13 @@ export async function rehearseSandbox(
       moves: solution.map(({ line }) => line),
       difference,
     });
+    const { memory } = run;
+    if (challenge && (await reachesGoalWithRule({ start, moves: solution }, challenge, run, moves)))
+      warn(
+        instruction.step,
+        'the solution reaches the goal with the rule on too, so it would not count as a solution',
+      );
+    run.memory = memory;
     await moves.restore(solved);
   }
   return true;

@@ -1,6 +1,11 @@
 // Takes a reader through a sandbox lesson. Every stop is a checkpoint to which the sandbox can return.
 
-import type { LessonPrompt, LessonStall, LessonView } from '../../analysis/model/lesson-view.ts';
+import type {
+  ChallengePrompt,
+  LessonPrompt,
+  LessonStall,
+  LessonView,
+} from '../../analysis/model/lesson-view.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
@@ -14,9 +19,10 @@ import {
 import { type Instruction, isStop, type Script, scriptOf } from '../../shared/lessons/script.ts';
 import type { LessonWork } from '../../shared/link-format.ts';
 import { errorWords } from '../cluster/error-text.ts';
+import type { PanelHostOptions } from '../local/options.ts';
 import { replayMoves } from '../steps/replay-link.ts';
 import type { MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
-import { type Attempt, attemptReply, repeatWithRule } from './challenge-attempt.ts';
+import { type Attempt, challengePrompt, objectionTo, repeatWithRule } from './challenge-attempt.ts';
 import type { LessonTranscript } from './lesson-transcript.ts';
 import { type PerformLessonOptions, sandboxCluster } from './perform-lesson.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
@@ -26,6 +32,7 @@ export interface SandboxLessonOptions extends PerformLessonOptions {
   moves: SandboxMoves;
   transcript: LessonTranscript;
   record: WorkRecord;
+  checkElsewhere: PanelHostOptions['checkGoals'];
 }
 
 interface Checkpoint {
@@ -47,6 +54,7 @@ export class SandboxLesson {
   readonly #cluster: LessonCluster;
   readonly #run: LessonRun;
   readonly #record: WorkRecord;
+  readonly #objectionTo: (attempt: Attempt) => Promise<string | null>;
   readonly #closing = new AbortController();
   #origin: Checkpoint | null = null;
   #stops: Checkpoint[] = [];
@@ -67,6 +75,7 @@ export class SandboxLesson {
     this.#moves = options.moves;
     this.#record = options.record;
     this.#transcript = options.transcript;
+    this.#objectionTo = (attempt) => objectionTo(attempt, lesson, options.checkElsewhere);
     this.#cluster = sandboxCluster({ ...options, signal });
     this.#run = new LessonRun(this.#cluster, (event) => this.#transcript.add(plainEvent(event)), {
       show: (view) => this.#transcript.show({ show: { at: wallClockMs(), view } }),
@@ -77,6 +86,10 @@ export class SandboxLesson {
 
   get isUnderWay(): boolean {
     return this.#transcript.view.ended === null;
+  }
+
+  get stopNumber(): number | undefined {
+    return (this.#current ?? this.#stops.at(-1))?.view.stop?.number;
   }
 
   /** With a `notice`, the lesson waits for the reader before its first step. */
@@ -295,23 +308,8 @@ export class SandboxLesson {
     await this.#run.perform({ step, type: 'act', lines: challenge.solution, expect });
   }
 
-  async #challengePrompt(attempt: Attempt): Promise<Extract<LessonPrompt, { kind: 'challenge' }>> {
-    const { step, challenge, expect, expression } = attempt.instruction;
-    // The last command of a solution may have been refused, and is then not a move.
-    const reply = attempt.solvedBy === 'solution' ? this.#run.memory.reply : attemptReply(attempt);
-    const outcomes = await this.#run.evaluate(expect, reply);
-    const hints = challenge.hints.slice(0, this.#hints.get(step) ?? 0).map((hint) => this.#run.fill(hint));
-    return {
-      kind: 'challenge',
-      goal: this.#run.fill(challenge.goal),
-      rule: challenge.rule,
-      ...(expression !== undefined && { expression }),
-      hints,
-      hintsLeft: challenge.hints.length - hints.length,
-      moves: attempt.moves.map(({ line }) => line),
-      checks: outcomes.map(({ text, held, instead }) => ({ text, held, instead })),
-      solvedBy: attempt.solvedBy,
-    };
+  #challengePrompt(attempt: Attempt): Promise<ChallengePrompt> {
+    return challengePrompt(attempt, this.#run, this.#hints.get(attempt.instruction.step) ?? 0);
   }
 
   /** Shows how far the reader has left the script, or ends a challenge whose goal is reached. */
@@ -324,9 +322,13 @@ export class SandboxLesson {
     const attempt = { ...current.attempt, moves };
     const prompt = await this.#challengePrompt(attempt);
     if (moves.length === 0) return this.#update({ ...stop, prompt });
-    const isSolved = prompt.checks.every(({ held }) => held);
+    const isReached = prompt.checks.every(({ held }) => held);
+    const objection = isReached ? await this.#objectionTo(attempt) : null;
+    const isSolved = isReached && objection === null;
+    if (objection !== null) this.#record.reject(attempt.instruction.step, moves);
     this.#record.addMoves(attempt.instruction.step, moves, isSolved);
-    if (!isSolved) return this.#update({ ...stop, prompt, happened: null, details: [] });
+    if (!isSolved)
+      return this.#update({ ...stop, prompt: { ...prompt, objection }, happened: null, details: [] });
     this.#attempt = { ...attempt, solvedBy: 'reader' };
     await this.#drive(() => {
       this.#forgetState();

@@ -1,12 +1,23 @@
-// Records a reader's work on a lesson. Going back, restarting or reopening the lesson removes nothing from it.
+// Records a reader's work on a lesson. Going back, restarting or reopening the lesson removes nothing from it, because the
+// window keeps the record and passes it to the next start.
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { checksumOf, decodeWork, type GoalWork, type LessonWork } from '../../shared/link-format.ts';
 
 export const UNTOUCHED_GOAL: GoalWork = { moves: [], isSolved: false, hints: 0, solution: 'unseen' };
 
-/** Ignores comments and formatting. Links store the result, so it must not change for an existing lesson. */
-function lessonVersion({ title, nodes, sandbox, steps }: Lesson): string {
+/** Identifies a lesson by its commands, checks and answers, so that its wording can change. Links store the result. */
+function structureChecksum({ nodes, sandbox, steps }: Lesson): string {
+  const content = steps.map(({ question, do: lines, challenge, expect }) => [
+    [lines, expect],
+    question && [question.options.length, question.answer],
+    challenge && [challenge.rule],
+  ]);
+  return checksumOf(JSON.stringify([nodes, sandbox, content]));
+}
+
+/** The checksum in the links of release 03ac6e6d, which includes all text. */
+function textChecksum({ title, nodes, sandbox, steps }: Lesson): string {
   const content = steps.map(({ say, question, do: lines, challenge, expect, happened }) => [
     [say, lines, expect, happened],
     question && [question.ask, question.options, question.answer, question.because],
@@ -15,13 +26,27 @@ function lessonVersion({ title, nodes, sandbox, steps }: Lesson): string {
   return checksumOf(JSON.stringify([title, nodes, sandbox, content]));
 }
 
+function belongsTo({ version }: LessonWork, lesson: Lesson): boolean {
+  const [checksum = ''] = version.split('.');
+  return [structureChecksum(lesson), textChecksum(lesson), ...(lesson.earlierChecksums ?? [])].includes(
+    checksum,
+  );
+}
+
+/** Short quizzes can have the same structure, so work also has a checksum of its lesson's title. */
+export function hasOtherTitle({ version }: LessonWork, { title }: Lesson): boolean {
+  return version.includes('.') && !version.endsWith(`.${checksumOf(title)}`);
+}
+
 /** Decodes the `work` of a link. Throws if it is damaged or does not belong to this lesson. */
 export function readWork(link: string, lesson: Lesson): LessonWork {
   const work = decodeWork(link);
-  if (work.version !== lessonVersion(lesson))
+  if (!belongsTo(work, lesson)) {
+    const checksum = /^[0-9a-f]{8}/.exec(work.version)?.[0] ?? 'unknown';
     throw new Error(
-      `The link was made for another lesson, or another version of "${lesson.title}". Use the lesson file or the page from which it was copied.`,
+      `The link was made for another lesson, or another version of "${lesson.title}" (checksum ${checksum}). Use the lesson file or the page from which it was copied.`,
     );
+  }
   for (const [step, { choice }] of Object.entries(work.answers))
     if ((choice ?? 1) > (lesson.steps[Number(step) - 1]?.question?.options.length ?? 0))
       throw new Error(
@@ -30,21 +55,22 @@ export function readWork(link: string, lesson: Lesson): LessonWork {
   return work;
 }
 
-/** The records of one window, which its temporary clusters share. */
-export class WorkRecords {
-  /** The most recently opened record is first. */
-  #records: WorkRecord[] = [];
-
-  /** Continues the record from which `saved` was copied, or without `saved`, the latest record of the lesson. */
-  open(lesson: Lesson, saved?: LessonWork): WorkRecord {
-    const version = lessonVersion(lesson);
-    const record =
-      this.#records.find((each) => each.version === version && (!saved || each.id === saved.id)) ??
-      new WorkRecord(version, saved?.id ?? Math.floor(Math.random() * 2 ** 32));
-    if (saved) record.merge(saved);
-    this.#records = [...new Set([record, ...this.#records])];
-    return record;
+/** Returns the window's latest work on the lesson. With `linked`, it must be the work from which that link was copied. */
+export function findKeptWork(
+  kept: readonly string[],
+  lesson: Lesson,
+  linked?: LessonWork,
+): LessonWork | undefined {
+  const isQuiz = lesson.steps.every((step) => step.do.length + step.expect.length === 0);
+  for (const text of kept) {
+    try {
+      const work = readWork(text, lesson);
+      if (linked ? work.id === linked.id : !(isQuiz && hasOtherTitle(work, lesson))) return work;
+    } catch {
+      // It is the work on another lesson.
+    }
   }
+  return undefined;
 }
 
 export class WorkRecord {
@@ -53,9 +79,11 @@ export class WorkRecord {
   readonly #answers: LessonWork['answers'] = {};
   readonly #goals: LessonWork['goals'] = {};
 
-  constructor(version: string, id: number) {
-    this.version = version;
-    this.id = id;
+  /** Continues the `earlier` work, oldest first. */
+  constructor(lesson: Lesson, earlier: readonly LessonWork[]) {
+    this.version = `${structureChecksum(lesson)}.${checksumOf(lesson.title)}`;
+    this.id = earlier[0]?.id ?? Math.floor(Math.random() * 2 ** 32);
+    for (const work of earlier) this.#merge(work);
   }
 
   /** A `choice` of null means that the lesson has continued without an answer. */
@@ -83,7 +111,15 @@ export class WorkRecord {
     if (!goal.isSolved) this.#goals[step] = { ...goal, moves: [...moves], isSolved };
   }
 
-  merge({ answers, goals }: LessonWork): void {
+  /** Withdraws a solution that an earlier release has accepted wrongly, so that the reader can replace it. */
+  reject(step: number, moves: readonly SavedMove[]): void {
+    const goal = this.#goal(step);
+    const isSame =
+      goal.moves.length === moves.length && goal.moves.every(({ line }, at) => line === moves[at]?.line);
+    if (isSame) goal.isSolved = false;
+  }
+
+  #merge({ answers, goals }: LessonWork): void {
     for (const [step, { choice, wasSkipped }] of Object.entries(answers)) {
       if (wasSkipped) this.addAnswer(Number(step), null);
       this.addAnswer(Number(step), choice);

@@ -201,7 +201,7 @@ function createLessons(
     dial: context.platform.dial,
     sandbox: options.sandbox ?? false,
     isTemporary: options.isStandIn === true,
-    workRecords: options.workRecords,
+    checkElsewhere: options.checkGoals,
     engine: cluster.folder.engine,
     workload,
     panelConsole,

@@ -18,21 +18,20 @@ export async function replayLink(
 ): Promise<void> {
   if (moves.position > 0 || view().nodes.length !== link.nodes)
     throw new Error(`The link needs a new sandbox of ${link.nodes} nodes.`);
-  await moves.load(link.moves, (move, index, make) =>
-    replayMove(move, moves, make).catch(failureOf(move, index)),
-  );
+  await replayMoves(link.moves, moves);
 }
 
-/** Like `replayLink`, but continues from the present state, and publishes the view before each call of `onMove`. */
+/** Like `replayLink`, but continues from the present state. */
 export async function replayMoves(
   list: readonly SavedMove[],
   moves: SandboxMoves,
-  onMove: () => void,
+  onMove?: () => void,
 ): Promise<void> {
-  for (const [index, move] of list.entries()) {
-    await replayMove(move, moves, (command, line) => moves.make(command, line)).catch(failureOf(move, index));
-    onMove();
-  }
+  if (list.length === 0) return;
+  await moves.load(list, async (move, index, make) => {
+    await replayMove(move, moves, make).catch(failureOf(move, index));
+    onMove?.();
+  });
 }
 
 function failureOf(move: SavedMove, index: number): (error: Error) => never {

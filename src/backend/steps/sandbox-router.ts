@@ -10,6 +10,7 @@ import { parseCallArgument } from '../../shared/contract-schemas.ts';
 import { decodeSandbox, encodeSandbox } from '../../shared/link-format.ts';
 import type { WindowHost } from '../backend.ts';
 import { errorReply, succeeded } from '../console/replies.ts';
+import type { TemporaryLoader } from '../temporary-loader.ts';
 import { requirePlan, ruleChanges } from './given-logs.ts';
 import { builtLines } from './given-logs-text.ts';
 
@@ -18,6 +19,7 @@ export interface Hosts {
   current: () => WindowHost;
   /** Shows a host in the window, and closes the previous one unless it is `own`. */
   show: (host: WindowHost) => void;
+  loader: TemporaryLoader;
 }
 
 export class SandboxRouter {
@@ -25,8 +27,6 @@ export class SandboxRouter {
   #opened: WindowHost | null = null;
   #openedNodes = 0;
   #isOpening = false;
-  /** The link that is loading. Its sandbox is null until the nodes have started. */
-  #loading: { sandbox: WindowHost | null; isCanceled: boolean } | null = null;
 
   constructor(hosts: Hosts) {
     this.#hosts = hosts;
@@ -39,8 +39,6 @@ export class SandboxRouter {
 
   /** Returns null unless the call opens or closes a sandbox. */
   handle(channel: CallChannel, argument: unknown): Promise<unknown> | null {
-    if (channel === 'sandbox:progress') return this.#loading?.sandbox?.call(channel, argument) ?? null;
-    if (channel === 'sandbox:cancel') return this.#cancel();
     if (channel === 'sandbox:load') {
       const load = parseCallArgument(channel, argument);
       const { nodes, kind } = decodeSandbox(load.link);
@@ -56,38 +54,31 @@ export class SandboxRouter {
 
   /** The moves of a `link` are made before the sandbox is shown, so the window does not animate them. */
   async #open(nodes: number, kind: SandboxKind, link?: CallArgument<'sandbox:load'>): Promise<undefined> {
-    const { own, current, show } = this.#hosts;
-    if (own.openTemporary === undefined)
+    const { own, current, show, loader } = this.#hosts;
+    const { openTemporary } = own;
+    if (openTemporary === undefined)
       throw new Error('A sandbox is not available, because Quorumlab was started for an attached cluster.');
     if (this.#isOpening) throw new Error('A sandbox is already being opened.');
     this.#isOpening = true;
-    if (link !== undefined) this.#loading = { sandbox: null, isCanceled: false };
     try {
       const before = current();
-      const { lesson } = await before.call('cluster:view', undefined);
-      if (lesson?.ended === null && link === undefined) throw new Error('A lesson is running. End it first.');
-      const sandbox = await own.openTemporary(nodes, { sandbox: kind });
-      try {
-        if (this.#loading !== null) {
-          this.#loading.sandbox = sandbox;
-          if (!this.#loading.isCanceled) await sandbox.call('sandbox:load', link);
-          if (this.#loading.isCanceled) return void (await sandbox.close());
-          this.#loading = null;
-          if (before === own && lesson !== null) await own.call('lesson:stop', undefined);
-        }
+      const opening = before.call('cluster:view', undefined).then(({ lesson }) => {
+        if (lesson?.ended === null && link === undefined)
+          throw new Error('A lesson is running. End it first.');
+        return openTemporary(nodes, { sandbox: kind });
+      });
+      const sandbox = await loader.load(opening, async (host) => {
+        if (link !== undefined) await host.call('sandbox:load', link);
+        if (link !== undefined && before === own) await own.call('lesson:stop', undefined);
         if (current() !== before)
           throw new Error('The sandbox was not opened, because the window switched clusters.');
-      } catch (error) {
-        await sandbox.close();
-        if (this.#loading?.isCanceled) return;
-        throw error;
-      }
+      });
+      if (sandbox === null) return;
       this.#opened = sandbox;
       this.#openedNodes = nodes;
       show(sandbox);
     } finally {
       this.#isOpening = false;
-      this.#loading = null;
     }
   }
 
@@ -109,13 +100,6 @@ export class SandboxRouter {
     if (this.#hosts.current() === before) throw new Error('Building the logs was canceled.');
     const text = `A new sandbox of ${nodes} nodes has replaced the previous sandbox and its moves`;
     return succeeded([...builtLines(plan), { tone: 'note', text }]);
-  }
-
-  async #cancel(): Promise<undefined> {
-    if (this.#loading === null) return;
-    const { sandbox } = this.#loading;
-    this.#loading = { sandbox: null, isCanceled: true };
-    await sandbox?.close();
   }
 
   async #close(): Promise<undefined> {

@@ -3,7 +3,7 @@ import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
 import type { GoalResult } from '../../backend/lessons/check-goals.ts';
 import { lessonFiles } from '../../backend/lessons/lesson-files.ts';
-import { readWork } from '../../backend/lessons/work-record.ts';
+import { hasOtherTitle, readWork } from '../../backend/lessons/work-record.ts';
 import { createMemoryBackend } from '../../backend/memory-backend.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
@@ -28,6 +28,7 @@ const ANSWER_TEXT = {
   unanswered: 'Not answered',
   skipped: 'Not counted, because a link to a later step skipped the question',
 };
+const OTHER_TITLE = 'Warning: the link was made for a lesson with the same steps, but another title.';
 const GOAL_TEXT: Record<GoalResult['result'], string> = {
   reached: 'Reached',
   assisted: 'Not counted',
@@ -66,6 +67,7 @@ export async function checkLink(
   }
   printLine('');
   if (work === null) printLine('The link contains no work. Ask for a link that was copied after the lesson.');
+  if (work !== null && hasOtherTitle(work, lesson)) printLine(OTHER_TITLE);
   if (answers.length > 0) printLine(`${correct} of ${counted(answers.length, 'first answer')} correct.`);
   printLine(
     goals.length === 0
@@ -77,7 +79,7 @@ export async function checkLink(
 /** Returns null for a plain link to a lesson. */
 function workIn(link: string, lesson: Lesson): LessonWork | null {
   try {
-    const target = parseFragment(link.slice(link.indexOf('#') + 1).trim());
+    const target = parseFragment(link.trim().replace(/^[^#&]*#(?=lesson=|sandbox=)/, ''));
     if (target?.work !== undefined) return readWork(target.work, lesson);
     if (target?.kind === 'lesson') return null;
   } catch (error) {

@@ -2,9 +2,20 @@
 // cluster.
 import type { SandboxKind, SandboxRule } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { LessonPart } from '../../analysis/model/lesson-view.ts';
 
 /** The values of `show`, besides the name of a node. */
-export const VIEWS = ['stage', 'console', 'keys', 'log', 'disk', 'messages', 'members', 'metrics'] as const;
+export const VIEWS = [
+  'stage',
+  'console',
+  'keys',
+  'log',
+  'disk',
+  'messages',
+  'members',
+  'metrics',
+  'write',
+] as const;
 
 export interface Lesson {
   title: string;
@@ -22,6 +33,8 @@ export interface Lesson {
   sandbox: SandboxKind | false;
   /** The lesson runs in real time on a new temporary cluster, and has no background writer. */
   isolated?: true;
+  /** The checksums of earlier versions whose work links this lesson accepts. */
+  earlierChecksums?: readonly string[];
   steps: readonly Step[];
 }
 
@@ -40,6 +53,8 @@ export interface Step {
   expect: readonly string[];
   /** Describes the state after the commands. May hold `$names`. */
   happened?: string;
+  /** The parts of the window that appear with `happened`, or without it at the start of the step. */
+  introduce?: readonly LessonPart[];
   /** The reader makes the moves, until `expect` holds. */
   challenge?: Challenge;
 }

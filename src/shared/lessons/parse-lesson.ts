@@ -5,6 +5,7 @@ import { isMap, isScalar, isSeq, type LineCounter, type Scalar, type YAMLMap } f
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
+import { LESSON_PARTS } from '../../analysis/model/lesson-view.ts';
 import { COMMAND_TABLE } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { parseExpectation } from './expectation.ts';
@@ -38,12 +39,14 @@ export const LESSON_FIELDS = [
   'loses',
   'sandbox',
   'isolated',
+  'earlier-checksums',
   'steps',
 ];
 const QUESTION_FIELDS = ['options', 'answer', 'because'];
 const CHALLENGE_FIELDS = ['rule', 'hints', 'solution'];
 export const STEP_FIELDS = [
   'show',
+  'introduce',
   'say',
   'ask',
   ...QUESTION_FIELDS,
@@ -76,6 +79,8 @@ class Reader {
   readonly #warn: Warn;
   #isSandbox = false;
   #isIsolated = false;
+  /** The targets that earlier commands have stopped. */
+  readonly #stopped = new Set<string>();
 
   constructor(lines: LineCounter, source: string, warn: Warn) {
     this.#source = source;
@@ -109,6 +114,9 @@ class Reader {
       loses: this.#flag(map, 'loses'),
       sandbox,
       ...(this.#isIsolated && { isolated: true }),
+      ...(map.has('earlier-checksums') && {
+        earlierChecksums: this.#texts(map, 'earlier-checksums').map(({ text }) => text),
+      }),
       steps: isSeq(steps) ? steps.items.map((item) => this.#step(item)) : [],
     };
   }
@@ -137,7 +145,22 @@ class Reader {
       this.#refuse(map, 'a step needs at least one of say, ask, do, expect and happened');
     }
     const step = { line: this.#at(map).line, show: this.#view(map), say, question, do: does, expect };
-    return { ...step, ...(happened !== null && { happened }), ...(challenge !== null && { challenge }) };
+    const introduce = this.#texts(map, 'introduce').map(
+      ({ text, place }) =>
+        LESSON_PARTS.find((part) => part === text) ??
+        this.#refuse(place, `"introduce" must list some of ${LESSON_PARTS.join(', ')}`),
+    );
+    if (introduce.length > 0 && !this.#isSandbox)
+      this.#refuse(
+        map.get('introduce', true),
+        '"introduce" works only in a sandbox. Add "sandbox: paper" to the lesson',
+      );
+    return {
+      ...step,
+      ...(happened !== null && { happened }),
+      ...(challenge !== null && { challenge }),
+      ...(introduce.length > 0 && { introduce }),
+    };
   }
 
   #challenge(map: YAMLMap): Challenge | null {
@@ -222,7 +245,10 @@ class Reader {
       this.#mustKnowNames(text, place);
       this.#refuse(place, parsed.message);
     }
-    if (parsed.command?.type === 'restart' && parsed.command.ifDown)
+    const target = parsed.command && 'target' in parsed.command ? JSON.stringify(parsed.command.target) : '';
+    const wasStopped = parsed.command?.type === 'restart' && this.#stopped.delete(target);
+    if (['kill', 'stop', 'powerCut'].includes(parsed.command?.type ?? '')) this.#stopped.add(target);
+    if (parsed.command?.type === 'restart' && parsed.command.ifDown && !wasStopped && !text.includes('$dead'))
       this.#warn(
         `line ${this.#at(place).line}: in a lesson, "start" also restarts a running node. Write "restart"`,
       );
@@ -322,7 +348,8 @@ class Reader {
   }
 
   #scalar(node: unknown, field: string): string {
-    if (!isScalar(node) || node.value === null || node.value === undefined) {
+    // An option such as null is a word, but an empty value is a mistake.
+    if (!isScalar(node) || (node.value == null && !(field === 'options' && node.source))) {
       const advice = nonTextAdvice(node, this.#source);
       return this.#refuse(node as Place, `"${field}" must be text${advice === null ? '' : `. ${advice}`}`);
     }

@@ -13,6 +13,7 @@ import type { LessonCluster, LessonReader, Outcome, ScriptStop, StallChoice, Tel
 import {
   changesState,
   countStops,
+  hiddenAt,
   type Instruction,
   isAboutNext,
   isStop,
@@ -155,6 +156,7 @@ export class LessonRun {
       happened: this.#happened,
       prompt: this.#promptAt(script, position),
       upcoming: upcomingCommands(script, position),
+      ...hiddenAt(script, position),
     };
   }
 

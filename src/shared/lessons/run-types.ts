@@ -1,9 +1,16 @@
 // The interfaces between a running lesson, its cluster and its reader.
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { ConsoleLine, ConsoleReceipt } from '../../analysis/model/console-line.ts';
 import type { LessonStall, LessonStop } from '../../analysis/model/lesson-view.ts';
 import type { ClusterRequests, WriteReport } from './expectation.ts';
 import type { Question } from './lesson.ts';
+
+interface LineReply {
+  ok: boolean;
+  code?: string;
+  lines: readonly ConsoleLine[];
+  receipt?: ConsoleReceipt | null;
+}
 
 /** The cluster, as far as a lesson needs it. */
 export interface LessonCluster extends ClusterRequests {
@@ -11,7 +18,7 @@ export interface LessonCluster extends ClusterRequests {
   /** Milliseconds since 1970. */
   now(): number;
   wait(ms: number): Promise<void>;
-  execute(line: string): Promise<{ ok: boolean; code?: string; lines: readonly ConsoleLine[] }>;
+  execute(line: string): Promise<LineReply>;
   writes(): WriteReport;
   /** So many times slower than usual. Each deadline is as many times longer. */
   pace(): number;
@@ -24,7 +31,7 @@ export type LessonEvent = { step: number } & (
   /** The same question with its reasons, filled in from what has happened since. */
   | { type: 'answered'; question: Question }
   /** `at`: when the command began. */
-  | { type: 'done'; at: number; line: string; ok: boolean; code?: string; lines: readonly ConsoleLine[] }
+  | ({ type: 'done'; at: number; line: string } & LineReply)
   /** `at`: when it was decided. `written`: as in the file, where `outcome.text` has its names filled in. */
   | { type: 'expected'; at: number; written: string; outcome: Outcome }
 );
@@ -58,4 +65,4 @@ export interface LessonReader {
 }
 
 /** The parts of a stop that the script determines. The reader's choice in an answer is not filled in. */
-export type ScriptStop = Pick<LessonStop, 'number' | 'happened' | 'prompt' | 'upcoming'>;
+export type ScriptStop = Pick<LessonStop, 'number' | 'happened' | 'prompt' | 'upcoming' | 'hidden'>;

@@ -1,4 +1,5 @@
 // Expands the steps of a lesson into a flat list of instructions, which fixes the points at which a reader stops.
+import { LESSON_PARTS, type LessonPart } from '../../analysis/model/lesson-view.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { ruleLine } from '../console/step-grammar.ts';
 import type { Challenge, Lesson, Question } from './lesson.ts';
@@ -6,6 +7,7 @@ import type { Challenge, Lesson, Question } from './lesson.ts';
 /** `step` counts from 1. */
 export type Instruction = { step: number } & (
   | { type: 'show'; view: string }
+  | { type: 'introduce'; parts: readonly LessonPart[] }
   | { type: 'say' | 'happened'; text: string }
   | { type: 'ask'; question: Question }
   /** `isSetup`: it only turns off or edits the rule of a challenge. */
@@ -55,10 +57,14 @@ export function scriptOf({ steps }: Lesson): Script {
     isQuestionOpen = false;
   };
   const lastActive = steps.findLastIndex((each) => each.do.length + each.expect.length > 0) + 1;
-  for (const [position, { show, say, question, do: lines, challenge, expect, happened }] of steps.entries()) {
+  for (const [
+    position,
+    { show, say, question, do: lines, challenge, expect, happened, introduce },
+  ] of steps.entries()) {
     const step = position + 1;
     const isActive = lines.length + expect.length > 0;
     if (show !== null) add({ step, type: 'show', view: show });
+    if (introduce && happened === undefined) add({ step, type: 'introduce', parts: introduce });
     if (say !== null) add({ step, type: 'say', text: say });
     if (question !== null) {
       answer(step);
@@ -74,6 +80,7 @@ export function scriptOf({ steps }: Lesson): Script {
       add({ step, type: 'challenge', challenge, expect, ...challengeEdit({ steps }, step) });
     else if (isActive) add({ step, type: 'act', lines, expect });
     if (happened !== undefined) add({ step, type: 'happened', text: happened });
+    if (introduce && happened !== undefined) add({ step, type: 'introduce', parts: introduce });
     if (challenge !== undefined) {
       add({ step, type: 'solved' });
       if (challenge.rule !== null) add({ step, type: 'compare' });
@@ -102,6 +109,15 @@ export function challengeEdit({ steps }: Pick<Lesson, 'steps'>, step: number): {
 /** The number of stops in a script or in its beginning. A challenge is one stop, whether it is solved or not. */
 export function countStops(script: Script): number {
   return script.filter((instruction) => isStop(instruction) && instruction.type !== 'solved').length;
+}
+
+/** Returns the parts that are introduced after `position` or never. A lesson without `introduce` hides nothing. */
+export function hiddenAt(script: Script, position: number): { hidden?: LessonPart[] } {
+  if (!script.some(({ type }) => type === 'introduce')) return {};
+  const shown = script
+    .slice(0, position + 1)
+    .flatMap((each) => (each.type === 'introduce' ? each.parts : []));
+  return { hidden: LESSON_PARTS.filter((part) => !shown.includes(part)) };
 }
 
 /** The commands between the stop at `position` and the next one. */
