@@ -24,14 +24,14 @@ steps:
   - say: n1 is about to be killed.
     do: kill n1
     expect: n1 is dead
-    happened: n1 is down. The Disk tab shows what its next start will read.
+    happened: n1 is down, and its keys in memory are gone. Its files remain.
   - ask: n1 starts again. Which keys does it have?
     options: [Only color, Only size, Both keys]
     answer: 3
     because: Recovery loads the previous snapshot, which has color, and replays the log after it, which has size.
-    do: heal
+    do: [heal, get color, get size]
     expect: [a leader within 20s, n1 stores color = red within 20s, n1 stores size = large within 20s, n1 has 1 snapshot]
-    happened: n1 restored both keys.
+    happened: n1 restored both keys, and the client read them.
   - say: The disk works again, and n1 takes another snapshot.
     do: snapshot n1
     expect: n1 has 2 snapshots

@@ -7,21 +7,23 @@ steps:
     do: [timeout n1, settle]
     expect: [n1 leads, n1 n2 n3 have an empty log]
     happened: >-
-      Raft makes several servers act as one that survives crashes. These three servers have elected n1 as their leader,
-      which takes the requests of the client. The other two are followers, which keep copies.
+      A client stores values on a server, which is called n1. The card of n1 shows its state: the values that it has.
+      There are none yet.
   - say: >-
-      Why not use one server? The client asks n1 to set x to 10. n1 records the request, but crashes before a copy
-      reaches the others.
+      The client asks n1 to set x to 10, which is written x←10. n1 crashes before it replies.
     do: [at n1 set x 10, drop all, kill n1]
     expect: [n1 is dead, n1 has log 1, n2 n3 have an empty log, refused]
     happened: >-
-      The only record of x←10 is on n1, which is down. One server is not enough: its data is out of reach after a crash,
-      and gone if its disk fails. So Raft never replies OK before there are copies.
+      n1 is down, and its data is out of reach. One server is not enough, so Raft keeps copies on others: n2 and n3.
+      No copy of x←10 reached them, and the client got no OK.
+    introduce: nodes
   - say: n2 notices that n1 is silent, and asks the others for their votes to take over.
     do: [timeout n2, settle]
     expect: [n2 leads, n3 follows, n2 n3 have term 2]
     happened: >-
-      n3 voted for n2, so n2 is the new leader. Their cards show term 2, because this was the second election.
+      n2 has two of the three votes, so it is the leader, which takes the client's requests. n3 is a follower, which
+      keeps a copy.
+    introduce: roles
   - ask: >-
       Two requests are about to arrive: set x to 20, and set x to 30. If each server ran both in an order of its own,
       would the copies agree?
@@ -31,8 +33,9 @@ steps:
     do: [at n2 set x 20, at n2 set x 30]
     expect: [n2 has log 2 2, n3 has an empty log, n2 sends AppendEntries to n3, pending]
     happened: >-
-      n2 put x←20 first and x←30 second in its row below the servers. This list is its log, and each box is an entry,
-      marked with its term. Copies are on their way to n3.
+      n2 put x←20 first and x←30 second in its row below the servers. This list is its log, and each box is an entry.
+      Copies are on their way. The log of n1 still has x←10.
+    introduce: logs
   - ask: n3 is about to store both entries and confirm that. n1 is still down. Can n2 then reply OK?
     options: ["Yes, two of three servers are enough", "No, it must wait for n1"]
     answer: 1
@@ -56,7 +59,10 @@ steps:
       another whose log is behind its own.
     do: [timeout n1, settle, timeout n1, settle]
     expect: [n1 campaigns, n1 n3 have term 3, n3 voted for nobody, no leader]
-    happened: n1 asked twice, but has only its own vote.
+    happened: >-
+      n1 asked twice, and is still a candidate with only its own vote. Elections are numbered: each one starts a new
+      term. The cards now show the current term, and each entry shows the term in which it was written.
+    introduce: terms
   - say: n3 asks for votes and wins. The client sets y to 40, and n2 restarts.
     do: [timeout n3, settle, at n3 set y 40, settle, restart n2, timeout n3, settle]
     expect: [n3 leads, n1 n2 n3 have log 2 2 4, n1 stores x = 30, n1 stores y = 40, keys equal, no violation]

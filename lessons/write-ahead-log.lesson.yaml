@@ -13,14 +13,16 @@ steps:
   - say: fsync forces a file's data onto the disk. Every fsync is about to take 200 ms longer.
     do: [fault n1 sync-delay 200, fault n2 sync-delay 200, fault n3 sync-delay 200]
     happened: All three disks are slow. Memory and the network are as fast as before.
-  - ask: The client sets color to blue. When does it get its reply?
+  - show: write
+    ask: The client sets color to blue. When does it get its reply?
     options: [Immediately, After the slow fsync, After the next snapshot]
     answer: 2
     because: The leader applies a write and replies only after a majority has fsynced its record.
     do: set color blue
     expect: [takes at least 195ms, n1 stores color = blue, n2 stores color = blue, n3 stores color = blue]
-    happened: The reply waited for the disks. The new record follows the old one, which was not overwritten.
-  - say: All three nodes are about to be killed, with no chance to save anything.
+    happened: The reply waited for the disks, as the stages of the write show. The new record follows the old one.
+  - show: disk
+    say: All three nodes are about to be killed, with no chance to save anything.
     do: [kill n1, kill n2, kill n3]
     expect: [n1 is dead, n2 is dead, n3 is dead, n1 n2 n3 have 0 snapshots]
     happened: The keys in memory are gone, and there is no snapshot. Only the logs remain.
@@ -29,6 +31,6 @@ steps:
     answer: 2
     because: >-
       Each node reads its log, verifies the checksums and applies the committed records in order: first red, then blue.
-    do: heal
+    do: [heal, get color]
     expect: [n1 stores color = blue within 20s, n2 stores color = blue within 20s, n3 stores color = blue within 20s]
-    happened: All three nodes rebuilt color = blue from the log.
+    happened: The nodes rebuilt their keys from the log, and the client read blue.

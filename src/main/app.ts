@@ -180,6 +180,8 @@ async function stop(): Promise<void> {
   if (window !== null && !window.isDestroyed()) {
     // Quitting does not close it.
     rememberPlace(window, windowDir);
+    // `app.exit` does not wait for the stored work on lessons.
+    window.webContents.session.flushStorageData();
     window.hide();
   }
   try {

@@ -359,10 +359,7 @@ function acknowledgementResult(message: AppendEntriesResponse, facts: StepFacts)
       );
   if (index <= before.commitIndex)
     return message.matchIndex > after.commitIndex
-      ? say(
-          `${recorded} ${name} does not know yet that a ${majority} stores entry ${after.commitIndex + 1}.`,
-          rule,
-        )
+      ? say(`${recorded} Entry ${after.commitIndex + 1} still needs the confirmation of a ${majority}.`, rule)
       : say(recorded);
   const stored = `${recorded} A ${majority} stores entry ${index}`;
   const term = termAt(after, index);

@@ -28,10 +28,22 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
     'lying-fsync',
   ],
 };
-const OTHER_SECTION = 'Failures on real nodes';
+const FAILURES = [
+  'leader-dies',
+  'minority-cut-off',
+  'two-sides',
+  'slow-follower',
+  'disk-full',
+  'disk-hangs',
+  'flipped-bit',
+  'one-more-node',
+  'power-cut',
+  'rolling-restart',
+  'two-slow-disks',
+];
 const COURSE = Object.values(SECTIONS).flat();
-/** The lessons that are listed first, in this order. The others follow by name. */
-const FIRST = [...COURSE, 'leader-dies', 'minority-cut-off', 'two-sides', 'slow-follower'];
+/** The lessons that are listed first, in this order. A teacher's lessons follow by name. */
+const FIRST = [...COURSE, ...FAILURES];
 
 /** The short path through the course, with the safety rule whose challenge follows a lesson. */
 const PATH: Readonly<Record<string, SafetyRule | null>> = {
@@ -51,7 +63,7 @@ const PATH: Readonly<Record<string, SafetyRule | null>> = {
 
 export function placeInCourse(name: string): Pick<LessonBrief, 'isOnPath' | 'follows'> {
   const follows = Object.keys(PATH).find((lesson) => name === `challenge-${PATH[lesson]}`);
-  return { isOnPath: Object.hasOwn(PATH, name), ...(follows && { follows }) };
+  return { isOnPath: Object.hasOwn(PATH, name) || !FIRST.includes(name), ...(follows && { follows }) };
 }
 
 export function lessonGroup(name: string): LessonBrief['group'] {
@@ -59,7 +71,10 @@ export function lessonGroup(name: string): LessonBrief['group'] {
 }
 
 export function lessonSection(name: string): string {
-  return Object.entries(SECTIONS).find(([, names]) => names.includes(name))?.[0] ?? OTHER_SECTION;
+  return (
+    Object.entries(SECTIONS).find(([, names]) => names.includes(name))?.[0] ??
+    (FAILURES.includes(name) ? 'Failures on real nodes' : 'More lessons')
+  );
 }
 
 export async function lessonNames(source: LessonSource): Promise<string[]> {

@@ -1,7 +1,9 @@
 // The actions that list, start and control lessons.
+import { createStore } from 'zustand';
 import type { Bridge, CallArgument, CallChannel, CallResult } from '../../shared/contract.ts';
 import { saveFile } from './files.ts';
 import { readLessonFile } from './lesson-file.ts';
+import { keepWork, keptWork } from './lesson-progress.ts';
 import type { Notify } from './notify.ts';
 
 /** Resolves to true if the call succeeded. Otherwise it shows a notice that names `what`. */
@@ -19,18 +21,32 @@ interface LessonActionsOptions {
 }
 
 export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
+  /** The pending load of a sandbox or a lesson. If it switches clusters, it never settles, and these actions are replaced. */
+  const loading = createStore<{ load: Promise<unknown> | null }>(() => ({ load: null }));
+  const track = <T>(load: Promise<T>): Promise<T> => {
+    loading.setState({ load });
+    return load.finally(() => loading.setState({ load: null }));
+  };
   return {
+    loading,
+    /** Resolves when nothing is being loaded. */
+    cancelLoad: async (): Promise<void> => {
+      const { load } = loading.getState();
+      if (load !== null) await Promise.allSettled([bridge.call('sandbox:cancel', undefined), load]);
+    },
     /** The actions of links reject with a message for the user. */
     createLink: () => bridge.call('link:create', undefined),
-    loadSandbox: (link: string, position?: number) => bridge.call('sandbox:load', { link, position }),
+    loadSandbox: (link: string, position?: number) => track(bridge.call('sandbox:load', { link, position })),
     replayProgress: () => bridge.call('sandbox:progress', undefined),
-    cancelReplay: () => bridge.call('sandbox:cancel', undefined),
     loadLesson: (name: string, step: number | undefined, work: string | undefined) =>
-      bridge.call('lesson:start', { name, step, work, replace: true }),
+      track(bridge.call('lesson:start', { name, step, work, kept: keptWork(), replace: true })),
+    /** The connection notice reports a backend that does not respond. */
+    keepWork: () => bridge.call('lesson:work', undefined).then(keepWork, () => undefined),
     lessonTexts: () => bridge.call('lesson:texts', undefined),
     lessons: () => bridge.call('lesson:list', undefined),
     readLessonFile: (file: File) => readLessonFile(file, notify),
-    startLesson: (which: CallArgument<'lesson:start'>) => ask('start the lesson', 'lesson:start', which),
+    startLesson: (which: CallArgument<'lesson:start'>) =>
+      track(ask('start the lesson', 'lesson:start', { ...which, kept: keptWork() })),
     /** Continues the lesson. `choice` answers a question, counted from 1. */
     nextInLesson: (choice?: number) => ask('continue', 'lesson:next', { choice }),
     backInLesson: () => ask('go back', 'lesson:back', undefined),

@@ -12,10 +12,13 @@ export function recall<T>(name: string, parse: (value: unknown) => T | null, oth
   }
 }
 
-export function remember(name: string, value: unknown): void {
+/** Returns whether the value was stored. */
+export function remember(name: string, value: unknown): boolean {
   try {
     localStorage.setItem(PREFIX + name, JSON.stringify(value));
+    return true;
   } catch {
     // Private windows and full disks: this session works, the next one starts with the defaults.
+    return false;
   }
 }

@@ -28,6 +28,7 @@ export function repliedLines({
   // The dozens of deliveries of `settle` or `play` would bury the lesson's text.
   const isRead =
     !ok ||
+    command?.type === 'txn' ||
     (command !== null &&
       !['settle', 'play'].includes(command.type) &&
       (isSteppingCommand(command) || readsOnly(command)));

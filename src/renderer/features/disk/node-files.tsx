@@ -3,6 +3,7 @@ import { useCallback } from 'react';
 import type { DiskAnchor, DiskFile } from '../../../../engine/protocol/control/disk-page.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { Button } from '../../components/button.tsx';
+import { useHasOpenQuestion } from '../../components/use-open-lesson.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { copyText } from '../../store/clipboard.ts';
 import { useActions } from '../../store/panel-context.tsx';
@@ -76,6 +77,10 @@ function Recovery({ process }: { process: ProcessView }) {
   const { predictRecovery } = useActions();
   const predict = useCallback(() => predictRecovery(nodeId), [predictRecovery, nodeId]);
   const { value, error } = usePolled(isDown({ process }) ? predict : null);
+  if (useHasOpenQuestion() && isDown({ process }))
+    return (
+      <p className="text-dim">Answer the question to see what {nodeName(nodeId)} will do when it starts.</p>
+    );
   if (error !== null) return <p className="text-bad">Could not predict the recovery: {error}</p>;
   return <RecoverySteps nodeId={nodeId} isDown={isDown({ process })} prediction={value} />;
 }

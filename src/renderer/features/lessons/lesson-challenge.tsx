@@ -14,7 +14,7 @@ import { Part } from './lesson-part.tsx';
 export function Challenge({ prompt, description }: { prompt: ChallengePrompt; description: ReactNode }) {
   const actions = useActions();
   const { time } = useMode();
-  const { goal, rule, expression, hints, hintsLeft, moves, solvedBy } = prompt;
+  const { goal, rule, expression, hints, hintsLeft, moves, solvedBy, objection } = prompt;
   const { changed, restored } = comparedStates(expression);
   const newestHint = useRef<HTMLLIElement>(null);
   useEffect(() => {
@@ -60,6 +60,7 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
             )}
           </Prose>
         )}
+        {objection ? <Prose className="text-warn">These moves do not count. {objection}</Prose> : null}
         <fieldset className="flex flex-wrap gap-1.5" disabled={time === 'past'}>
           <Button disabled={hintsLeft === 0} onClick={() => void actions.revealHint()}>
             <Lightbulb size={13} /> Hint

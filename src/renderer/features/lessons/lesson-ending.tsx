@@ -89,8 +89,11 @@ export function NextLessonButton({ name }: { name: string | undefined }) {
   );
 }
 
+/** Follows the path. A reader who has left it for a folded lesson continues with that topic. */
 function useFollowingLesson(name: string | undefined): LessonBrief | undefined {
   const { lessons } = useLessons();
-  const position = lessons.findIndex((lesson) => lesson.name === name);
-  return position < 0 ? undefined : lessons.slice(position + 1).find(({ refusal }) => refusal === null);
+  const taught = lessons.find((lesson) => lesson.name === name)?.follows ?? name;
+  const [current, ...later] = lessons.slice(lessons.findIndex((lesson) => lesson.name === taught));
+  const topic = current?.isOnPath ? undefined : current?.section;
+  return later.find(({ isOnPath, section, refusal }) => refusal === null && (isOnPath || section === topic));
 }

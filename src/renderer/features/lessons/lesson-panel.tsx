@@ -8,7 +8,7 @@ import { focusInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { SimulatedNote } from '../../components/simulated-note.tsx';
-import { OPENING_LESSON } from '../../components/use-open-lesson.ts';
+import { rememberLesson, useUnsavedWork } from '../../store/lesson-progress.ts';
 import { useIsMotionPlaying } from '../../store/motion-store.ts';
 import {
   useActions,
@@ -27,7 +27,6 @@ import { StallNotice } from './lesson-stall.tsx';
 import { StopContent } from './lesson-stop.tsx';
 import { useStepView } from './lesson-view.ts';
 import { PinnedPrompt } from './pinned-prompt.tsx';
-import { rememberLesson } from './taken-lessons.ts';
 import { useEndLesson } from './use-end-lesson.ts';
 import { type Steps, useSteps } from './use-steps.ts';
 
@@ -50,6 +49,9 @@ function Column({ lesson }: { lesson: LessonView }) {
   useEffect(() => {
     if (isComplete) rememberLesson(name ?? title);
   }, [isComplete, name, title]);
+  const actions = useActions();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: every change of the work changes `lesson`
+  useEffect(() => void actions.keepWork(), [actions, lesson]);
   return (
     <aside
       ref={column}
@@ -65,8 +67,7 @@ function Column({ lesson }: { lesson: LessonView }) {
         <div aria-live="polite" className="lesson-parts" data-testid="lesson-step">
           <StopContent lesson={lesson} steps={steps} />
         </div>
-        {/* The opening lesson does not introduce the fields of messages. */}
-        {isChallenge || isExploring ? null : <ScriptMessages startsOpen={name !== OPENING_LESSON} />}
+        {isChallenge || isExploring ? null : <ScriptMessages />}
       </ScrollRegion>
       {isChallenge || isExploring ? (
         <Messages hasMoves={isExploring || (isChallenge && prompt.moves.length > 0)} />
@@ -116,6 +117,7 @@ function Head({ title }: { title: string }) {
   const endLesson = useEndLesson();
   const isTemporary = useCluster(({ info }) => info?.isStandIn === true);
   const isSimulated = useIsSimulated();
+  const isUnsaved = useUnsavedWork(({ records }) => records !== null);
   const restart = () => {
     pause();
     tape.live();
@@ -140,6 +142,12 @@ function Head({ title }: { title: string }) {
       </div>
       {isTemporary && !isSimulated ? <p className="text-small text-dim">Temporary cluster</p> : null}
       <SimulatedNote />
+      {isUnsaved ? (
+        <div role="status" className="text-small text-warn">
+          This browser does not store your work, so a reload erases it.{' '}
+          {isSimulated ? 'Use Copy link to keep it.' : ''}
+        </div>
+      ) : null}
     </header>
   );
 }
@@ -174,16 +182,10 @@ function Messages({ hasMoves }: { hasMoves: boolean }) {
 }
 
 /** The held messages during the script. They follow the text, so that they never displace it. */
-function ScriptMessages({ startsOpen }: { startsOpen: boolean }) {
+function ScriptMessages() {
   const held = useView(({ step }) => step?.held) ?? [];
   return (
-    <details
-      className="lesson-in-flight"
-      translate="no"
-      open={startsOpen}
-      hidden={held.length === 0}
-      data-keeps-motion
-    >
+    <details className="lesson-in-flight" translate="no" open hidden={held.length === 0} data-keeps-motion>
       <summary>Messages in flight ({held.length})</summary>
       <MessageList held={held} hasButtons={false} />
     </details>

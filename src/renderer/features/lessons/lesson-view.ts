@@ -9,15 +9,24 @@ import { usePanel, useView } from '../../store/panel-context.tsx';
 /** Outlives the panel, which is mounted again when Present mode changes, so that a closed view stays closed. */
 const lastShownAt = new WeakMap<InterfaceStore, number>();
 
-export function useStepView({ show }: LessonView): void {
+export function useStepView({ show, lines }: LessonView): void {
   const { ui } = usePanel();
   const memberId = useView((view) => (leaderOf(view) ?? view.nodes[0])?.process.nodeId ?? null);
   useEffect(() => {
-    if (show === undefined || lastShownAt.get(ui) === show.at) return;
+    if (show === undefined || show.view === 'write' || lastShownAt.get(ui) === show.at) return;
     lastShownAt.set(ui, show.at);
     // After the window's own effects, which close the inspector when a lesson starts.
     queueMicrotask(() => openView(ui, show.view, memberId));
   }, [show, ui, memberId]);
+  // The waterfall opens when the step's first write has its reply.
+  const write = lines.find(
+    (line) => show?.view === 'write' && line.kind === 'did' && line.at >= show.at && line.receipt?.write,
+  );
+  const receipt = write?.kind === 'did' ? write.receipt : undefined;
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each view has a new copy of the receipt
+  useEffect(() => {
+    if (receipt !== undefined) ui.setState({ shownWrite: receipt });
+  }, [write?.at, ui]);
 }
 
 /** `stage`, `log` and `metrics` all show the Overview beside the charts. `members` adds the detail of `memberId`. */

@@ -2,11 +2,13 @@
 import { X } from 'lucide-react';
 import { useState } from 'react';
 import { Button, IconButton } from '../../components/button.tsx';
-import { OPENING_LESSON, useOpenLesson } from '../../components/use-open-lesson.ts';
+import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { takenLessons } from '../../store/lesson-progress.ts';
 import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { recall, remember } from '../../store/remember.ts';
-import { takenLessons } from './taken-lessons.ts';
 
+/** The lesson for a reader who has never heard of Raft. */
+const OPENING_LESSON = 'why-raft';
 const DISMISSED = 'opening-offer-dismissed';
 
 export function OpeningOffer() {

@@ -3,7 +3,6 @@ import { SANDBOX_NODES } from '../../../shared/console/step-commands.ts';
 import { decodeSandbox, encodeSandbox, type LinkTarget, parseFragment } from '../../../shared/link-format.ts';
 import type { Panel } from '../../store/panel-context.tsx';
 import { closeLinkDialog, showLinkDialog } from './link-dialog.tsx';
-import { cancelLoad, loadWithProgress } from './link-progress.tsx';
 
 const NAME_CHARS_MAX = 60;
 
@@ -14,7 +13,7 @@ export async function openLink(panel: Panel, fragment: string): Promise<void> {
     if (target === null) return;
     closeLinkDialog();
     panel.tape.live();
-    await cancelLoad(panel.actions);
+    await panel.actions.cancelLoad();
     await open(panel, target);
   } catch (error) {
     showLinkDialog({ title: 'The link cannot be opened', text: (error as Error).message });
@@ -29,7 +28,7 @@ async function open({ actions }: Panel, target: LinkTarget): Promise<void> {
   if (target.kind === 'sandbox') {
     // The backend checks the link too, but would reject an oversized one as an invalid call.
     decodeSandbox(target.link);
-    return loadWithProgress(actions, target.link);
+    return actions.loadSandbox(target.link);
   }
   const { name, step, work } = target;
   if (!(await actions.lessons()).some((lesson) => lesson.name === name))

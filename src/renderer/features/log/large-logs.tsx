@@ -2,6 +2,7 @@
 import { type KeyboardEvent, useLayoutEffect, useMemo, useState } from 'react';
 import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { useHasOpenQuestion } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { useMode, useView } from '../../store/panel-context.tsx';
@@ -32,7 +33,8 @@ export function LargeLogs() {
   const hasGivenLogs = view.step?.hasGivenLogs === true;
   const offersVotes = !isInLesson || hasGivenLogs;
   // The votes could reveal the answer to a lesson's question.
-  const showsVotes = offersVotes && (wantsVotes ?? (hasGivenLogs && !isInLesson));
+  const hasOpenQuestion = useHasOpenQuestion();
+  const showsVotes = offersVotes && !hasOpenQuestion && (wantsVotes ?? (hasGivenLogs && !isInLesson));
   const { ref, size } = useSize<HTMLElement>();
   const { firstIndex, lastIndex, rows } = table;
   const room = Math.max(0, size.width - NAME_WIDTH - 10);
@@ -69,7 +71,13 @@ export function LargeLogs() {
       <div className="large-logs-footer">
         <Legend table={table} />
         {offersVotes ? (
-          <Button size="small" aria-expanded={showsVotes} onClick={() => setWantsVotes(!showsVotes)}>
+          <Button
+            size="small"
+            aria-expanded={showsVotes}
+            disabled={hasOpenQuestion}
+            title={hasOpenQuestion ? 'Answer the question first' : undefined}
+            onClick={() => setWantsVotes(!showsVotes)}
+          >
             Who could win?
           </Button>
         ) : null}
@@ -174,7 +182,7 @@ function Legend({ table: { leaderId, rows } }: { table: LargeRows }) {
   const isDamaged = rows.some(({ cells }) => cells.some(({ risk }) => risk === 'damaged'));
   return (
     <ul className="large-legend" aria-label="Legend of the logs">
-      <li>
+      <li data-part="terms">
         <b>2</b> Term
       </li>
       <li title="The entry is at or below this node's commit index">

@@ -7,9 +7,12 @@ import { nodeName } from '../../model/text/appearance.ts';
 
 export type RequestKind = 'write' | 'read' | 'retry';
 
+/** `summary` replaces the usual text of the result. */
+export type ShownRequest = ClientRequest & { summary?: string };
+
 type Requests = Pick<StepView, 'finished' | 'requests'>;
 
-function commandOf(line: string): ConsoleCommand | null {
+export function commandOf(line: string): ConsoleCommand | null {
   const parsed = parseConsoleLine(line);
   return parsed.ok ? parsed.command : null;
 }
@@ -43,6 +46,8 @@ export function requestLabel(line: string): string {
   // A retry is listed with the write that it repeats, as in `retry n2 (incr x)`.
   const repeated = /^retry n\d+ \((.*)\)$/s.exec(line)?.[1];
   if (repeated !== undefined) return `Retry ${requestLabel(repeated)}`;
+  const [, condition, change] = /^txn if (.+) then (set \S+ \S+)$/.exec(line) ?? [];
+  if (change !== undefined) return `If ${condition}: ${requestLabel(change)}`;
   const operation = operationOf(line);
   if (operation?.command === 'set') return `${String(operation.key)}←${String(operation.value)}`;
   if (operation?.command === 'incr') return `${String(operation.key)}+=${operation.by ?? 1}`;

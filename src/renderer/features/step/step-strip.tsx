@@ -8,7 +8,6 @@ import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { MenuButton } from '../../components/menu.tsx';
 import { useLayout } from '../../components/use-layout.ts';
-import { OPENING_LESSON } from '../../components/use-open-lesson.ts';
 import { sandboxActions } from '../../model/actions/cluster-actions.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -28,10 +27,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
   const isInLesson = useView(({ lesson }) => lesson?.ended === null);
   const isStacked = useLayout() === 'stacked';
   const [opened, open] = useState<'outcomes' | 'violations' | null>(null);
-  const outcome = useLessonHeadline(headlineOf(step, nodes), step.moves?.count ?? 0, isInLesson);
-  // Headlines use terms that the opening lesson does not introduce.
-  const isIntroducing = useView(({ lesson }) => lesson?.name === OPENING_LESSON && !lesson.stop?.ownMoves);
-  const headline = isInLesson && isIntroducing ? null : outcome;
+  const headline = useLessonHeadline(headlineOf(step, nodes), step.moves?.count ?? 0, isInLesson);
   if (holds !== undefined) return <HoldStrip holds={holds} />;
   const close = () => open(null);
   const details =

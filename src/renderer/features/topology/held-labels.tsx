@@ -4,6 +4,7 @@ import { useLayoutEffect, useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
 import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
 import { useReducedMotion } from '../../components/media-queries.ts';
+import { useHiddenParts } from '../../components/use-open-lesson.ts';
 import {
   type Box,
   type Point,
@@ -15,7 +16,7 @@ import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
 import { type Fate, motionStore } from '../../store/motion-store.ts';
 import { useActions, useMode } from '../../store/panel-context.tsx';
 import { useSkipOnInput } from '../motion/use-skip-on-input.ts';
-import { angleOf, type Lane, labelParts, placeHeld } from './held-places.ts';
+import { angleOf, type Lane, labelParts, placeHeld, plainParts } from './held-places.ts';
 import { signColour } from './sign.ts';
 import '../../styles/motion.css';
 
@@ -87,11 +88,9 @@ function HeldLabel({ lane, message, motion, durationMs, delay }: HeldLabelProps)
     });
     return () => animation?.cancel();
   }, [motion, isReduced]);
-  const { words, entries, later } = labelParts(
-    message,
-    isOldest ? lane.messages.length - 1 : 0,
-    lane.isBrief,
-  );
+  const { words, entries, later } = useHiddenParts().includes('details')
+    ? plainParts(message)
+    : labelParts(message, isOldest ? lane.messages.length - 1 : 0, lane.isBrief);
   const hasQueueIcon = lane.isBrief && later !== '';
   const text =
     [words, entries?.text, later.trim(), hasQueueIcon && 'queued'].filter(Boolean).join(' ') || 'Message';

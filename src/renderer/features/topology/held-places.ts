@@ -68,6 +68,21 @@ export function labelParts({ type, fields }: HeldMessage, laterCount: number, is
   };
 }
 
+/** A label for a reader who does not know the names of the messages. */
+export function plainParts({ type, fields }: HeldMessage): LabelParts {
+  const isRefusal = fields.voteGranted === false || fields.success === false;
+  const request = type.includes('Vote')
+    ? 'Vote for me'
+    : /\d/.test(String(fields.entries))
+      ? 'Copy'
+      : 'I lead';
+  return {
+    words: type.endsWith('Response') ? (isRefusal ? 'No' : 'Yes') : request,
+    entries: null,
+    later: '',
+  };
+}
+
 function sizeOf(message: HeldMessage, laterCount: number, isBrief: boolean): Size {
   const { words, entries, later } = labelParts(message, laterCount, isBrief);
   const { width, height } = signSize(`${words}${entries?.text ?? ''}${later}`);

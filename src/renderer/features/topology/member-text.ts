@@ -9,6 +9,7 @@ import {
   majorityWords,
   membershipOf,
   membersOf,
+  type VotingSide,
   votingSides,
 } from '../../../analysis/model/membership.ts';
 import { quorumState, spareVoters } from '../../../analysis/model/quorum.ts';
@@ -73,7 +74,9 @@ export function quorumSentence(view: Pick<ClusterView, 'nodes' | 'step'>): Quoru
   const members = membersOf(view);
   const sides = votingSides(view, members);
   const isJoint = members.votersOutgoing.length > 0;
-  const majority = majorityWords(sides);
+  const ofSide = ({ needed, voters }: VotingSide): string =>
+    `${needed} of {${voters.map(nodeName).join(', ')}}`;
+  const majority = isJoint ? sides.map(ofSide).join(' and ') : majorityWords(sides);
   const learners = members.learners.map(nodeName).join(', ');
   const rest =
     learners === ''

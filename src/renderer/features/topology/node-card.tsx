@@ -38,6 +38,8 @@ export interface NodeCardProps {
 
 /** A narrower card needs the room of the countdown ring for its role. */
 const RING_CARD_WIDTH_MIN = 120;
+/** Longer values need a smaller font and the room of their label. */
+const STATE_CHARS_MAX = 20;
 const METRIC_COUNTS: Record<Density, number> = { full: 3, compact: 2, small: 2, tiny: 1 };
 
 export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: NodeCardProps) {
@@ -55,6 +57,7 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
   const isFull = card.density === 'full';
   const { applied } = content;
   const sharesRow = applied !== null && (card.density === 'tiny' || !(isQuiet || card.hasStateRow));
+  const isLong = applied !== null && applied.text.length > STATE_CHARS_MAX;
   const body = (
     <>
       <Body node={node} content={content} density={card.density} isNarrow={sharesRow && !isWide} />
@@ -63,9 +66,10 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
           className="node-state"
           data-testid="node-state"
           data-values={applied.hasValues}
+          data-long={isLong}
           title={`State machine of ${name}: ${applied.text}`}
         >
-          <span className={sharesRow ? 'sr-only' : undefined}>State</span>{' '}
+          <span className={sharesRow || isLong ? 'sr-only' : undefined}>State</span>{' '}
           <b className="truncate">{applied.text}</b>
         </p>
       )}

@@ -1,19 +1,21 @@
-// The client of step mode, with its latest requests and their replies.
-import type { ClientRequest } from '../../../../engine/protocol/control/stepping.ts';
+// The client of step mode or of a lesson, with its latest requests and their replies.
 import { pathToNode, requestRowsIn } from '../../model/cluster/step-layout.ts';
-import type { Box, TopologyLayout } from '../../model/cluster/topology-layout.ts';
-import { requestLabel, resultText } from '../step/node-requests.ts';
+import type { Box, CardKind, TopologyLayout } from '../../model/cluster/topology-layout.ts';
+import { requestLabel, resultText, type ShownRequest } from '../step/node-requests.ts';
 import { ClientArrow } from './clients.tsx';
 
 interface StepClientProps {
-  requests: readonly ClientRequest[];
+  requests: readonly ShownRequest[];
+  kind: CardKind;
   layout: TopologyLayout;
   /** Null for the one-line form, which has only the latest request. */
   box: Box | null;
 }
 
-export function StepClient({ requests, layout, box }: StepClientProps) {
-  const shown = requests.slice(box === null ? -1 : -requestRowsIn(box)).sort((a, b) => a.number - b.number);
+export function StepClient({ requests, layout, box, kind }: StepClientProps) {
+  const shown = requests
+    .slice(box === null ? -1 : -requestRowsIn(box, kind))
+    .sort((a, b) => a.number - b.number);
   const waiting = requests.filter(({ result }) => result.kind === 'pending');
   const hiddenCount = waiting.filter((request) => !shown.includes(request)).length;
   return (
@@ -26,6 +28,7 @@ export function StepClient({ requests, layout, box }: StepClientProps) {
         className="step-client"
         aria-label="Client"
         data-testid="client"
+        data-kind={kind}
         data-form={box === null ? 'line' : 'card'}
         style={
           box === null
@@ -51,9 +54,9 @@ export function StepClient({ requests, layout, box }: StepClientProps) {
   );
 }
 
-function RequestRow({ request }: { request: ClientRequest }) {
+function RequestRow({ request }: { request: ShownRequest }) {
   const { line, result, identity } = request;
-  const text = resultText(request);
+  const text = request.summary ?? resultText(request);
   return (
     <div className="client-request" title={`${line}: ${'text' in result ? result.text : text}`}>
       <p data-testid="request" data-result={result.kind}>

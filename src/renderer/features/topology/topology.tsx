@@ -2,7 +2,7 @@
 import { useMemo } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { deferred } from '../../components/deferred.tsx';
-import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { useHiddenParts, useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
 import { clientRouteOf, placeClients } from '../../model/cluster/clients-place.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
@@ -11,6 +11,7 @@ import { layoutWithClient } from '../../model/cluster/step-layout.ts';
 import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
+import { lessonRequests } from '../lessons/lesson-requests.ts';
 import { ResultStrip } from '../results/result-strip.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
@@ -42,17 +43,18 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const lab = useCluster(({ info }) => info?.lab ?? null);
   const { ref, size } = useSize<HTMLDivElement>();
   const links = linkStates(view.nodes);
-  const ids = useStable(view.nodes.map(({ process }) => process.nodeId));
+  const shownNodes = useHiddenParts().includes('nodes') ? view.nodes.slice(0, 1) : view.nodes;
+  const ids = useStable(shownNodes.map(({ process }) => process.nodeId));
   const isThirdParty = useIsThirdParty();
   const allSides = partitionSides(view, links);
   const sides = useStable(isThirdParty ? withIsolatedTogether(allSides) : allSides);
   const isStepping = step !== undefined;
-  const hasLesson = useOpenLesson() !== null;
+  const lesson = useOpenLesson();
   const isInChallenge = useIsInChallenge();
-  const isQuiet = isStepping && hasLesson && !isInChallenge;
+  const isQuiet = isStepping && lesson !== null && !isInChallenge;
   // A quiet card shows its values in place of its buttons.
   const kind = !isStepping ? 'live' : step.logs === undefined || isQuiet ? 'step' : 'state';
-  const requests = step?.requests;
+  const requests = step?.requests ?? lessonRequests(lesson);
   const hasClient = requests !== undefined;
   const { layout, client } = useMemo(
     () =>
@@ -62,7 +64,10 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
     [ids, size, sides, kind, hasClient],
   );
   const route = useStable(clientRouteOf(view));
-  const clients = useMemo(() => route && placeClients(layout, size, route.nodeId), [layout, size, route]);
+  const clients = useMemo(
+    () => route && placeClients(layout, size, route.nodeId, client),
+    [layout, size, route, client],
+  );
   const faultLabels = useStable(
     layout.links
       .filter(
@@ -74,7 +79,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
       .map(({ path }) => ({ ...pointAt(path, 0.5), ...FAULT_LABEL })),
   );
   const reserved = useMemo(() => (client ? [...faultLabels, client] : faultLabels), [faultLabels, client]);
-  const stepClient = requests && <StepClient requests={requests} layout={layout} box={client} />;
+  const stepClient = requests && <StepClient requests={requests} layout={layout} box={client} kind={kind} />;
   const hasHeadline = hasHead && !isPast && isStepping && step.holds === undefined;
   const walledPeers = (id: NodeId) =>
     (isThirdParty && layout.columns.length === 0 ? [] : allSides).filter((side) => !side.includes(id)).flat();

@@ -4,7 +4,6 @@ import type { RuleSettings } from '../../model/rule-draft.ts';
 import { motionEnded } from '../../store/motion-store.ts';
 import type { Panel } from '../../store/panel-context.tsx';
 import { type SavedSandbox, useWhatIf, type WhatIfState } from '../../store/what-if-store.ts';
-import { loadWithProgress } from '../links/link-progress.tsx';
 import { pause, playUndone } from '../step/play.ts';
 
 export async function showSchedule(
@@ -61,9 +60,9 @@ async function replaceSandbox(
     if (useWhatIf.getState().afterSwitch !== null) return;
     useWhatIf.setState({ afterSwitch: changes(current) });
     // A successful load never settles.
-    await loadWithProgress(actions, link, position).catch(({ message }: Error) =>
-      actions.notify('Could not open the sandbox', message),
-    );
+    await actions
+      .loadSandbox(link, position)
+      .catch(({ message }: Error) => actions.notify('Could not open the sandbox', message));
     useWhatIf.setState({ afterSwitch: null });
   };
   await saveMoves(panel).then(load, ({ message }: Error) =>

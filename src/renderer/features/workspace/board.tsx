@@ -2,6 +2,7 @@
 import { Group, Panel, Separator } from 'react-resizable-panels';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { useLayout } from '../../components/use-layout.ts';
+import { useHiddenParts } from '../../components/use-open-lesson.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useInterface, useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
 import { ConsolePrompt } from '../console/console-prompt.tsx';
@@ -27,18 +28,24 @@ export function Board() {
     : isThirdParty
       ? ['lab-rows', '30%']
       : clusterRows;
+  const hasTabs = !useHiddenParts().includes('logs');
+  const key = hasTabs ? name : 'stage-only';
   return (
     <div translate="no" className="flex h-full flex-col">
-      <Group key={name} orientation="vertical" className="min-h-0 flex-1" {...rememberedLayout(name)}>
+      <Group key={key} orientation="vertical" className="min-h-0 flex-1" {...rememberedLayout(key)}>
         <Panel id="topology-panel" minSize={isFull ? STAGE_HEIGHT_MIN : SMALL_STAGE_HEIGHT_MIN}>
           <DrawingGuard>
             <Stage />
           </DrawingGuard>
         </Panel>
-        <Separator className="handle" aria-label="Height of the panel" />
-        <Panel id="tabs-panel" defaultSize={isFull ? height : '44%'} minSize={100}>
-          <TabPanel />
-        </Panel>
+        {hasTabs ? (
+          <>
+            <Separator className="handle" aria-label="Height of the panel" />
+            <Panel id="tabs-panel" defaultSize={isFull ? height : '44%'} minSize={100}>
+              <TabPanel />
+            </Panel>
+          </>
+        ) : null}
       </Group>
       <PromptBar />
     </div>

@@ -7,6 +7,7 @@ import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { focusInPage } from '../../components/host-page.ts';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
+import { useHiddenParts } from '../../components/use-open-lesson.ts';
 import { useInterface, useIsSimulated, useMode, useTape } from '../../store/panel-context.tsx';
 import { OpeningOffer } from '../lessons/opening-offer.tsx';
 import { LinkProgress } from '../links/link-progress.tsx';
@@ -27,6 +28,7 @@ export function Workspace() {
   const hasNodes = useTape(({ recording }) => recording === null || recording.all.spans.length > 0);
   const { cluster, time } = useMode();
   const layout = useLayout();
+  const hidden = useHiddenParts();
   useLayoutEffect(() => {
     document.documentElement.dataset.layout = layout;
   }, [layout]);
@@ -41,7 +43,7 @@ export function Workspace() {
     </DrawingGuard>
   );
   return (
-    <div className="workspace flex h-full flex-col">
+    <div className="workspace flex h-full flex-col" data-hidden={hidden.join(' ')}>
       <DrawingGuard isBar>
         <TopBar />
       </DrawingGuard>

@@ -52,7 +52,12 @@ export function clientRouteOf({ workload, experiment, nodes, step }: ClusterView
 }
 
 /** Returns a place beside the node, on its side of a partition and clear of links if possible. Null if there is no room. */
-export function placeClients(layout: TopologyLayout, stage: Size, nodeId: NodeId): ClientsPlace | null {
+export function placeClients(
+  layout: TopologyLayout,
+  stage: Size,
+  nodeId: NodeId,
+  taken: Box | null = null,
+): ClientsPlace | null {
   const center = layout.nodes.find(({ id }) => id === nodeId)?.center;
   if (center === undefined) return null;
   const column = layout.columns.findLast(({ left }) => left < center.x);
@@ -63,7 +68,8 @@ export function placeClients(layout: TopologyLayout, stage: Size, nodeId: NodeId
       Math.abs(box.x - left - width / 2) <= (width - box.width) / 2 - MARGIN &&
       box.y - box.height / 2 >= top + MARGIN &&
       box.y + box.height / 2 <= stage.height - MARGIN &&
-      !coversCard(layout, box),
+      !coversCard(layout, box) &&
+      (taken === null || !overlaps(box, taken)),
   );
   const onLinks = layout.links.flatMap(({ path, crossesWall }) =>
     crossesWall ? [] : LINK_SHARES.map((share) => ({ ...pointAt(path, share), ...LINK_CLEARANCE })),

@@ -1,4 +1,4 @@
-// Lays out the stage of step mode: the nodes, and the client's card if there is room for it.
+// Lays out the stage of step mode or a lesson: the nodes, and the client's card if there is room for it.
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import {
   type Box,
@@ -21,19 +21,19 @@ export interface StepLayout {
 }
 
 const MARGIN = 14;
-const WIDTH = 204;
 /** The client's card has a heading and a row for each request. */
 const HEADING_HEIGHT = 34;
-const ROW_HEIGHT = 31;
+/** A lesson on real nodes has longer requests and more of them, without a line for the client's ID. */
+const CLIENT_CARDS = {
+  step: { width: 204, rowHeight: 31, rows: [3, 2] },
+  live: { width: 320, rowHeight: 17, rows: [5, 4, 3] },
+} as const;
 const SHARES = Array.from({ length: 41 }, (_, step) => step / 40);
 
-function cornerBox(rows: number): Box {
-  const height = HEADING_HEIGHT + rows * ROW_HEIGHT;
-  return { x: MARGIN + WIDTH / 2, y: MARGIN + height / 2, width: WIDTH, height };
-}
+const clientCard = (kind: CardKind) => CLIENT_CARDS[kind === 'live' ? 'live' : 'step'];
 
-export function requestRowsIn({ height }: Box): number {
-  return (height - HEADING_HEIGHT) / ROW_HEIGHT;
+export function requestRowsIn({ height }: Box, kind: CardKind): number {
+  return (height - HEADING_HEIGHT) / clientCard(kind).rowHeight;
 }
 
 /** The client takes the top left corner if it is free, or else a column that the nodes can spare. */
@@ -44,13 +44,17 @@ export function layoutWithClient(
   kind: CardKind,
 ): StepLayout {
   const layout = layoutTopology(ids, stage, sides, kind);
-  const boxes = [3, 2].map(cornerBox).filter(({ height }) => height + MARGIN <= stage.height);
+  const { width, rowHeight, rows } = clientCard(kind);
+  const boxes = rows
+    .map((count) => HEADING_HEIGHT + count * rowHeight)
+    .filter((height) => height + MARGIN <= stage.height && width + MARGIN <= stage.width)
+    .map((height) => ({ x: MARGIN + width / 2, y: MARGIN + height / 2, width, height }));
   const corner = boxes.find((box) => isFree(layout, box));
   if (corner !== undefined) return { layout, client: corner };
-  const beside = layoutTopology(ids, stage, sides, kind, MARGIN + WIDTH);
+  const beside = layoutTopology(ids, stage, sides, kind, MARGIN + width);
   const isAsClear =
-    stage.width >= WIDTH + beside.card.width + 3 * MARGIN &&
-    beside.card.width >= LABELED_STEP_CARD_WIDTH_MIN &&
+    stage.width >= width + beside.card.width + 3 * MARGIN &&
+    beside.card.width >= (kind === 'live' ? layout.card.width : LABELED_STEP_CARD_WIDTH_MIN) &&
     beside.columns.length === layout.columns.length &&
     beside.links.every(({ path }) => path.bend === undefined);
   return isAsClear && boxes[0] ? { layout: beside, client: boxes[0] } : { layout, client: null };

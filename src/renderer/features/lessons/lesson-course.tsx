@@ -1,0 +1,128 @@
+// The course: a numbered path of lessons, each with its challenge, and the other lessons folded under their topics.
+import { Check, ChevronDown, ChevronUp, Puzzle } from 'lucide-react';
+import { useEffect, useRef, useState } from 'react';
+import type { LessonBrief } from '../../../shared/contract.ts';
+import { focusInPage, scrollInPage } from '../../components/host-page.ts';
+import { Prose } from '../../components/prose.tsx';
+import { takenLessons } from '../../store/lesson-progress.ts';
+import { useCluster } from '../../store/panel-context.tsx';
+import './lesson-course.css';
+
+interface CourseProps {
+  lessons: readonly LessonBrief[];
+  isDisabled: boolean;
+  onChoose: (lesson: LessonBrief) => void;
+}
+
+function isTaken({ name, title }: LessonBrief): boolean {
+  return takenLessons().some((taken) => taken === name || taken === title);
+}
+
+export function Course(props: CourseProps) {
+  const { lessons } = props;
+  const list = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (lessons.length === 0) return;
+    const next = list.current?.querySelector<HTMLElement>('[data-next="true"]');
+    focusInPage(next);
+    scrollInPage(next);
+  }, [lessons]);
+  // A page can contain a challenge without its lesson.
+  const listed = lessons.filter(({ follows }) => !lessons.some(({ name }) => name === follows));
+  return (
+    <div ref={list} className="lesson-course" data-testid="lessons">
+      {[...new Set(listed.map(({ section }) => section))].map((heading) => (
+        <Topic
+          key={heading}
+          heading={heading}
+          members={listed.filter(({ section }) => section === heading)}
+          {...props}
+        />
+      ))}
+    </div>
+  );
+}
+
+function Topic({
+  heading,
+  members,
+  ...props
+}: CourseProps & { heading: string; members: readonly LessonBrief[] }) {
+  const [isOpen, setOpen] = useState(false);
+  const onPath = members.filter(({ isOnPath }) => isOnPath);
+  const others = members.filter(({ isOnPath }) => !isOnPath);
+  const canFold = onPath.length > 0 && others.length > 0;
+  return (
+    <section aria-label={heading}>
+      <div>
+        <Prose as="h3" className="font-semibold">
+          {heading}
+        </Prose>
+        {canFold ? (
+          <button
+            type="button"
+            className="lesson-more"
+            aria-expanded={isOpen}
+            onClick={() => setOpen(!isOpen)}
+          >
+            <Prose as="span">{others.length} more</Prose>
+            {isOpen ? <ChevronUp size={12} /> : <ChevronDown size={12} />}
+          </button>
+        ) : null}
+      </div>
+      <ol>
+        {[...onPath, ...(isOpen || !canFold ? others : [])].map((lesson) => (
+          <Row key={lesson.name} lesson={lesson} {...props} />
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+function Row({ lesson, lessons, isDisabled, onChoose }: CourseProps & { lesson: LessonBrief }) {
+  // While a temporary cluster is shown, the size of the user's cluster is unknown.
+  const ownNodes = useCluster(({ info, view }) => (info?.isStandIn ? undefined : view?.nodes.length));
+  const { name, sandbox, title, about, nodes, refusal } = lesson;
+  const path = lessons.filter(({ isOnPath }) => isOnPath);
+  const isNext = lesson === path.find((each) => !isTaken(each) && each.refusal === null);
+  const challenge = lessons.find(({ follows }) => follows === name);
+  const note = !sandbox && (ownNodes ?? nodes) !== nodes ? `Runs on a temporary ${nodes}-node cluster.` : '';
+  return (
+    <li>
+      <button
+        type="button"
+        className="lesson-choice"
+        title={about}
+        data-lesson={name}
+        data-next={isNext}
+        disabled={refusal !== null || isDisabled}
+        onClick={() => onChoose(lesson)}
+      >
+        <span className="lesson-number" translate="no" data-taken={isTaken(lesson)}>
+          {isTaken(lesson) ? <Check size={14} aria-label="Completed" /> : path.indexOf(lesson) + 1 || ''}
+        </span>
+        <span className="font-semibold">{title}</span>
+        <Prose as="span" className={isNext ? 'text-small text-accent' : 'text-small text-dim'}>
+          {isNext ? 'Up next' : note}
+        </Prose>
+        <Prose as="span" className="lesson-about">
+          {refusal === null ? about : `Unavailable: ${refusal}.`}
+        </Prose>
+      </button>
+      {challenge === undefined ? null : (
+        <button
+          type="button"
+          className="lesson-challenge"
+          aria-label={`${challenge.title}${isTaken(challenge) ? ', completed' : ''}`}
+          title={challenge.title}
+          data-lesson={challenge.name}
+          disabled={challenge.refusal !== null || isDisabled}
+          onClick={() => onChoose(challenge)}
+        >
+          {isTaken(challenge) ? <Check size={14} className="text-good" /> : <Puzzle size={14} />}
+          <span>Challenge</span>
+        </button>
+      )}
+    </li>
+  );
+}
