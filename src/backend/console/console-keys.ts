@@ -8,6 +8,7 @@ import type {
   TransactionRequest,
 } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
+import { isRead } from '../../../engine/protocol/operations/command.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
@@ -31,6 +32,7 @@ type Operations = Formatted<Extract<KeyCommand, { type: 'operations' }>>;
 interface Outcomes {
   results: readonly (TransactionResult | ClientError)[];
   receipt: Receipt | null;
+  note?: string;
 }
 
 export interface Answer {
@@ -65,12 +67,16 @@ export async function answerKeyCommand(client: KeyClient, command: Formatted<Key
 
 async function answerOperations(client: KeyClient, command: Operations): Promise<Answer> {
   const { operations, format } = command;
-  const { results, receipt } = await (command.isAtomic ? runAtomically : runSeparately)(client, command);
+  const { results, receipt, note } = await (command.isAtomic ? runAtomically : runSeparately)(
+    client,
+    command,
+  );
   const failure = results.find((result) => result instanceof ClientError);
   const values = results.filter((result): result is TransactionResult => !(result instanceof ClientError));
   if (failure !== undefined && values.length === 0) throw failure;
+  const notes: ConsoleLine[] = note === undefined ? [] : [{ tone: 'note', text: note }];
   if (failure === undefined && format !== undefined)
-    return { lines: [{ tone: 'value', text: formatTtlResults(values, format) }], receipt };
+    return { lines: [{ tone: 'value', text: formatTtlResults(values, format) }, ...notes], receipt };
   const ok = failure === undefined && values.every(({ success }) => success !== false);
   if (operations.length === 1)
     return { ok, lines: values.map((result) => resultLine(result, shownValue, operations[0])), receipt };
@@ -84,14 +90,25 @@ async function answerOperations(client: KeyClient, command: Operations): Promise
   const reason = chars >= ANSWER_CHARS_MAX ? ALL_THAT_FIT : 'the others were not read';
   if (lines.length < operations.length)
     lines.push({ tone: 'note', text: `${lines.length} of ${operations.length} keys: ${reason}` });
-  return { ok, code: failure?.code, lines, receipt };
+  return { ok, code: failure?.code, lines: [...lines, ...notes], receipt };
 }
 
-function runAtomically(client: KeyClient, { operations, format }: Operations): Promise<Outcomes> {
+async function runAtomically(client: KeyClient, command: Operations): Promise<Outcomes> {
+  const { operations, format } = command;
   // etcd cannot read a TTL in a transaction, and any read shows whether a key exists.
   const asCount = (operation: TransactionOperation): TransactionOperation =>
     operation.command === 'ttl' && format === 'count' ? { command: 'strlen', key: operation.key } : operation;
-  return client.txn({ success: operations.map(asCount) });
+  try {
+    return await client.txn({ success: operations.map(asCount) });
+  } catch (error) {
+    if (!(error instanceof ClientError) || !operations.every((each) => isRead(each.command))) throw error;
+    // A transaction needs a log entry even if it only reads, but it changes nothing.
+    if (error.outcome === 'unknown')
+      throw new ClientError('the cluster did not complete the read', { ...error, outcome: 'definite' });
+    if (error.code !== 'NO_SPACE' && error.code !== 'TOO_LARGE') throw error;
+    const note = `The keys were read separately, so they may not be from one moment. One transaction failed with ${error.code}.`;
+    return { ...(await runSeparately(client, command)), note };
+  }
 }
 
 /** Reads a few values at a time, because their length shows only when they arrive. */

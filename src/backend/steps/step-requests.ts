@@ -62,7 +62,7 @@ export class StepRequests {
     const write = this.#lastWrite;
     if (write === null) throw new Error('There is no write to retry. Send one first, for example "incr x".');
     const nodeId = target === null ? leaderIdOf(view()) : nodeOf(view(), target);
-    const line = `retry n${nodeId} (${write.line.replace(/^at\s+\S+\s+/i, '')})`;
+    const line = `retry n${nodeId} (${write.line.replace(/^(exact )?(at\s+\S+\s+)?/i, '')})`;
     const identity = steps.rules().sessions ? write.identity : null;
     return this.#attempt({ ...write, line, identity, isRetry: true }, { kind: 'node', nodeId }, requestId);
   }

@@ -31,6 +31,7 @@ import {
   type ValuesOf,
   WATCH_OPTIONS,
 } from './options.ts';
+import { CONDITION, isSyntax } from './quoting.ts';
 
 /** Of a transaction, between semicolons. */
 const PARTS_MAX = 25_000;
@@ -110,15 +111,11 @@ function parseKeyOperation(
   return [{ command: name, key: textOf(help, words[0]), ...Object.fromEntries(given) }];
 }
 
-const CONDITION = /^((only-)?if(-.*)?|unless|when|where|[!=<>]?=)$/i;
-const NO_FURTHER_KEY = /^(#|\/\/|--|;|[<>!&|]|(and|or|then|else)$)|=/i;
-
 /** Behind a first key: what begins a comment, an option, a condition or another command. `delete` would take all of it for keys. */
 function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
-  const isOperation = (text: string) => OPERATION_COMMANDS.some((each) => each === findCommand(text));
   for (const [at, { text, quoted, origin }] of words.entries()) {
     const goesOn = at < words.length - 1 && /[;,]$/.test(text);
-    const beginsOther = at > 0 && (NO_FURTHER_KEY.test(text) || CONDITION.test(text) || isOperation(text));
+    const beginsOther = at > 0 && isSyntax(text);
     const mayBeOption = origin !== 'stored' && words.length > 1 && !isRead(help.name);
     const isOption = mayBeOption && text.startsWith('--');
     const dash = mayBeOption && origin === 'file' && !quoted ? longDashRefusal(text) : null;

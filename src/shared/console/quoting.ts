@@ -3,7 +3,9 @@
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
+import { findCommand } from './commands.ts';
 import { curlyQuoteIn, longDashRefusal } from './copy-damage.ts';
+import { OPERATION_COMMANDS } from './key-commands.ts';
 
 /** The console does not read these escapes of JSON, because they are common in Windows paths. */
 const UNREAD_ESCAPES: Readonly<Record<string, string>> = { '\\b': '\\u0008', '\\f': '\\u000c' };
@@ -35,9 +37,22 @@ function bytesText(bytes: Uint8Array): string {
   return `"${new TextDecoder().decode(text)}"`;
 }
 
+export const CONDITION = /^((only-)?if(-.*)?|unless|when|where|[!=<>]?=)$/i;
+const NO_FURTHER_KEY = /^(#|\/\/|--|;|[<>!&|]|(and|or|then|else)$)|=/i;
+
+/** Returns whether a word without quotes begins a comment, an option, a condition or another command. */
+export function isSyntax(word: string): boolean {
+  return (
+    NO_FURTHER_KEY.test(word) ||
+    CONDITION.test(word) ||
+    OPERATION_COMMANDS.some((each) => each === findCommand(word))
+  );
+}
+
 /** Quotes a key if it would otherwise be read as something else. */
 export function shownKey(key: string | Uint8Array): string {
   if (key instanceof Uint8Array) return bytesText(key);
-  const isPlain = /^[^\s"'][^\s"]*$/.test(key) && escapeInvisible(key) === key;
+  const isPlain =
+    /^[^\s"'][^\s"]*$/.test(key) && !/;|,$/.test(key) && !isSyntax(key) && escapeInvisible(key) === key;
   return isPlain && (curlyQuoteIn(key) ?? longDashRefusal(key)) === null ? key : shownValue(key);
 }

@@ -99,8 +99,13 @@ function describeFirstLine(
 ): string | undefined {
   if (fields.format === 'quorumlab-backup' && !('key' in fields))
     return command === 'restore' ? undefined : 'a Quorumlab backup. Load it with `quorumlab restore`';
-  if ('process' in fields && fields.type === 'invoke') return HISTORY;
-  if (!('key' in fields)) return 'tape' in fields || ('t' in fields && 'n' in fields) ? RECORDING : undefined;
+  if (
+    ('process' in fields && fields.type === 'invoke') ||
+    (fields.process === 'nemesis' && fields.type === 'info')
+  )
+    return HISTORY;
+  const isRecording = typeof fields.tape === 'number' || (typeof fields.t === 'number' && 'n' in fields);
+  if (!('key' in fields)) return isRecording ? RECORDING : undefined;
   return isEtcdItem(fields) ? ETCD_DUMP : undefined;
 }
 

@@ -1,5 +1,6 @@
 // Keys that were written or read in the console lately, for completion. Newest first, without repeats.
 import { findCommand } from '../../../shared/console/commands.ts';
+import { hasBytes } from '../../../shared/console/escapes.ts';
 import { splitWords } from '../../../shared/console/line.ts';
 
 export const RECENT_KEYS_MAX = 50;
@@ -8,9 +9,9 @@ const LINES_READ_MAX = 200;
 export function recentKeys(lines: readonly string[]): string[] {
   const keys = new Set<string>();
   for (const line of lines.slice(-LINES_READ_MAX).reverse()) {
-    const [first, second] = splitWords(line);
+    const [first, second] = splitWords(line, 2, { escapes: true });
     const command = findCommand(first?.text ?? '');
-    if (second === undefined || command?.arguments[0]?.name !== 'key') continue;
+    if (second === undefined || command?.arguments[0]?.name !== 'key' || hasBytes(second.text)) continue;
     keys.add(second.text);
     if (keys.size >= RECENT_KEYS_MAX) break;
   }

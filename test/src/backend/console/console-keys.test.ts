@@ -74,3 +74,33 @@ test('a typed command with several keys is one log entry, and replays through un
   await other.host.call('sandbox:load', { link: (await host.call('link:create')).split('sandbox=')[1] });
   expect((await other.state()).logs).toEqual(made.logs);
 });
+
+test('an atomic read falls back to separate reads on a full disk, and never has an unknown outcome', async () => {
+  const run = async () => ({
+    error: null,
+    success: null,
+    length: null,
+    revision: 1,
+    value: 'v',
+    receipt: null,
+  });
+  const failing = (code, outcome) => ({
+    run,
+    txn: () => Promise.reject(new ClientError('the write failed', { code, outcome })),
+  });
+  const command = {
+    type: 'operations',
+    isAtomic: true,
+    operations: ['a', 'b'].map((key) => ({ command: 'get', key })),
+  };
+  const { lines } = await answerKeyCommand(failing('NO_SPACE', 'definite'), command);
+  expect(lines.map(({ text }) => text)).toEqual([
+    'get a: "v"',
+    'get b: "v"',
+    expect.stringContaining('read separately'),
+  ]);
+  await expect(answerKeyCommand(failing('TIMEOUT', 'unknown'), command)).rejects.toMatchObject({
+    code: 'TIMEOUT',
+    outcome: 'definite',
+  });
+});

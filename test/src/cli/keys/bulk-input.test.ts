@@ -184,6 +184,10 @@ test.each<[Input, string]>([
   expect(error.message).toContain(message);
 });
 
+test('an indented object is not taken for a recording by the names of its fields alone', async () => {
+  expect(await pairs('{\n "tape": "scotch"\n}')).toEqual([['tape', 'scotch']]);
+});
+
 test('a title is not taken for the header that --header declares', async () => {
   expect(await pairs('Title,\nkey,value\na,1', { header: true })).toEqual([['a', '1']]);
 });

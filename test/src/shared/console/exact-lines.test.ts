@@ -33,6 +33,20 @@ test('any key and value survive printing and typing, also in their stored line',
   );
 });
 
+test.each(['a;', 'a;b', 'a,', 'a=b', '--absent', '--ttl', 'then', 'and', '#c', 'if', 'get', '//x', '|'])(
+  'the printed key %s is read as that key in every position',
+  (key) => {
+    const shown = shownKey(key);
+    for (const line of [
+      `txn then delete ${shown}`,
+      `bulk-set ${shown}=1`,
+      `cas ${shown} 1 2`,
+      `mget a ${shown} b`,
+    ])
+      expect(JSON.stringify(typed(line).command), line).toContain(JSON.stringify(key));
+  },
+);
+
 test('a JSON value survives printing and typing', () => {
   property(
     fc.dictionary(fc.string({ unit: awkward }), fc.jsonValue()),

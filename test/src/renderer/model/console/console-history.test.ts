@@ -48,6 +48,7 @@ test('down without having gone up changes nothing', () => {
 test('keys of key commands are offered again, newest first', () => {
   const lines = ['set user:1 x', 'get "two words"', 'kill n1', 'nonsense q', 'incr visits', 'get user:1'];
   expect(recentKeys(lines)).toEqual(['user:1', 'visits', 'two words']);
+  expect(recentKeys([String.raw`get "k\xff"`, String.raw`get "m \u00e9"`])).toEqual(['m é']);
 });
 
 test('a paste runs its commands and leaves out comments and blank lines', () => {
