@@ -202,13 +202,16 @@ export class LessonRunner {
 
   /** Returns the work for the window to keep, with the stop at which the lesson resumes. */
   keptWork(): CallResult<'lesson:work'> {
-    const work = this.#work();
+    const work = this.#work(true);
     const stop = this.#run instanceof SandboxLesson ? this.#run.stopNumber : undefined;
     return work ? { key: `${work.version} ${work.id}`, work: encodeWork({ ...work, stop }) } : null;
   }
 
-  #work(): LessonWork | null | undefined {
-    return this.#started?.record.save(this.#run instanceof SandboxLesson ? this.#run.currentMoves() : []);
+  #work(countsSkips = false): LessonWork | null | undefined {
+    return this.#started?.record.save(
+      this.#run instanceof SandboxLesson ? this.#run.currentMoves() : [],
+      countsSkips,
+    );
   }
 
   async checkGoals(

@@ -132,10 +132,11 @@ export class WorkRecord {
   }
 
   /** Returns null if the reader has done nothing. */
-  save(current: LessonWork['current']): LessonWork | null {
+  save(current: LessonWork['current'], countsSkips = false): LessonWork | null {
     const [answers, goals] = [this.#answers, this.#goals];
     const hasWork =
       current.length > 0 ||
+      (countsSkips && Object.keys({ ...answers, ...goals }).length > 0) ||
       Object.values(answers).some(({ choice }) => choice !== null) ||
       Object.values(goals).some(
         ({ hints, moves, solution }) => hints + moves.length > 0 || solution === 'shown',

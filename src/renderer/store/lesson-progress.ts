@@ -53,7 +53,7 @@ export function keptWork(): string[] {
 /** With null, it only finds out whether storage works. */
 export function keepWork(latest: { key: string; work: string } | null): void {
   const others = records().filter(([key]) => key !== latest?.key);
-  const all = latest === null ? others : [[latest.key, latest.work] as const, ...others];
+  const all = latest ? [[latest.key, latest.work] as const, ...others] : others;
   useUnsavedWork.setState({ records: remember(WORK, all.slice(0, KEPT_WORK_MAX)) ? null : all });
 }
 

@@ -51,7 +51,9 @@ export function requestLabel(line: string): string {
   const operation = operationOf(line);
   if (operation?.command === 'set') return `${String(operation.key)}←${String(operation.value)}`;
   if (operation?.command === 'incr') return `${String(operation.key)}+=${operation.by ?? 1}`;
-  return operation?.command === 'get' ? `Read ${String(operation.key)}` : line.replace(/^at\s+\S+\s+/i, '');
+  return operation?.command === 'get'
+    ? `Read ${String(operation.key)}`
+    : line.replace(/^(exact )?(at\s+\S+\s+)?/i, '');
 }
 
 /** A longer reply is shown only as a tooltip. */

@@ -1,5 +1,7 @@
 // A student's work in a link: recording it, reopening it, and checking it with `lesson --link`.
+import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
+import { readWork } from '../../../../src/backend/lessons/work-record.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { decodeWork, encodeWork, parseFragment } from '../../../../src/shared/link-format.ts';
@@ -9,14 +11,15 @@ import { openSandbox } from '../steps/sandbox.ts';
 const CHALLENGE = 'challenge-one-vote';
 const MOVES = ['timeout n3', 'timeout n2', 'settle'];
 
-async function openPage(fragment = `lesson=${CHALLENGE}`) {
+/** `kept` stands for the browser's storage. */
+async function openPage(fragment = `lesson=${CHALLENGE}`, kept = new Map()) {
   // No lesson of this file fits four nodes, so each start uses a new temporary cluster.
   const { host: own } = await openSandbox(4);
   const host = createSwitchableHost({ own, attach: () => Promise.reject(new Error('unused')) });
   onTestFinished(() => host.close());
   const open = (link: string) => {
     const { kind: _, ...target } = parseFragment(link) ?? {};
-    return host.call('lesson:start', { ...target, replace: true });
+    return host.call('lesson:start', { ...target, kept: [...kept.values()].reverse(), replace: true });
   };
   const link = () => host.call('link:create', undefined);
   /** Each action is a call, a link or a move. Returns the resulting link. */
@@ -25,6 +28,8 @@ async function openPage(fragment = `lesson=${CHALLENGE}`) {
       if (line.startsWith('lesson=')) await open(line);
       else if (line.startsWith('lesson:')) await host.call(line, line === 'lesson:next' ? {} : undefined);
       else await host.call('console:execute', { line });
+      const latest = await host.call('lesson:work');
+      if (latest !== null) kept.set(latest.key, latest.work);
     }
     return link();
   };
@@ -111,4 +116,72 @@ test('forbidden moves, another lesson and a truncated link are rejected', async 
     code: 2,
     stderr: expect.stringContaining('truncated'),
   });
+});
+
+test('a new page resumes the kept work, with its hints', async () => {
+  const kept = new Map();
+  const first = await openPage(undefined, kept);
+  const link = await first.act('lesson:hint', ...MOVES);
+  const reloaded = await openPage(undefined, kept);
+  expect([await reloaded.prompt(), await reloaded.act()]).toEqual([await first.prompt(), link]);
+});
+
+test('moves that break safety without the rule of the challenge do not pass', async () => {
+  const link = await (await openPage()).act(...MOVES);
+  const work = decodeWork(parseFragment(link)?.work ?? '');
+  const lies = [
+    'fault n3 sync-lies',
+    'partition n2',
+    'timeout n1',
+    'settle',
+    'power-cut n3 --discard',
+    'restart n3',
+  ];
+  const lines = [...lies, 'partition n1 --replace', 'timeout n2', 'settle'];
+  work.goals[2].moves = lines.map((line) => ({ line, ok: true }));
+  const { code, stdout } = await check(`lesson=a&work=${encodeWork(work)}`);
+  expect([code, stdout]).toEqual([1, expect.stringContaining("Raft's own rule too")]);
+});
+
+test('a link is read after mail programs have changed it, and is damaged if it is cut anywhere in its work', async () => {
+  const link = await (await openPage()).act(...MOVES);
+  const wrapped = (separator) => link.replace(/.{40}/g, `$&${separator}`);
+  for (const changed of [
+    link.replaceAll('&', '&amp;'),
+    encodeURIComponent(link),
+    wrapped('\r\n> '),
+    wrapped('=\n').replace(/=(?!\n)/g, '=3D'),
+    `${link}). Thanks!`,
+  ])
+    expect(parseFragment(changed), changed).toEqual(parseFragment(link));
+  for (let end = link.indexOf('&work') + 2; end < link.length; end++)
+    expect(() => parseFragment(link.slice(0, end)), link.slice(0, end)).toThrow('damaged');
+});
+
+test('work survives a change of wording, but not of a check', async () => {
+  const { work } = parseFragment(await (await openPage()).act(...MOVES));
+  const lesson = parseLesson(readFileSync(`lessons/${CHALLENGE}.lesson.yaml`, 'utf8'));
+  const edited = (change) => ({ ...lesson, steps: lesson.steps.map((step) => ({ ...step, ...change })) });
+  expect(readWork(work, edited({ say: 'Other words.' })).goals[2].isSolved).toBe(true);
+  expect(() => readWork(work, edited({ expect: ['no leader'] }))).toThrow('another version');
+});
+
+test('a question stays open after going back, until it is answered', async () => {
+  const { host, act, prompt } = await openPage('lesson=first-election');
+  const isOpen = async () => (await host.call('cluster:view', undefined)).lesson.hasOpenQuestion;
+  while ((await prompt())?.kind !== 'question') await act('lesson:next');
+  await act('lesson:back');
+  expect(await isOpen()).toBe(true);
+  await act('lesson:next');
+  await host.call('lesson:next', { choice: 1 });
+  expect(await isOpen()).toBe(false);
+});
+
+test('the opening lesson introduces one part at a time', async () => {
+  const hidden = [];
+  for (const step of [1, 2, 3, 4, 9]) {
+    const { host } = await openPage(`lesson=why-raft&step=${step}`);
+    hidden.push((await host.call('cluster:view', undefined)).lesson.stop.hidden[0]);
+  }
+  expect(hidden).toEqual(['nodes', 'roles', 'logs', 'terms', 'details']);
 });

@@ -173,11 +173,16 @@ describe('challenges', () => {
     expect((await next()).prompt.difference.line).toBe('deliver n2 n3');
   });
 
-  it('reports that the rule made no difference, and continues from the solution', async () => {
-    const { run, next, lesson } = await take(`
+  it('does not count moves that need no broken rule, and says so of the solution too', async () => {
+    const { host, run, next, lesson } = await take(`
   - { goal: Read 1., rule: one-vote, solution: [timeout n1, settle, set x 1, settle, get x, settle], expect: answer 1 }
   - { say: Next., expect: n1 leads }`);
     await run('timeout n2, settle, set x 1, settle, get x, settle');
+    expect((await lesson()).stop.prompt).toMatchObject({
+      solvedBy: null,
+      objection: expect.stringContaining("Raft's own rule"),
+    });
+    await host.call('lesson:solve');
     expect((await next()).prompt).toMatchObject({ kind: 'comparison', difference: null });
     await next();
     await next();

@@ -52,7 +52,11 @@ test('the majority is a sentence, and two of them while the members change', () 
     holds: true,
   });
   const joint = quorumSentence(viewAfter(...says(JOINT)));
-  expect(joint).toMatchObject({ majority: '2 of 3 and 3 of 4 votes', up: '3 up and 4 up', isJoint: true });
+  expect(joint).toMatchObject({
+    majority: '2 of {n1, n2, n3} and 3 of {n1, n2, n3, n4}',
+    up: '3 up and 4 up',
+    isJoint: true,
+  });
   expect(joint.why).toContain('[M2]');
   expect(healthOf(viewAfter(...says(JOINT))).words).toBe('Healthy: membership changing');
 });
