@@ -49,7 +49,7 @@ test.each([
   [['lesson:solve'], { result: 'notAttempted', solution: 'shown' }],
   [['lesson:solve', 'lesson:restart', ...MOVES], { result: 'assisted' }],
   [
-    [`lesson=${CHALLENGE}&step=2`, `lesson=${CHALLENGE}`, ...MOVES],
+    [`lesson=${CHALLENGE}&step=2`, `lesson=${CHALLENGE}`, 'lesson:restart', ...MOVES],
     { result: 'assisted', solution: 'skipped' },
   ],
 ])('the link after %j restores the work and is reported as %j', async (actions, goal) => {
