@@ -7,7 +7,7 @@ import type { Lesson } from '../shared/lessons/lesson.ts';
 import type { LessonEvent } from '../shared/lessons/run-lesson.ts';
 import type { LessonWork } from '../shared/link-format.ts';
 import { answerCall, type WindowHost } from './backend.ts';
-import type { GoalResult } from './lessons/check-goals.ts';
+import type { GoalResult } from './lessons/goal-result.ts';
 import type { LessonEnd } from './lessons/perform-lesson.ts';
 import type { FindingListener } from './lessons/rehearse-sandbox.ts';
 import { createHandlers } from './local/handlers.ts';

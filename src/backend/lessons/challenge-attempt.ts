@@ -7,9 +7,9 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { finishedBetween, type Reply } from '../../shared/lessons/replies.ts';
 import type { LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
 import type { Instruction } from '../../shared/lessons/script.ts';
-import type { PanelHostOptions } from '../local/options.ts';
 import type { MadeMove, MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
 import { compareMove, replyOf } from './compare-runs.ts';
+import type { GoalChecker } from './goal-result.ts';
 import { UNTOUCHED_GOAL } from './work-record.ts';
 
 export type ChallengeInstruction = Extract<Instruction, { type: 'challenge' }>;
@@ -56,7 +56,7 @@ export async function challengePrompt(
 export async function objectionTo(
   { instruction: { step, challenge }, moves }: Attempt,
   lesson: Lesson,
-  check: PanelHostOptions['checkGoals'],
+  check: GoalChecker | undefined,
 ): Promise<string | null> {
   if (challenge.rule === null || check === undefined) return null;
   const results = await check(lesson, { [step]: { ...UNTOUCHED_GOAL, moves: [...moves] } });

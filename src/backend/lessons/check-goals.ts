@@ -11,17 +11,9 @@ import {
   reachesGoalWithRule,
   trivialGoalWarning,
 } from './challenge-attempt.ts';
+import type { GoalResult } from './goal-result.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 import { UNTOUCHED_GOAL } from './work-record.ts';
-
-export interface GoalResult extends Pick<GoalWork, 'hints' | 'solution'> {
-  step: number;
-  goal: string;
-  moves: string[];
-  /** `assisted`: the moves reach the goal, but the solution was played first. */
-  result: 'reached' | 'assisted' | 'notReached' | 'notAttempted' | 'invalid' | 'notChecked';
-  reason: string | null;
-}
 
 const RULE_UNUSED =
   "The same moves reach the goal with Raft's own rule too, so they do not show what that rule prevents.";

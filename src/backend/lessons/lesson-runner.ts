@@ -10,10 +10,10 @@ import { countStops, scriptOf } from '../../shared/lessons/script.ts';
 import { encodeWork, type LessonWork } from '../../shared/link-format.ts';
 import type { Timing } from '../cluster/timing.ts';
 import { lessonRefusal } from '../cluster/unsupported.ts';
-import type { PanelHostOptions } from '../local/options.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
-import { checkGoals, type GoalResult } from './check-goals.ts';
+import { checkGoals } from './check-goals.ts';
 import { ClusterLesson, type ClusterLessonOptions, nodeIdsOf } from './cluster-lesson.ts';
+import type { GoalChecker, GoalResult } from './goal-result.ts';
 import {
   type LessonSource,
   lessonGroup,
@@ -41,7 +41,7 @@ export interface LessonRunnerOptions extends ClusterLessonOptions {
   sandbox: Lesson['sandbox'];
   /** Whether the cluster was created for one lesson and is deleted with it. */
   isTemporary: boolean;
-  checkElsewhere: PanelHostOptions['checkGoals'];
+  checkElsewhere: GoalChecker | undefined;
   onChange: (lesson: LessonView | null) => void;
 }
 

@@ -19,10 +19,10 @@ import {
 import { type Instruction, isStop, type Script, scriptOf } from '../../shared/lessons/script.ts';
 import type { LessonWork } from '../../shared/link-format.ts';
 import { errorWords } from '../cluster/error-text.ts';
-import type { PanelHostOptions } from '../local/options.ts';
 import { replayMoves } from '../steps/replay-link.ts';
 import type { MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
 import { type Attempt, challengePrompt, objectionTo, repeatWithRule } from './challenge-attempt.ts';
+import type { GoalChecker } from './goal-result.ts';
 import type { LessonTranscript } from './lesson-transcript.ts';
 import { type PerformLessonOptions, sandboxCluster } from './perform-lesson.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
@@ -32,7 +32,7 @@ export interface SandboxLessonOptions extends PerformLessonOptions {
   moves: SandboxMoves;
   transcript: LessonTranscript;
   record: WorkRecord;
-  checkElsewhere: PanelHostOptions['checkGoals'];
+  checkElsewhere: GoalChecker | undefined;
 }
 
 interface Checkpoint {

@@ -2,15 +2,12 @@ import { Random } from '../../../engine/platform/random.ts';
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import type { MemberSource } from '../../cluster/attach/member-source.ts';
 import type { AppInfo } from '../../shared/contract.ts';
-import type { Lesson } from '../../shared/lessons/lesson.ts';
-import type { LessonWork } from '../../shared/link-format.ts';
-import type { GoalResult } from '../lessons/check-goals.ts';
+import type { GoalChecker } from '../lessons/goal-result.ts';
 import type { TapeLimits } from '../recorder/recording-ring.ts';
 
 /** The options that do not depend on where the nodes run. */
 export interface PanelHostOptions {
-  /** Replays a reader's moves in the challenges of a lesson, in a sandbox of their own. */
-  checkGoals?: (lesson: Lesson, goals: LessonWork['goals']) => Promise<GoalResult[]>;
+  checkGoals?: GoalChecker;
   /** Runs sandbox nodes, which are always in memory and in step mode. */
   sandbox?: SandboxKind | undefined;
   /** Reads the members that were started elsewhere. Absent in memory, where no other program can join. */

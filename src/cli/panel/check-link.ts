@@ -1,7 +1,7 @@
 // lesson --link: reports the answers and goals in a student's link.
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
-import type { GoalResult } from '../../backend/lessons/check-goals.ts';
+import type { GoalResult } from '../../backend/lessons/goal-result.ts';
 import { lessonFiles } from '../../backend/lessons/lesson-files.ts';
 import { hasOtherTitle, readWork } from '../../backend/lessons/work-record.ts';
 import { createMemoryBackend } from '../../backend/memory-backend.ts';
