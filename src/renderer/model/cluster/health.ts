@@ -70,24 +70,25 @@ function rivalLeaders(nodes: readonly NodeView[]): string | null {
 /** Returns a clause for each problem, the most serious first. Related problems share a clause. */
 export function describeProblems(view: ClusterView): string[] {
   const { problems } = assess(view);
+  const hasOn = (nodeId: NodeId, ...kinds: string[]): boolean =>
+    problems.some(
+      (other) => other.nodeId === nodeId && kinds.includes(other.kind === 'alarm' ? other.alarm : other.kind),
+    );
   const clauses = problems.flatMap((problem) => {
     const name = nodeName(problem.nodeId);
     const alike = problems.filter(({ kind }) => kind === problem.kind);
-    const has = (...others: string[]): boolean =>
-      problems.some(
-        (other) =>
-          other.nodeId === problem.nodeId &&
-          others.includes(other.kind === 'alarm' ? other.alarm : other.kind),
-      );
     switch (problem.kind) {
       case 'linkFault':
         return problem === alike[0] ? describeLinks(view.nodes) : [];
       case 'alarm':
         return alarmSentence(problem.alarm, name);
-      case 'diskFault':
-        return has('noSpace', 'diskHung') ? [] : `disk fault on ${name}`;
+      case 'diskFault': {
+        const faulty = alike.filter(({ nodeId }) => !hasOn(nodeId, 'noSpace', 'diskHung'));
+        const names = listed(faulty.map(({ nodeId }) => nodeName(nodeId)));
+        return faulty.length === 0 ? [] : `disk ${faulty.length === 1 ? 'fault' : 'faults'} on ${names}`;
+      }
       case 'damage':
-        return has('down', 'starting', 'diskFault', 'refetching')
+        return hasOn(problem.nodeId, 'down', 'starting', 'diskFault', 'refetching')
           ? []
           : describeDamage(problem.damage, name).summary;
       case 'lag':
