@@ -100,16 +100,17 @@ function createPanel(bridge: Bridge): Panel {
 }
 
 /** Opens what the address names, or else `start`. `embed` selects only the layout. */
-async function openFragment(start: string): Promise<void> {
+async function openFragment(start: string, isReload = false): Promise<void> {
   // Only the playground opens links, whose validation needs zod.
   const { openLink } = await import('./features/links/open-link.ts');
   const fragment = location.hash.slice(1);
-  await openLink(currentPanel, fragment === '' || fragment === 'embed' ? start : fragment);
+  await openLink(currentPanel, fragment === '' || fragment === 'embed' ? start : fragment, isReload);
 }
 
 showCluster(false);
 const playground = playgroundData();
 if (playground !== undefined) {
-  void openFragment(playground.start);
+  const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  void openFragment(playground.start, navigation?.type === 'reload');
   window.addEventListener('hashchange', () => void openFragment(playground.start));
 }

@@ -28,9 +28,11 @@ const path = z.string().min(1).max(4096).optional();
 const secret = z.string().max(10_000).optional();
 
 const pace = z.int().min(1).max(PACE_MAX);
+const kept = z.array(z.string()).max(KEPT_WORK_MAX);
 const lessonOptions = {
   work: z.string().optional(),
-  kept: z.array(z.string()).max(KEPT_WORK_MAX).optional(),
+  kept: kept.optional(),
+  isReload: z.boolean().optional(),
   pace: pace.optional(),
   step: z.int().min(1).optional(),
   replace: z.boolean().optional(),
@@ -125,7 +127,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'lesson:solve': nothing,
   'lesson:resolve': z.strictObject({ choice: z.enum(['retry', 'skip']) }),
   'lesson:draft': nothing,
-  'lesson:work': nothing,
+  'lesson:work': z.strictObject({ kept }).optional(),
   'lesson:stop': nothing,
   'window:visible': z.strictObject({ windowId: z.string().max(100), isVisible: z.boolean() }),
   'tape:outline': nothing,

@@ -245,11 +245,13 @@ export interface Calls {
       work?: string | undefined;
       /** The results of `lesson:work` that the window has kept, newest first. The lesson continues its own. */
       kept?: readonly string[] | undefined;
+      /** The page was reloaded, so kept work takes precedence over `step` and `work`. */
+      isReload?: boolean | undefined;
     },
     undefined,
   ];
   /** The reader's work on the open lesson, or null if there is none. It replaces kept work with the same `key`. */
-  'lesson:work': [undefined, { key: string; work: string } | null];
+  'lesson:work': [{ kept: readonly string[] } | undefined, { key: string; work: string } | null];
   /** Undoes the reader's own moves and continues. `choice` answers a question, counted from 1. */
   'lesson:next': [{ choice?: number | undefined }, undefined];
   /** Returns a sandbox lesson and its sandbox to the previous stop. See `canGoBack` in LessonStop. */

@@ -11,7 +11,7 @@ export function repairFragment(fragment: string): string {
   const text = unescaped(fragment);
   // In base64, the JSON object of work starts with "ey", and the array of a sandbox with "W".
   const [work, sandbox] = [findValue(text, 'ey'), findValue(text, 'W')];
-  if (work === null && /work=|&w(?:o|or|ork)?$|\.eyJ2/.test(text)) throw new Error(DAMAGED);
+  if (work === null && /work=|&(?:w|wo|wor|work|s|st|ste|step)?$|\.eyJ2/.test(text)) throw new Error(DAMAGED);
   const [lesson, step] = [/lesson=([\w-]+)/, /&step=(\d+)/].map((pattern) => pattern.exec(text)?.[1]);
   if (work === null && sandbox === null && (lesson === undefined || !/[^\w&=.-]|\.$/.test(fragment)))
     return fragment;
@@ -32,7 +32,8 @@ function unescaped(fragment: string): string {
       .replaceAll(/&#(\d{2,3});/g, character(10))
       .replaceAll('&amp;', '&');
   }
-  return text.replaceAll(/\n[> ]+|<(?:wbr|br) ?\/?>|%C2%AD|%E2%80%8B|[\s\\\p{Cf}]/gu, '');
+  text = text.replaceAll('&gt;', '>').replaceAll(/(?:\\[rn])+/g, '\n');
+  return text.replaceAll(/\n[>| ]+|<(?:wbr|br) ?\/?>|&nbsp;|%C2%AD|%E2%80%8B|[\s\\+\p{Cf}]/gu, '');
 }
 
 /** Returns the value whose payload starts with `start`, cut where its checksum matches, or null. */

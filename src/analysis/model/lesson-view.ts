@@ -143,6 +143,8 @@ export interface ChallengePrompt {
   checks: readonly { text: string; held: boolean; instead: string | null }[];
   /** Why the moves do not count, although they reach the goal. */
   objection?: string | null;
+  /** The solution was played before the reader had solved the challenge. */
+  isAssisted?: true;
   /** While it is null, `waitsFor` is null too, and `lesson:next` has no effect. */
   solvedBy: 'reader' | 'solution' | null;
 }

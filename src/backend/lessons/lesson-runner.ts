@@ -47,6 +47,8 @@ export interface LessonRunnerOptions extends ClusterLessonOptions {
 
 interface Started {
   record: WorkRecord;
+  /** The work of the link that opened the lesson. */
+  linked: LessonWork | undefined;
   lesson: Lesson;
   /** Null for a file. */
   name: string | null;
@@ -119,7 +121,7 @@ export class LessonRunner {
 
   /** Rejects if the lesson is invalid, and with NeedsNewCluster if it does not fit the cluster's members. */
   async start(
-    { pace, step: asked, replace, work, kept = [], ...which }: CallArgument<'lesson:start'>,
+    { pace, step: asked, replace, work, kept = [], isReload, ...which }: CallArgument<'lesson:start'>,
     moves: SandboxMoves | null = null,
   ): Promise<void> {
     const text = 'text' in which ? which.text : await readLesson(this.#options.lessons, which.name);
@@ -127,9 +129,9 @@ export class LessonRunner {
     const linked = work === undefined ? undefined : readWork(work, lesson);
     const earlier = findKeptWork(kept, lesson, linked);
     const stops = countStops(scriptOf(lesson));
-    const canResume = asked === undefined && linked === undefined && lesson.sandbox && 'name' in which;
+    const canResume = (isReload || (asked ?? linked) === undefined) && lesson.sandbox && 'name' in which;
     const resumed = canResume && (earlier?.stop ?? stops) < stops ? earlier : undefined;
-    const [step, saved] = [resumed?.stop ?? asked ?? 1, linked ?? resumed];
+    const [step, saved] = [resumed?.stop ?? asked ?? 1, resumed ?? linked];
     if (step > stops)
       throw new Error(`"${lesson.title}" has no step ${step}. Choose one from 1 to ${stops}.`);
     if (step > 1 && 'text' in which) throw new Error('Only a built-in lesson can start at a later step.');
@@ -148,6 +150,7 @@ export class LessonRunner {
         lesson: paced,
         name,
         moves,
+        linked,
         record: new WorkRecord(
           lesson,
           [earlier, linked].flatMap((each) => each ?? []),
@@ -201,7 +204,13 @@ export class LessonRunner {
   }
 
   /** Returns the work for the window to keep, with the stop at which the lesson resumes. */
-  keptWork(): CallResult<'lesson:work'> {
+  keptWork(kept: readonly string[] = []): CallResult<'lesson:work'> {
+    if (this.#started === null) return null;
+    const { lesson, linked, record } = this.#started;
+    const stored = findKeptWork(kept, lesson, linked);
+    if (stored !== undefined) record.absorb(stored);
+    // A look at another person's link must not replace the reader's own work.
+    else if (linked !== undefined && record.equals(linked)) return null;
     const work = this.#work(true);
     const stop = this.#run instanceof SandboxLesson ? this.#run.stopNumber : undefined;
     return work ? { key: `${work.version} ${work.id}`, work: encodeWork({ ...work, stop }) } : null;

@@ -308,8 +308,10 @@ export class SandboxLesson {
     await this.#run.perform({ step, type: 'act', lines: challenge.solution, expect });
   }
 
-  #challengePrompt(attempt: Attempt): Promise<ChallengePrompt> {
-    return challengePrompt(attempt, this.#run, this.#hints.get(attempt.instruction.step) ?? 0);
+  async #challengePrompt(attempt: Attempt): Promise<ChallengePrompt> {
+    const { step } = attempt.instruction;
+    const prompt = await challengePrompt(attempt, this.#run, this.#hints.get(step) ?? 0);
+    return this.#record.isAssisted(step) ? { ...prompt, isAssisted: true } : prompt;
   }
 
   /** Shows how far the reader has left the script, or ends a challenge whose goal is reached. */

@@ -1,5 +1,6 @@
 // Records a reader's work on a lesson. Going back, restarting or reopening the lesson removes nothing from it, because the
 // window keeps the record and passes it to the next start.
+import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { checksumOf, decodeWork, type GoalWork, type LessonWork } from '../../shared/link-format.ts';
@@ -76,8 +77,10 @@ export function findKeptWork(
 export class WorkRecord {
   readonly version: string;
   readonly id: number;
-  readonly #answers: LessonWork['answers'] = {};
-  readonly #goals: LessonWork['goals'] = {};
+  #answers: LessonWork['answers'] = {};
+  #goals: LessonWork['goals'] = {};
+  /** The steps whose solution was withdrawn. */
+  readonly #rejected = new Set<string>();
 
   /** Continues the `earlier` work, oldest first. */
   constructor(lesson: Lesson, earlier: readonly LessonWork[]) {
@@ -116,10 +119,31 @@ export class WorkRecord {
     const goal = this.#goal(step);
     const isSame =
       goal.moves.length === moves.length && goal.moves.every(({ line }, at) => line === moves[at]?.line);
-    if (isSame) goal.isSolved = false;
+    if (!isSame) return;
+    goal.isSolved = false;
+    this.#rejected.add(String(step));
   }
 
-  #merge({ answers, goals }: LessonWork): void {
+  /** Returns whether the solution was played before the reader had solved the challenge. */
+  isAssisted(step: number): boolean {
+    return ['shown', 'skipped'].includes(this.#goals[step]?.solution ?? '');
+  }
+
+  /** Returns whether the reader has added nothing to `work`. */
+  equals({ answers, goals }: LessonWork): boolean {
+    return sameJson([answers, goals], [this.#answers, this.#goals]);
+  }
+
+  /** Merges the window's stored work, to which another tab may have added. */
+  absorb(kept: LessonWork): void {
+    const own = { answers: this.#answers, goals: this.#goals };
+    [this.#answers, this.#goals] = [{}, {}];
+    this.#merge(kept);
+    for (const step of this.#rejected) this.#goal(Number(step)).isSolved = false;
+    this.#merge(own);
+  }
+
+  #merge({ answers, goals }: Pick<LessonWork, 'answers' | 'goals'>): void {
     for (const [step, { choice, wasSkipped }] of Object.entries(answers)) {
       if (wasSkipped) this.addAnswer(Number(step), null);
       this.addAnswer(Number(step), choice);

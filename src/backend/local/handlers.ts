@@ -118,7 +118,7 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     'lesson:texts': () => parts.lessons.texts(),
     'lesson:start': (which) => nothing(parts.lessons.start(which, parts.steps.moves)),
     'lesson:draft': () => parts.typed.lesson(),
-    'lesson:work': () => parts.lessons.keptWork(),
+    'lesson:work': (window) => parts.lessons.keptWork(window?.kept),
     'lesson:next': ({ choice }) => nothing(parts.lessons.next(choice)),
     'lesson:back': () => nothing(parts.lessons.inSandbox().back()),
     'lesson:restart': () => nothing(parts.lessons.restart()),

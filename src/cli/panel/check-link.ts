@@ -1,4 +1,6 @@
 // lesson --link: reports the answers and goals in a student's link.
+
+import { basename } from 'node:path';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
 import type { GoalResult } from '../../backend/lessons/goal-result.ts';
@@ -8,6 +10,7 @@ import { createMemoryBackend } from '../../backend/memory-backend.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { type LessonWork, parseFragment } from '../../shared/link-format.ts';
+import { DAMAGED } from '../../shared/link-repair.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode } from '../common/exit-code.ts';
@@ -50,7 +53,7 @@ export async function checkLink(
   link: string,
   flags: { json?: true; lessonsDir: string },
 ): Promise<void> {
-  const work = workIn(link, lesson);
+  const work = workIn(link, name, lesson);
   const answers = answerResults(lesson, work);
   const goals = await goalResults(lesson, work, flags);
   const correct = answers.filter(({ result }) => result === 'correct').length;
@@ -77,10 +80,13 @@ export async function checkLink(
 }
 
 /** Returns null for a plain link to a lesson. */
-function workIn(link: string, lesson: Lesson): LessonWork | null {
+function workIn(link: string, name: string, lesson: Lesson): LessonWork | null {
   try {
     const target = parseFragment(link.trim().replace(/^[^#&]*#(?=lesson=|sandbox=)/, ''));
     if (target?.work !== undefined) return readWork(target.work, lesson);
+    const fileName = basename(name, '.lesson.yaml');
+    if (target?.kind === 'lesson' && target.name !== fileName && fileName.startsWith(target.name))
+      throw new Error(DAMAGED);
     if (target?.kind === 'lesson') return null;
   } catch (error) {
     throw new UsageError(`--link: ${(error as Error).message}`);

@@ -38,10 +38,10 @@ export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
     createLink: () => bridge.call('link:create', undefined),
     loadSandbox: (link: string, position?: number) => track(bridge.call('sandbox:load', { link, position })),
     replayProgress: () => bridge.call('sandbox:progress', undefined),
-    loadLesson: (name: string, step: number | undefined, work: string | undefined) =>
-      track(bridge.call('lesson:start', { name, step, work, kept: keptWork(), replace: true })),
+    loadLesson: (name: string, step: number | undefined, work: string | undefined, isReload = false) =>
+      track(bridge.call('lesson:start', { name, step, work, kept: keptWork(), isReload, replace: true })),
     /** The connection notice reports a backend that does not respond. */
-    keepWork: () => bridge.call('lesson:work', undefined).then(keepWork, () => undefined),
+    keepWork: () => bridge.call('lesson:work', { kept: keptWork() }).then(keepWork, () => undefined),
     lessonTexts: () => bridge.call('lesson:texts', undefined),
     lessons: () => bridge.call('lesson:list', undefined),
     readLessonFile: (file: File) => readLessonFile(file, notify),

@@ -15,6 +15,11 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
   const actions = useActions();
   const { time } = useMode();
   const { goal, rule, expression, hints, hintsLeft, moves, solvedBy, objection } = prompt;
+  const assistance = prompt.isAssisted && solvedBy !== 'solution' && (
+    <Prose className="text-warn">
+      The solution was played earlier, so a handed-in link does not count this goal.
+    </Prose>
+  );
   const { changed, restored } = comparedStates(expression);
   const newestHint = useRef<HTMLLIElement>(null);
   useEffect(() => {
@@ -29,6 +34,7 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
             {moves.length === 1 ? 'move' : 'moves'}.
           </Prose>
           <Prose className="lesson-aside">{goal}</Prose>
+          {assistance}
         </Part>
         {description}
         {rule === null ? null : (
@@ -60,6 +66,7 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
             )}
           </Prose>
         )}
+        {assistance}
         {objection ? <Prose className="text-warn">These moves do not count. {objection}</Prose> : null}
         <fieldset className="flex flex-wrap gap-1.5" disabled={time === 'past'}>
           <Button disabled={hintsLeft === 0} onClick={() => void actions.revealHint()}>

@@ -7,14 +7,14 @@ import { closeLinkDialog, showLinkDialog } from './link-dialog.tsx';
 const NAME_CHARS_MAX = 60;
 
 /** Never rejects. It stays pending if the window switches clusters, which replaces `panel`. */
-export async function openLink(panel: Panel, fragment: string): Promise<void> {
+export async function openLink(panel: Panel, fragment: string, isReload = false): Promise<void> {
   try {
     const target = parseFragment(fragment);
     if (target === null) return;
     closeLinkDialog();
     panel.tape.live();
     await panel.actions.cancelLoad();
-    await open(panel, target);
+    await open(panel, target, isReload);
   } catch (error) {
     showLinkDialog({ title: 'The link cannot be opened', text: (error as Error).message });
     const empty = encodeSandbox({ kind: 'paper', nodes: SANDBOX_NODES.usual, moves: [] });
@@ -24,7 +24,7 @@ export async function openLink(panel: Panel, fragment: string): Promise<void> {
   }
 }
 
-async function open({ actions }: Panel, target: LinkTarget): Promise<void> {
+async function open({ actions }: Panel, target: LinkTarget, isReload: boolean): Promise<void> {
   if (target.kind === 'sandbox') {
     // The backend checks the link too, but would reject an oversized one as an invalid call.
     decodeSandbox(target.link);
@@ -35,5 +35,5 @@ async function open({ actions }: Panel, target: LinkTarget): Promise<void> {
     throw new Error(
       `This page has no lesson "${name.slice(0, NAME_CHARS_MAX)}". Check the link, or choose a lesson from the list.`,
     );
-  return actions.loadLesson(name, step, work);
+  return actions.loadLesson(name, step, work, isReload);
 }

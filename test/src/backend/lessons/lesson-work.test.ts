@@ -12,14 +12,19 @@ const CHALLENGE = 'challenge-one-vote';
 const MOVES = ['timeout n3', 'timeout n2', 'settle'];
 
 /** `kept` stands for the browser's storage. */
-async function openPage(fragment = `lesson=${CHALLENGE}`, kept = new Map()) {
+async function openPage(fragment = `lesson=${CHALLENGE}`, kept = new Map(), isReload = false) {
   // No lesson of this file fits four nodes, so each start uses a new temporary cluster.
   const { host: own } = await openSandbox(4);
   const host = createSwitchableHost({ own, attach: () => Promise.reject(new Error('unused')) });
   onTestFinished(() => host.close());
   const open = (link: string) => {
     const { kind: _, ...target } = parseFragment(link) ?? {};
-    return host.call('lesson:start', { ...target, kept: [...kept.values()].reverse(), replace: true });
+    return host.call('lesson:start', {
+      ...target,
+      kept: [...kept.values()].reverse(),
+      isReload,
+      replace: true,
+    });
   };
   const link = () => host.call('link:create', undefined);
   /** Each action is a call, a link or a move. Returns the resulting link. */
@@ -28,7 +33,7 @@ async function openPage(fragment = `lesson=${CHALLENGE}`, kept = new Map()) {
       if (line.startsWith('lesson=')) await open(line);
       else if (line.startsWith('lesson:')) await host.call(line, line === 'lesson:next' ? {} : undefined);
       else await host.call('console:execute', { line });
-      const latest = await host.call('lesson:work');
+      const latest = await host.call('lesson:work', { kept: [...kept.values()].reverse() });
       if (latest !== null) kept.set(latest.key, latest.work);
     }
     return link();
@@ -125,6 +130,37 @@ test('a new page resumes the kept work, with its hints', async () => {
   const reloaded = await openPage(undefined, kept);
   expect([await reloaded.prompt(), await reloaded.act()]).toEqual([await first.prompt(), link]);
 });
+
+test('a reload resumes the kept work although the address has an earlier link', async () => {
+  const kept = new Map();
+  const first = await openPage(undefined, kept);
+  const [early, late] = [await first.act('timeout n3'), await first.act('timeout n2')];
+  expect(await (await openPage(early, kept, true)).act()).toBe(late);
+  expect(await (await openPage(early, kept)).act()).toBe(early);
+});
+
+test('Show me in a second tab is recorded, and the challenge says so', async () => {
+  const kept = new Map();
+  const [first, second] = [await openPage(undefined, kept), await openPage(undefined, kept)];
+  await second.act('lesson:solve');
+  const link = await first.act(...MOVES);
+  expect(await first.prompt()).toMatchObject({ solvedBy: 'reader', isAssisted: true });
+  expect((await check(link)).stdout).toContain('Not counted');
+});
+
+test("a look at another person's link does not replace the kept work", async () => {
+  const foreign = await (await openPage()).act(...MOVES);
+  const page = await openPage();
+  const own = await page.act('lesson:hint', 'timeout n1');
+  expect(await page.act(foreign, `lesson=${CHALLENGE}`)).toBe(own);
+});
+
+test.each([`lesson=${CHALLENGE}&step=1&`, `lesson=${CHALLENGE}&ste`, 'lesson=challenge-one'])(
+  'the cut link %s is reported as damaged',
+  async (link) => {
+    expect((await check(link)).stderr).toContain('truncated or damaged');
+  },
+);
 
 test('moves that break safety without the rule of the challenge do not pass', async () => {
   const link = await (await openPage()).act(...MOVES);
