@@ -97,7 +97,7 @@ steps:
   await expect(lesson).toHaveAttribute('data-prompt', 'note');
   await click('Continue');
   await click('Next lesson');
-  await expect(step).toContainText('Your goal');
+  await expect(lesson).toContainText('Log replication and commit');
   await panel.button('Lessons').click();
   await expect(challenge.getByLabel('Completed')).toBeVisible();
   expect(await panel.barriers()).toEqual([]);
