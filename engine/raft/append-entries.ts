@@ -25,13 +25,11 @@ const FOLLOWER_UNSYNCED_BYTES_MAX = 64 * 1024 * 1024;
 /** Responds to an AppendEntries. If the message has a later term, step.ts has already adopted it. */
 export function handleAppendEntries(core: Core, message: AppendEntries): void {
   const { log } = core;
+  const { safetyRules } = core.options;
   const { prevLogIndex, prevLogTerm, entries } = message;
+  const lastNewIndex = prevLogIndex + entries.length;
 
-  // 1. Reject a leader of an earlier term. [E1]
-  if (message.term < core.persistent.currentTerm) {
-    rejectStaleLeader(core, message.from, prevLogIndex);
-    return;
-  }
+  // 1. step.ts has rejected a leader of an earlier term. [E1]
   if (!hearLeader(core, message)) return;
 
   // Extensions.
@@ -41,7 +39,7 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
   if (acknowledgeCommittedPrefix(core, message)) return;
 
   // 2. Reject the message unless the log has the entry that precedes the new ones. [L2]
-  if (!core.options.safetyRules.logMatches(log, prevLogIndex, prevLogTerm)) {
+  if (!safetyRules.logMatches(log, prevLogIndex, prevLogTerm)) {
     refuse(core, message);
     return;
   }
@@ -50,17 +48,17 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
   if (isDiskOverloaded(core, message)) return;
 
   // 3. Delete the first entry that conflicts with a new one, and all entries after it. [L3] [L4]
-  const newEntries = truncateConflict(core, entries);
+  truncateConflict(core, message);
 
   // 4. Append the entries that the log does not have yet.
-  for (const entry of newEntries) {
+  for (const entry of entries) {
+    if (entry.index <= log.lastIndex) continue;
     log.append(entry);
     entryAppended(core, entry);
   }
 
-  // 5. Follow the leader's commit index, but not beyond this message: later entries may be from an old leader. [C5]
-  const lastNewIndex = prevLogIndex + entries.length;
-  log.commitTo(Math.min(message.leaderCommit, lastNewIndex));
+  // 5. Follow the leader's commit index, but not beyond this message. [C5]
+  log.commitTo(safetyRules.followerCommitIndex(log, message.leaderCommit, prevLogIndex, lastNewIndex));
 
   acknowledge(core, message, lastNewIndex);
 }
@@ -132,26 +130,18 @@ function isWellFormed(core: Core, message: AppendEntries): boolean {
   return true;
 }
 
-/** Truncates the log at the first entry that conflicts with `entries`. Returns those that it then lacks. [L3] [L4] */
-function truncateConflict(core: Core, entries: readonly Entry[]): readonly Entry[] {
+/** Decides about the entries from the first one that the request does not confirm. [L3] [L4] */
+function truncateConflict(core: Core, { prevLogIndex, entries }: AppendEntries): void {
   const { log } = core;
-  for (let position = 0; position < entries.length; position++) {
-    const entry = entries[position] as Entry;
-    if (entry.index > log.lastIndex) return position === 0 ? entries : entries.slice(position);
-    if (log.termAt(entry.index) === entry.term) continue;
-    const toIndex = log.lastIndex;
-    log.truncate(entry.index);
-    entriesTruncated(core, entry.index);
-    core.emit({
-      type: 'logTruncated',
-      term: core.persistent.currentTerm,
-      fromIndex: entry.index,
-      toIndex,
-      rule: 'L4',
-    });
-    return entries.slice(position);
-  }
-  return [];
+  const [toIndex, lastNewIndex] = [log.lastIndex, prevLogIndex + entries.length];
+  const unmatched = entries.find((entry) => log.termAt(entry.index) !== entry.term);
+  const fromIndex = unmatched?.index ?? lastNewIndex + 1;
+  if (fromIndex > toIndex) return;
+  if (!core.options.safetyRules.mustTruncate(log, unmatched !== undefined, prevLogIndex, lastNewIndex))
+    return;
+  log.truncate(fromIndex);
+  entriesTruncated(core, fromIndex);
+  core.emit({ type: 'logTruncated', term: core.persistent.currentTerm, fromIndex, toIndex, rule: 'L4' });
 }
 
 /** Tells the leader that everything up to `matchIndex` is here; leaves only when it is durable. [L8] */

@@ -3,7 +3,7 @@
 // further, answers it nothing and does not vote for it. A leader that keeps a majority goes on without the node. One that does not
 // steps down [E8], and those who agree elect another. [L12]
 import type { Core } from './core.ts';
-import { becomeFollower } from './roles.ts';
+import { becomeFollower, clearVote } from './roles.ts';
 import type { AppendEntries, Message, NodeId } from './types.ts';
 
 /** Fences this node: it serves no writes or linearizable reads until a different leader is elected. */
@@ -47,6 +47,7 @@ export function stepDiverged(core: Core, { type, from, term }: Message): boolean
 }
 
 function followNobody(core: Core, term: number): void {
+  if (term > core.persistent.currentTerm) clearVote(core);
   becomeFollower(core, term, 0, {
     cause: { code: 'diverged', leaderId: core.divergence.leaderId },
     rule: 'L12',

@@ -125,7 +125,11 @@ export function recordVote(core: Core, from: number, granted: boolean): void {
 
 /** Wins with a majority. Concedes as soon as no majority is possible, unless the voters will be asked again. [E4] [E9] */
 function countVotes(core: Core): void {
-  const result = voteResult(core.configuration, (id) => core.election.votes.get(id));
+  const result = voteResult(
+    core.configuration,
+    (id) => core.election.votes.get(id),
+    core.options.safetyRules,
+  );
   if (result === 'lost') {
     if (core.preVoteRetry.isActive) return;
     if (core.role === 'candidate' && !core.options.extensions.earlyConcession) return;

@@ -35,6 +35,8 @@ export interface Extensions {
   readonly pipelining: boolean;
   /** A heartbeat is a separate message without the consistency check. Otherwise it is an AppendEntries. [C5] */
   readonly heartbeatMessages: boolean;
+  /** A heartbeat carries no entries, also when it is an AppendEntries to a follower that lacks some. §5.2 */
+  readonly emptyHeartbeats: boolean;
   /** A follower forwards writes and read index requests to the leader. Otherwise it redirects the client. [L11] [R4] */
   readonly forwarding: boolean;
   /** A rejection reports where the logs may agree. Otherwise `nextIndex` decreases by one. Paper §5.3 [L5] */
@@ -56,6 +58,7 @@ export const ALL_EXTENSIONS: Extensions = Object.freeze({
   divergenceFence: true,
   pipelining: true,
   heartbeatMessages: true,
+  emptyHeartbeats: true,
   forwarding: true,
   rejectionHints: true,
 });

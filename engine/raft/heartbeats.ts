@@ -49,7 +49,11 @@ export function sendHeartbeat(core: Core, progress: Progress): void {
   }
   // An AppendEntries serves as the heartbeat, and also repeats a lost request.
   progress.probeSent = false;
-  if (!replicationPolicy(core).sendAppend(core, progress)) askForPosition(core, progress);
+  const policy = replicationPolicy(core);
+  if (core.options.extensions.emptyHeartbeats) {
+    askForPosition(core, progress);
+    policy.sendEntries(core, progress);
+  } else if (!policy.sendAppend(core, progress)) askForPosition(core, progress);
 }
 
 /** Leader: immediately sends the commit index to a follower whose clients are waiting for it. */

@@ -199,7 +199,7 @@ export class RaftLog {
   commitTo(index: number): void {
     if (index <= this.commitIndex) return;
     if (index > this.lastIndex) this.#violate(`commit of ${index} beyond the last index ${this.lastIndex}`);
-    this.commitIndex = index;
+    this.commitIndex = Math.max(this.commitIndex, Math.min(index, this.lastIndex));
   }
 
   /**

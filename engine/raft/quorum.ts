@@ -1,4 +1,5 @@
 // Majorities, of one set of voters or of both during joint consensus (Raft paper §6).
+import { RAFT_SAFETY_RULES, type SafetyRules } from './safety-rules.ts';
 import type { Configuration, NodeId } from './types.ts';
 
 export type VoteResult = 'won' | 'lost' | 'pending';
@@ -27,42 +28,54 @@ export function hasLeft(configuration: Configuration, id: NodeId): boolean {
   return configuration.former?.includes(id) === true && !members(configuration).includes(id);
 }
 
-/** The highest value that a majority (while joint: of both sets) has reached. 0 without voters. */
-export function quorumValue(configuration: Configuration, reached: (id: NodeId) => number): number {
-  const incoming = majorityValue(configuration.voters, reached);
+/** Returns the highest value above `floor` that a quorum has reached, or `floor`. Joint consensus needs both sets. */
+export function quorumValue(
+  configuration: Configuration,
+  reached: (id: NodeId) => number,
+  rules: SafetyRules = RAFT_SAFETY_RULES,
+  floor = 0,
+): number {
+  const incoming = majorityValue(configuration.voters, reached, rules, floor);
   if (configuration.votersOutgoing.length === 0) return incoming;
-  return Math.min(incoming, majorityValue(configuration.votersOutgoing, reached));
+  return Math.min(incoming, majorityValue(configuration.votersOutgoing, reached, rules, floor));
 }
 
-function majorityValue(voters: readonly NodeId[], reached: (id: NodeId) => number): number {
-  if (voters.length === 0) return 0;
-  if (voters.length === 3) return middleOfThree(voters, reached);
-  const values = voters.map(reached).sort((a, b) => b - a);
-  return values[Math.floor(voters.length / 2)] as number;
-}
-
-/** The common case, without an array: this runs on every acknowledgement. */
-function middleOfThree(voters: readonly NodeId[], reached: (id: NodeId) => number): number {
-  const a = reached(voters[0] as NodeId);
-  const b = reached(voters[1] as NodeId);
-  const c = reached(voters[2] as NodeId);
-  return a > b ? (b > c ? b : Math.min(a, c)) : a > c ? a : Math.min(b, c);
+/** This runs on every acknowledgement, so it allocates nothing. */
+function majorityValue(
+  voters: readonly NodeId[],
+  reached: (id: NodeId) => number,
+  rules: SafetyRules,
+  floor: number,
+): number {
+  let highest = floor;
+  for (const voter of voters) {
+    const value = reached(voter);
+    if (value <= highest) continue;
+    let count = 0;
+    for (const id of voters) if (reached(id) >= value) count++;
+    if (rules.isQuorum(count, voters.length, false)) highest = value;
+  }
+  return highest;
 }
 
 /** Counts votes; `undefined` stands for a voter that has not answered yet. */
 export function voteResult(
   configuration: Configuration,
   voteOf: (id: NodeId) => boolean | undefined,
+  rules: SafetyRules = RAFT_SAFETY_RULES,
 ): VoteResult {
-  const incoming = majorityVote(configuration.voters, voteOf);
+  const incoming = majorityVote(configuration.voters, voteOf, rules);
   if (configuration.votersOutgoing.length === 0) return incoming;
-  const outgoing = majorityVote(configuration.votersOutgoing, voteOf);
+  const outgoing = majorityVote(configuration.votersOutgoing, voteOf, rules);
   if (incoming === 'lost' || outgoing === 'lost') return 'lost';
   return incoming === 'won' && outgoing === 'won' ? 'won' : 'pending';
 }
 
-function majorityVote(voters: readonly NodeId[], voteOf: (id: NodeId) => boolean | undefined): VoteResult {
-  const needed = Math.floor(voters.length / 2) + 1;
+function majorityVote(
+  voters: readonly NodeId[],
+  voteOf: (id: NodeId) => boolean | undefined,
+  rules: SafetyRules,
+): VoteResult {
   let granted = 0;
   let refused = 0;
   for (const id of voters) {
@@ -70,6 +83,6 @@ function majorityVote(voters: readonly NodeId[], voteOf: (id: NodeId) => boolean
     if (vote === true) granted++;
     else if (vote === false) refused++;
   }
-  if (granted >= needed) return 'won';
-  return voters.length - refused < needed ? 'lost' : 'pending';
+  if (rules.isQuorum(granted, voters.length, true)) return 'won';
+  return refused * 2 >= voters.length ? 'lost' : 'pending';
 }

@@ -139,9 +139,14 @@ export function handleHeartbeatResponse(core: Core, message: HeartbeatResponse):
  */
 export function advanceCommit(core: Core): void {
   const { log } = core;
-  const onMajority = quorumValue(core.configuration, (id) =>
-    // The leader's own log counts only up to its own synced index. [L8]
-    id === core.id ? log.stableIndex : (core.leader.progress.get(id)?.matchIndex ?? 0),
+  // The leader's own log counts only up to its own synced index. [L8]
+  const storedIndexOf = (id: NodeId): number =>
+    id === core.id ? log.stableIndex : (core.leader.progress.get(id)?.matchIndex ?? 0);
+  const onMajority = quorumValue(
+    core.configuration,
+    storedIndexOf,
+    core.options.safetyRules,
+    log.commitIndex,
   );
   const reached =
     core.disk.unsyncedBytes > UNSYNCED_BYTES_MAX ? Math.min(onMajority, log.stableIndex) : onMajority;

@@ -7,11 +7,7 @@ import type { NodeId, PreVote, RequestVote, TransitionReason } from './types.ts'
 
 /** Responds to a vote request. If the request has a later term, step.ts has already adopted it. */
 export function handleRequestVote(core: Core, message: RequestVote): void {
-  // 1. Reject a candidate of an earlier term. [E1]
-  if (message.term < core.persistent.currentTerm) {
-    core.send({ type: 'RequestVoteResponse', to: message.from, voteGranted: false });
-    return;
-  }
+  // 1. step.ts has rejected a candidate of an earlier term. [E1]
 
   // 2. Grant the vote if no other candidate has it and the candidate's log is up to date. [E3] [E5]
   const refusal =

@@ -5,7 +5,7 @@ import { failReads } from './reads.ts';
 import { LeaderState } from './state/figure-2.ts';
 import type { NodeId, Role, TransitionReason } from './types.ts';
 
-/** Becomes a follower in the current or a later term. `leaderId` is 0 if unknown. A later term clears the vote. [E1] [E3] */
+/** Becomes a follower in the current or a later term. `leaderId` is 0 if unknown. [E1] */
 export function becomeFollower(core: Core, term: number, leaderId: NodeId, why: TransitionReason): void {
   if (term < core.persistent.currentTerm)
     core.violate(`term would go back from ${core.persistent.currentTerm} to ${term}`);
@@ -13,7 +13,6 @@ export function becomeFollower(core: Core, term: number, leaderId: NodeId, why: 
   endTransfer(core, term > core.persistent.currentTerm);
   if (term > core.persistent.currentTerm) {
     core.persistent.currentTerm = term;
-    core.persistent.votedFor = 0;
     core.disk.hardStateDirty = true;
     // The old leader's answer will not come; whether it took the entries, only the log tells.
     core.forwarding.pending = null;
@@ -23,6 +22,12 @@ export function becomeFollower(core: Core, term: number, leaderId: NodeId, why: 
   core.resetElectionTimer();
   changeRole(core, 'follower', leaderId, why);
   if (wasFollowing && leaderId !== 0) core.emit({ type: 'leaderChanged', term, leaderId, rule: 'E4' });
+}
+
+/** Call this before adopting a later term. [E3] */
+export function clearVote(core: Core): void {
+  core.persistent.votedFor = 0;
+  core.disk.hardStateDirty = true;
 }
 
 /** Becomes a pre-candidate without changing the term or vote. [E6] */

@@ -1,6 +1,6 @@
 // The decisions on which the safety of Raft rests, as pure functions in the order of Figure 2 of the paper (Ongaro and
 // Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version). See docs/internals/figure-2.md.
-import type { AppendEntriesResponse, NodeId } from './types.ts';
+import type { AppendEntriesResponse, MessageType, NodeId } from './types.ts';
 
 /** The part of a node's log that the rules read. */
 export interface LogTerms {
@@ -19,11 +19,45 @@ export function mustSyncBeforeReply(response: Pick<AppendEntriesResponse, 'succe
 }
 
 /**
+ * Figure 2, step 1 of both RPCs (§5.1): a node does not act on a message of an earlier term. This includes replies,
+ * which may answer a request about a log or an election that no longer exists. [E1]
+ */
+function acceptsTerm(term: number, currentTerm: number, _type: MessageType): boolean {
+  return term >= currentTerm;
+}
+
+/**
  * Figure 2, AppendEntries, step 2 (§5.3): a follower accepts entries only if it has the entry that precedes them, with
  * the same term. By induction, the two logs are then equal up to that entry. [L2]
  */
 function logMatches(log: LogTerms, prevLogIndex: number, prevLogTerm: number): boolean {
   return log.termAt(prevLogIndex) === prevLogTerm;
+}
+
+/**
+ * Figure 2, AppendEntries, step 3 (§5.3): a follower deletes entries only from the first conflict on. A delayed request
+ * ends before entries that the follower has acknowledged since, and those must stay. [L3] [L4]
+ */
+function mustTruncate(
+  _log: LogTerms,
+  hasConflict: boolean,
+  _prevLogIndex: number,
+  _lastNewIndex: number,
+): boolean {
+  return hasConflict;
+}
+
+/**
+ * Figure 2, AppendEntries, step 5 (§5.3): a follower commits as far as the leader has, but not beyond the request's
+ * last entry, because its later entries may be from an earlier leader. [C5]
+ */
+function followerCommitIndex(
+  _log: LogTerms,
+  leaderCommit: number,
+  _prevLogIndex: number,
+  lastNewIndex: number,
+): number {
+  return Math.min(leaderCommit, lastNewIndex);
 }
 
 /**
@@ -44,6 +78,22 @@ function isCandidateUpToDate(log: LogTerms, lastLogIndex: number, lastLogTerm: n
 }
 
 /**
+ * Figure 2, all servers (§5.1, §5.2): a vote belongs to its term, so only a later term clears it. A candidate that
+ * learns of the term's leader keeps its vote. [E3]
+ */
+function clearsVote(term: number, currentTerm: number, _type: MessageType): boolean {
+  return term > currentTerm;
+}
+
+/**
+ * Figure 2, candidates and leaders (§5.2, §5.3): an election and a commit each need more than half of the voters, so
+ * any two such sets share a node. [E4] [C2]
+ */
+function isQuorum(count: number, clusterSize: number, _isElection: boolean): boolean {
+  return count * 2 > clusterSize;
+}
+
+/**
  * Figure 2, leaders, last rule (§5.4.2): a leader commits the highest index that a majority stores only if that entry
  * is from its own term. An older entry can still be overwritten (Figure 8), so it commits only with a newer one. [C3]
  */
@@ -59,11 +109,16 @@ function mustConfirmLeadership(holdsLease: boolean): boolean {
   return !holdsLease;
 }
 
-/** The rules that the core calls through its options. */
+/** The rules that the core calls through its options. An edited rule may read a parameter that the paper's ignores. */
 export const RAFT_SAFETY_RULES = Object.freeze({
+  acceptsTerm,
   logMatches,
+  mustTruncate,
+  followerCommitIndex,
   mayVoteFor,
   isCandidateUpToDate,
+  clearsVote,
+  isQuorum,
   mayCommit,
   mustConfirmLeadership,
 });

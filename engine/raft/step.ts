@@ -19,7 +19,7 @@ import {
   handleInstallSnapshotResponse,
 } from './replication.ts';
 import { handleRequestVote } from './request-vote.ts';
-import { becomeFollower } from './roles.ts';
+import { becomeFollower, clearVote } from './roles.ts';
 import { handleInstallSnapshot } from './snapshots.ts';
 import { continueTransfer, handleTimeoutNow } from './transfer.ts';
 import type { Message, Reason } from './types.ts';
@@ -37,12 +37,11 @@ export function step(core: Core, message: Message): void {
   if (stepDiverged(core, message)) return;
   // A promise also forbids votes in the current term, which the checks of later terms below do not see. [R6]
   if (isElectionOf(message) && isPromised(core, message.from)) return;
-  if (message.term < core.persistent.currentTerm) {
+  if (!core.options.safetyRules.acceptsTerm(message.term, core.persistent.currentTerm, message.type)) {
     dispatchStale(core, message);
     return;
   }
-  if (message.term > core.persistent.currentTerm && !adoptTerm(core, message)) return;
-  dispatch(core, message);
+  if (adoptTerm(core, message)) dispatch(core, message);
 }
 
 /** An ordinary election, not one that the leader itself asked for to hand over. [E10] */
@@ -54,10 +53,10 @@ function isElectionOf(message: Message): boolean {
 function dispatchStale(core: Core, message: Message): void {
   switch (message.type) {
     case 'AppendEntries':
-      handleAppendEntries(core, message);
+      rejectStaleLeader(core, message.from, message.prevLogIndex);
       return;
     case 'RequestVote':
-      handleRequestVote(core, message);
+      core.send({ type: 'RequestVoteResponse', to: message.from, voteGranted: false });
       return;
     case 'Heartbeat':
     case 'InstallSnapshot':
@@ -70,11 +69,16 @@ function dispatchStale(core: Core, message: Message): void {
   }
 }
 
-/** Becomes a follower of the message's later term, unless a pre-vote only names it. False: drop the message. [E1] */
+/** Adopts a later term as a follower, unless a pre-vote only names it. Returns false to drop the message. [E1] [E3] */
 function adoptTerm(core: Core, message: Message): boolean {
   if (message.type === 'PreVote') return true;
   if (message.type === 'PreVoteResponse' && message.voteGranted) return true;
-  if (isElectionOf(message) && core.options.extensions.checkQuorum && hasLiveLeader(core)) return false;
+  const { currentTerm } = core.persistent;
+  const isLater = message.term > currentTerm;
+  if (isLater && isElectionOf(message) && core.options.extensions.checkQuorum && hasLiveLeader(core))
+    return false;
+  if (core.options.safetyRules.clearsVote(message.term, currentTerm, message.type)) clearVote(core);
+  if (!isLater) return true;
   const leaderSpeaks =
     message.type === 'AppendEntries' || message.type === 'Heartbeat' || message.type === 'InstallSnapshot';
   const cause: Reason = { code: 'laterTerm', term: message.term, from: message.from };

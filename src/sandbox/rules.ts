@@ -1,17 +1,21 @@
 // The core options of a sandbox node: Figure 2 of the Raft paper, with switches for safety rules and extensions.
-// The `fsync-before-reply` switch is not here, because it acts on the node's disk.
-import type {
-  EditableRule,
-  RuleCondition,
-  RuleDecision,
-  SafetyRule,
-  SandboxRules,
+// `fsync-before-reply` and `persistence` act on the node's disk.
+import {
+  type EditableRule,
+  isRuleOn,
+  type RuleCondition,
+  type RuleDecision,
+  type RuleValue,
+  type SafetyRule,
+  type SandboxRules,
 } from '../../engine/protocol/control/stepping.ts';
 import type { ViolationHandler } from '../../engine/raft/assert.ts';
 import type { Extensions } from '../../engine/raft/extensions.ts';
 import type { RaftOptions, RaftVariant } from '../../engine/raft/options.ts';
 import { type LogTerms, RAFT_SAFETY_RULES, type SafetyRules } from '../../engine/raft/safety-rules.ts';
+import type { MessageType } from '../../engine/raft/types.ts';
 import type { CompiledEdits } from './rule-language/compile-rule.ts';
+import type { RuleInputs } from './rule-language/expressions.ts';
 
 /** Called when a node does something that the paper's rule would have prevented. */
 export type BypassListener = (rule: SafetyRule) => void;
@@ -20,6 +24,8 @@ export interface EditOptions {
   /** Called for every decision. An edit applies only while the rule's switch is on. */
   edits?: () => CompiledEdits;
   onDecision?: (decision: RuleDecision) => void;
+  /** Called when a follower deletes entries and appends none, which the disk would not learn otherwise. */
+  onCut?: (lastIndex: number) => void;
 }
 
 const EMPTY_LOG: LogTerms = { lastIndex: 0, lastTerm: 0, termAt: () => null };
@@ -50,41 +56,44 @@ export function sandboxRaftOptions(
 export function switchedSafetyRules(
   rules: () => SandboxRules,
   onBypass: BypassListener,
-  { edits, onDecision }: EditOptions = {},
+  { edits, onDecision, onCut }: EditOptions = {},
 ): SafetyRules {
   const paper = RAFT_SAFETY_RULES;
-  type Decide = (log: LogTerms, first: number, second: number) => boolean;
-  const changed =
-    (rule: EditableRule, original: Decide): Decide =>
-    (log, first, second) => {
-      if (!rules()[rule]) return true;
-      const edit = edits?.()[rule];
-      if (edit === undefined) return original(log, first, second);
+  /** `inputsOf` turns the core's arguments into the inputs that RULE_DEFINITIONS names. */
+  function changed<Arguments extends unknown[], Result extends RuleValue>(
+    rule: EditableRule,
+    original: (...given: Arguments) => Result,
+    inputsOf: (...given: Arguments) => RuleInputs,
+  ): (...given: Arguments) => Result {
+    return (...given) => {
+      const [edit, paperResult] = [edits?.()[rule], original(...given)];
+      const isOn = isRuleOn(rules(), rule);
+      if (isOn && edit === undefined) return paperResult;
       const conditions: RuleCondition[] = [];
-      const result = edit({ log, first, second }, onDecision && conditions);
-      onDecision?.({ rule, conditions, result, paperResult: original(log, first, second) });
-      return result;
+      const result = isOn && edit ? edit(inputsOf(...given), onDecision && conditions) : true;
+      if (isOn) onDecision?.({ rule, conditions, result, paperResult });
+      if (isBypass(rule, result, paperResult)) onBypass(rule);
+      return result as Result;
     };
-  const reportingBypass = (rule: EditableRule, original: Decide): Decide => {
-    const decide = changed(rule, original);
-    return (log, first, second) => {
-      const result = decide(log, first, second);
-      if (result && !original(log, first, second)) onBypass(rule);
-      return result;
-    };
-  };
-  const logMatches = reportingBypass('consistency-check', paper.logMatches);
-  const mayVoteFor = changed('one-vote', (_log, votedFor, candidateId) =>
-    paper.mayVoteFor(votedFor, candidateId),
-  );
+  }
+  const logMatches = changed('consistency-check', paper.logMatches, withLog);
+  const mustTruncate = changed('truncation', paper.mustTruncate, withLog);
   return {
+    acceptsTerm: changed('stale-term', paper.acceptsTerm, ofMessage),
     // Whatever the rule is, a log has no gaps.
     logMatches: (log, prevLogIndex, prevLogTerm) =>
       prevLogIndex <= log.lastIndex && logMatches(log, prevLogIndex, prevLogTerm),
-    // Another rule can still reject the vote, so these two report a bypass only when it is granted.
-    mayVoteFor: (votedFor, candidateId) => mayVoteFor(EMPTY_LOG, votedFor, candidateId),
-    isCandidateUpToDate: changed('election-restriction', paper.isCandidateUpToDate),
-    mayCommit: reportingBypass('current-term-commit', paper.mayCommit),
+    mustTruncate: (log, hasConflict, prevLogIndex, lastNewIndex) => {
+      const result = mustTruncate(log, hasConflict, prevLogIndex, lastNewIndex);
+      if (result && !hasConflict) onCut?.(lastNewIndex);
+      return result;
+    },
+    followerCommitIndex: changed('follower-commit', paper.followerCommitIndex, withLog),
+    mayVoteFor: changed('one-vote', paper.mayVoteFor, withoutLog),
+    isCandidateUpToDate: changed('election-restriction', paper.isCandidateUpToDate, withLog),
+    clearsVote: changed('vote-reset', paper.clearsVote, ofMessage),
+    isQuorum: changed('quorum', paper.isQuorum, withoutLog),
+    mayCommit: changed('current-term-commit', paper.mayCommit, withLog),
     // A lease proves nothing in a sandbox, where the user fires the timers.
     mustConfirmLeadership: () => {
       const isOn = rules()['read-confirmation'];
@@ -92,6 +101,34 @@ export function switchedSafetyRules(
       return isOn;
     },
   };
+}
+
+function withLog(log: LogTerms, ...values: RuleValue[]): RuleInputs {
+  return { log, values };
+}
+
+function withoutLog(...values: RuleValue[]): RuleInputs {
+  return { log: EMPTY_LOG, values };
+}
+
+function ofMessage(term: number, currentTerm: number, type: MessageType): RuleInputs {
+  return withoutLog(term, currentTerm, type.endsWith('Response'), type.includes('Vote'));
+}
+
+/** Returns whether a result permits something that the paper's rule prevents. */
+function isBypass(rule: EditableRule, result: RuleValue, paperResult: RuleValue): boolean {
+  // Another rule can still reject the vote, so `voteExplainer` reports these two when it is granted.
+  if (rule === 'one-vote' || rule === 'election-restriction') return false;
+  return rule === 'truncation' ? result !== paperResult : result > paperResult;
+}
+
+/** The parts of Figure 2's persistent state that survive a restart. */
+export type SavedParts = Readonly<Record<'currentTerm' | 'votedFor' | 'log', boolean>>;
+
+export function savedParts({ persistence }: CompiledEdits): SavedParts {
+  const isSaved = (part: number): boolean =>
+    persistence?.(withoutLog(part === 0, part === 1, part === 2)) !== false;
+  return { currentTerm: isSaved(0), votedFor: isSaved(1), log: isSaved(2) };
 }
 
 function switchedExtensions(rules: () => SandboxRules): Extensions {
@@ -113,6 +150,9 @@ function switchedExtensions(rules: () => SandboxRules): Extensions {
     },
     get heartbeatMessages() {
       return rules()['heartbeat-messages'];
+    },
+    get emptyHeartbeats() {
+      return rules()['empty-heartbeats'];
     },
     get forwarding() {
       return rules().forwarding;

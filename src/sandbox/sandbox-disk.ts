@@ -1,24 +1,47 @@
 // The disk of a sandbox node. While `fsync-before-reply` is off, entries go to a simulated page cache in place of the log.
-// The cache survives the end of the process but not a power cut. Terms and votes are always synced.
-import type { Entry } from '../../engine/raft/types.ts';
+// The cache survives the end of the process but not a power cut. It also holds the entries that `persistence` does not save.
+import type { Entry, HardState } from '../../engine/raft/types.ts';
 import type { NodeDisk } from '../../engine/replica/runtime/node-disk.ts';
-import type { LogBatch, LogStore, LogStoreStatus, Recovered } from '../../engine/storage/types.ts';
+import type { LogStore, LogStoreStatus, Recovered } from '../../engine/storage/types.ts';
+import type { SavedParts } from './rules.ts';
 
-/** The entries of one data directory that were acknowledged without an fsync. */
+/** What one data directory holds in addition to its files. */
 export interface PageCache {
+  /** The entries that were acknowledged without an fsync. */
   entries: readonly Entry[];
+  /** A term or vote that an edited rule has taken back. The files can only advance, so it overrides them. */
+  hardState: HardState | null;
+  /** Where an edited rule has cut the log. The files lose entries only when others replace them. */
+  lastIndex: number;
   /** Loses the entries, as a power cut does. */
   discard(): void;
 }
 
-export function sandboxDisk(disk: NodeDisk, cache: PageCache, syncsBeforeReply: () => boolean): NodeDisk {
-  const { store, recovered } = disk;
+/** `recovered` is the result of `restartState`. */
+export function sandboxDisk(
+  disk: NodeDisk,
+  recovered: Recovered,
+  cache: PageCache,
+  syncsBeforeReply: () => boolean,
+): NodeDisk {
+  const { store } = disk;
   const snapshotIndex = disk.snapshots.snapshots[0]?.lastIncludedIndex ?? 0;
   let unsynced = cache.entries.filter(({ index }) => index > snapshotIndex);
+  let stored = disk.recovered.hardState;
 
   const append: LogStore['append'] = (batch, onDurable) => {
-    const hardState = withoutCommitIndex(batch);
-    const entries = overwrite(unsynced, batch.entries);
+    if (batch.hardState !== null) {
+      // In Figure 2 the commit index is volatile.
+      const state = { ...batch.hardState, commitIndex: 0 };
+      cache.hardState = isTakenBack(state, stored) ? state : null;
+      if (cache.hardState === null) stored = state;
+    }
+    const hardState = batch.hardState && stored;
+    const entries = overwrite(
+      unsynced.filter(({ index }) => index <= cache.lastIndex),
+      batch.entries,
+    );
+    if (batch.entries.length > 0) cache.lastIndex = Number.POSITIVE_INFINITY;
     if (!syncsBeforeReply()) {
       unsynced = entries;
       cache.entries = unsynced.map(copyOf);
@@ -45,19 +68,27 @@ export function sandboxDisk(disk: NodeDisk, cache: PageCache, syncsBeforeReply: 
   const restartAt: LogStore['restartAt'] = (point) => {
     unsynced = [];
     cache.entries = [];
+    cache.lastIndex = Number.POSITIVE_INFINITY;
     return store.restartAt(point);
   };
   const status = (): LogStoreStatus => {
     const synced = store.status();
     const [first] = unsynced;
-    if (first === undefined) return synced;
-    const syncedIndex = Math.min(synced.syncedIndex, first.index - 1);
-    return { ...synced, syncedIndex, lastIndex: first.index + unsynced.length - 1 };
+    const syncedIndex = Math.min(
+      synced.syncedIndex,
+      first ? first.index - 1 : Number.POSITIVE_INFINITY,
+      cache.lastIndex,
+    );
+    return {
+      ...synced,
+      syncedIndex,
+      lastIndex: Math.min(unsynced.at(-1)?.index ?? synced.lastIndex, cache.lastIndex),
+    };
   };
 
   return {
     ...disk,
-    recovered: withCachedEntries(recovered, cache),
+    recovered,
     store: {
       append,
       status,
@@ -80,15 +111,24 @@ export function sandboxDisk(disk: NodeDisk, cache: PageCache, syncsBeforeReply: 
   };
 }
 
-/** Adds the cached entries to those recovered from the files. */
-export function withCachedEntries(recovered: Recovered, cache: PageCache): Recovered {
-  const cached = cache.entries.filter(({ index }) => index > recovered.lastIncludedIndex);
-  return { ...recovered, entries: overwrite(recovered.entries, cached) };
+/** Returns the state with which a node starts, given the contents of its files. */
+export function restartState(recovered: Recovered, cache: PageCache, saved: SavedParts): Recovered {
+  const cached = saved.log ? cache.entries.filter(({ index }) => index > recovered.lastIncludedIndex) : [];
+  const { currentTerm, votedFor, commitIndex } = cache.hardState ?? recovered.hardState;
+  return {
+    ...recovered,
+    hardState: {
+      currentTerm: saved.currentTerm ? currentTerm : 0,
+      votedFor: saved.votedFor ? votedFor : 0,
+      commitIndex,
+    },
+    entries: overwrite(recovered.entries, cached).filter(({ index }) => index <= cache.lastIndex),
+  };
 }
 
-/** In Figure 2 the commit index is volatile. */
-function withoutCommitIndex({ hardState }: LogBatch): LogBatch['hardState'] {
-  return hardState === null ? null : { ...hardState, commitIndex: 0 };
+export function isTakenBack(state: HardState, earlier: HardState): boolean {
+  if (state.currentTerm !== earlier.currentTerm) return state.currentTerm < earlier.currentTerm;
+  return state.votedFor === 0 && earlier.votedFor !== 0;
 }
 
 /** `newer` replaces everything from its first index on. */

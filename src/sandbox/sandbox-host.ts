@@ -5,8 +5,8 @@ import type { NodeVariant } from '../../engine/replica/runtime/node-variant.ts';
 import type { MemoryDirectory } from './memory/memory-directory.ts';
 import { createMemoryHost, type MemoryHost, type MemoryHostOptions } from './memory/memory-host.ts';
 import type { CompiledEdits } from './rule-language/compile-rule.ts';
-import { type BypassListener, sandboxRaftOptions } from './rules.ts';
-import { type PageCache, sandboxDisk, withCachedEntries } from './sandbox-disk.ts';
+import { type BypassListener, sandboxRaftOptions, savedParts } from './rules.ts';
+import { isTakenBack, type PageCache, restartState, sandboxDisk } from './sandbox-disk.ts';
 import { previewState } from './state-preview.ts';
 
 interface SandboxHostOptions extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime'> {
@@ -29,18 +29,20 @@ export function createSandboxHost(
       caches.delete(directory);
     },
     variantOf: (directory) => {
-      const cache = caches.get(directory) ?? emptyCache(onBypass);
+      const cache = caches.get(directory) ?? emptyCache(edits, onBypass);
       caches.set(directory, cache);
       return sandboxVariant(rules, edits, cache, onBypass);
     },
   });
 }
 
-function emptyCache(onBypass: BypassListener): PageCache {
+function emptyCache(edits: () => CompiledEdits, onBypass: BypassListener): PageCache {
   return {
     entries: [],
+    hardState: null,
+    lastIndex: Number.POSITIVE_INFINITY,
     discard() {
-      if (this.entries.length > 0) onBypass('fsync-before-reply');
+      if (this.entries.length > 0) onBypass(savedParts(edits()).log ? 'fsync-before-reply' : 'persistence');
       this.entries = [];
     },
   };
@@ -52,11 +54,28 @@ function sandboxVariant(
   cache: PageCache,
   onBypass: BypassListener,
 ): NodeVariant {
+  const onCut = (lastIndex: number): void => {
+    cache.lastIndex = lastIndex;
+  };
   return {
     raftOptions: (raiseDiverged, onDecision) =>
-      sandboxRaftOptions(rules, raiseDiverged, onBypass, { edits, onDecision }),
-    wrapDisk: (disk) => sandboxDisk(disk, cache, () => rules()['fsync-before-reply']),
-    withCachedEntries: (recovered) => withCachedEntries(recovered, cache),
+      sandboxRaftOptions(rules, raiseDiverged, onBypass, { edits, onDecision, onCut }),
+    wrapDisk: (disk) => {
+      const saved = savedParts(edits());
+      const recovered = restartState(disk.recovered, cache, saved);
+      if (!saved.log) cache.discard();
+      if (isTakenBack(recovered.hardState, cache.hardState ?? disk.recovered.hardState)) {
+        onBypass('persistence');
+        cache.hardState = recovered.hardState;
+      }
+      return sandboxDisk(
+        disk,
+        recovered,
+        cache,
+        () => rules()['fsync-before-reply'] && savedParts(edits()).log,
+      );
+    },
+    recover: (recovered) => restartState(recovered, cache, savedParts(edits())),
     previewState,
     transfersLeadershipOnStop: false,
     advancesTime: false,

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { ENTRIES_READ_MAX } from '../../engine/protocol/control/entry-view.ts';
 import { PACE_MAX } from '../../engine/protocol/control/pace.ts';
-import { EDITABLE_RULES, EXTENSIONS, SAFETY_RULES } from '../../engine/protocol/control/stepping.ts';
+import { DEFAULT_RULES, EDITABLE_RULES, SWITCHES } from '../../engine/protocol/control/stepping.ts';
 import { commandSchema, nodeId } from './console/command-schema.ts';
 import type { CallArgument, CallChannel } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
@@ -87,7 +87,9 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'sandbox:progress': nothing,
   'sandbox:cancel': nothing,
   'whatIf:search': z.strictObject({
-    rules: z.record(z.enum([...SAFETY_RULES, ...EXTENSIONS]), z.boolean()),
+    rules: z
+      .partialRecord(z.enum(SWITCHES), z.boolean())
+      .transform((rules) => ({ ...DEFAULT_RULES, ...rules })),
     edits: z.partialRecord(z.enum(EDITABLE_RULES), z.string().max(LINK_CHARACTERS_MAX)),
     seed: z.int().min(0).max(SEARCH_SEED_MAX).optional(),
   }),

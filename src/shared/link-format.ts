@@ -32,8 +32,8 @@ export interface SandboxLink {
 /** `work` is the argument of `decodeWork`. */
 export type LinkTarget = { work?: string | undefined } & (
   | { kind: 'lesson'; name: string; step: number | undefined }
-  /** `link` is the argument of `decodeSandbox`. */
-  | { kind: 'sandbox'; link: string }
+  /** `link` is the argument of `decodeSandbox`, and `summary` that of `decodeSummary`. */
+  | { kind: 'sandbox'; link: string; summary?: string | undefined }
 );
 
 const content = z.tuple([z.int()], z.string());
@@ -60,6 +60,18 @@ const lessonWork = z.object({
   stop: z.int().min(1).optional(),
 });
 
+/** What the What if panel says about the moves of a sandbox link. */
+const summary = z.object({
+  headline: z.string(),
+  verdict: z.enum(['unsafe', 'stuck']),
+  detail: z.string(),
+  settings: z.string(),
+  /** The number of moves that set the rules. The link opens after them. */
+  setupMoves: z.int().min(0),
+  steps: z.array(z.object({ text: z.string(), move: z.int().min(0) })).readonly(),
+});
+
+export type LinkSummary = z.infer<typeof summary>;
 export type GoalWork = z.infer<typeof goalWork>;
 export type LessonWork = z.infer<typeof lessonWork>;
 
@@ -68,7 +80,7 @@ export function parseFragment(fragment: string): LinkTarget | null {
   const parameters = new URLSearchParams(repairFragment(fragment.replace(/^#/, '')));
   const [link, name, step] = [parameters.get('sandbox'), parameters.get('lesson'), parameters.get('step')];
   const work = parameters.get('work') ?? undefined;
-  if (link !== null) return { kind: 'sandbox', link, work };
+  if (link !== null) return { kind: 'sandbox', link, work, summary: parameters.get('summary') ?? undefined };
   if (name === null) {
     parameters.delete('embed');
     if (parameters.toString() === '') return null;
@@ -82,7 +94,8 @@ export function parseFragment(fragment: string): LinkTarget | null {
 /** Returns the fragment without "#". */
 export function formatFragment(target: LinkTarget): string {
   const work = target.work === undefined ? '' : `&work=${target.work}`;
-  if (target.kind === 'sandbox') return `sandbox=${target.link}${work}`;
+  if (target.kind === 'sandbox')
+    return `sandbox=${target.link}${target.summary ? `&summary=${target.summary}` : ''}${work}`;
   const step = target.step === undefined ? '' : `&step=${target.step}`;
   return `lesson=${encodeURIComponent(target.name)}${step}${work}`;
 }
@@ -101,6 +114,20 @@ export function encodeWork(work: LessonWork): string {
 
 export function decodeWork(link: string): LessonWork {
   return decode(link, ['1'], lessonWork);
+}
+
+/** Returns the fragment of a link that opens at a counterexample's first move, with its summary. */
+export function counterexampleFragment(report: LinkSummary & { link: string }): string {
+  // The schema puts `headline` first, by which a repair recognizes the value.
+  return formatFragment({
+    kind: 'sandbox',
+    link: report.link,
+    summary: encode(1, JSON.stringify(summary.parse(report))),
+  });
+}
+
+export function decodeSummary(link: string): LinkSummary {
+  return decode(link, ['1'], summary);
 }
 
 function formatMove({ line, ok }: SavedMove): string {

@@ -9,13 +9,15 @@ const ENCODINGS_MAX = 4;
 /** Returns the fragment in its canonical form. Throws if it has a trace of work that cannot be read. */
 export function repairFragment(fragment: string): string {
   const text = unescaped(fragment);
-  // In base64, the JSON object of work starts with "ey", and the array of a sandbox with "W".
-  const [work, sandbox] = [findValue(text, 'ey'), findValue(text, 'W')];
-  if (work === null && /work=|&(?:w|wo|wor|work|s|st|ste|step)?$|\.eyJ2/.test(text)) throw new Error(DAMAGED);
+  // In base64, a JSON object starts with "ey", that of a summary with "eyJoZWFk", and the array of a sandbox with "W".
+  const summary = findValue(text, 'eyJoZWFk');
+  const [work, sandbox] = [findValue(text.replace(summary ?? '', ''), 'ey'), findValue(text, 'W')];
+  const isCut = /&w(?:o|or|ork)?$/.test(text) || (sandbox === null && /&(?:s|st|ste|step)?$/.test(text));
+  if (work === null && (isCut || /work=|\.eyJ2/.test(text))) throw new Error(DAMAGED);
   const [lesson, step] = [/lesson=([\w-]+)/, /&step=(\d+)/].map((pattern) => pattern.exec(text)?.[1]);
   if (work === null && sandbox === null && (lesson === undefined || !/[^\w&=.-]|\.$/.test(fragment)))
     return fragment;
-  const parameters = Object.entries({ sandbox, lesson, step, work }).filter(([, value]) => value);
+  const parameters = Object.entries({ sandbox, summary, lesson, step, work }).filter(([, value]) => value);
   return parameters.map(([name, value]) => `${name}=${value}`).join('&');
 }
 

@@ -5,7 +5,7 @@ import type { RuleDecision } from './stepping.ts';
 export function decisionText({ conditions, result, paperResult }: RuleDecision): string {
   const clauses = conditions.map(({ expression, values, result: value }) => {
     if (expression === String(value)) return `the result is ${value}`;
-    return `${expression} is ${value}${values === expression ? '' : ` (${values})`}`;
+    return `${expression} is ${value}${values === expression || values === String(value) ? '' : ` (${values})`}`;
   });
   const contrast = result === paperResult ? '' : ` The paper's rule returns ${paperResult}.`;
   return `Edited rule: ${clauses.join(', then ')}.${contrast}`;

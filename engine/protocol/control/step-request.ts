@@ -19,4 +19,4 @@ export type StepRequest =
   | { kind: 'connected' | 'disconnected'; peer: NodeId }
   | { kind: 'quiesce' };
 
-export type Explanation = Pick<StepOutcome, 'text' | 'rule' | 'effect' | 'decisions'>;
+export type Explanation = Pick<StepOutcome, 'text' | 'rule' | 'effect' | 'decisions' | 'assertion'>;

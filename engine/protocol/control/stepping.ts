@@ -3,13 +3,23 @@
 import type { MessageType, NodeId } from '../../raft/types.ts';
 import type { KeyspaceStatus } from './node-status.ts';
 
+/** The safety rules that can be edited but have no switch. */
+export const EDIT_ONLY_RULES = [
+  'quorum',
+  'stale-term',
+  'vote-reset',
+  'persistence',
+  'truncation',
+  'follower-commit',
+] as const;
 export const EDITABLE_RULES = [
   'one-vote',
   'consistency-check',
   'election-restriction',
   'current-term-commit',
+  ...EDIT_ONLY_RULES,
 ] as const;
-export const SAFETY_RULES = [
+export const SAFETY_SWITCHES = [
   'one-vote',
   'consistency-check',
   'election-restriction',
@@ -17,6 +27,7 @@ export const SAFETY_RULES = [
   'fsync-before-reply',
   'read-confirmation',
 ] as const;
+export const SAFETY_RULES = [...SAFETY_SWITCHES, ...EDIT_ONLY_RULES] as const;
 /** The extensions that change how messages flow. The kind of a sandbox decides whether they start on or off. */
 export const OPTIMIZATIONS = ['pipelining', 'heartbeat-messages', 'forwarding', 'rejection-hints'] as const;
 export const EXTENSIONS = [
@@ -25,20 +36,34 @@ export const EXTENSIONS = [
   'fast-failover',
   'leader-noop',
   'sessions',
+  'empty-heartbeats',
   ...OPTIMIZATIONS,
 ] as const;
+export const SWITCHES = [...SAFETY_SWITCHES, ...EXTENSIONS] as const;
+export type Switch = (typeof SWITCHES)[number];
 export type SafetyRule = (typeof SAFETY_RULES)[number];
 export type SandboxRule = SafetyRule | (typeof EXTENSIONS)[number];
-export type SandboxRules = Readonly<Record<SandboxRule, boolean>>;
+export type SandboxRules = Readonly<Record<Switch, boolean>>;
 export type EditableRule = (typeof EDITABLE_RULES)[number];
 /** The source text of the edited rules. The switch of an edited rule is on. */
 export type RuleEdits = Readonly<Partial<Record<EditableRule, string>>>;
 
-/** A condition that an edited rule evaluated, such as `lastLogIndex >= myLastIndex` with the values `1 >= 2`. */
+export function hasSwitch(rule: SandboxRule): rule is Switch {
+  return rule in DEFAULT_RULES;
+}
+
+/** A rule without a switch is always on. */
+export function isRuleOn(rules: SandboxRules, rule: SandboxRule): boolean {
+  return !hasSwitch(rule) || rules[rule];
+}
+
+export type RuleValue = boolean | number;
+
+/** An expression that an edited rule evaluated, such as `lastLogIndex >= myLastIndex` with the values `1 >= 2`. */
 export interface RuleCondition {
   expression: string;
   values: string;
-  result: boolean;
+  result: RuleValue;
 }
 
 /** One evaluation of an edited rule. */
@@ -46,9 +71,9 @@ export interface RuleDecision {
   rule: EditableRule;
   /** The test of each `if` on the path, and then the returned expression. */
   conditions: readonly RuleCondition[];
-  result: boolean;
+  result: RuleValue;
   /** The result of the paper's rule for the same inputs. */
-  paperResult: boolean;
+  paperResult: RuleValue;
 }
 
 /** The rules of Figure 2 of the Raft paper, and the client sessions of §8. */
@@ -64,6 +89,7 @@ export const DEFAULT_RULES: SandboxRules = {
   'fast-failover': false,
   'leader-noop': false,
   sessions: true,
+  'empty-heartbeats': false,
   pipelining: false,
   'heartbeat-messages': false,
   forwarding: false,
@@ -140,6 +166,8 @@ export interface StepOutcome {
   effect?: StepEffect;
   /** The edited rules that the node evaluated. `text` includes them. */
   decisions?: readonly RuleDecision[];
+  /** The assertion of the core that failed. Only a sandbox node continues after one. */
+  assertion?: string;
 }
 
 export interface StepEntry {

@@ -1,6 +1,6 @@
 // Classifies what a node did in one step, so that a display can choose the most important of many outcomes.
 import type { StepEffect } from '../../protocol/control/stepping.ts';
-import type { StepFacts } from './step-explanation.ts';
+import type { StepFacts } from './step-facts.ts';
 
 /** Returns the effect as a property, which is absent if nothing notable happened. */
 export function effectOf({ before, after, events }: StepFacts): { effect?: StepEffect } {

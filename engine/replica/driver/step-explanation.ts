@@ -1,35 +1,19 @@
 // Says what a node did in one step and which rule decided it. The sentences follow from what was observed, not from what
 // the rules prescribe, so they stay true in a sandbox that has turned a rule off.
 import { decisionText } from '../../protocol/control/decision-text.ts';
-import type { NodeEvent } from '../../protocol/control/node-status.ts';
 import { eventReasonText } from '../../protocol/control/reason-text.ts';
 import type { Explanation } from '../../protocol/control/step-request.ts';
-import type { RuleDecision } from '../../protocol/control/stepping.ts';
-import { quorumValue } from '../../raft/quorum.ts';
-import type { CoreStatus } from '../../raft/status.ts';
 import type {
-  AppendEntries,
-  AppendEntriesResponse,
   InstallSnapshot,
   Message,
-  NodeId,
   PreVote,
   PreVoteResponse,
   RequestVote,
   RequestVoteResponse,
 } from '../../raft/types.ts';
+import { decisionOf, type StepFacts } from './step-facts.ts';
+import { acknowledgementResult, appendResult, range } from './step-replication.ts';
 import { byEdit, despite, RULES, say } from './step-rules.ts';
-
-export interface StepFacts {
-  nodeId: NodeId;
-  before: CoreStatus;
-  after: CoreStatus;
-  events: readonly NodeEvent['event'][];
-  sent: readonly Message[];
-  /** The evaluations of edited rules, which only a sandbox has. */
-  decisions?: readonly RuleDecision[];
-  isWaitingForDisk: boolean;
-}
 
 export function explainTimeout(facts: StepFacts): Explanation {
   return withSequel(timerResult(facts), facts);
@@ -43,6 +27,18 @@ export function explainDelivery(message: Message, facts: StepFacts): Explanation
   if (message.type === 'PreVoteResponse' && before.refetching !== null) {
     const sequel = after.currentTerm > before.currentTerm ? ` It advanced to term ${after.currentTerm}.` : '';
     return say(`n${nodeId} received the term of n${message.from}.${sequel}`);
+  }
+  const acceptance = decisionOf(facts, 'stale-term');
+  if (acceptance?.result === false) {
+    return withSequel(byEdit(`n${nodeId} did not accept the ${message.type}.`, 'staleTerm'), facts);
+  }
+  if (message.term < before.currentTerm && acceptance !== undefined) {
+    const terms = `it is from term ${message.term} and n${nodeId} is in term ${before.currentTerm}`;
+    const { text } = messageResult(message, facts);
+    return withSequel(
+      byEdit(`n${nodeId} processed the ${message.type}, although ${terms}. ${text}`, 'staleTerm'),
+      facts,
+    );
   }
   if (message.term < before.currentTerm) {
     const verb = facts.sent.length > 0 ? 'rejected' : 'ignored';
@@ -62,10 +58,18 @@ export function explainDelivery(message: Message, facts: StepFacts): Explanation
 function withSequel({ text, rule }: Explanation, facts: StepFacts): Explanation {
   const { nodeId, before, after, isWaitingForDisk, decisions = [] } = facts;
   const sentences = [text, ...new Set(decisions.map(decisionText))];
+  if (after.currentTerm === before.currentTerm && before.votedFor !== 0 && after.votedFor === 0)
+    sentences.push(`n${nodeId} cleared its vote for n${before.votedFor} in term ${after.currentTerm}.`);
   if (after.commitIndex > before.commitIndex)
     sentences.push(`n${nodeId} advanced its commitIndex to ${after.commitIndex}.`);
   if (isWaitingForDisk) sentences.push(`n${nodeId} is still waiting for its disk.`);
-  return { text: sentences.join(' '), rule, ...(decisions.length > 0 && { decisions }) };
+  const alarm = facts.events.find((event) => event.type === 'alarmRaised' && event.alarm === 'diverged');
+  return {
+    text: sentences.join(' '),
+    rule,
+    ...(decisions.length > 0 && { decisions }),
+    ...(alarm?.type === 'alarmRaised' && { assertion: alarm.message }),
+  };
 }
 
 function timerResult({ nodeId, before, after, events, sent }: StepFacts): Explanation {
@@ -252,10 +256,8 @@ function voteResult(message: PreVote | RequestVote, { before, after, events }: S
   }
 }
 
-function countResult(
-  message: PreVoteResponse | RequestVoteResponse,
-  { before, after }: StepFacts,
-): Explanation {
+function countResult(message: PreVoteResponse | RequestVoteResponse, facts: StepFacts): Explanation {
+  const { before, after } = facts;
   const [name, peer] = [`n${message.to}`, `n${message.from}`];
   const isPreVote = message.type === 'PreVoteResponse';
   const [vote, rule] = isPreVote ? (['pre-vote', 'preVote'] as const) : (['vote', 'majority'] as const);
@@ -272,113 +274,14 @@ function countResult(
   const granted = before.votes.filter((each) => each.granted).length + Number(message.voteGranted);
   const { voters, votersOutgoing } = before.configuration;
   const tally = `${granted} of ${new Set([...voters, ...votersOutgoing]).size} ${vote}s`;
-  const majority = votersOutgoing.length === 0 ? 'a majority' : 'a majority of both configurations';
+  const [tell, quorum] = decisionOf(facts, 'quorum') ? [byEdit, 'a quorum'] : [say, 'a majority'];
+  const majority = votersOutgoing.length === 0 ? quorum : `${quorum} of both configurations`;
   if (after.role === 'leader')
-    return say(`${name} has ${tally} and became the leader of term ${after.currentTerm}.`, rule);
+    return tell(`${name} has ${tally} and became the leader of term ${after.currentTerm}.`, rule);
   if (after.role === 'follower')
     return say(`${name} can no longer win ${majority}, so it became a follower again.`, rule);
   if (after.role !== before.role)
     return say(`${name} has ${tally} and became a candidate in term ${after.currentTerm}.`, rule);
   const answer = message.voteGranted ? vote : 'rejection';
-  return say(`${name} counted the ${answer} of ${peer}. It has ${tally}, which is not ${majority}.`, rule);
-}
-
-function appendResult(message: AppendEntries, facts: StepFacts): Explanation {
-  const { before, after, events, sent, decisions: [decision] = [] } = facts;
-  const name = `n${message.to}`;
-  const { prevLogIndex, prevLogTerm, entries } = message;
-  const ownTerm = termAt(before, prevLogIndex);
-  const mismatch =
-    prevLogIndex > before.lastIndex
-      ? `it has no entry at index ${prevLogIndex}`
-      : `its entry at index ${prevLogIndex} ${ownTerm === null ? 'does not have term' : `has term ${ownTerm}, not`} ${prevLogTerm}`;
-  if (decision?.result === false) return byEdit(`${name} rejected the AppendEntries.`, 'consistency');
-  if (sent.some((reply) => reply.type === 'AppendEntriesResponse' && !reply.success))
-    return say(`${name} rejected the AppendEntries, because ${mismatch}.`, 'consistency');
-  if (entries.length > 0 && prevLogIndex + entries.length > after.lastIndex)
-    return say(`${name} appended nothing. Its log still ends at index ${after.lastIndex}.`);
-  const cut = events.find((event) => event.type === 'logTruncated');
-  const firstNew = cut?.fromIndex ?? before.lastIndex + 1;
-  const deleted =
-    cut === undefined ? '' : `deleted its conflicting ${range(cut.fromIndex, cut.toIndex)} and `;
-  const did =
-    after.lastIndex >= firstNew
-      ? `${name} ${deleted}appended ${range(firstNew, after.lastIndex)}`
-      : `${name} accepted the AppendEntries, which has no ${entries.length > 0 ? 'new ' : ''}entries`;
-  if (ownTerm !== null && ownTerm !== prevLogTerm)
-    return (decision ? byEdit : despite)(`${did}, although ${mismatch}.`, 'consistency');
-  if (entries.length === 0) return say(`${did}, and reset its election timer.`, 'heartbeat');
-  return say(`${did}.`, cut === undefined ? 'consistency' : 'conflict');
-}
-
-function acknowledgementResult(message: AppendEntriesResponse, facts: StepFacts): Explanation {
-  const { nodeId, before, after } = facts;
-  const [name, peer] = [`n${nodeId}`, `n${message.from}`];
-  const progressOf = (id: NodeId) => after.progress.find((each) => each.id === id);
-  if (!message.success) {
-    const retry = facts.sent.find((each) => each.type === 'AppendEntries');
-    const nextIndexBefore = before.progress.find(({ id }) => id === message.from)?.nextIndex;
-    if (facts.sent.length === 0 && progressOf(message.from)?.nextIndex === nextIndexBefore)
-      return say(
-        `${name} received a rejection at index ${message.prevLogIndex} and kept nextIndex ${nextIndexBefore} for ${peer}.`,
-      );
-    // An edited rule can reject a request although the logs match.
-    const isMatch =
-      message.conflictIndex === message.prevLogIndex &&
-      message.conflictTerm === (termAt(before, message.prevLogIndex) ?? 0);
-    const finding = isMatch ? `${peer} rejected the request` : `the log of ${peer} does not match`;
-    const learned = `${name} learned that ${finding} at index ${message.prevLogIndex}`;
-    return say(
-      `${learned}${retry ? `, and retried from index ${retry.prevLogIndex + 1}` : ''}.`,
-      'consistency',
-    );
-  }
-  if (message.matchIndex > before.lastIndex)
-    return say(
-      `${name} did not record index ${message.matchIndex} for ${peer}, because its own log ends at index ${before.lastIndex}.`,
-    );
-  // A leader that stepped down in this step no longer tracks its followers.
-  const kept = progressOf(message.from)?.matchIndex ?? message.matchIndex;
-  if (kept > message.matchIndex)
-    return say(
-      `${name} kept matchIndex ${kept} for ${peer}, because this late reply confirms only index ${message.matchIndex}.`,
-    );
-  const recorded =
-    message.matchIndex === 0
-      ? `${name} recorded that ${peer} accepts it as the leader.`
-      : `${name} recorded that ${peer} stores the log up to index ${message.matchIndex}.`;
-  const isJoint = before.configuration.votersOutgoing.length > 0;
-  const [majority, rule] = isJoint
-    ? (['majority of each configuration', 'joint'] as const)
-    : (['majority', 'commit'] as const);
-  const isCommitted = after.commitIndex > before.commitIndex;
-  const index = isCommitted
-    ? after.commitIndex
-    : quorumValue(after.configuration, (id) =>
-        id === nodeId ? after.stableIndex : (progressOf(id)?.matchIndex ?? 0),
-      );
-  if (index <= before.commitIndex)
-    return message.matchIndex > after.commitIndex
-      ? say(`${recorded} Entry ${after.commitIndex + 1} still needs the confirmation of a ${majority}.`, rule)
-      : say(recorded);
-  const stored = `${recorded} A ${majority} stores entry ${index}`;
-  const term = termAt(after, index);
-  if (facts.decisions?.length)
-    return byEdit(
-      `${stored}, ${isCommitted ? `and ${name} committed` : `but ${name} did not commit`} it.`,
-      'currentTerm',
-    );
-  if (term === null || term === after.currentTerm) return say(`${stored}.`, rule);
-  return isCommitted
-    ? despite(`${stored}, and ${name} committed it although it is from term ${term}.`, 'currentTerm')
-    : say(`${stored}, but it is from term ${term}, so ${name} cannot commit it yet.`, 'currentTerm');
-}
-
-function range(from: number, to: number): string {
-  return from === to ? `entry ${from}` : `entries ${from} to ${to}`;
-}
-
-/** Null if the status does not tell. */
-function termAt({ logTerms, lastIndex }: CoreStatus, index: number): number | null {
-  return index > lastIndex ? null : (logTerms.findLast(([first]) => first <= index)?.[1] ?? null);
+  return tell(`${name} counted the ${answer} of ${peer}. It has ${tally}, which is not ${majority}.`, rule);
 }

@@ -11,7 +11,8 @@ import type { EventRecorder } from './event-recorder.ts';
 import type { HostLoop } from './host-loop.ts';
 import type { NodeSnapshots } from './node-snapshots.ts';
 import { effectOf } from './step-effect.ts';
-import { explainDelivery, explainTimeout, type StepFacts } from './step-explanation.ts';
+import { explainDelivery, explainTimeout } from './step-explanation.ts';
+import type { StepFacts } from './step-facts.ts';
 import type { Watchdog } from './watchdog.ts';
 
 export type HoldMessages = (messages: readonly Message[]) => void;

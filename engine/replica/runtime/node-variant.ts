@@ -15,8 +15,8 @@ export interface NodeVariant {
     onDecision: (decision: RuleDecision) => void,
   ): Partial<RaftOptions>;
   wrapDisk(disk: NodeDisk): NodeDisk;
-  /** Adds the entries that `wrapDisk` restores from a simulated page cache. */
-  withCachedEntries?(recovered: Recovered): Recovered;
+  /** Returns the state with which `wrapDisk` would start the node, given the contents of the files. */
+  recover?(recovered: Recovered): Recovered;
   /** Returns the values to include in the node's status. A production node reports none. */
   previewState?(keyspace: Keyspace): StatePreview;
   transfersLeadershipOnStop: boolean;

@@ -31,7 +31,7 @@ export async function predictRecovery(
   fs: FileSystem,
   { folder, clusterId, nodeId, wasMember }: PredictionRequest,
   owner: NodeOwner | null,
-  variant?: Pick<NodeVariant, 'withCachedEntries'>,
+  variant?: Pick<NodeVariant, 'recover'>,
 ): Promise<RecoveryReport> {
   try {
     const { log, recovered } = await openStorage({
@@ -52,7 +52,7 @@ export async function predictRecovery(
     if (owner !== null) requireOwner(owner, { clusterId, nodeId, dataDir: folder });
     return {
       outcome: 'recovered',
-      steps: listRecoverySteps(variant?.withCachedEntries?.(recovered) ?? recovered),
+      steps: listRecoverySteps(variant?.recover?.(recovered) ?? recovered),
     };
   } catch (error) {
     return { outcome: 'failed', message: error instanceof Error ? error.message : String(error) };

@@ -1,5 +1,5 @@
 // The order and the groups of the built-in lessons.
-import { SAFETY_RULES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
+import { SAFETY_SWITCHES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
 import type { LessonBrief } from '../../shared/contract.ts';
 
 /** Provides the texts of the built-in lessons. */
@@ -18,7 +18,7 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   Clients: ['stale-read', 'retried-write'],
   'Snapshots and membership': ['snapshot', 'joint-consensus'],
   Availability: ['pre-vote', 'flapping-leaders'],
-  Challenges: SAFETY_RULES.map((rule) => `challenge-${rule}`),
+  Challenges: [...SAFETY_SWITCHES, 'truncation'].map((rule) => `challenge-${rule}`),
   Storage: [
     'write-ahead-log',
     'group-commit',
@@ -49,7 +49,7 @@ const FIRST = [...COURSE, ...FAILURES];
 const PATH: Readonly<Record<string, SafetyRule | null>> = {
   'why-raft': null,
   'first-election': 'one-vote',
-  'log-replication': null,
+  'log-replication': 'truncation',
   'divergent-log': 'consistency-check',
   'election-restriction': 'election-restriction',
   'figure-8': 'current-term-commit',

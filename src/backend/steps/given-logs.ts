@@ -5,6 +5,7 @@ import { sleep } from '../../../engine/client/timer.ts';
 import type { RaftStatus } from '../../../engine/protocol/control/node-status.ts';
 import {
   DEFAULT_RULES,
+  isRuleOn,
   type SandboxRules,
   type StepCommand,
   type StepView,
@@ -54,8 +55,8 @@ export function ruleChanges(
 ): Extract<StepCommand, { type: 'rule' }>[] {
   const expressions: Partial<Record<string, string>> = edits ?? {};
   return SANDBOX_RULES.flatMap((rule) => {
-    const [isOn, expression] = [(rules ?? from)[rule], expressions[rule]];
-    if (isOn === from[rule] && expression === undefined) return [];
+    const [isOn, expression] = [isRuleOn(rules ?? from, rule), expressions[rule]];
+    if (isOn === isRuleOn(from, rule) && expression === undefined) return [];
     return [{ type: 'rule', rule, isOn, ...(expression !== undefined && { expression }) }];
   });
 }

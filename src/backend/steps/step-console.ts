@@ -1,10 +1,11 @@
 // Executes console commands on a local cluster with regard to step mode, and formats the replies of its commands.
 
-import type {
-  HeldMessage,
-  SandboxRules,
-  StepOutcome,
-  StepView,
+import {
+  type HeldMessage,
+  isRuleOn,
+  type SandboxRules,
+  type StepOutcome,
+  type StepView,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
@@ -12,6 +13,7 @@ import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';
+import { SANDBOX_RULES } from '../../shared/console/step-commands.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { done, nodeOf } from '../console/console.ts';
 import { isKeyCommand } from '../console/console-keys.ts';
@@ -153,8 +155,8 @@ function messageText({ id, from, to, type, term, fields }: HeldMessage): string 
 }
 
 function ruleLines(rules: SandboxRules, edits: Partial<Record<string, string>> = {}): ConsoleLine[] {
-  return Object.entries(rules).map(([rule, isOn]) => {
-    const state = isOn ? 'on' : 'off';
+  return SANDBOX_RULES.map((rule) => {
+    const state = isRuleOn(rules, rule) ? 'on' : 'off';
     return {
       tone: 'table',
       text: rule.padEnd(22) + (rule in edits ? `= ${JSON.stringify(edits[rule])}` : state),

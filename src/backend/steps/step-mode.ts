@@ -2,6 +2,7 @@
 
 import type { Timer } from '../../../engine/client/timer.ts';
 import {
+  hasSwitch,
   type RuleEdits,
   SAFETY_RULES,
   type SandboxRule,
@@ -12,6 +13,7 @@ import {
 } from '../../../engine/protocol/control/stepping.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { BypassedRules } from '../../cluster/local/cluster-host.ts';
+import { editWarnings } from '../../sandbox/rule-language/compile-rule.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
 import type { Recorder } from '../recorder/recorder.ts';
@@ -298,6 +300,19 @@ export class StepMode {
     for (const finding of await findDifferingEntries(recorder.view(), supervisor)) judge.reportOnce(finding);
   }
 
+  /** A lost entry already explains the assertions that it causes. */
+  #reportAssertion(): void {
+    const { judge, isSandbox } = this.#options;
+    const failed = this.#outcomes.find(({ assertion }) => assertion !== undefined);
+    if (
+      !isSandbox ||
+      failed === undefined ||
+      judge.findings.some(({ rule }) => rule === 'committedEntryLost')
+    )
+      return;
+    judge.reportOnce({ rule: 'impossibleState', message: `n${failed.nodeId}: ${failed.assertion}` });
+  }
+
   async #enter(): Promise<string> {
     const { supervisor, mustBeIdle } = this.#options;
     if (this.isOn) return 'Step mode is already on';
@@ -318,14 +333,17 @@ export class StepMode {
   }
 
   async #setRule({ rule, isOn, expression }: Extract<StepCommand, { type: 'rule' }>): Promise<string> {
-    const rules = { ...this.rules(), [rule]: isOn };
+    const rules = hasSwitch(rule) ? { ...this.rules(), [rule]: isOn } : this.rules();
     const edits = Object.fromEntries(Object.entries(this.#edits).filter(([name]) => name !== rule));
     if (expression !== undefined) edits[rule] = expression;
     await this.#options.supervisor.setRules(rules, edits);
     const discarded = rule in this.#edits ? ', and its edit was discarded' : '';
     [this.#rules, this.#edits] = [rules, edits];
     if (!isOn || expression !== undefined) this.#changedRules.add(rule);
-    if (expression !== undefined) return this.#noted(`The rule ${rule} is now ${JSON.stringify(expression)}`);
+    if (expression !== undefined) {
+      const warnings = editWarnings({ [rule]: expression }).map((warning) => `. ${warning.slice(0, -1)}`);
+      return this.#noted(`The rule ${rule} is now ${JSON.stringify(expression)}${warnings.join('')}`);
+    }
     return this.#noted(`The rule ${rule} is ${isOn ? 'on' : 'off'}${discarded}`);
   }
 
@@ -362,6 +380,7 @@ export class StepMode {
       // The checkers read the nodes' reports when the recorder flushes them.
       recorder.flush();
       judge.flush();
+      this.#reportAssertion();
       const found = judge.findings
         .slice(this.#violations.length)
         .map((finding) => ({ ...finding, ...attributeViolation(finding.rule, this.#options.bypassedRules) }));

@@ -4,11 +4,17 @@ import {
   DEFAULT_RULES,
   EDITABLE_RULES,
   EXTENSIONS,
-  SAFETY_RULES,
+  isRuleOn,
+  SAFETY_SWITCHES,
 } from '../../../engine/protocol/control/stepping.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import type { SearchRequest, StuckFinding, UnsafeFinding } from '../../sandbox/search/types.ts';
+import {
+  type SearchRequest,
+  type StuckFinding,
+  searchedRules,
+  type UnsafeFinding,
+} from '../../sandbox/search/types.ts';
 import { ruleLine } from '../../shared/console/step-grammar.ts';
 import { encodeSandbox } from '../../shared/link-format.ts';
 import type { Counterexample, Divergence } from '../../shared/what-if/report.ts';
@@ -54,15 +60,16 @@ export async function confirmFinding(
 }
 
 /** Returns the moves that set the rules, each with its counterpart for the paper's safety rules. */
-function setupLines({ rules, edits }: SearchRequest): { line: string; paperLine: string }[] {
+function setupLines(request: SearchRequest): { line: string; paperLine: string }[] {
+  const [rules, { edits }] = [searchedRules(request), request];
   const extensions = EXTENSIONS.filter((rule) => rules[rule] !== DEFAULT_RULES[rule]).map((rule) => {
     const line = ruleLine({ rule, isOn: rules[rule] });
     return { line, paperLine: line };
   });
   const changed = [
-    ...SAFETY_RULES.filter((rule) => !rules[rule]).map((rule) => ({ rule, isOn: false })),
+    ...SAFETY_SWITCHES.filter((rule) => !rules[rule]).map((rule) => ({ rule, isOn: false })),
     ...EDITABLE_RULES.flatMap((rule) =>
-      rules[rule] && edits[rule] !== undefined ? { rule, isOn: true, expression: edits[rule] } : [],
+      isRuleOn(rules, rule) && edits[rule] !== undefined ? { rule, isOn: true, expression: edits[rule] } : [],
     ),
   ].map((change) => ({ line: ruleLine(change), paperLine: ruleLine({ rule: change.rule, isOn: true }) }));
   return [...extensions, ...changed];

@@ -23,11 +23,11 @@ export async function runSearch(
   const result = next.value;
   const searched = { request, searchedMoves: result.moves, settings: describeSettings(request) };
   if (result.verdict === 'nothingFound')
-    return { report: { verdict: result.verdict, ...describeNothingFound(result.moves), ...searched } };
+    return { report: { verdict: result.verdict, ...describeNothingFound(result), ...searched } };
   onProgress({ phase: 'confirming', moves: result.moves, budgetMoves: request.budgetMoves });
   const { end, ...confirmed } = await confirmFinding(request, result);
   const steps = summarySteps(result).map(({ text, move }) => ({ text, move: move + confirmed.setupMoves }));
-  const description = describeFinding(result, confirmed.lines.length, end);
+  const description = describeFinding(result, confirmed.setupMoves, end);
   return { report: { verdict: result.verdict, ...description, ...searched, steps, ...confirmed }, end };
 }
 

@@ -3,19 +3,22 @@
 import {
   DEFAULT_RULES,
   EDITABLE_RULES,
-  EXTENSIONS,
-  SAFETY_RULES,
+  isRuleOn,
+  SWITCHES,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { listed } from '../../analysis/checks/messages/sentences.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import type {
-  ScheduleEntry,
-  ScheduleEvent,
-  SearchRequest,
-  SearchViolation,
-  StuckFinding,
-  UnsafeFinding,
+import {
+  type Harm,
+  type NothingFound,
+  type ScheduleEntry,
+  type ScheduleEvent,
+  type SearchRequest,
+  type SearchViolation,
+  type StuckFinding,
+  searchedRules,
+  type UnsafeFinding,
 } from '../../sandbox/search/types.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { SummaryStep, WhatIfReport } from '../../shared/what-if/report.ts';
@@ -25,8 +28,14 @@ type Description = Pick<WhatIfReport, 'headline' | 'detail'>;
 const VIOLATIONS: Readonly<Record<SearchViolation, string>> = {
   oneLeaderATerm: 'one term has two leaders',
   logsMatch: 'two logs violate Log Matching',
-  committedEntryLost: 'a committed entry is lost',
+  committedEntryLost: 'a log lacks a committed entry that it must contain',
   linearizable: 'a read is not linearizable',
+  impossibleState: 'a node reaches an impossible state',
+};
+
+const HARMS: Readonly<Record<Harm, string>> = {
+  overwritten: 'a committed entry is overwritten',
+  appliedDifferently: 'two nodes apply different commands',
 };
 
 const SYMPTOMS: Readonly<Record<StuckFinding['symptom'], string>> = {
@@ -35,31 +44,41 @@ const SYMPTOMS: Readonly<Record<StuckFinding['symptom'], string>> = {
   noCommit: 'They time out in turn. A leader copies a new write to all of them, but it is not committed.',
 };
 
-export function describeSettings({ rules, edits, sizes, seed }: SearchRequest): string {
+export function describeSettings(request: SearchRequest): string {
+  const { edits, sizes, seed } = request;
+  const rules = searchedRules(request);
   const changes = [
-    ...EDITABLE_RULES.filter((rule) => rules[rule] && edits[rule] !== undefined).map(
+    ...EDITABLE_RULES.filter((rule) => isRuleOn(rules, rule) && edits[rule] !== undefined).map(
       (rule) => `${rule} edited`,
     ),
-    ...[...SAFETY_RULES, ...EXTENSIONS]
-      .filter((rule) => rules[rule] !== DEFAULT_RULES[rule])
-      .map((rule) => `${rule} ${rules[rule] ? 'on' : 'off'}`),
+    ...SWITCHES.filter((rule) => rules[rule] !== DEFAULT_RULES[rule]).map(
+      (rule) => `${rule} ${rules[rule] ? 'on' : 'off'}`,
+    ),
   ];
   const changed = changes.length === 0 ? '' : ` with ${listed(changes)}`;
-  return `Search settings: the paper's rules${changed}; ${listed(sizes.map(String))} nodes; seed ${seed}.`;
+  const crashes = rules['fsync-before-reply'] ? 'crashes' : 'power cuts';
+  const reason =
+    rules['empty-heartbeats'] === request.rules['empty-heartbeats']
+      ? ''
+      : ' The search turned empty-heartbeats on, so that a request can end before the log does.';
+  return `Search settings: the paper's rules${changed}; ${listed(sizes.map(String))} nodes; ${crashes}, and lost and delayed messages; seed ${seed}.${reason}`;
 }
 
-export function describeNothingFound(moves: number): Description {
+export function describeNothingFound({
+  moves,
+  entriesMax,
+  termMax,
+}: NothingFound & { moves: number }): Description {
   return {
     headline: `Nothing found in ${counted(moves, 'move')}`,
-    detail:
-      'This is not a proof. The search tries random schedules, without snapshots or membership changes, and can miss a bug.',
+    detail: `This is not a proof. The search tried random schedules with logs of up to ${entriesMax} entries and terms up to ${termMax}, most of them much smaller, and without snapshots or membership changes.`,
   };
 }
 
-/** `end` is the sandbox that confirmed the finding in `moves` moves. */
+/** `end` is the sandbox that confirmed the finding after `setupMoves` moves had set its rules. */
 export function describeFinding(
   finding: UnsafeFinding | StuckFinding,
-  moves: number,
+  setupMoves: number,
   end: ClusterView,
 ): Description {
   if (finding.verdict === 'stuck')
@@ -68,8 +87,13 @@ export function describeFinding(
       detail: `${namesOf(finding.majority)} are a majority of the ${finding.nodes} nodes and can communicate, so they should make progress.`,
     };
   const message = end.step?.violations.find(({ rule }) => rule === finding.violation)?.message ?? '';
+  const { violation, violationMove, harm, lines } = finding;
+  const [problem, move] =
+    violation === 'committedEntryLost' && harm !== null
+      ? [HARMS[harm], lines.length]
+      : [VIOLATIONS[violation], violationMove];
   return {
-    headline: `Unsafe: ${VIOLATIONS[finding.violation]} after ${counted(moves, 'move')}`,
+    headline: `Unsafe: ${problem} after ${counted(setupMoves + move, 'move')}`,
     detail: `${message.replace(/^(?!n\d)[a-z]/, (letter) => letter.toUpperCase())}.`,
   };
 }
@@ -128,6 +152,7 @@ function clauseOf(run: Run): string {
   const [event] = run;
   switch (event.kind) {
     case 'elected':
+      if (event.voters.length === 0) return `wins term ${event.term} with its own vote`;
       return `wins term ${event.term} with the ${event.voters.length === 1 ? 'vote' : 'votes'} of ${namesOf(event.voters)}`;
     case 'wrote':
       return `appends ${entriesText(run.flatMap((each) => (each.kind === 'wrote' ? each.entry : [])))}`;
@@ -136,12 +161,23 @@ function clauseOf(run: Run): string {
       return `copies ${entriesText(event.entries)} to ${namesOf(run.map(({ nodeId }) => nodeId))}${replaced}`;
     }
     case 'committed':
-      return `commits ${entriesText(event.entries)}`;
+      return `commits ${entriesText(event.entries)}${event.holders.length === 0 ? ' with no copy on another node' : ''}`;
     case 'crashed':
       if (event.lost.length > 0) return `loses ${entriesText(event.lost)} in a power cut`;
       return event.isPowerCut ? 'loses power' : 'crashes';
-    case 'restarted':
-      return 'restarts';
+    case 'restarted': {
+      const lost = [event.lostTerm && 'its term', event.lostVote && 'its vote', entriesText(event.lost)];
+      const parts = lost.filter((part) => part !== false && part !== '').map(String);
+      return parts.length === 0 ? 'restarts' : `restarts without ${listed(parts)}`;
+    }
+    case 'deleted':
+      return `deletes ${entriesText(event.entries)} on an AppendEntries of n${event.leaderId}`;
+    case 'applied':
+      return `applies ${entriesText([event.entry])} at index ${event.entry.index}, where n${event.otherId} applied ${entriesText([event.other])}`;
+    case 'acceptedStale':
+      return `accepts the ${event.type} that n${event.from} sent in term ${event.term}`;
+    case 'clearedVote':
+      return `clears its vote in term ${event.term}`;
     case 'read':
       return `answers a read of x with ${event.value ?? 'no value'}`;
   }

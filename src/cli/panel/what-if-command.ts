@@ -10,7 +10,10 @@ export function addWhatIf(program: Command): void {
     .command('what-if')
     .description('change a rule of Raft and search for a counterexample')
     .addArgument(new Argument('<rule>', 'the safety rule to change').choices(SAFETY_RULES))
-    .argument('[expression]', 'your version of the rule, in quotes; omit it to turn the rule off')
+    .argument(
+      '[expression]',
+      'your version of the rule, in quotes; omit it to turn off a rule that has a switch',
+    )
     .option('-o, --out <file>', 'write the counterexample as a lesson')
     .option('--seed <n>', 'random seed of the search', integer(0, SEARCH_SEED_MAX), 1)
     .option('--json', 'print the result as JSON')

@@ -1,13 +1,16 @@
 // Runs the search of `quorumlab what-if` and prints its report.
 import { writeFile } from 'node:fs/promises';
-import { DEFAULT_RULES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
+import { DEFAULT_RULES, hasSwitch, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { UnconfirmedError } from '../../backend/what-if/confirm-finding.ts';
 import { runSearch } from '../../backend/what-if/run-search.ts';
+import { editWarnings } from '../../sandbox/rule-language/compile-rule.ts';
+import { RULE_DEFINITIONS } from '../../sandbox/rule-language/editable-rules.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { ruleLine } from '../../shared/console/step-grammar.ts';
 import { draftSandboxLesson } from '../../shared/lessons/draft-sandbox-lesson.ts';
+import { counterexampleFragment } from '../../shared/link-format.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import {
   type Counterexample,
@@ -30,6 +33,7 @@ export async function whatIf(
   { seed, out, json }: WhatIfFlags,
 ): Promise<void> {
   const request = searchRequestOf({ ...changeOf(rule, expression), seed });
+  for (const warning of editWarnings(request.edits)) remark(warning);
   const progress = showProgress();
   const { report, end } = await runSearch(request, ({ moves }) =>
     progress.show(`Searched ${counted(moves, 'move')}`),
@@ -49,11 +53,17 @@ export async function whatIf(
 }
 
 function changeOf(rule: SafetyRule, expression: string | undefined): WhatIfRequest {
+  if (expression === undefined && !hasSwitch(rule)) {
+    const examples = RULE_DEFINITIONS[rule].mistakes.map(
+      (mistake) => `\n  '${mistake.expression}'  ${mistake.label}`,
+    );
+    throw new UsageError(`${rule} cannot be turned off. Give an expression, such as:${examples.join('')}`);
+  }
   if (expression === undefined) return { rules: { ...DEFAULT_RULES, [rule]: false }, edits: {} };
   const parsed = parseConsoleLine(ruleLine({ rule, isOn: true, expression }));
   if (parsed.ok) return { rules: DEFAULT_RULES, edits: { [rule]: expression } };
   throw new UsageError(
-    expression === 'off'
+    expression === 'off' && hasSwitch(rule)
       ? `to turn the rule off, omit the expression: quorumlab what-if ${rule}`
       : parsed.message,
   );
@@ -98,5 +108,5 @@ function reportJson(report: WhatIfReport): object {
   const common = { verdict, headline, detail, searchedMoves, request };
   if (report.verdict === 'nothingFound') return common;
   const { nodes, lines, steps, link } = report;
-  return { ...common, nodes, lines, steps, link };
+  return { ...common, nodes, lines, steps, link, fragment: counterexampleFragment(report) };
 }

@@ -3,6 +3,8 @@ import {
   DEFAULT_RULES,
   EDITABLE_RULES,
   type EditableRule,
+  hasSwitch,
+  isRuleOn,
   type SafetyRule,
   type SandboxRule,
 } from '../../../engine/protocol/control/stepping.ts';
@@ -27,7 +29,7 @@ export function isEditable(rule: SandboxRule): rule is EditableRule {
 /** A rule that is not editable starts turned off, which is its only variation. */
 export function initialDraft({ rules, edits }: RuleSettings, rule: SafetyRule): RuleDraft {
   if (!isEditable(rule)) return { isOn: false, source: '' };
-  return { isOn: rules[rule], source: edits[rule] ?? RULE_DEFINITIONS[rule].paper };
+  return { isOn: isRuleOn(rules, rule), source: edits[rule] ?? RULE_DEFINITIONS[rule].paper };
 }
 
 /** The paper's text does not count as an edit. */
@@ -35,15 +37,17 @@ export function withDraft(base: RuleSettings, rule: SafetyRule, { isOn, source }
   const edits = { ...base.edits };
   if (isOn && isEditable(rule) && source.trim() !== RULE_DEFINITIONS[rule].paper) edits[rule] = source;
   else delete edits[rule];
-  return { rules: { ...base.rules, [rule]: isOn }, edits };
+  return { rules: hasSwitch(rule) ? { ...base.rules, [rule]: isOn } : base.rules, edits };
 }
 
 /** Equal settings have equal keys. */
 export function settingsKey({ rules, edits }: RuleSettings): string {
-  return JSON.stringify(SANDBOX_RULES.map((rule) => edits[rule] ?? rules[rule]));
+  return JSON.stringify(SANDBOX_RULES.map((rule) => edits[rule] ?? isRuleOn(rules, rule)));
 }
 
 /** Returns the rules that differ from the paper's. */
 export function changedRules({ rules, edits }: RuleSettings): SandboxRule[] {
-  return SANDBOX_RULES.filter((rule) => rule in edits || rules[rule] !== DEFAULT_RULES[rule]);
+  return SANDBOX_RULES.filter(
+    (rule) => rule in edits || isRuleOn(rules, rule) !== isRuleOn(DEFAULT_RULES, rule),
+  );
 }

@@ -7,15 +7,24 @@ import {
   type EditableRule,
   type RuleCondition,
   type RuleEdits,
+  type RuleValue,
 } from '../../../engine/protocol/control/stepping.ts';
-import { inputsOf } from './editable-rules.ts';
-import { compileCondition, type RuleInputs, type Scope, type Span, UNSUPPORTED } from './expressions.ts';
+import { inputsOf, RULE_DEFINITIONS } from './editable-rules.ts';
+import {
+  compileCondition,
+  compileNumber,
+  type RuleInputs,
+  type Scope,
+  type Span,
+  UNSUPPORTED,
+} from './expressions.ts';
+import { syntaxAdvice, translate } from './notation.ts';
 
 export const RULE_CHARS_MAX = 500;
 const QUOTED_CHARS_MAX = 40;
 
 /** Returns the decision, and appends each condition that it evaluates to `trace`. */
-type CompiledRule = (inputs: RuleInputs, trace?: RuleCondition[]) => boolean;
+type CompiledRule = (inputs: RuleInputs, trace?: RuleCondition[]) => RuleValue;
 export type CompiledEdits = Readonly<Partial<Record<EditableRule, CompiledRule>>>;
 
 /** `message` consists of the place, the `problem` and the rule's inputs. */
@@ -45,48 +54,77 @@ export function findRuleError(rule: EditableRule, source: string): RuleError | n
   }
 }
 
+/** Returns a sentence for each part of the valid edits that has no effect. */
+export function editWarnings(edits: RuleEdits): string[] {
+  const warnings: string[] = [];
+  compileEdits(edits, (warning) => warnings.push(`Warning: ${warning}`));
+  return warnings;
+}
+
 /** Throws a RuleError if an edit is invalid. */
-export function compileEdits(edits: RuleEdits): CompiledEdits {
+export function compileEdits(edits: RuleEdits, onWarning?: (warning: string) => void): CompiledEdits {
   return Object.fromEntries(
     EDITABLE_RULES.flatMap((rule) =>
-      edits[rule] === undefined ? [] : [[rule, compileRule(rule, edits[rule])]],
+      edits[rule] === undefined ? [] : [[rule, compileRule(rule, edits[rule], onWarning)]],
     ),
   );
 }
 
 /** Throws a RuleError if the source is invalid. */
-export function compileRule(rule: EditableRule, source: string): CompiledRule {
-  const fail: Fail = (span, problem) => {
+export function compileRule(
+  rule: EditableRule,
+  source: string,
+  onWarning?: (warning: string) => void,
+): CompiledRule {
+  checkText(source, (span, problem) => {
     throw new RuleError(rule, source, span, problem);
+  });
+  const { text, toSource } = translate(source);
+  const inSource = ({ start, end }: Span): Span => ({ start: toSource(start), end: toSource(end) });
+  const fail: Fail = (span, problem) => {
+    throw new RuleError(rule, source, inSource(span), problem);
   };
-  const { program, code } = parseSource(source, fail);
-  const reject: Fail = (span, problem) => {
-    const text = oneLine(code.slice(span.start, span.end));
-    return fail(
-      span,
-      `"${text.length > QUOTED_CHARS_MAX ? `${text.slice(0, QUOTED_CHARS_MAX)}…` : text}" ${problem}.`,
-    );
+  const { program, code } = parseText(text, fail);
+  const sentence = (span: Span, problem: string): string => {
+    const { start, end } = inSource(span);
+    const quoted = oneLine(source.slice(start, end));
+    return `"${quoted.length > QUOTED_CHARS_MAX ? `${quoted.slice(0, QUOTED_CHARS_MAX)}…` : quoted}" ${problem}.`;
   };
-  const condition = (node: AnyNode): CompiledRule => tracedCondition(node, code, { rule, uses: [], reject });
+  const reject: Fail = (span, problem) => fail(span, sentence(span, problem));
+  const warn: Scope['warn'] = (span, problem) => onWarning?.(sentence(span, problem));
+  const { returnsNumber } = RULE_DEFINITIONS[rule];
+  const traced = (compile: typeof compileCondition | typeof compileNumber, node: AnyNode): CompiledRule => {
+    const scope: Scope = { rule, uses: [], reject, warn };
+    return withTrace(compile(node, scope), node, code, scope.uses);
+  };
+  const value = (node: AnyNode): CompiledRule =>
+    traced(returnsNumber ? compileNumber : compileCondition, node);
   /** `rest` runs after the statement. Null stands for a path without a result. */
   const statement = (rest: CompiledRule | null, node: AnyNode): CompiledRule | null => {
     switch (node.type) {
       case 'Program':
-      case 'BlockStatement':
-        return (node.body as AnyNode[]).reduceRight(statement, rest);
+      case 'BlockStatement': {
+        const body = (node.body as AnyNode[]).filter((each) => !isEmpty(each));
+        const unreached = body.find((_, at) => body.slice(0, at).some(alwaysReturns));
+        if (unreached !== undefined) warn(unreached, 'never runs, because the code before it always returns');
+        return body.reduceRight(statement, rest);
+      }
       case 'EmptyStatement':
         return rest;
       case 'IfStatement': {
-        const test = condition(node.test);
+        if (isEmpty(node.consequent) && isEmpty(node.alternate))
+          warn(node, 'has no effect, because its body is empty');
+        const test = traced(compileCondition, node.test);
         const yes = statement(rest, node.consequent);
         const no = node.alternate ? statement(rest, node.alternate) : rest;
-        if (yes === null || no === null) return fail(node, 'Every path must return true or false.');
+        if (yes === null || no === null)
+          return fail(node, `Every path must return ${returnsNumber ? 'a number' : 'true or false'}.`);
         return (inputs, trace) => (test(inputs, trace) ? yes : no)(inputs, trace);
       }
       case 'ReturnStatement':
-        return node.argument ? condition(node.argument) : reject(node, 'needs a value on the same line');
+        return node.argument ? value(node.argument) : reject(node, 'needs a value on the same line');
       case 'ExpressionStatement': {
-        const result = condition(node.expression);
+        const result = value(node.expression);
         return rest === null ? result : reject(node, 'has no effect. Use return, && or ||');
       }
       default:
@@ -98,18 +136,16 @@ export function compileRule(rule: EditableRule, source: string): CompiledRule {
   if (declaration !== undefined) reject(declaration, UNSUPPORTED);
   return (
     statement(null, program) ??
-    fail({ start: 0, end: source.length }, 'The rule is empty. Write a condition.')
+    fail(
+      { start: 0, end: text.length },
+      `The rule is empty. Write ${returnsNumber ? 'a number' : 'a condition'}.`,
+    )
   );
 }
 
 type Fail = Scope['reject'];
 
-/** `code` is the source with spaces in place of its comments. */
-function parseSource(source: string, fail: Fail): { program: Program; code: string } {
-  const at = (start: number): Span => ({
-    start: Math.min(start, source.length),
-    end: Math.min(start + 1, source.length),
-  });
+function checkText(source: string, fail: Fail): void {
   if (source.length > RULE_CHARS_MAX)
     fail(
       { start: RULE_CHARS_MAX, end: source.length },
@@ -117,10 +153,18 @@ function parseSource(source: string, fail: Fail): { program: Program; code: stri
     );
   // Even in a comment, these could control a terminal or make the rule look like a different one.
   const hidden = findInvisible(source);
-  if (hidden !== null) fail(at(hidden.position), `Remove the invisible character ${hidden.name}.`);
-  let code = source;
+  if (hidden !== null)
+    fail(
+      { start: hidden.position, end: hidden.position + 1 },
+      `Remove the invisible character ${hidden.name}.`,
+    );
+}
+
+/** `code` is the text with spaces in place of its comments. */
+function parseText(text: string, fail: Fail): { program: Program; code: string } {
+  let code = text;
   try {
-    const program = parse(source, {
+    const program = parse(text, {
       ecmaVersion: 2020,
       // A script would allow octal numbers and HTML comments.
       sourceType: 'module',
@@ -132,18 +176,28 @@ function parseSource(source: string, fail: Fail): { program: Program; code: stri
     return { program, code };
   } catch (error) {
     const { pos = 0, message } = error as Error & { pos?: number };
-    return fail(
-      at(pos),
-      pos >= source.length ? 'The rule is incomplete.' : `${message.replace(/ \(\d+:\d+\)$/, '')}.`,
-    );
+    const problem = pos >= text.length ? 'The rule is incomplete' : message.replace(/ \(\d+:\d+\)$/, '');
+    const span = { start: Math.min(pos, text.length), end: Math.min(pos + 1, text.length) };
+    return fail(span, `${problem}.${syntaxAdvice(text)}`);
   }
 }
 
-function tracedCondition(node: AnyNode, code: string, scope: Scope): CompiledRule {
-  const run = compileCondition(node, scope);
+function isEmpty(node: AnyNode | null | undefined): boolean {
+  return (
+    !node || node.type === 'EmptyStatement' || (node.type === 'BlockStatement' && node.body.every(isEmpty))
+  );
+}
+
+function alwaysReturns(node: AnyNode | null | undefined): boolean {
+  if (node?.type === 'BlockStatement') return node.body.some(alwaysReturns);
+  if (node?.type === 'IfStatement') return alwaysReturns(node.consequent) && alwaysReturns(node.alternate);
+  return node?.type === 'ReturnStatement';
+}
+
+function withTrace(run: CompiledRule, node: AnyNode, code: string, uses: Scope['uses']): CompiledRule {
   const expression = oneLine(code.slice(node.start, node.end));
   const substitute = (inputs: RuleInputs): string =>
-    scope.uses
+    uses
       .reduceRight(
         (text, use) => text.slice(0, use.start) + use.run(inputs) + text.slice(use.end),
         code.slice(0, node.end),

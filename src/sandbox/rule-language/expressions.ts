@@ -1,14 +1,14 @@
 // Checks the types of a rule's expressions and compiles them to closures, which return a value for every input.
-import type { AnyNode, BinaryExpression, LogicalExpression } from 'acorn';
-import type { EditableRule } from '../../../engine/protocol/control/stepping.ts';
+import type { AnyNode, BinaryExpression, CallExpression, LogicalExpression, MemberExpression } from 'acorn';
+import type { EditableRule, RuleValue } from '../../../engine/protocol/control/stepping.ts';
 import type { LogTerms } from '../../../engine/raft/safety-rules.ts';
 import { RULE_DEFINITIONS } from './editable-rules.ts';
+import { nameAdvice } from './notation.ts';
 
 export interface RuleInputs {
   log: LogTerms;
-  /** The values of the rule's two `parameters`. */
-  first: number;
-  second: number;
+  /** The values of the rule's `parameters`. */
+  values: readonly RuleValue[];
 }
 
 /** The characters of the source from `start` to before `end`. */
@@ -23,9 +23,11 @@ type Typed = { type: 'number'; run: Evaluate<number> } | { type: 'boolean'; run:
 export interface Scope {
   rule: EditableRule;
   /** Receives each use of an input, in source order. */
-  uses: (Span & { run: Evaluate<number> })[];
+  uses: (Span & { run: Evaluate<RuleValue> })[];
   /** Throws. `problem` is the predicate of a sentence about the text at `span`. */
   reject(span: Span, problem: string): never;
+  /** Like `reject`, for valid code that has no effect. */
+  warn(span: Span, problem: string): void;
 }
 
 type Operators<Operand, Result> = Partial<Record<string, (left: Operand, right: Operand) => Result>>;
@@ -43,19 +45,23 @@ const ORDER: Operators<number, boolean> = {
   '>': (left, right) => left > right,
   '>=': (left, right) => left >= right,
 };
+const FUNCTIONS = new Map([
+  ['min', Math.min],
+  ['max', Math.max],
+]);
 const EQUALITY = ['==', '===', '!=', '!=='];
 /** The value of `termAt` for an entry that is missing or compacted. */
 const NO_TERM = -1;
 
 export const UNSUPPORTED =
-  'is not allowed. A rule can use integers, true, false, comparisons, + - * / %, && || !, ?:, if and return';
+  'is not allowed. A rule can use integers, true, false, comparisons, + - * / %, min, max, && || !, ?:, if and return';
 
 export function compileCondition(node: AnyNode, scope: Scope): Evaluate<boolean> {
   const value = compile(node, scope);
   return value.type === 'boolean' ? value.run : scope.reject(node, 'must be true or false, but is a number');
 }
 
-function compileNumber(node: AnyNode, scope: Scope): Evaluate<number> {
+export function compileNumber(node: AnyNode, scope: Scope): Evaluate<number> {
   const value = compile(node, scope);
   return value.type === 'number' ? value.run : scope.reject(node, 'must be a number, but is true or false');
 }
@@ -66,11 +72,8 @@ function compile(node: AnyNode, scope: Scope): Typed {
       const { value, raw } = node;
       if (typeof value === 'boolean') return { type: 'boolean', run: () => value };
       if (raw === 'null') {
-        const instead =
-          scope.rule === 'one-vote'
-            ? 'votedFor is 0 until the node votes'
-            : `termAt(i) is ${NO_TERM} for a missing entry`;
-        return scope.reject(node, `is not allowed: ${instead}`);
+        if (scope.rule === 'one-vote') return { type: 'number', run: () => 0 };
+        return scope.reject(node, `means "no vote" only. termAt(i) is ${NO_TERM} for a missing entry`);
       }
       if (typeof value !== 'number') break;
       if (!Number.isSafeInteger(value)) scope.reject(node, 'must be an integer below 2^53');
@@ -80,19 +83,13 @@ function compile(node: AnyNode, scope: Scope): Typed {
       return recordUse(
         node,
         scope,
-        findInput(node.name, scope.rule) ?? scope.reject(node, 'is not an input of this rule'),
+        findInput(node.name, scope.rule) ??
+          scope.reject(node, `is not an input of this rule${nameAdvice(node.name, scope.rule)}`),
       );
-    case 'CallExpression': {
-      const { callee } = node;
-      if (callee.type !== 'Identifier' || callee.name !== 'termAt' || !RULE_DEFINITIONS[scope.rule].readsLog)
-        return scope.reject(callee, 'is not a function of this rule');
-      const [argument, extra] = node.arguments;
-      if (argument === undefined || extra !== undefined)
-        return scope.reject(node, 'must have one argument, an index');
-      // An explanation replaces the whole call with its value.
-      const index = compileNumber(argument, { ...scope, uses: [] });
-      return recordUse(node, scope, (inputs) => inputs.log.termAt(index(inputs)) ?? NO_TERM);
-    }
+    case 'CallExpression':
+      return compileCall(node, scope);
+    case 'MemberExpression':
+      return compileMember(node, scope);
     case 'UnaryExpression': {
       if (node.operator === '!') {
         const operand = compileCondition(node.argument, scope);
@@ -132,6 +129,8 @@ function compileOperation(node: BinaryExpression | LogicalExpression, scope: Sco
   if (EQUALITY.includes(operator)) {
     const left = compile(node.left, scope);
     const right = compileAs(left.type, node.right, scope);
+    if (scope.rule === 'one-vote' && [node.left, node.right].some(isNegativeLiteral))
+      scope.warn(node, 'always has the same result. votedFor is 0, or null, before the first vote');
     const mustEqual = operator.startsWith('=');
     return { type: 'boolean', run: (inputs) => (left.run(inputs) === right(inputs)) === mustEqual };
   }
@@ -146,16 +145,74 @@ function saturate(value: number): number {
   return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, value));
 }
 
-function findInput(name: string, rule: EditableRule): Evaluate<number> | null {
+function compileCall(node: CallExpression, scope: Scope): Typed {
+  const { callee, arguments: operands } = node;
+  const name = callee.type === 'Identifier' ? callee.name : '';
+  const choose = FUNCTIONS.get(name);
+  if (choose !== undefined) {
+    if (operands.length < 2) scope.reject(node, 'must have at least two arguments');
+    const numbers = operands.map((operand) => compileNumber(operand, scope));
+    return { type: 'number', run: (inputs) => choose(...numbers.map((run) => run(inputs))) };
+  }
+  if (name !== 'termAt' || !RULE_DEFINITIONS[scope.rule].readsLog)
+    return scope.reject(callee, `is not a function of this rule${nameAdvice(lastName(callee), scope.rule)}`);
+  const [index, extra] = operands;
+  if (index === undefined || extra !== undefined)
+    return scope.reject(node, 'must have one argument, an index');
+  return compileTermAt(node, index, scope);
+}
+
+/** Accepts only the paper's `log[N].term`. */
+function compileMember(node: MemberExpression, scope: Scope): Typed {
+  const { object } = node;
+  const isEntry =
+    object.type === 'MemberExpression' &&
+    object.computed &&
+    object.object.type === 'Identifier' &&
+    object.object.name === 'log';
+  if (isEntry && /^[Tt]erm$/.test(lastName(node)) && RULE_DEFINITIONS[scope.rule].readsLog)
+    return compileTermAt(node, object.property, scope);
+  const isIndexed = node.computed || (object.type === 'MemberExpression' && object.computed);
+  const advice = nameAdvice(isIndexed ? 'log' : lastName(node), scope.rule);
+  return scope.reject(node, `is not allowed${advice || '. Write the name of an input alone'}`);
+}
+
+function compileTermAt(node: AnyNode, argument: AnyNode, scope: Scope): Typed {
+  // An explanation replaces the whole call with its value.
+  const index = compileNumber(argument, { ...scope, uses: [] });
+  return recordUse(node, scope, {
+    type: 'number',
+    run: (inputs) => inputs.log.termAt(index(inputs)) ?? NO_TERM,
+  });
+}
+
+/** Returns the `b` of `a.b` or of `b`, and otherwise an empty string. */
+function lastName(node: AnyNode): string {
+  const last = node.type === 'MemberExpression' && !node.computed ? node.property : node;
+  return last.type === 'Identifier' ? last.name : '';
+}
+
+function isNegativeLiteral(node: AnyNode): boolean {
+  return (
+    node.type === 'UnaryExpression' &&
+    node.operator === '-' &&
+    node.argument.type === 'Literal' &&
+    node.argument.value !== 0
+  );
+}
+
+function findInput(name: string, rule: EditableRule): Typed | null {
   const { parameters, readsLog } = RULE_DEFINITIONS[rule];
-  if (name === parameters[0]) return ({ first }) => first;
-  if (name === parameters[1]) return ({ second }) => second;
-  if (readsLog && name === 'myLastIndex') return ({ log }) => log.lastIndex;
-  if (readsLog && name === 'myLastTerm') return ({ log }) => log.lastTerm;
+  const position = parameters.indexOf(name);
+  if (position >= 0 && /^(is|has)[A-Z]/.test(name))
+    return { type: 'boolean', run: ({ values }) => values[position] === true };
+  if (position >= 0) return { type: 'number', run: ({ values }) => Number(values[position]) };
+  if (readsLog && name === 'myLastIndex') return { type: 'number', run: ({ log }) => log.lastIndex };
+  if (readsLog && name === 'myLastTerm') return { type: 'number', run: ({ log }) => log.lastTerm };
   return null;
 }
 
-function recordUse({ start, end }: Span, scope: Scope, run: Evaluate<number>): Typed {
-  scope.uses.push({ start, end, run });
-  return { type: 'number', run };
+function recordUse({ start, end }: Span, scope: Scope, input: Typed): Typed {
+  scope.uses.push({ start, end, run: input.run });
+  return input;
 }

@@ -6,10 +6,16 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Action, Held, World } from './world.ts';
 
 /** The probability of each disturbance. Each run draws its own, because most findings need only one or two kinds. */
-type Mix = Record<'noise' | 'crash' | 'read' | 'rival' | 'repeat' | 'lateReply', number>;
+type Mix = Record<'noise' | 'crash' | 'read' | 'rival' | 'repeat' | 'lateReply' | 'delay' | 'burst', number>;
 
+/** The most writes or timeouts in a row. They produce long logs and high terms. */
+const BURST_MAX = 24;
+
+const DELAYED_MAX = 8;
+const REQUESTS_MAX = 8;
 const NOISE: readonly Action[] = ['timeout', 'timeout', 'write', 'write', 'write', 'read', 'kill'];
 
+/** Continues from the world's state. After a violation, the current leaders usually go first. */
 export function runRandomly(world: World, random: Random): void {
   const draw = (): number => random.pick([0, 0, 0.4]);
   const mix: Mix = {
@@ -19,15 +25,74 @@ export function runRandomly(world: World, random: Random): void {
     rival: draw(),
     repeat: draw(),
     lateReply: 2 * draw(),
+    delay: draw(),
+    burst: random.pick([0, 0, 0, 0, 0, 0.3]),
   };
-  for (let rounds = random.within([4, 9]); rounds > 0 && world.violation === null; rounds--) {
+  if (world.trace.length === 0 && random.chance(mix.delay / 4)) returnAsLeader(world, random);
+  while (world.violation !== null && !world.hasEnded && random.chance(0.9)) {
+    const leaders = world.setup.ids.filter((id) => world.leads(id));
+    if (leaders.length > 0) lead(world, random, random.pick(leaders), mix);
+  }
+  for (let rounds = random.within([4, 9]); rounds > 0 && !world.hasEnded; rounds--) {
     const [leader = 1, ...others] = random.shuffled(world.setup.ids);
     if (random.chance(mix.rival)) campaign(world, random.pick(others), others);
-    if (!world.leads(leader) || random.chance(0.6)) elect(world, leader, others);
-    if (random.chance(mix.rival)) for (const id of others) collectVotes(world, id, world.setup.ids);
+    if (random.chance(mix.burst) && !world.leads(leader))
+      repeat(world, 'timeout', leader, random.below(BURST_MAX));
+    if (random.chance(mix.delay)) electLate(world, random, leader, others);
+    else if (!world.leads(leader) || random.chance(0.6)) elect(world, leader, others);
+    if (random.chance(mix.rival)) {
+      if (random.chance(0.5)) interrupt(world, random, leader, others, mix);
+      for (const id of others) collectVotes(world, id, world.setup.ids);
+    }
     do lead(world, random, leader, mix);
     while (random.chance(mix.repeat));
     disturb(world, random, mix);
+  }
+}
+
+function repeat(world: World, action: Action, id: NodeId, count: number): void {
+  for (let done = 0; done < count; done++) world.act(action, id);
+}
+
+/** A leader loses its entries to a rival, and gets the delayed replies about them when it leads again. */
+function returnAsLeader(world: World, random: Random): void {
+  const [leader = 1, follower = 2, rival = 3, ...rest] = random.shuffled(world.setup.ids);
+  const turn = (id: NodeId, writes: number, to: NodeId): Held | undefined => {
+    elect(
+      world,
+      id,
+      [...rest, follower, leader, rival].filter((voter) => voter !== id),
+    );
+    repeat(world, 'write', id, writes);
+    return replicate(world, id, to, REQUESTS_MAX);
+  };
+  const delayed = turn(leader, random.within([2, 4]), follower);
+  turn(rival, 1, leader);
+  world.deliver(turn(leader, 1, rival));
+  world.deliver(delayed);
+}
+
+/** The votes of one term arrive in the candidate's next one. */
+function electLate(world: World, random: Random, candidate: NodeId, voters: readonly NodeId[]): void {
+  if (world.leads(candidate)) return;
+  campaign(world, candidate, voters);
+  for (const voter of voters) world.deliver(world.newest(candidate, voter, 'RequestVote'));
+  world.act('timeout', candidate);
+  deliverDelayed(world, random, candidate);
+}
+
+/** Delivers about half of the messages that are still held for a node and that it would accept, newest first. */
+function deliverDelayed(world: World, random: Random, to: NodeId): void {
+  const delayed = world.held.filter(({ message }) => message.to === to && world.accepts(message));
+  for (const held of delayed.slice(-DELAYED_MAX).reverse()) if (random.chance(0.5)) world.deliver(held);
+}
+
+/** Gives the voters a reason to forget their vote while a rival still campaigns. */
+function interrupt(world: World, random: Random, leader: NodeId, voters: readonly NodeId[], mix: Mix): void {
+  for (const voter of voters) {
+    if (world.node(voter).raft?.role !== 'follower') continue;
+    if (random.chance(2 * mix.crash) && world.act('kill', voter)) world.act('restart', voter);
+    else world.deliver(world.newest(leader, voter, 'AppendEntries'));
   }
 }
 
@@ -71,14 +136,23 @@ function collectVotes(world: World, candidate: NodeId, voters: readonly NodeId[]
 
 function lead(world: World, random: Random, leader: NodeId, mix: Mix): void {
   const { ids } = world.setup;
-  for (let writes = random.pick([0, 0, 1, 1, 1, 2]); writes > 0; writes--) world.act('write', leader);
+  repeat(
+    world,
+    'write',
+    leader,
+    random.chance(mix.burst) ? random.below(BURST_MAX) : random.pick([0, 0, 1, 1, 1, 2]),
+  );
+  if (random.chance(mix.delay)) deliverDelayed(world, random, leader);
   const count = random.pick([0, ids.length >> 1, random.below(ids.length)]);
   const followers = random.shuffled(ids.filter((id) => id !== leader)).slice(0, count);
-  const requestsMax = random.pick([1, 2, 3, 8]);
+  const requestsMax = random.pick([1, 2, 3, REQUESTS_MAX]);
   const lastReplies = followers.map((follower) => replicate(world, leader, follower, requestsMax));
   // A request carries all entries, so only a write during the exchange leaves a follower with a part of the log.
   if (count > 0 && random.chance(mix.lateReply)) world.act('write', leader);
-  for (const reply of lastReplies) world.deliver(reply);
+  if (!random.chance(mix.delay)) for (const reply of lastReplies) world.deliver(reply);
+  for (const follower of followers) if (random.chance(mix.delay)) deliverDelayed(world, random, follower);
+  if (world.setup.rules['empty-heartbeats'] && world.leads(leader) && world.act('timeout', leader))
+    world.deliver(world.newest(leader, random.pick(ids), 'AppendEntries'));
 }
 
 /** Exchanges AppendEntries until the follower has caught up. Returns the last reply, which is still held. */

@@ -1,7 +1,7 @@
 // Incremental checks of Raft's safety properties for the search. The sandbox's own checkers confirm each finding.
 
 import type { Entry, NodeId } from '../../../engine/raft/types.ts';
-import type { SearchViolation } from './types.ts';
+import type { Harm, SearchViolation } from './types.ts';
 
 export interface CheckedNode {
   readonly id: NodeId;
@@ -13,6 +13,10 @@ export interface CheckedNode {
 export class SafetyCheck {
   /** The first violation. */
   violation: SearchViolation | null = null;
+  /** The first harm. */
+  harm: Harm | null = null;
+  /** The first node that applied an entry at each index. */
+  readonly applied: { entry: Entry; nodeId: NodeId }[] = [];
   readonly #leaderByTerm: NodeId[] = [];
   readonly #committed: { entry: Entry; inTerm: number }[] = [];
 
@@ -24,12 +28,20 @@ export class SafetyCheck {
   }
 
   /** Nodes share entry objects, so equal entries are identical. */
-  checkLog({ log }: CheckedNode, nodes: readonly CheckedNode[]): void {
+  checkLog({ log }: CheckedNode, before: readonly Entry[], nodes: readonly CheckedNode[]): void {
+    if (this.#committed.some(({ entry }, at) => before[at] === entry && (log[at] ?? entry) !== entry))
+      this.harm ??= 'overwritten';
     for (const { log: other } of nodes) {
       for (let at = Math.min(log.length, other.length) - 1; at > 0; at--) {
         if (log[at] === other[at] && log[at - 1] !== other[at - 1]) this.violation ??= 'logsMatch';
       }
     }
+  }
+
+  checkApplied(nodeId: NodeId, entry: Entry): void {
+    this.applied[entry.index] ??= { entry, nodeId };
+    const first = this.applied[entry.index];
+    if (first?.entry !== entry && first?.nodeId !== nodeId) this.harm ??= 'appliedDifferently';
   }
 
   checkCommitted({ term, log, commitIndex }: CheckedNode): void {

@@ -5,7 +5,7 @@ import { isStuck } from './progress-check.ts';
 import type { SearchViolation } from './types.ts';
 import { type Move, replay, type Setup } from './world.ts';
 
-/** The moves end in the violation, or in a state from which the majority makes no progress. */
+/** The moves end in the violation or its harm, or in a state from which the majority makes no progress. */
 export type Failure = { setup: Setup; moves: readonly Move[] } & (
   | { verdict: 'unsafe'; violation: SearchViolation }
   | { verdict: 'stuck'; majority: readonly NodeId[] }
@@ -54,7 +54,9 @@ function reproduce(failure: Failure, cost: { moves: number }): Failure | null {
   const world = replay(failure.setup, failure.moves);
   const moves = [...world.trace];
   const fails =
-    failure.verdict === 'unsafe' ? world.violation === failure.violation : isStuck(world, failure.majority);
+    failure.verdict === 'unsafe'
+      ? world.hasEnded && world.violation === failure.violation
+      : isStuck(world, failure.majority);
   cost.moves += world.trace.length;
   return fails ? { ...failure, moves } : null;
 }

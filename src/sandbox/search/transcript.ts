@@ -1,6 +1,6 @@
 // Turns a failing run into console lines for a sandbox, and the events that summarize them.
 
-import type { Entry, NodeId } from '../../../engine/raft/types.ts';
+import type { Entry, Message, NodeId } from '../../../engine/raft/types.ts';
 import { attemptWrite, firstAttempts, isolateMajority } from './progress-check.ts';
 import { isWrite } from './safety-check.ts';
 import type { Failure } from './shrink.ts';
@@ -11,7 +11,10 @@ export function transcribe(failure: Failure): UnsafeFinding | StuckFinding {
   const world = new RecordedWorld(failure.setup);
   playWithDrops(world, failure.moves);
   const schedule = { nodes: world.nodes.length, lines: world.lines, events: world.events };
-  if (failure.verdict === 'unsafe') return { verdict: 'unsafe', violation: failure.violation, ...schedule };
+  if (failure.verdict === 'unsafe') {
+    const { violationMove, harm } = world;
+    return { verdict: 'unsafe', violation: failure.violation, violationMove, harm, ...schedule };
+  }
   const { majority } = failure;
   isolateMajority(world, majority);
   const fromMove = world.lines.length + 1;
@@ -55,6 +58,7 @@ function playWithDrops(world: RecordedWorld, moves: readonly Move[]): void {
 class RecordedWorld extends World {
   readonly lines: string[] = [];
   readonly events: ScheduleEvent[] = [];
+  violationMove = 0;
   readonly #votes: { from: NodeId; to: NodeId; term: number }[] = [];
   #isSettling = false;
 
@@ -87,8 +91,11 @@ class RecordedWorld extends World {
     const wasLeader = this.leads(move.nodeId);
     if (!super.apply(move)) return false;
     if (!this.#isSettling) this.lines.push(line);
-    if (message?.type === 'RequestVoteResponse' && message.voteGranted) this.#votes.push(message);
-    for (const fact of this.#factsOf(move, before, wasLeader))
+    if (this.violation !== null) this.violationMove ||= this.lines.length;
+    if (message?.type === 'RequestVoteResponse' && message.voteGranted)
+      this.#votes.push({ ...message, term: before.term });
+    const causes = message === undefined ? [] : this.#causesOf(message, before);
+    for (const fact of [...causes, ...this.#factsOf(move, before, wasLeader), ...this.#harmOf(before)])
       this.events.push({ ...fact, move: this.lines.length });
     return true;
   }
@@ -102,17 +109,54 @@ class RecordedWorld extends World {
     return isOldest ? `deliver n${move.from} n${move.nodeId}` : `deliver ${held?.id}`;
   }
 
+  /** What only an edited rule lets a message do. */
+  *#causesOf({ from, to: nodeId, type, term }: Message, before: WorldNode): Generator<ScheduleFact> {
+    const after = this.node(nodeId);
+    const isStale =
+      before.raft !== null &&
+      term < before.term &&
+      after.options.safetyRules?.acceptsTerm(term, before.term, type);
+    if (isStale) yield { kind: 'acceptedStale', nodeId, from, type, term };
+    if (after.term === before.term && before.votedFor !== 0 && after.votedFor === 0)
+      yield { kind: 'clearedVote', nodeId, term: after.term };
+  }
+
+  *#harmOf({ id: nodeId, commitIndex }: WorldNode): Generator<ScheduleFact> {
+    if (this.harm !== 'appliedDifferently') return;
+    for (const entry of this.node(nodeId).log.slice(commitIndex, this.node(nodeId).commitIndex)) {
+      const first = this.check.applied[entry.index];
+      if (first === undefined || first.entry === entry) continue;
+      yield {
+        kind: 'applied',
+        nodeId,
+        entry: describeEntry(entry),
+        other: describeEntry(first.entry),
+        otherId: first.nodeId,
+      };
+      return;
+    }
+  }
+
   *#factsOf(move: Move, before: WorldNode, wasLeader: boolean): Generator<ScheduleFact> {
     const { nodeId } = move;
-    const { log, raft, servedReads, applied } = this.node(nodeId);
+    const { log, raft, servedReads, applied, term, votedFor } = this.node(nodeId);
     const added = log.filter((entry) => !before.log.includes(entry)).map(describeEntry);
     const removed = before.log.filter((entry) => !log.includes(entry)).map(describeEntry);
     if (this.leads(nodeId)) yield* this.#leaderFacts(before, wasLeader, added);
     else if (move.kind === 'deliver' && added.length > 0)
       yield { kind: 'copied', nodeId, leaderId: move.from, entries: added, replaced: removed };
+    else if (move.kind === 'deliver' && removed.length > 0)
+      yield { kind: 'deleted', nodeId, leaderId: move.from, entries: removed };
     else if (raft === null && before.raft !== null)
       yield { kind: 'crashed', nodeId, isPowerCut: move.kind === 'power-cut', lost: removed };
-    else if (raft !== null && before.raft === null) yield { kind: 'restarted', nodeId };
+    else if (raft !== null && before.raft === null)
+      yield {
+        kind: 'restarted',
+        nodeId,
+        lostTerm: term < before.term,
+        lostVote: votedFor !== before.votedFor,
+        lost: removed,
+      };
     if (servedReads > before.servedReads) yield { kind: 'read', nodeId, value: applied?.value ?? null };
   }
 

@@ -1,7 +1,7 @@
 // The request and the result of a search for a schedule that breaks a sandbox's rules. Plain data.
 
 import type { RuleEdits, SandboxRules } from '../../../engine/protocol/control/stepping.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
+import type { MessageType, NodeId } from '../../../engine/raft/types.ts';
 
 export const SEARCH_BUDGET_MOVES = 1_000_000;
 export const SEARCH_SIZES: readonly number[] = [3, 4, 5];
@@ -18,6 +18,11 @@ export interface SearchRequest {
   sizes: readonly number[];
 }
 
+/** Returns the switches of a search. A request that ends with the leader's log hides mistakes in `follower-commit`. */
+export function searchedRules({ rules, edits }: Pick<SearchRequest, 'rules' | 'edits'>): SandboxRules {
+  return edits['follower-commit'] === undefined ? rules : { ...rules, 'empty-heartbeats': true };
+}
+
 export interface SearchProgress {
   phase: 'searching' | 'shrinking';
   moves: number;
@@ -25,7 +30,15 @@ export interface SearchProgress {
 }
 
 /** The names under which the sandbox's checkers report a violation. */
-export type SearchViolation = 'oneLeaderATerm' | 'logsMatch' | 'committedEntryLost' | 'linearizable';
+export type SearchViolation =
+  | 'oneLeaderATerm'
+  | 'logsMatch'
+  | 'committedEntryLost'
+  | 'linearizable'
+  | 'impossibleState';
+
+/** What a violation leads to: a committed entry is replaced, or two nodes apply different entries at one index. */
+export type Harm = 'overwritten' | 'appliedDifferently';
 
 /** `value` is the N of `set x N`, or null for a no-op entry. */
 export interface ScheduleEntry {
@@ -47,7 +60,14 @@ export type ScheduleFact = { nodeId: NodeId } & (
   /** A leader committed `entries`. `holders`: the other nodes that store the last of them. */
   | { kind: 'committed'; entries: readonly ScheduleEntry[]; holders: readonly NodeId[] }
   | { kind: 'crashed'; isPowerCut: boolean; lost: readonly ScheduleEntry[] }
-  | { kind: 'restarted' }
+  /** A follower deleted `entries` and stored none. */
+  | { kind: 'deleted'; leaderId: NodeId; entries: readonly ScheduleEntry[] }
+  /** Another node has applied `other` at the same index. */
+  | { kind: 'applied'; entry: ScheduleEntry; other: ScheduleEntry; otherId: NodeId }
+  | { kind: 'restarted'; lostTerm: boolean; lostVote: boolean; lost: readonly ScheduleEntry[] }
+  /** A node processed a message of an earlier term. */
+  | { kind: 'acceptedStale'; from: NodeId; type: MessageType; term: number }
+  | { kind: 'clearedVote'; term: number }
   | { kind: 'read'; value: number | null }
 );
 
@@ -61,10 +81,12 @@ export interface Schedule {
   events: readonly ScheduleEvent[];
 }
 
-/** The last move causes the violation. */
+/** The last move causes the harm or, if there is none, the violation. */
 export interface UnsafeFinding extends Schedule {
   verdict: 'unsafe';
   violation: SearchViolation;
+  violationMove: number;
+  harm: Harm | null;
 }
 
 /**
@@ -79,5 +101,12 @@ export interface StuckFinding extends Schedule {
   symptom: 'noLeader' | 'noReplication' | 'noCommit';
 }
 
+export interface NothingFound {
+  verdict: 'nothingFound';
+  /** The length of the longest log, and the highest term, in any run. */
+  entriesMax: number;
+  termMax: number;
+}
+
 /** `moves` is the number of moves searched. */
-export type SearchResult = (UnsafeFinding | StuckFinding | { verdict: 'nothingFound' }) & { moves: number };
+export type SearchResult = (UnsafeFinding | StuckFinding | NothingFound) & { moves: number };

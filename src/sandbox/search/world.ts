@@ -8,9 +8,9 @@ import { Raft } from '../../../engine/raft/raft.ts';
 import type { Ready } from '../../../engine/raft/ready.ts';
 import { EntryKind, type Message, type MessageType, type NodeId } from '../../../engine/raft/types.ts';
 import { compileEdits } from '../rule-language/compile-rule.ts';
-import { sandboxRaftOptions } from '../rules.ts';
+import { type SavedParts, sandboxRaftOptions, savedParts } from '../rules.ts';
 import { type CheckedNode, isWrite, SafetyCheck, type Write } from './safety-check.ts';
-import type { SearchRequest, SearchViolation } from './types.ts';
+import { type Harm, type SearchRequest, type SearchViolation, searchedRules } from './types.ts';
 
 export type Action = 'timeout' | 'write' | 'read' | 'kill' | 'power-cut' | 'restart';
 
@@ -48,15 +48,19 @@ export interface WorldNode extends CheckedNode {
 export interface Setup {
   ids: readonly NodeId[];
   rules: SandboxRules;
+  saved: SavedParts;
   options: readonly RaftOptions[];
+  /** Continues after a violation, until the first harm. */
+  runsToHarm?: true;
 }
 
 const COMMAND = new Uint8Array(1);
 const ignore = (): void => {};
 
-export function createSetup({ rules, edits }: Pick<SearchRequest, 'rules' | 'edits'>, size: number): Setup {
+export function createSetup(request: Pick<SearchRequest, 'rules' | 'edits'>, size: number): Setup {
+  const rules = searchedRules(request);
   const ids = Array.from({ length: size }, (_, at) => at + 1);
-  const compiled = compileEdits(edits);
+  const compiled = compileEdits(request.edits);
   const options = ids.map((nodeId) => ({
     ...DEFAULT_RAFT_OPTIONS,
     ...sandboxRaftOptions(() => rules, ignore, ignore, { edits: () => compiled }),
@@ -65,10 +69,10 @@ export function createSetup({ rules, edits }: Pick<SearchRequest, 'rules' | 'edi
     configurationCodec,
     random: () => 0.5,
   }));
-  return { ids, rules, options };
+  return { ids, rules, saved: savedParts(compiled), options };
 }
 
-/** A move that is impossible, or that follows a violation, returns false and changes nothing. */
+/** A move that is impossible, or that follows the end of the run, returns false and changes nothing. */
 export class World {
   readonly setup: Setup;
   readonly nodes: readonly WorldNode[];
@@ -78,15 +82,19 @@ export class World {
   writeCount = 0;
   /** Of the acknowledged writes, the one that started last. */
   newestCompleted: Write | null = null;
-  readonly #check = new SafetyCheck();
+  protected readonly check = new SafetyCheck();
+  #hasFailedAssertion = false;
   #lastMessageId = 0;
   #lastKey = 0;
 
   constructor(setup: Setup) {
     this.setup = setup;
+    const onViolation = (): void => {
+      this.#hasFailedAssertion = true;
+    };
     this.nodes = setup.options.map((options) => ({
       id: options.nodeId,
-      options,
+      options: { ...options, onViolation },
       raft: null,
       term: 0,
       votedFor: 0,
@@ -100,7 +108,15 @@ export class World {
   }
 
   get violation(): SearchViolation | null {
-    return this.#check.violation;
+    return this.check.violation;
+  }
+
+  get harm(): Harm | null {
+    return this.check.harm;
+  }
+
+  get hasEnded(): boolean {
+    return this.violation !== null && (!this.setup.runsToHarm || this.harm !== null);
   }
 
   node(id: NodeId): WorldNode {
@@ -109,6 +125,12 @@ export class World {
 
   leads(id: NodeId): boolean {
     return this.node(id).raft?.role === 'leader';
+  }
+
+  /** Returns whether the receiver is running and would process the message now. */
+  accepts({ to, term, type }: Message): boolean {
+    const node = this.node(to);
+    return node.raft !== null && node.options.safetyRules?.acceptsTerm(term, node.term, type) === true;
   }
 
   newest(from: NodeId, to: NodeId, type: MessageType): Held | undefined {
@@ -145,7 +167,7 @@ export class World {
 
   /** Keys must increase from move to move. */
   apply(move: Move): boolean {
-    if (this.violation !== null) return false;
+    if (this.hasEnded) return false;
     const node = this.node(move.nodeId);
     if (move.kind === 'deliver') {
       const held = this.messageOf(move);
@@ -157,6 +179,7 @@ export class World {
     this.#lastKey = move.key;
     if (move.kind !== 'deliver') this.#execute(move.kind, node);
     this.#drain(node);
+    if (this.#hasFailedAssertion) this.check.violation ??= 'impossibleState';
     return true;
   }
 
@@ -181,6 +204,10 @@ export class World {
   }
 
   #restart(node: WorldNode): void {
+    const { saved } = this.setup;
+    if (!saved.currentTerm) node.term = 0;
+    if (!saved.votedFor) node.votedFor = 0;
+    if (!saved.log) node.log = [];
     boot(node);
     for (const peer of this.nodes) {
       if (peer === node || peer.raft === null) continue;
@@ -208,12 +235,13 @@ export class World {
       persist(node, ready);
       this.#serveClients(node, ready);
       this.#hold(ready.messagesAfterSync);
-      if (ready.softState?.role === 'leader') this.#check.checkLeader(node);
+      if (ready.softState?.role === 'leader') this.check.checkLeader(node);
       raft.advance(ready);
     }
     node.commitIndex = raft.commitIndex;
-    if (node.log !== log) this.#check.checkLog(node, this.nodes);
-    if (node.log !== log || node.commitIndex !== commitIndex) this.#check.checkCommitted(node);
+    if (raft.log.lastIndex < node.log.length) node.log = node.log.slice(0, raft.log.lastIndex);
+    if (node.log !== log) this.check.checkLog(node, log, this.nodes);
+    if (node.log !== log || node.commitIndex !== commitIndex) this.check.checkCommitted(node);
   }
 
   #hold(messages: readonly Message[]): void {
@@ -223,6 +251,7 @@ export class World {
 
   #serveClients(node: WorldNode, { committed, reads }: Ready): void {
     for (const entry of committed) {
+      this.check.checkApplied(node.id, entry);
       if (!isWrite(entry)) continue;
       node.applied = entry;
       if (entry.term !== node.term || !this.leads(node.id)) continue;
@@ -232,7 +261,7 @@ export class World {
     for (const { token, index } of reads) {
       if (index === 0) continue;
       node.servedReads++;
-      this.#check.checkRead(node.applied, node.reads[token] ?? null);
+      this.check.checkRead(node.applied, node.reads[token] ?? null);
     }
   }
 }

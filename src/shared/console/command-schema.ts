@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { diskFault, faultId, linkFault } from '../../../engine/protocol/control/fault-schemas.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
-import { HOLDABLE_TYPES } from '../../../engine/protocol/control/stepping.ts';
+import { HOLDABLE_TYPES, hasSwitch } from '../../../engine/protocol/control/stepping.ts';
 import { ROUNDS_MAX } from '../failover-experiment.ts';
 import type { ConsoleCommand } from './command.ts';
 import { ENTRIES_MAX, LAST_TERM_MAX, TERM_MAX } from './logs-grammar.ts';
@@ -81,7 +81,9 @@ export const commandSchema: z.ZodType<ConsoleCommand> = z.lazy(() =>
       rule: z.enum(SANDBOX_RULES),
       isOn: z.boolean(),
       expression: z.string().exactOptional(),
-    }).refine(({ isOn, expression }) => isOn || expression === undefined, 'An edited rule must be on'),
+    })
+      .refine(({ isOn, expression }) => isOn || expression === undefined, 'An edited rule must be on')
+      .refine(({ rule, isOn }) => isOn || hasSwitch(rule), 'This rule cannot be turned off'),
     of(['logs'], {
       logs: z
         .array(z.array(positive.max(TERM_MAX)).max(ENTRIES_MAX))

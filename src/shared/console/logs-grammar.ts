@@ -15,7 +15,11 @@ export function parseLogs(help: CommandHelp, words: readonly Word[]): LogsComman
     .join(' ')
     .split(/--last-term=?/i);
   if (repeated !== undefined) wrongArguments(help, 'Specify --last-term once, after the logs.');
-  const parts = body.split('|');
+  // Each log can also be a list in brackets, as in [1,1,2] [1] [].
+  const parts = body
+    .replace(/\][\s,]*\[/g, '|')
+    .replace(/[[\]]/g, ' ')
+    .split('|');
   const { min, max } = SANDBOX_NODES;
   if (parts.length < min || parts.length > max)
     wrongArguments(help, `Expected ${min} to ${max} logs, separated by "|".`);

@@ -1,11 +1,14 @@
 // Parses the console commands of step mode and the sandbox.
 import {
   EDITABLE_RULES,
+  type EditableRule,
   HOLDABLE_TYPES,
+  hasSwitch,
   type MessageChoice,
   type SandboxRule,
 } from '../../../engine/protocol/control/stepping.ts';
 import { findRuleError } from '../../sandbox/rule-language/compile-rule.ts';
+import { RULE_DEFINITIONS } from '../../sandbox/rule-language/editable-rules.ts';
 import { checkCount, nodeOf, refuse, targetOf, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, SteppingCommand } from './command.ts';
 import type { Word } from './line.ts';
@@ -118,7 +121,10 @@ function parseRule(help: CommandHelp, words: readonly Word[]): SteppingCommand {
     wrongArguments(help, `Unknown rule "${name}". Available rules: ${SANDBOX_RULES.join(', ')}.`);
   if (attached !== undefined || words[1]?.text.startsWith('=')) return parseEdit(rule, words);
   checkCount(help, words, 2, 2);
-  return { type: 'rule', rule, isOn: parseSwitch(help, words[1]) };
+  const isOn = parseSwitch(help, words[1]);
+  if (!isOn && !hasSwitch(rule))
+    refuse(`The rule ${rule} cannot be turned off. Edit it: ${exampleEdit(rule)}`);
+  return { type: 'rule', rule, isOn };
 }
 
 function parseEdit(name: SandboxRule, [, equals, source, extra]: readonly Word[]): SteppingCommand {
@@ -129,6 +135,10 @@ function parseEdit(name: SandboxRule, [, equals, source, extra]: readonly Word[]
     return refuse(`Put spaces around = and the expression in quotes: rule ${rule} = "EXPRESSION"`);
   const error = findRuleError(rule, source.text);
   return error === null ? { type: 'rule', rule, isOn: true, expression: source.text } : refuse(error.message);
+}
+
+function exampleEdit(rule: EditableRule): string {
+  return ruleLine({ rule, isOn: true, expression: RULE_DEFINITIONS[rule].mistakes[0]?.expression ?? '' });
 }
 
 /** Returns the console line that switches or edits a rule. */

@@ -6,6 +6,8 @@ import { RULES } from '../../analysis/checks/recording/rules.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { counted } from '../console/counted.ts';
 
+const VIOLATIONS = { ...RULES, impossibleState: 'the assertions of the Raft core hold' };
+
 /** One form of expectation, which is evaluated on a `Seen`. */
 export interface Condition<Seen = { view: ClusterView }> {
   /** An example for authors of lessons. */
@@ -96,8 +98,9 @@ export const STATE_EXPECTATIONS: readonly Condition[] = [
   },
   {
     example: 'violates oneLeaderATerm',
-    pattern: new RegExp(`^violates (${Object.keys(RULES).join('|').toLowerCase()})$`),
-    label: ([, rule]) => `Violated: ${Object.entries(RULES).find(([id]) => id.toLowerCase() === rule)?.[1]}`,
+    pattern: new RegExp(`^violates (${Object.keys(VIOLATIONS).join('|').toLowerCase()})$`),
+    label: ([, rule]) =>
+      `Violated: ${Object.entries(VIOLATIONS).find(([id]) => id.toLowerCase() === rule)?.[1]}`,
     holds: ({ view }, [, rule]) => findingOf(view, rule) !== undefined,
     instead: ({ view }) => describeViolations(view),
     found: ({ view }, [, rule]) => findingOf(view, rule),

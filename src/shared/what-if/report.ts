@@ -56,6 +56,8 @@ export interface Counterexample extends Searched {
   divergence: Divergence | null;
   /** The argument of `sandbox:load`. */
   link: string;
+  /** The text was read from a link, and was not confirmed here. */
+  isFromLink?: true;
 }
 
 export type WhatIfReport = Counterexample | (Searched & { verdict: 'nothingFound' });

@@ -43,8 +43,10 @@ test('the counterexample of an edited rule plays, and reopens from a link', asyn
   await expect(page.getByTestId('move-count')).toHaveText('Move 1 of 2');
 
   await page.goto(link);
-  await expect(violation).toContainText('Allowed by editing');
-  expect(await panel.cards()).toEqual(cards);
-  await panel.button('Try to break it…').click();
+  await expect(verdict).toContainText('This summary comes from the link');
+  await expect(page.getByTestId('move-count')).toHaveText(/^Move 1 of/);
   await expect(editor).toHaveValue(RULE);
+  await verdict.locator('li button').last().click();
+  await expect(violation).toContainText('Allowed by editing');
+  await expect.poll(() => panel.cards()).toEqual(cards);
 });

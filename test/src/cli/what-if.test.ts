@@ -24,6 +24,7 @@ test.each([
   [['one-vote', 'votedFor == me'], 'column 13'],
   [['one-vote', ''], 'Inputs: votedFor'],
   [['one-vote', 'off'], 'omit the expression'],
+  [['quorum'], 'Half is enough'],
   [['read-confirmation', 'true'], 'Editable rules'],
 ])('what-if %j exits with 2', async (args, message) => {
   expect(await runHere(['what-if', ...args])).toMatchObject({

@@ -7,7 +7,12 @@ import {
   type RuleCondition,
 } from '../../../engine/protocol/control/stepping.ts';
 import { type LogTerms, RAFT_SAFETY_RULES } from '../../../engine/raft/safety-rules.ts';
-import { compileEdits, compileRule, findRuleError } from '../../../src/sandbox/rule-language/compile-rule.ts';
+import {
+  compileEdits,
+  compileRule,
+  editWarnings,
+  findRuleError,
+} from '../../../src/sandbox/rule-language/compile-rule.ts';
 import { RULE_DEFINITIONS } from '../../../src/sandbox/rule-language/editable-rules.ts';
 import { switchedSafetyRules } from '../../../src/sandbox/rules.ts';
 import { property } from '../../support/property.ts';
@@ -19,7 +24,7 @@ const logOf = (terms: number[]): LogTerms => ({
   lastTerm: terms.at(-1) ?? 0,
   termAt: (index) => [0, ...terms][index] ?? null,
 });
-const INPUTS = { log: logOf([1, 2]), first: 1, second: 3 };
+const INPUTS = { log: logOf([1, 2]), values: [1, 3] };
 const inputs = fc.record({
   log: fc.array(fc.nat(3), { maxLength: 4 }).map(logOf),
   first: fc.nat(4),
@@ -53,7 +58,7 @@ it('agrees with JavaScript, in the result and in the values that it shows', () =
     ([source, given]) => {
       const { log, first, second } = given;
       const trace: RuleCondition[] = [];
-      const result = compileRule(RULE, source)(given, trace);
+      const result = compileRule(RULE, source)({ log, values: [first, second] }, trace);
       const names = {
         N: first,
         currentTerm: second,
@@ -97,6 +102,13 @@ it("has the paper's version of each rule, and mistakes that compile", () => {
     inputs,
     ({ log, first, second }) => {
       expect(edited.mayVoteFor(first, second)).toBe(RAFT_SAFETY_RULES.mayVoteFor(first, second));
+      for (const name of ['acceptsTerm', 'clearsVote'] as const)
+        expect(edited[name](first, second, 'RequestVote')).toBe(
+          RAFT_SAFETY_RULES[name](first, second, 'RequestVote'),
+        );
+      expect(edited.isQuorum(first, second, true)).toBe(RAFT_SAFETY_RULES.isQuorum(first, second, true));
+      expect(edited.mustTruncate(log, first > 1, 0, second)).toBe(first > 1);
+      expect(edited.followerCommitIndex(log, first, 0, second)).toBe(Math.min(first, second));
       for (const name of ['logMatches', 'isCandidateUpToDate', 'mayCommit'] as const)
         expect(edited[name](log, first, second)).toBe(RAFT_SAFETY_RULES[name](log, first, second));
     },
@@ -110,6 +122,9 @@ it("has the paper's version of each rule, and mistakes that compile", () => {
 it.each([
   ['division', '7 / 2 == 3 && -7 / 2 == -3 && 7 % 4 == 3 && N / 0 == 0 && N % 0 == 0'],
   ['missing entries', 'termAt(0) == 0 && termAt(-1) == -1 && termAt(99) == -1'],
+  ['min and max', 'min(N, 5, 0) == 0 && max(N, currentTerm) == 3'],
+  ["the paper's notation", 'log[N + 1].term ≥ 2 ∧ log[N].Term ≤ 1 ∧ N ≠ 2'],
+  ["Python's operators", 'False or N is 1 and N is not 2'],
   ['overflow', '9007199254740991 * 5 == 9007199254740991'],
   ['deep parentheses', `${'('.repeat(248)}true${')'.repeat(248)}`],
   ['many branches', `${'if(N>0){}'.repeat(54)}true`],
@@ -123,6 +138,17 @@ it.each([
   ['N = 1', 'Use == to compare'],
   ['N >', 'incomplete'],
   ['N > 1.5', 'must be an integer'],
+  ['N ≥ 1 and N ≥ x', 'column 15: "x" is not an input'],
+  ['termAt(N) = currentTerm', 'Use == to compare'],
+  ['if N > 1 { return true }; return false', 'if (A > B)'],
+  ['if N > 1:\n  return True', 'without a colon'],
+  ['True if N > 1 else False', 'CONDITION ? A : B'],
+  ['not N > 1', '!(A)'],
+  ['rf.currentTerm > 1', 'Write currentTerm'],
+  ['current_term > 1', 'Write currentTerm'],
+  ['rf.log[N].Term > 1', 'log[N].term'],
+  ['len(log) > 1', 'myLastIndex for the length'],
+  ['Math.min(N, 1) > 0', 'Write min'],
   ['N.x > 1', '"N.x" is not allowed'],
   ['N == "1"', 'is not allowed'],
   ['eval(1)', '"eval" is not a function'],
@@ -137,4 +163,26 @@ it.each([
   const message = findRuleError(RULE, source)?.message;
   expect(message).toContain(problem);
   expect(message).toContain('Inputs: N, currentTerm, myLastIndex, myLastTerm, termAt(i).');
+});
+
+it.each(['null', 'nil', 'None'])('reads %s as no vote', (none) => {
+  const rule = compileRule('one-vote', `votedFor == ${none}`);
+  expect([0, 2].map((votedFor) => rule({ ...INPUTS, values: [votedFor, 1] }))).toEqual([true, false]);
+});
+
+it('requires a number from follower-commit', () => {
+  expect(findRuleError('follower-commit', 'leaderCommit > 1')?.problem).toContain('must be a number');
+});
+
+it.each([
+  ['return true; return false', '"return false" never runs'],
+  ['if (votedFor > 0); return false', 'its body is empty'],
+  ['votedFor == -1', 'votedFor is 0, or null'],
+])('accepts %s with a warning', (source, warning) => {
+  expect(editWarnings({ 'one-vote': source })).toEqual([expect.stringContaining(warning)]);
+});
+
+it('has no warning for a built-in rule', () => {
+  for (const rule of EDITABLE_RULES)
+    expect(editWarnings({ [rule]: RULE_DEFINITIONS[rule].paper })).toEqual([]);
 });

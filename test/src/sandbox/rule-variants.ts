@@ -1,12 +1,30 @@
 // Changed rules, and the verdict that a search must reach for each. Without an expression, the rule is off.
 
-import { SAFETY_RULES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
+import {
+  EDIT_ONLY_RULES,
+  SAFETY_SWITCHES,
+  type SafetyRule,
+} from '../../../engine/protocol/control/stepping.ts';
+import { RULE_DEFINITIONS } from '../../../src/sandbox/rule-language/editable-rules.ts';
 import type { SearchResult } from '../../../src/sandbox/search/types.ts';
 
 export type Variant = readonly [verdict: SearchResult['verdict'], rule: SafetyRule, expression?: string];
 
+const STUCK = ['quorum count - 1 > clusterSize / 2', 'vote-reset false'];
+
 export const VARIANTS: readonly Variant[] = [
-  ...SAFETY_RULES.map((rule): Variant => ['unsafe', rule]),
+  ...SAFETY_SWITCHES.map((rule): Variant => ['unsafe', rule]),
+  ...EDIT_ONLY_RULES.flatMap((rule): Variant[] => [
+    ['nothingFound', rule, RULE_DEFINITIONS[rule].paper],
+    ...RULE_DEFINITIONS[rule].mistakes.map(
+      ({ expression }): Variant => [
+        STUCK.includes(`${rule} ${expression}`) ? 'stuck' : 'unsafe',
+        rule,
+        expression,
+      ],
+    ),
+  ]),
+  ['unsafe', 'election-restriction', 'lastLogTerm * 10 + lastLogIndex >= myLastTerm * 10 + myLastIndex'],
   ['unsafe', 'election-restriction', 'lastLogIndex >= myLastIndex'],
   ['unsafe', 'election-restriction', 'lastLogTerm >= myLastTerm'],
   ['unsafe', 'election-restriction', 'lastLogTerm > myLastTerm || lastLogIndex >= myLastIndex'],

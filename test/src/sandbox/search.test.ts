@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { DEFAULT_RULES, initialRules } from '../../../engine/protocol/control/stepping.ts';
+import { DEFAULT_RULES, hasSwitch, initialRules } from '../../../engine/protocol/control/stepping.ts';
 import { searchSchedule } from '../../../src/sandbox/search/search.ts';
 import {
   SEARCH_BUDGET_MOVES,
@@ -15,6 +15,12 @@ import { VARIANTS, type Variant } from './rule-variants.ts';
 const QUICK: readonly Variant[] = [
   ['unsafe', 'fsync-before-reply'],
   ['unsafe', 'consistency-check', 'prevLogIndex <= myLastIndex'],
+  ['unsafe', 'quorum', 'count * 2 >= clusterSize'],
+  ['unsafe', 'stale-term', 'term >= currentTerm || isReply'],
+  ['unsafe', 'vote-reset', 'term >= currentTerm'],
+  ['unsafe', 'persistence', 'isCurrentTerm || isLog'],
+  ['unsafe', 'truncation', 'true'],
+  ['unsafe', 'follower-commit', 'min(leaderCommit, myLastIndex)'],
   ['stuck', 'current-term-commit', 'false'],
   ['nothingFound', 'current-term-commit', 'termAt(N - 1) == currentTerm'],
 ];
@@ -38,12 +44,20 @@ async function expectReplay(
   finding: Exclude<SearchResult, { verdict: 'nothingFound' }>,
 ): Promise<void> {
   for (const [at, line] of finding.lines.entries()) {
-    expect((await view()).step?.violations).toEqual([]);
+    const violated = (await view()).step?.violations.map(({ rule }) => rule);
+    if (finding.verdict === 'stuck') expect(violated).toEqual([]);
+    else if (at < finding.violationMove) expect(violated).not.toContain(finding.violation);
     await run(line);
-    const { nodes } = await view();
+    const { nodes, step } = await view();
     for (const event of finding.events.filter(({ move }) => move === at + 1)) {
       const raft = nodes[event.nodeId - 1]?.status?.raft;
       if (event.kind === 'elected') expect(raft).toMatchObject({ role: 'leader', currentTerm: event.term });
+      if (event.kind === 'copied' || event.kind === 'applied') {
+        const { index, term } = event.kind === 'copied' ? event.entries[0] : event.entry;
+        expect(step?.logs?.[event.nodeId - 1]?.entries).toContainEqual(
+          expect.objectContaining({ index, term }),
+        );
+      }
       if (event.kind === 'committed') expect(raft?.commitIndex).toBe(event.entries.at(-1)?.index);
     }
   }
@@ -69,13 +83,16 @@ describe.each(seedsFrom(SEED, VOLUME))('the search with seed %i:', (seed) => {
         rules: { ...DEFAULT_RULES, [rule]: expression !== undefined },
         edits: expression === undefined ? {} : { [rule]: expression },
         seed,
-        ...(VOLUME > 1 && { budgetMoves, sizes: SEARCH_SIZES }),
+        ...((VOLUME > 1 || !hasSwitch(rule)) && { budgetMoves, sizes: SEARCH_SIZES }),
       });
       expect(result.verdict).toBe(verdict);
       if (result.verdict === 'nothingFound') return;
-      expect(result.lines.length).toBeLessThan(45);
+      expect(result.lines.length).toBeLessThan(
+        rule === 'stale-term' || expression?.includes('* 10') ? 70 : 50,
+      );
       const sandbox = await openSandbox(result.nodes);
       await sandbox.run(line);
+      if (rule === 'follower-commit') await sandbox.run('rule empty-heartbeats on');
       await expectReplay(sandbox, result);
     });
   }
@@ -83,7 +100,7 @@ describe.each(seedsFrom(SEED, VOLUME))('the search with seed %i:', (seed) => {
   it.each(['paper', true] as const)('finds nothing with the initial rules of sandbox: %s', (kind) => {
     const budgetMoves = 4_000 * VOLUME;
     const result = search({ rules: initialRules(kind), seed, budgetMoves, sizes: SEARCH_SIZES });
-    expect(result).toEqual({ verdict: 'nothingFound', moves: budgetMoves });
+    expect(result).toMatchObject({ verdict: 'nothingFound', moves: budgetMoves });
   });
 });
 
@@ -107,7 +124,12 @@ describe('the search', () => {
     });
   });
 
-  it('summarizes a lost write', () => {
+  it('tries long logs and high terms, and reports how far it went', () => {
+    const result = search({ budgetMoves: 20_000 });
+    expect(Math.min(result.entriesMax, result.termMax)).toBeGreaterThan(20);
+  });
+
+  it('continues until a lost write is overwritten', () => {
     const entry = { index: 1, term: 1, value: 1 };
     expect(search({ rules: { ...DEFAULT_RULES, 'election-restriction': false } })).toMatchObject({
       events: [
@@ -116,6 +138,8 @@ describe('the search', () => {
         { kind: 'copied', nodeId: 3, leaderId: 1, entries: [entry], replaced: [] },
         { kind: 'committed', nodeId: 1, entries: [entry], holders: [3] },
         { kind: 'elected', nodeId: 2, term: 2 },
+        { kind: 'wrote', nodeId: 2 },
+        { kind: 'copied', leaderId: 2, replaced: [entry] },
       ],
     });
   });

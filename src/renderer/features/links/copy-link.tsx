@@ -1,9 +1,10 @@
 // Copies a link to the open lesson and its step with the reader's work, or to the moves of the sandbox.
 import { Link } from 'lucide-react';
 import { toast } from 'sonner';
-import { formatFragment, parseFragment } from '../../../shared/link-format.ts';
+import { counterexampleFragment, formatFragment, parseFragment } from '../../../shared/link-format.ts';
 import { Button, type ButtonProps } from '../../components/button.tsx';
 import { useActions, useCluster, useMode } from '../../store/panel-context.tsx';
+import { useWhatIf } from '../../store/what-if-store.ts';
 import { showLinkDialog } from './link-dialog.tsx';
 
 /** Renders nothing outside the playground, or if there is nothing to link to. */
@@ -12,10 +13,13 @@ export function CopyLink(props: ButtonProps) {
   const { cluster, host } = useMode();
   const hasLesson = useCluster(({ view }) => view?.lesson?.name !== undefined);
   if (host !== 'page' || !(cluster === 'sandbox' || (cluster === 'own' && hasLesson))) return null;
+  const createLink = async (): Promise<string> => {
+    const { report, loaded } = useWhatIf.getState();
+    const isShown = report !== null && report.verdict !== 'nothingFound' && loaded?.link === report.link;
+    return isShown ? counterexampleFragment(report) : actions.createLink();
+  };
   const copy = (): Promise<void> =>
-    actions
-      .createLink()
-      .then(offerLink, ({ message }: Error) => actions.notify('Could not create a link', message));
+    createLink().then(offerLink, ({ message }: Error) => actions.notify('Could not create a link', message));
   return (
     <Button aria-label="Copy link" title="Copy link" onClick={() => void copy()} {...props}>
       <Link size={14} /> <span className="move-label">Copy link</span>

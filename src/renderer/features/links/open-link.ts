@@ -1,8 +1,16 @@
 // Opens the lesson or the sandbox that the fragment of the page's address names.
 import { SANDBOX_NODES } from '../../../shared/console/step-commands.ts';
-import { decodeSandbox, encodeSandbox, type LinkTarget, parseFragment } from '../../../shared/link-format.ts';
+import {
+  decodeSandbox,
+  decodeSummary,
+  encodeSandbox,
+  type LinkTarget,
+  parseFragment,
+} from '../../../shared/link-format.ts';
 import type { Panel } from '../../store/panel-context.tsx';
+import { useWhatIf } from '../../store/what-if-store.ts';
 import { closeLinkDialog, showLinkDialog } from './link-dialog.tsx';
+import { linkedReport } from './linked-report.ts';
 
 const NAME_CHARS_MAX = 60;
 
@@ -27,8 +35,13 @@ export async function openLink(panel: Panel, fragment: string, isReload = false)
 async function open({ actions }: Panel, target: LinkTarget, isReload: boolean): Promise<void> {
   if (target.kind === 'sandbox') {
     // The backend checks the link too, but would reject an oversized one as an invalid call.
-    decodeSandbox(target.link);
-    return actions.loadSandbox(target.link);
+    const sandbox = decodeSandbox(target.link);
+    if (target.summary === undefined) return actions.loadSandbox(target.link);
+    const summary = decodeSummary(target.summary);
+    useWhatIf.setState({ afterSwitch: linkedReport(target.link, sandbox, summary) });
+    return actions
+      .loadSandbox(target.link, summary.setupMoves)
+      .finally(() => useWhatIf.setState({ afterSwitch: null }));
   }
   const { name, step, work } = target;
   if (!(await actions.lessons()).some((lesson) => lesson.name === name))

@@ -48,8 +48,8 @@ export function possibleVotes({ nodes, step }: ClusterView, logs: Logs): Possibl
       .filter((voter) => voter.mayVote && electorate.includes(voter.nodeId))
       .filter((voter) => voter.nodeId === nodeId || isGranted(voter.log))
       .map((voter) => voter.nodeId);
-    const canWin = groups.every(
-      (group) => group.filter((id) => voters.includes(id)).length > group.length / 2,
+    const canWin = groups.every((group) =>
+      rules.isQuorum(group.filter((id) => voters.includes(id)).length, group.length, true),
     );
     return { nodeId, voters, canWin };
   });

@@ -1,7 +1,7 @@
 // The logs of the nodes at the moment that is shown.
 
 import { useMemo, useSyncExternalStore } from 'react';
-import { SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
+import { SAFETY_SWITCHES } from '../../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { profilesIn } from '../../../analysis/model/reported.ts';
 import type { ClusterFeed } from '../../store/cluster-store.ts';
@@ -33,7 +33,7 @@ function shownLogs(view: Pick<ClusterView, 'nodes' | 'step' | 'faultResult'> | n
   const logs = logsOf(view ?? { nodes: [] });
   // The text predicts which entries will be replaced, which holds only with all safety rules on.
   const isUnsafe =
-    view?.step?.edits !== undefined || SAFETY_RULES.some((rule) => view?.step?.rules?.[rule] === false);
+    view?.step?.edits !== undefined || SAFETY_SWITCHES.some((rule) => view?.step?.rules?.[rule] === false);
   // Third-party nodes may break those rules, and their conflicts are too many to list.
   const isSilent = view === null || isUnsafe || profilesIn(view).some(({ isPartial }) => isPartial);
   return { ...logs, unreplicated: isSilent ? '' : loneWords(view, logs).join(' · ') };

@@ -6,7 +6,8 @@ import SOURCE from '../../../../engine/raft/safety-rules.ts?raw';
 import { Button } from '../../components/button.tsx';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 
-const FUNCTIONS: Record<SafetyRule, { name: string; whenOff: string }> = {
+/** `persistence` has no function, because it is a property of the disk. */
+const FUNCTIONS: Partial<Record<SafetyRule, { name: string; whenOff?: string }>> = {
   'one-vote': { name: 'mayVoteFor', whenOff: 'the sandbox uses true in place of its result.' },
   'consistency-check': {
     name: 'logMatches',
@@ -27,6 +28,11 @@ const FUNCTIONS: Record<SafetyRule, { name: string; whenOff: string }> = {
     whenOff:
       'the sandbox uses false in place of its result. With the switch on, it uses true, because leases prove nothing when you fire the timers.',
   },
+  quorum: { name: 'isQuorum' },
+  'stale-term': { name: 'acceptsTerm' },
+  'vote-reset': { name: 'clearsVote' },
+  truncation: { name: 'mustTruncate' },
+  'follower-commit': { name: 'followerCommitIndex' },
 };
 
 /** Returns a top-level function of the source file, and the text of its doc comment. */
@@ -38,7 +44,8 @@ function declarationOf(name: string): { comment: string; code: string } {
 
 export function RuleSource({ rule, edit }: { rule: SafetyRule; edit?: string | undefined }) {
   const { label, source, effect } = RULE_TEXTS[rule];
-  const { name, whenOff } = FUNCTIONS[rule];
+  const { name, whenOff } = FUNCTIONS[rule] ?? {};
+  if (name === undefined) return null;
   const { comment, code } = declarationOf(name);
   return (
     <Dialog.Root>
@@ -71,7 +78,7 @@ export function RuleSource({ rule, edit }: { rule: SafetyRule; edit?: string | u
             </>
           )}
           <p>
-            With the switch off, {whenOff} {effect}
+            {whenOff && `With the switch off, ${whenOff}`} {effect}
           </p>
           <Dialog.Close asChild>
             <Button className="justify-self-end">Close</Button>

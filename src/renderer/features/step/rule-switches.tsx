@@ -3,7 +3,9 @@ import { Switch } from 'radix-ui';
 import type { ReactNode } from 'react';
 import {
   EXTENSIONS,
+  hasSwitch,
   initialRules,
+  isRuleOn,
   OPTIMIZATIONS,
   SAFETY_RULES,
   type SafetyRule,
@@ -61,12 +63,13 @@ function SafetySwitch({ rule, rules, isLocked }: RuleSwitchProps & { rule: Safet
   const edit = useView(({ step }) => (isEditable(rule) ? step?.edits?.[rule] : undefined));
   const hasLesson = useOpenLesson() !== null;
   const canSearch = useMode().time !== 'past' && !hasLesson;
+  if (!hasSwitch(rule) && edit === undefined) return null;
   return (
     <>
       <RuleSwitch rule={rule} rules={rules} isLocked={isLocked}>
         <RuleSource rule={rule} edit={edit} />
       </RuleSwitch>
-      {edit !== undefined || (canSearch && !rules[rule]) ? (
+      {edit !== undefined || (canSearch && !isRuleOn(rules, rule)) ? (
         <div className="mb-1 flex items-center justify-between gap-2 pl-8">
           <span className="truncate text-warn" title={edit}>
             {edit === undefined ? 'Turned off' : `Edited: ${edit}`}
@@ -92,8 +95,8 @@ function RuleSwitch({ rule, rules, isLocked, children }: RuleSwitchProps) {
         id={`rule-${rule}`}
         className="switch"
         // A recording lacks the switches that were added after it was made.
-        checked={rules[rule] ?? initialRules(true)[rule]}
-        disabled={disabled || isLocked}
+        checked={isRuleOn({ ...initialRules(true), ...rules }, rule)}
+        disabled={disabled || isLocked || !hasSwitch(rule)}
         onCheckedChange={(isOn) => perform({ type: 'rule', rule, isOn })}
       >
         <Switch.Thumb className="switch-thumb" />

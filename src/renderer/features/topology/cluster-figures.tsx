@@ -4,10 +4,9 @@ import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import {
   DEFAULT_RULES,
   EDITABLE_RULES,
-  EXTENSIONS,
   OPTIMIZATIONS,
-  SAFETY_RULES,
   type StepView,
+  SWITCHES,
 } from '../../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
@@ -20,7 +19,14 @@ export function ClusterFigures({ view }: { view: ClusterView }) {
   return (
     <>
       {view.step ? <ChangedRules step={view.step} /> : null}
-      <p className="quorum" data-testid="quorum" data-joint={isJoint} data-holds={holds} title={why}>
+      <p
+        className="quorum"
+        hidden={view.step?.edits?.quorum !== undefined}
+        data-testid="quorum"
+        data-joint={isJoint}
+        data-holds={holds}
+        title={why}
+      >
         {isJoint ? 'Joint quorum' : 'Quorum'} <b>{majority}</b>{' '}
         <span className={holds ? '' : 'font-semibold text-bad'}>· {up}</span>
         {spare === '' || !knowsLinks ? null : <span className="quorum-spare">, {spare}</span>}
@@ -35,8 +41,7 @@ function ChangedRules({ step: { rules, edits } }: { step: StepView }) {
   // A recording that lacks these switches was made with all of them on.
   const isOptimized = OPTIMIZATIONS.every((rule) => rules[rule] !== false);
   const grouped: readonly string[] = isOptimized ? OPTIMIZATIONS : [];
-  const text = [...SAFETY_RULES, ...EXTENSIONS]
-    .filter((rule) => rules[rule] !== DEFAULT_RULES[rule] && !grouped.includes(rule))
+  const text = SWITCHES.filter((rule) => rules[rule] === !DEFAULT_RULES[rule] && !grouped.includes(rule))
     .map((rule) => `${RULE_TEXTS[rule].label}: ${rules[rule] ? 'on' : 'off'}`)
     .concat(EDITABLE_RULES.flatMap((rule) => (edits?.[rule] ? `${RULE_TEXTS[rule].label}: edited` : [])))
     .concat(isOptimized ? ['Optimizations: on'] : [])

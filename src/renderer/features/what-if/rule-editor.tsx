@@ -2,7 +2,7 @@
 import { ChevronDown } from 'lucide-react';
 import { useId } from 'react';
 import type { EditableRule } from '../../../../engine/protocol/control/stepping.ts';
-import type { RuleError } from '../../../sandbox/rule-language/compile-rule.ts';
+import { editWarnings, type RuleError } from '../../../sandbox/rule-language/compile-rule.ts';
 import { inputsOf, RULE_DEFINITIONS } from '../../../sandbox/rule-language/editable-rules.ts';
 import { Button } from '../../components/button.tsx';
 import { MenuButton } from '../../components/menu.tsx';
@@ -20,7 +20,7 @@ interface RuleEditorProps {
 
 export function RuleEditor({ rule, source, error, onChange, onSubmit }: RuleEditorProps) {
   const id = useId();
-  const { prompt, paper, mistakes } = RULE_DEFINITIONS[rule];
+  const { prompt, note, paper, mistakes } = RULE_DEFINITIONS[rule];
   return (
     <>
       <label htmlFor={id}>{prompt}</label>
@@ -40,10 +40,13 @@ export function RuleEditor({ rule, source, error, onChange, onSubmit }: RuleEdit
         }}
       />
       <div id={`${id}-help`} className="selectable" aria-live="polite">
-        {error === null ? null : <ErrorPlace source={source} error={error} />}
+        {error === null ? (
+          <p className="text-warn">{editWarnings({ [rule]: source }).join(' ')}</p>
+        ) : (
+          <ErrorPlace source={source} error={error} />
+        )}
         <p className="what-if-note">
-          Inputs: {inputsOf(rule).join(', ')}.
-          {rule === 'one-vote' ? ' votedFor is 0 before the first vote.' : ''}
+          Inputs: {inputsOf(rule).join(', ')}. {note}
         </p>
       </div>
       <div className="what-if-row">

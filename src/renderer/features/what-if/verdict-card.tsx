@@ -39,6 +39,9 @@ function Schedule({ report, base }: { report: Counterexample; base: RuleSettings
           For comparison, the sandbox shows the paper's rule up to move {divergence.move}.
         </p>
       ) : null}
+      {report.isFromLink ? (
+        <p className="what-if-note">This summary comes from the link. Play the moves to check it.</p>
+      ) : null}
       <ol>
         {steps.map((step, index) => (
           <li key={`${step.move} ${step.text}`}>

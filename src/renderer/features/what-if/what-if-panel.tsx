@@ -5,6 +5,8 @@ import { type RefObject, useEffect, useRef } from 'react';
 import { useShallow } from 'zustand/react/shallow';
 import {
   DEFAULT_RULES,
+  hasSwitch,
+  isRuleOn,
   SAFETY_RULES,
   type SafetyRule,
 } from '../../../../engine/protocol/control/stepping.ts';
@@ -204,11 +206,16 @@ function RuleChoice({
           <ChevronDown size={12} className="-mx-0.5 shrink-0" />
         </Button>
       </MenuButton>
-      <label htmlFor="what-if-switch" className="w-5 shrink-0 whitespace-nowrap text-dim">
+      <label
+        htmlFor="what-if-switch"
+        hidden={!hasSwitch(rule)}
+        className="w-5 shrink-0 whitespace-nowrap text-dim"
+      >
         {isOn ? 'On' : 'Off'}
       </label>
       <Switch.Root
         id="what-if-switch"
+        hidden={!hasSwitch(rule)}
         className="switch shrink-0"
         aria-label={label}
         checked={isOn}
@@ -224,7 +231,10 @@ function OtherChanges({ settings, rule }: { settings: RuleSettings; rule: Safety
   const { rules, edits } = settings;
   const names = changedRules(settings)
     .filter((each) => each !== rule)
-    .map((each) => `${RULE_TEXTS[each].label} (${each in edits ? 'edited' : rules[each] ? 'on' : 'off'})`);
+    .map(
+      (each) =>
+        `${RULE_TEXTS[each].label} (${each in edits ? 'edited' : isRuleOn(rules, each) ? 'on' : 'off'})`,
+    );
   return names.length === 0 ? null : (
     <p className="text-warn">The search includes your other changes: {listed(names)}.</p>
   );

@@ -39,6 +39,36 @@ export const RULE_TEXTS: Record<SandboxRule, RuleText> = {
     source: '§8',
     effect: 'Without this rule, a deposed leader can serve a stale read.',
   },
+  quorum: {
+    label: 'Majority quorum',
+    source: '§5.2, §5.3',
+    effect: 'Without this rule, two groups of nodes can decide without each other.',
+  },
+  'stale-term': {
+    label: 'Reject earlier terms',
+    source: '§5.1',
+    effect: 'Without this rule, a delayed message can elect a leader or change a log.',
+  },
+  'vote-reset': {
+    label: 'Clear the vote in a later term',
+    source: '§5.2',
+    effect: 'Without this rule, a node can vote twice in a term, or never again.',
+  },
+  persistence: {
+    label: 'Persistent state',
+    source: 'Figure 2',
+    effect: 'Without this rule, a restart makes a node forget its promises.',
+  },
+  truncation: {
+    label: 'Delete only conflicting entries',
+    source: '§5.3',
+    effect: 'Without this rule, a delayed request can delete acknowledged entries.',
+  },
+  'follower-commit': {
+    label: 'Commit index of a follower',
+    source: '§5.3',
+    effect: 'Without this rule, a follower can apply an entry that was never committed.',
+  },
   'pre-vote': {
     label: 'Pre-vote',
     source: 'thesis §9.6',
@@ -63,6 +93,11 @@ export const RULE_TEXTS: Record<SandboxRule, RuleText> = {
     label: 'Client sessions',
     source: '§8',
     effect: 'A write carries a client ID and a serial number, so that a retry is not applied twice.',
+  },
+  'empty-heartbeats': {
+    label: 'Empty heartbeats',
+    source: '§5.2',
+    effect: 'A heartbeat carries no entries. The entries that a follower lacks go in a second request.',
   },
   pipelining: {
     label: 'Pipelining',

@@ -65,7 +65,7 @@ test('logs can be undone and redone, and impossible logs change nothing', async 
   await expect(run('logs 1 | 2 | 3')).rejects.toThrow(/impossible.*term 3/);
   await expect(run('logs 1 | 1 | 1 | 1')).rejects.toThrow('"sandbox 4"');
   expect(await state()).toEqual(before);
-  await run('logs 1 | 1 2 | -');
+  await run('logs [1] [1,2] | []');
   const after = await state();
   await run('undo');
   expect(await state()).toEqual(before);

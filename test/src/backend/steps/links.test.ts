@@ -1,7 +1,13 @@
 // Links to sandboxes and lessons, on the memory host.
 import { expect, onTestFinished, test } from 'vitest';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
-import { decodeSandbox, encodeSandbox, parseFragment } from '../../../../src/shared/link-format.ts';
+import {
+  counterexampleFragment,
+  decodeSandbox,
+  decodeSummary,
+  encodeSandbox,
+  parseFragment,
+} from '../../../../src/shared/link-format.ts';
 import { openSandbox } from './sandbox.ts';
 
 /** Every release must open this link with the same result. Do not change it. */
@@ -123,6 +129,21 @@ test('a link beyond the limits or of another version is rejected', () => {
   expect(() => decodeSandbox(linkOf([], 99))).toThrow('99 nodes');
   expect(() => decodeSandbox(linkOf(Array(2001).fill('heal')))).toThrow('2001 moves');
   expect(() => linkOf([`set x ${'y'.repeat(64_000)}`])).toThrow('Undo long moves');
+});
+
+test('a wrapped link keeps the summary of its counterexample, and opens without a cut one', () => {
+  const summary = {
+    headline: 'Unsafe',
+    verdict: 'unsafe',
+    detail: 'é',
+    settings: '',
+    setupMoves: 1,
+    steps: [],
+  };
+  const fragment = counterexampleFragment({ ...summary, link: VERSION_1 });
+  const target = parseFragment(fragment.replace(/.{60}/g, '$&<br>\n&gt; '));
+  expect([target.link, target.work, decodeSummary(target.summary)]).toEqual([VERSION_1, undefined, summary]);
+  expect(parseFragment(fragment.slice(0, -9))).toEqual({ kind: 'sandbox', link: VERSION_1 });
 });
 
 test('a fragment names a lesson, a sandbox or nothing', () => {

@@ -97,21 +97,17 @@ it.each(seeds(2))('no edited rule stops a node (seed %i)', async (seed) => {
   await sandbox.run(WITH_LEARNER);
   for (let count = 0; count < 100; count++) {
     const rule = random.pick(EDITABLE_RULES);
-    const {
-      mistakes,
-      parameters: [first, second],
-    } = RULE_DEFINITIONS[rule];
-    const sources = [
-      'true',
-      'true',
-      'false',
-      `${first} % 2 == ${second} / 0`,
-      random.pick(mistakes).expression,
-    ];
+    const { mistakes, parameters, returnsNumber } = RULE_DEFINITIONS[rule];
+    const number = parameters.find((name) => !/^(is|has)/.test(name)) ?? '1';
+    const extremes = returnsNumber
+      ? ['99', '-1', `${number} + 1`]
+      : ['true', 'true', 'false', `${number} % 2 == 1 / 0`];
+    const sources = [...extremes, random.pick(mistakes).expression];
     if (count % 5 === 0) await sandbox.run(`rule ${rule} = ${JSON.stringify(random.pick(sources))}`);
     const line = await randomLine(sandbox, random, EXTENSIONS);
-    if (/^(kill|power-cut|stop|fault|member re)/.test(line)) continue;
+    if (/^(stop|fault|member re)/.test(line)) continue;
     await sandbox.execute(line);
+    if (/^(kill|power-cut)/.test(line)) await sandbox.execute(line.replace(/^\S+/, 'restart'));
     const down = (await sandbox.view()).nodes
       .map(({ process }) => process)
       .filter(({ state }) => state !== 'running' && state !== 'paused');

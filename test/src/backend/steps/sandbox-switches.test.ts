@@ -1,6 +1,6 @@
 // Each switch of the sandbox changes the result of one schedule.
 import { expect, it } from 'vitest';
-import { EXTENSIONS, SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
+import { EXTENSIONS, SAFETY_SWITCHES } from '../../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../../../src/analysis/model/cluster-view.ts';
 import { openSandbox } from './sandbox.ts';
 
@@ -9,7 +9,7 @@ const N2_TAKES_OVER = 'timeout n2, deliver n2 n3, deliver n3 n2, drop all';
 const N2_COMMITS = 'at n2 set x 3, deliver n2 n3, deliver n3 n2, drop all';
 
 const VIOLATIONS: Record<
-  (typeof SAFETY_RULES)[number],
+  (typeof SAFETY_SWITCHES)[number],
   { violates: string; moves: string[]; nodes?: number }
 > = {
   'one-vote': { violates: 'oneLeaderATerm', moves: ['timeout n1, timeout n2, settle'] },
@@ -84,6 +84,16 @@ const EFFECTS: Record<(typeof EXTENSIONS)[number], Effect> = {
     off: '2',
     on: '1',
   },
+  'empty-heartbeats': {
+    moves: `${N1_LEADS}, set x 1, drop all, timeout n1`,
+    observe: ({ step }) =>
+      step?.held
+        .filter(({ to }) => to === 2)
+        .map(({ fields }) => fields.entries)
+        .join(),
+    off: '[1@1]',
+    on: '[],[1@1]',
+  },
   pipelining: {
     moves: `${N1_LEADS}, set x 1, settle, set x 2`,
     observe: (view) => raftOf(view, 1)?.progress.find(({ id }) => id === 2)?.nextIndex,
@@ -111,7 +121,7 @@ const EFFECTS: Record<(typeof EXTENSIONS)[number], Effect> = {
   },
 };
 
-it.each(SAFETY_RULES)('a schedule violates safety only while %s is off', async (rule) => {
+it.each(SAFETY_SWITCHES)('a schedule violates safety only while %s is off', async (rule) => {
   const { violates, moves, nodes } = VIOLATIONS[rule];
   const { run, view } = await openSandbox(nodes);
   await run(moves.join(', '));
@@ -124,7 +134,7 @@ it.each(SAFETY_RULES)('a schedule violates safety only while %s is off', async (
 
 it('does not attribute a violation to rules that played no part in it', async () => {
   const { run, view } = await openSandbox();
-  await run(SAFETY_RULES.map((rule) => `rule ${rule} off`).join(', '));
+  await run(SAFETY_SWITCHES.map((rule) => `rule ${rule} off`).join(', '));
   await run(
     `${N1_LEADS}, set x 1, deliver n1 n2, deliver n2 n1, get x, drop all, kill n1, timeout n3, settle`,
   );

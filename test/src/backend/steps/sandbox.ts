@@ -23,10 +23,10 @@ export async function openSandbox(nodes = 3, sandbox: SandboxKind = 'paper') {
   await host.started;
   const view = () => host.call('cluster:view', undefined);
   const execute = (line: string) => host.call('console:execute', { line, confirmed: true });
-  /** Runs the commands, which are separated by commas, and returns the text of the last reply. */
+  /** Runs the commands, which are separated by commas outside parentheses, and returns the text of the last reply. */
   const run = async (script: string): Promise<string> => {
     let text = '';
-    for (const line of script.split(', ')) {
+    for (const line of script.split(/, (?![^(]*\))/)) {
       const reply = await execute(line);
       text = reply.lines.map((each) => each.text).join('\n');
       if (!reply.ok) throw new Error(`${line}: ${text}`);

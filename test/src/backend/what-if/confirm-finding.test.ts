@@ -9,6 +9,8 @@ const PAPER = searchRequestOf({ rules: DEFAULT_RULES, edits: {} });
 const TWO_LEADERS: UnsafeFinding = {
   verdict: 'unsafe',
   violation: 'oneLeaderATerm',
+  violationMove: 6,
+  harm: null,
   nodes: 3,
   lines: ['timeout n1', 'timeout n2', 'deliver n1 n3', 'deliver n2 n3', 'deliver n3 n1', 'deliver n3 n2'],
   events: [],

@@ -142,7 +142,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
   {
     name: 'keeps the configuration of a truncated entry',
     rule: 'M1',
-    edits: [{ file: 'raft/append-entries.ts', from: 'entriesTruncated(core, entry.index);', to: '' }],
+    edits: [{ file: 'raft/append-entries.ts', from: 'entriesTruncated(core, fromIndex);', to: '' }],
     detections: [
       {
         harness: 'core',
@@ -179,8 +179,8 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: 'raft/quorum.ts',
-        from: 'const incoming = majorityValue(configuration.voters, reached);',
-        to: 'const incoming = majorityValue([...configuration.voters, ...configuration.learners], reached);',
+        from: 'const incoming = majorityValue(configuration.voters, reached, rules, floor);',
+        to: 'const incoming = majorityValue([...configuration.voters, ...configuration.learners], reached, rules, floor);',
       },
     ],
     detections: [{ harness: 'core', checker: 'commitment', seed: 105, withChanges: true }],

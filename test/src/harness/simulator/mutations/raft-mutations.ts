@@ -104,8 +104,8 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: 'raft/append-entries.ts',
-        from: 'if (log.termAt(entry.index) === entry.term) continue;',
-        to: 'if (log.termAt(entry.index) === entry.term && entry.index <= core.volatile.commitIndex) continue;',
+        from: 'log.termAt(entry.index) !== entry.term',
+        to: 'log.termAt(entry.index) !== entry.term || entry.index > core.volatile.commitIndex',
       },
     ],
     detections: [{ harness: 'simulator', checker: 'durability', seed: 2 }],
@@ -121,8 +121,8 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
       {
         file: 'raft/append-entries.ts',
-        from: 'if (log.termAt(entry.index) === entry.term) continue;',
-        to: '',
+        from: 'log.termAt(entry.index) !== entry.term',
+        to: 'true',
       },
       { file: 'raft/log.ts', from: 'if (fromIndex <= this.commitIndex) {', to: 'if (false) {' },
     ],
@@ -207,9 +207,9 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
     rule: 'C5',
     edits: [
       {
-        file: 'raft/append-entries.ts',
-        from: 'log.commitTo(Math.min(message.leaderCommit, lastNewIndex));',
-        to: 'log.commitTo(Math.min(message.leaderCommit, log.lastIndex));',
+        file: 'raft/safety-rules.ts',
+        from: 'return Math.min(leaderCommit, lastNewIndex);',
+        to: 'return Math.min(leaderCommit, _log.lastIndex);',
       },
       PROBES_FROM_THE_START,
     ],
@@ -352,8 +352,8 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: 'raft/append-entries.ts',
-        from: 'if (log.termAt(entry.index) === entry.term) continue;',
-        to: '',
+        from: 'log.termAt(entry.index) !== entry.term',
+        to: 'true',
       },
     ],
     detections: [{ harness: 'core', checker: 'commitment', seed: 12 }],
