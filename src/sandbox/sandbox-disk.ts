@@ -117,6 +117,8 @@ export function restartState(recovered: Recovered, cache: PageCache, saved: Save
   const { currentTerm, votedFor, commitIndex } = cache.hardState ?? recovered.hardState;
   return {
     ...recovered,
+    // A node that has deleted entries must not treat them as lost.
+    lastDurableIndexKnown: Math.min(recovered.lastDurableIndexKnown, cache.lastIndex),
     hardState: {
       currentTerm: saved.currentTerm ? currentTerm : 0,
       votedFor: saved.votedFor ? votedFor : 0,

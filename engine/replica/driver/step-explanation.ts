@@ -189,7 +189,8 @@ function snapshotResult(message: InstallSnapshot, { after, events }: StepFacts):
   return say(`${name} ${verb} the snapshot up to index ${message.lastIncludedIndex}.`, 'snapshot');
 }
 
-function voteResult(message: PreVote | RequestVote, { before, after, events }: StepFacts): Explanation {
+function voteResult(message: PreVote | RequestVote, facts: StepFacts): Explanation {
+  const { before, after, events } = facts;
   const [name, peer] = [`n${message.to}`, `n${message.from}`];
   const vote = events.find((event) => event.type === 'voteCast');
   const isPreVote = message.type === 'PreVote';
@@ -237,6 +238,9 @@ function voteResult(message: PreVote | RequestVote, { before, after, events }: S
       return byEdit(`${refused}.`, vote.rule === 'E3' ? 'oneVote' : 'restriction');
     case 'alreadyVoted': {
       const whom = vote.cause.votedFor === message.to ? 'itself' : `n${vote.cause.votedFor}`;
+      // With this edit, the vote can be from an earlier term.
+      if (decisionOf(facts, 'vote-reset'))
+        return say(`${refused}, because it still holds a vote for ${whom}.`, 'oneVote');
       return say(`${refused}, because it has already voted for ${whom} in term ${message.term}.`, 'oneVote');
     }
     case 'termHasLeader':

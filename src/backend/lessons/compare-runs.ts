@@ -105,7 +105,10 @@ function outcomeOf(
   const isChanged = ({ nodeId }: StepOutcome): boolean =>
     changes.some((change) => 'nodeId' in change && change.nodeId === nodeId);
   return (
-    pairs.find((pair) => pair.off?.text !== pair.on.text) ?? pairs.find((pair) => isChanged(pair.on)) ?? null
+    pairs.find((pair) => pair.off?.decisions?.some(({ result, paperResult }) => result !== paperResult)) ??
+    pairs.find((pair) => pair.off?.text !== pair.on.text) ??
+    pairs.find((pair) => isChanged(pair.on)) ??
+    null
   );
 }
 

@@ -1,6 +1,7 @@
 // Executes the commands of step mode and the sandbox, and keeps `step` in the cluster view current.
 
 import type { Timer } from '../../../engine/client/timer.ts';
+import { decisionText } from '../../../engine/protocol/control/decision-text.ts';
 import {
   hasSwitch,
   type RuleEdits,
@@ -310,7 +311,11 @@ export class StepMode {
       judge.findings.some(({ rule }) => rule === 'committedEntryLost')
     )
       return;
-    judge.reportOnce({ rule: 'impossibleState', message: `n${failed.nodeId}: ${failed.assertion}` });
+    const sentences = [
+      ...(failed.decisions ?? []).map(decisionText),
+      `On n${failed.nodeId}, ${failed.assertion}`,
+    ];
+    judge.reportOnce({ rule: 'impossibleState', message: sentences.join(' ') });
   }
 
   async #enter(): Promise<string> {

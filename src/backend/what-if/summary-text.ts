@@ -161,7 +161,7 @@ function clauseOf(run: Run): string {
       return `copies ${entriesText(event.entries)} to ${namesOf(run.map(({ nodeId }) => nodeId))}${replaced}`;
     }
     case 'committed':
-      return `commits ${entriesText(event.entries)}${event.holders.length === 0 ? ' with no copy on another node' : ''}`;
+      return `commits ${entriesText(event.entries)}${event.falseHolder ? ` after an acknowledgement from n${event.falseHolder} (whose log differs)` : ''}`;
     case 'crashed':
       if (event.lost.length > 0) return `loses ${entriesText(event.lost)} in a power cut`;
       return event.isPowerCut ? 'loses power' : 'crashes';

@@ -5,6 +5,7 @@ import { findInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import {
   EDITABLE_RULES,
   type EditableRule,
+  hasSwitch,
   type RuleCondition,
   type RuleEdits,
   type RuleValue,
@@ -18,7 +19,7 @@ import {
   type Span,
   UNSUPPORTED,
 } from './expressions.ts';
-import { syntaxAdvice, translate } from './notation.ts';
+import { findPitfalls, syntaxAdvice, translate } from './notation.ts';
 
 export const RULE_CHARS_MAX = 500;
 const QUOTED_CHARS_MAX = 40;
@@ -84,7 +85,6 @@ export function compileRule(
   const fail: Fail = (span, problem) => {
     throw new RuleError(rule, source, inSource(span), problem);
   };
-  const { program, code } = parseText(text, fail);
   const sentence = (span: Span, problem: string): string => {
     const { start, end } = inSource(span);
     const quoted = oneLine(source.slice(start, end));
@@ -92,6 +92,9 @@ export function compileRule(
   };
   const reject: Fail = (span, problem) => fail(span, sentence(span, problem));
   const warn: Scope['warn'] = (span, problem) => onWarning?.(sentence(span, problem));
+  // Stored edits of the rules with a switch may contain these forms, and must still compile.
+  for (const pitfall of findPitfalls(text)) (hasSwitch(rule) ? warn : reject)(pitfall, pitfall.problem);
+  const { program, code } = parseText(text, fail);
   const { returnsNumber } = RULE_DEFINITIONS[rule];
   const traced = (compile: typeof compileCondition | typeof compileNumber, node: AnyNode): CompiledRule => {
     const scope: Scope = { rule, uses: [], reject, warn };

@@ -32,6 +32,15 @@ const SYNTAX_ADVICE: readonly (readonly [RegExp, string])[] = [
   [/[^<>=!]=[^=]/, 'Use == to compare, and >= or <= for an order.'],
 ];
 
+/** These forms are valid, but mean something else in Python or Go. */
+const PITFALLS: readonly (readonly [RegExp, string])[] = [
+  [/(?<=[\w)] *)\/\/ *[\d(]+/, 'starts a comment. Write / to divide integers'],
+  [
+    /(?<!\/[/*].*)\b\d+\.0*(?!\d)/,
+    'is an integer here, and division rounds toward zero. Multiply the other side instead',
+  ],
+];
+
 const LOG_ADVICE = 'log[N].term or termAt(N) for the term of an entry, and myLastIndex for the length';
 
 export interface Translation {
@@ -74,4 +83,11 @@ export function nameAdvice(name: string, rule: EditableRule): string {
     ? ` for the candidate's log, or myLast${similar.slice(7)} for the node's own`
     : '';
   return `. Write ${similar}${own}`;
+}
+
+export function findPitfalls(text: string): { start: number; end: number; problem: string }[] {
+  return PITFALLS.flatMap(([pattern, problem]) => {
+    const match = pattern.exec(text);
+    return match === null ? [] : { start: match.index, end: match.index + match[0].length, problem };
+  });
 }

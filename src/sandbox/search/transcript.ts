@@ -142,7 +142,7 @@ class RecordedWorld extends World {
     const { log, raft, servedReads, applied, term, votedFor } = this.node(nodeId);
     const added = log.filter((entry) => !before.log.includes(entry)).map(describeEntry);
     const removed = before.log.filter((entry) => !log.includes(entry)).map(describeEntry);
-    if (this.leads(nodeId)) yield* this.#leaderFacts(before, wasLeader, added);
+    if (this.leads(nodeId)) yield* this.#leaderFacts(move, before, wasLeader, added);
     else if (move.kind === 'deliver' && added.length > 0)
       yield { kind: 'copied', nodeId, leaderId: move.from, entries: added, replaced: removed };
     else if (move.kind === 'deliver' && removed.length > 0)
@@ -161,6 +161,7 @@ class RecordedWorld extends World {
   }
 
   *#leaderFacts(
+    move: Move,
     before: WorldNode,
     wasLeader: boolean,
     added: readonly ScheduleEntry[],
@@ -184,6 +185,7 @@ class RecordedWorld extends World {
       nodeId,
       entries: log.slice(before.commitIndex, commitIndex).map(describeEntry),
       holders,
+      ...(move.kind === 'deliver' && !holders.includes(move.from) && { falseHolder: move.from }),
     };
   }
 }

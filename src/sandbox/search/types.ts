@@ -58,7 +58,12 @@ export type ScheduleFact = { nodeId: NodeId } & (
       replaced: readonly ScheduleEntry[];
     }
   /** A leader committed `entries`. `holders`: the other nodes that store the last of them. */
-  | { kind: 'committed'; entries: readonly ScheduleEntry[]; holders: readonly NodeId[] }
+  | {
+      kind: 'committed';
+      entries: readonly ScheduleEntry[];
+      holders: readonly NodeId[] /** Its reply caused the commit, but it lacks the entry. */;
+      falseHolder?: NodeId;
+    }
   | { kind: 'crashed'; isPowerCut: boolean; lost: readonly ScheduleEntry[] }
   /** A follower deleted `entries` and stored none. */
   | { kind: 'deleted'; leaderId: NodeId; entries: readonly ScheduleEntry[] }

@@ -170,6 +170,14 @@ it.each(['null', 'nil', 'None'])('reads %s as no vote', (none) => {
   expect([0, 2].map((votedFor) => rule({ ...INPUTS, values: [votedFor, 1] }))).toEqual([true, false]);
 });
 
+it.each([
+  ['count > clusterSize // 2', 'Write / to divide'],
+  ['count >= clusterSize / 2.0', 'is an integer here'],
+  ['count > clusterSize / 2 // as in 5.0 of the notes', undefined],
+])('does not misread the division in %s', (source, problem) => {
+  expect(findRuleError('quorum', source)?.problem).toEqual(problem && expect.stringContaining(problem));
+});
+
 it('requires a number from follower-commit', () => {
   expect(findRuleError('follower-commit', 'leaderCommit > 1')?.problem).toContain('must be a number');
 });
@@ -177,6 +185,7 @@ it('requires a number from follower-commit', () => {
 it.each([
   ['return true; return false', '"return false" never runs'],
   ['if (votedFor > 0); return false', 'its body is empty'],
+  ['votedFor > candidateId // 2', 'starts a comment'],
   ['votedFor == -1', 'votedFor is 0, or null'],
 ])('accepts %s with a warning', (source, warning) => {
   expect(editWarnings({ 'one-vote': source })).toEqual([expect.stringContaining(warning)]);

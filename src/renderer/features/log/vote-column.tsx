@@ -5,7 +5,7 @@ import { nodeName } from '../../model/text/appearance.ts';
 import type { Logs } from './node-logs.ts';
 import { possibleVotes } from './possible-votes.ts';
 
-const VOTE_RULES = ['election-restriction', 'one-vote'] as const;
+const VOTE_RULES = ['election-restriction', 'one-vote', 'quorum'] as const;
 
 export function VoteColumn({ view, logs }: { view: ClusterView; logs: Logs }) {
   const all = possibleVotes(view, logs);

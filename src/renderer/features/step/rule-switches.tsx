@@ -72,7 +72,7 @@ function SafetySwitch({ rule, rules, isLocked }: RuleSwitchProps & { rule: Safet
       {edit !== undefined || (canSearch && !isRuleOn(rules, rule)) ? (
         <div className="mb-1 flex items-center justify-between gap-2 pl-8">
           <span className="truncate text-warn" title={edit}>
-            {edit === undefined ? 'Turned off' : `Edited: ${edit}`}
+            {edit === undefined ? 'Turned off' : `Replaced by: ${edit}`}
           </span>
           {canSearch ? (
             <Button size="small" onClick={() => void openWhatIf(panel, rule)}>

@@ -27,8 +27,16 @@ it.each([
 
 it('entries that a delayed request has deleted do not return at a restart', async () => {
   const script =
-    'timeout n1, settle, timeout n1, at n1 set x 1, deliver 11, deliver n1 n2, kill n2, restart n2';
-  expect(await (await edited('truncation', 'true', script)).raftOf(2)).toMatchObject({ lastIndex: 0 });
+    'timeout n1, settle, timeout n1, at n1 set x 1, deliver 11, deliver n2 n1, timeout n1, deliver 14, deliver n1 n2, kill n2, restart n2';
+  expect(await (await edited('truncation', 'true', script)).raftOf(2)).toMatchObject({
+    lastIndex: 0,
+    refetching: null,
+  });
+});
+
+it('a vote that was kept from an earlier term is not attributed to the current one', async () => {
+  const { run } = await edited('vote-reset', 'false', 'timeout n1, settle, timeout n2');
+  expect(await run('deliver n2 n3')).toContain('still holds a vote for n1.');
 });
 
 it('a commit index beyond the log is a violation, and the node continues', async () => {
