@@ -43,7 +43,14 @@ export function diagnose(
   const broken = links.find(({ status }) => status === 'broken') ?? null;
   const cause = broken && causeOf(scene, broken, findings);
   const others = findings.filter((finding) => finding !== cause && !(broken && isShownBy(broken, finding)));
-  return { wait, links, broken, cause, others, histories: failureHistories(scene.run, lines, failure) };
+  return {
+    wait,
+    links,
+    broken,
+    cause,
+    others,
+    histories: failureHistories(scene.run, lines, failure, broken),
+  };
 }
 
 function chainOf(scene: Scene, { isUnfinished }: Failure): LinkResult[] {

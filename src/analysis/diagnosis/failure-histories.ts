@@ -1,6 +1,7 @@
-// Chooses the nodes and the index whose history accompanies a rejected apply or a panic.
+// Chooses the nodes and the index whose history accompanies a rejected or missing apply, a panic or an early exit.
 import type { NumberedLine } from '../recording/reader.ts';
-import type { Failure } from './failed-wait.ts';
+import type { LinkResult } from './diagnosis.ts';
+import { EARLY_EXIT, type Failure } from './failed-wait.ts';
 import { type HistorySubject, historyOf, type IndexHistory } from './index-history.ts';
 import { type Apply, findRejectedApply, lastSnapshots } from './rejected-apply.ts';
 import type { Run } from './run.ts';
@@ -9,16 +10,36 @@ import type { Run } from './run.ts';
 const NODES_MAX = 2;
 const EVENTS_MAX = 12;
 
-export function failureHistories(run: Run, lines: readonly NumberedLine[], failure: Failure): IndexHistory[] {
-  const subjects = subjectsOf(run, lines, failure).slice(0, NODES_MAX);
+export function failureHistories(
+  run: Run,
+  lines: readonly NumberedLine[],
+  failure: Failure,
+  broken: LinkResult | null,
+): IndexHistory[] {
+  const subjects = subjectsOf(run, lines, failure, broken).slice(0, NODES_MAX);
   return subjects
     .map((subject) => historyOf(run, lines, subject, EVENTS_MAX / subjects.length))
     .filter(({ events }) => events.length > 0);
 }
 
-function subjectsOf(run: Run, lines: readonly NumberedLine[], failure: Failure): HistorySubject[] {
+function subjectsOf(
+  run: Run,
+  lines: readonly NumberedLine[],
+  failure: Failure,
+  broken: LinkResult | null,
+): HistorySubject[] {
   const { check, outcome, wait } = failure;
-  if (check === null) return [];
+  const atEnd = (node: string, index: number | null = null) => ({
+    node,
+    index,
+    until: { line: Infinity, t: wait.to },
+  });
+  const evidence = broken?.evidence;
+  if (evidence?.kind === 'neverApplied') return evidence.nodes.map((node) => atEnd(node, evidence.index));
+  const isEarlyExit = check === null && outcome?.message?.startsWith(EARLY_EXIT) === true;
+  // The tester can also exit with a message that is not known here.
+  const hasNoCause = check === null && wait.for === 'unknown' && broken === null && !failure.isUnfinished;
+  if (check === null && !isEarlyExit && !hasNoCause) return [];
   const subjectOf = (apply: Apply) => ({
     node: apply.node,
     index: apply.isSnapshot ? null : apply.index,
@@ -28,13 +49,14 @@ function subjectsOf(run: Run, lines: readonly NumberedLine[], failure: Failure):
   // Either node of a conflict may have the wrong entry.
   if (rejected?.kind === 'conflict') return [rejected.other, rejected.apply].map(subjectOf);
   if (rejected !== null) return [subjectOf(rejected.apply)];
-  if (check !== 'panic' && check !== 'snapshot') return [];
-  const delivered = check === 'snapshot' ? lastSnapshots(run, wait.to) : [];
+  if (check !== null && check !== 'panic' && check !== 'snapshot') return [];
+  const delivered = check === 'panic' ? [] : lastSnapshots(run, wait.to);
   if (delivered.length > 0) return delivered.map(subjectOf);
-  const atEnd = (node: string) => ({ node, index: null, until: { line: Infinity, t: wait.to } });
   if (outcome?.panicked !== undefined) return [atEnd(outcome.panicked)];
   // The node is unknown, so report the nodes that have applied nothing since a restart, the latest first.
-  return [...new Set(run.stops.map(({ node }) => node).reverse())]
-    .map(atEnd)
+  const idle = [...new Set(run.stops.map(({ node }) => node).reverse())]
+    .map((node) => atEnd(node))
     .filter((subject) => historyOf(run, lines, subject, 0).idleSinceRestartMs !== null);
+  const last = run.applies.at(-1);
+  return idle.length === 0 && isEarlyExit && last !== undefined ? [atEnd(last.node)] : idle;
 }

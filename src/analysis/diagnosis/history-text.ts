@@ -26,7 +26,9 @@ export function describeRestart({ node, idleSinceRestartMs: ms }: IndexHistory):
 export function describeEvent(event: HistoryEvent): string {
   switch (event.kind) {
     case 'restarted':
-      return 'restarted';
+      return event.firstIndex === undefined
+        ? 'restarted'
+        : `restarted with a compacted log (known from index ${event.firstIndex})`;
     case 'started':
       return `returned index ${event.index} and term ${event.term} from Start${commandText(event.command)}`;
     case 'received':
@@ -36,8 +38,12 @@ export function describeEvent(event: HistoryEvent): string {
     case 'applied':
       return `applied index ${event.index}${commandText(event.command)}`;
     case 'deliveredSnapshot':
-      return `delivered snapshot ${event.index} on applyCh`;
+      return `delivered snapshot ${event.index}${sizeText(event.bytes)} on applyCh`;
   }
+}
+
+function sizeText(bytes: number | undefined): string {
+  return bytes === undefined ? '' : ` (${bytes} bytes)`;
 }
 
 function commandText(command: string | undefined): string {
@@ -52,7 +58,7 @@ function describeRequest(request: Extract<HistoryEvent, { kind: 'received' }>): 
   const verb =
     isAccepted === false ? 'rejected' : isAccepted && type === 'AppendEntries' ? 'accepted' : 'received';
   if (index === undefined || end === undefined) return `${verb} ${type} ${source}`;
-  if (type === 'InstallSnapshot') return `${verb} snapshot ${index} ${source}`;
+  if (type === 'InstallSnapshot') return `${verb} snapshot ${index}${sizeText(request.bytes)} ${source}`;
   const entries = end === index + 1 ? `entry ${end}` : `entries ${index + 1} to ${end}`;
   const previous = `entry ${index}${indexTerm === undefined ? '' : ` of term ${indexTerm}`}`;
   const content = end === index ? `a heartbeat (after ${previous})` : entries;

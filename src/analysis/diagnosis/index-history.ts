@@ -1,18 +1,20 @@
 // Selects the events that show what one node did with one log index. The events are observations, not violations.
+import { sizeIn } from '../checks/recording/snapshots.ts';
 import type { NumberedLine } from '../recording/reader.ts';
 import type { Call, Moment, Run } from './run.ts';
 
 export type HistoryEvent = Moment &
+  /** `firstIndex`: where the known part of a compacted log starts. */
   (
-    | { kind: 'restarted' }
+    | { kind: 'restarted'; firstIndex?: number }
     | { kind: 'started'; index: number; term: number; command: string | undefined }
-    | ({ kind: 'received'; isAccepted: boolean | undefined } & Pick<
+    | ({ kind: 'received'; isAccepted: boolean | undefined; bytes?: number } & Pick<
         Call,
         'type' | 'from' | 'term' | 'index' | 'indexTerm' | 'end' | 'commit'
       >)
     | SaveEvent
     | { kind: 'applied'; index: number; command: string | undefined }
-    | { kind: 'deliveredSnapshot'; index: number }
+    | { kind: 'deliveredSnapshot'; index: number; bytes?: number }
   );
 
 export interface SaveEvent extends Moment {
@@ -47,11 +49,11 @@ export function historyOf(
   eventsMax: number,
 ): IndexHistory {
   const { node, index, until } = subject;
-  const restart = lastRestart(run, subject);
+  const restart = lastRestart(run, lines, subject);
   const since = restart?.line ?? 0;
-  const applies = eventsOf(run.applies, subject).map(({ line, t, index, command, isSnapshot }) =>
+  const applies = eventsOf(run.applies, subject).map(({ line, t, index, command, isSnapshot, bytes }) =>
     isSnapshot
-      ? ({ kind: 'deliveredSnapshot', line, t, index } as const)
+      ? ({ kind: 'deliveredSnapshot', line, t, index, ...(bytes !== undefined && { bytes }) } as const)
       : ({ kind: 'applied', line, t, index, command } as const),
   );
   const requests = requestsTo(run, subject);
@@ -158,11 +160,19 @@ function eventsOf<Event extends Moment & { node: string }>(
   return events.filter((event) => event.node === node && event.line <= until.line);
 }
 
-function lastRestart(run: Run, subject: HistorySubject): HistoryEvent | undefined {
+function lastRestart(
+  run: Run,
+  lines: readonly NumberedLine[],
+  subject: HistorySubject,
+): HistoryEvent | undefined {
   const stop = eventsOf(run.stops, subject).at(-1);
   const start = stop && run.topologies.find(({ line, up }) => line > stop.line && up.has(subject.node));
   if (start === undefined || start.line > subject.until.line) return undefined;
-  return { kind: 'restarted', line: start.line, t: start.t };
+  const { first = 1 } =
+    lines.findLast(
+      ({ number, line }) => number < start.line && line.n === subject.node && line.first !== undefined,
+    )?.line ?? {};
+  return { kind: 'restarted', line: start.line, t: start.t, ...(first > 1 && { firstIndex: first }) };
 }
 
 /** Returns the requests from leaders, in order of arrival. */
@@ -181,7 +191,8 @@ function answerLine({ answer, lost }: Call): number {
 
 function received(call: Call | undefined): HistoryEvent | undefined {
   if (call?.arrived === undefined) return undefined;
-  const { arrived, answer, type, from, term, index, indexTerm, end, commit } = call;
+  const { arrived, answer, type, from, term, index, indexTerm, end, commit, fields } = call;
+  const bytes = type === 'InstallSnapshot' && fields ? sizeIn({ fields }) : undefined;
   return {
     kind: 'received',
     ...arrived,
@@ -193,6 +204,7 @@ function received(call: Call | undefined): HistoryEvent | undefined {
     end,
     commit,
     isAccepted: answer?.isYes,
+    ...(bytes !== undefined && { bytes }),
   };
 }
 

@@ -1,5 +1,5 @@
 // Reads the lines of a recording into the calls, faults and tester events that a diagnosis needs.
-import { isHarmless } from '../checks/messages/calls.ts';
+import { hasUnreadEntries, isHarmless } from '../checks/messages/calls.ts';
 import { fieldOf, integerIn } from '../model/message-body.ts';
 import type { AppliedEntry, StartResult, TapeHeader, TapeLine } from '../model/recording-line.ts';
 import type { NumberedLine } from '../recording/reader.ts';
@@ -118,6 +118,7 @@ export function readRun(
     if (sent !== null) {
       calls.set(line.send, sent);
       run.calls.push(sent);
+      if (hasUnreadEntries(line)) run.unread.push(at);
     } else if (/vote/i.test(line.type ?? '') && isHarmless(line)) run.preVotes.push({ ...at, node });
     else if (!isHarmless(line) || /heart.?beat/i.test(line.type ?? '')) run.unread.push(at);
   }

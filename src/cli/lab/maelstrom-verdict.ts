@@ -142,7 +142,7 @@ function gapsOf(
     notSeen.includes('commitWithoutMajority')
   )
     gaps.push(
-      'No acknowledged AppendEntries was understood, so replication was not checked. Use the field names of the Raft paper, or name the fields with --field.',
+      'No acknowledged AppendEntries with a previous index and a commit index was recorded, so replication was not checked.',
     );
   const total = counts.ok + counts.fail + counts.info;
   if (total === 0)

@@ -132,5 +132,5 @@ function whyNothingWasChecked({ counts, hasServerProgram, hasProblems, command }
   if (counts.withCalls === 0)
     return 'Nothing was checked because the servers made no calls. Run the command again when they send RequestVote.';
   if (hasProblems) return null;
-  return 'Nothing was checked because the calls were not understood. Name a call with --call, and a field with --field.';
+  return 'Nothing was checked because the calls were not understood. Name a call with --call.';
 }

@@ -1,4 +1,5 @@
 // Reads the result of each test from the output of `go test -v`, with or without -json.
+import { EARLY_EXIT } from '../../analysis/diagnosis/failed-wait.ts';
 import type { TestOutcome } from '../../analysis/model/recording-line.ts';
 import { GoroutineDump, type Stacks } from './goroutine-dump.ts';
 
@@ -27,7 +28,7 @@ const CRASH = /^(?:panic|fatal error): .+/;
 const HANG = /^(?:SIGQUIT: quit|panic: test timed out|fatal error: all goroutines are asleep)/;
 const LOG_PREFIX = /^(?:\d{4}\/\d\d\/\d\d )?\d\d:\d\d:\d\d(?:\.\d+)? /;
 /** A program can change the prefix of the logger, which the tester shares. */
-const APPLY_ERROR = /apply error: .*|(?<=\d:\d\d(?:\.\d+)? )(?:nil snapshot|snapshot decode error)$/;
+const APPLY_ERROR = /apply error: .*|(?<=^|\d:\d\d(?:\.\d+)? )(?:nil snapshot|snapshot decode error)$/;
 const BUILD_ERROR =
   /^(?:vet: )?\S+\.go:\d+:\d+: |^\S+\.go:\d+: |^go: (?!downloading|finding|found)|^\S*go\.mod:\d+: /;
 const TRACE_ERROR = 'quorumlab: cannot write the trace: ';
@@ -160,12 +161,11 @@ export class TestOutput {
     const { lastLine } = this;
     const logged = LOG_PREFIX.test(lastLine) ? lastLine.replace(LOG_PREFIX, '') : undefined;
     const cause = this.#current?.applyError ?? logged;
+    // Without a timestamp, the line may be the tester's or the program's.
+    const last = lastLine === '' || START.test(lastLine) ? '' : `; its last line was: ${lastLine.trim()}`;
+    const exit = `${EARLY_EXIT} (${status})${last}`.replaceAll('\t', ' ');
     for (const [name, { crash, message }] of [...this.#running])
-      this.#finish(name, {
-        result: 'failed',
-        message:
-          crash ?? cause ?? message ?? `the test process ended early (${status.replaceAll('\t', ' ')})`,
-      });
+      this.#finish(name, { result: 'failed', message: crash ?? cause ?? message ?? exit });
   }
 
   #finish(name: string, outcome: TestOutcome): void {

@@ -138,7 +138,10 @@ function haveSameShape(left: Leaves, right: Leaves): boolean {
 function isPlausible(meaning: Meaning, path: string): boolean {
   const name = plainName(path);
   if (/^(from|to|me|server|peer|leader|candidate|follower|node|sender)(id)?$/.test(name)) return false;
-  return !FLAGS.includes(meaning) || !/(index|idx|term|len|length)$/.test(name);
+  if (FLAGS.includes(meaning)) return !/(index|idx|term|len|length)$/.test(name);
+  if (meaning === 'entries') return true;
+  const isTerm = /term$/i.test(meaning);
+  return !(isTerm ? /(index|idx|len|length|commit|offset|command|cmd)$/ : /term$/).test(name);
 }
 
 function suits(meaning: Meaning, path: string, value: unknown): boolean {

@@ -116,8 +116,8 @@ export function saveProblems({ count, hasGrants, layout }: SavesSeen): string[] 
   if (count === 0 || !hasGrants || layout?.vote !== undefined) return [];
   return [
     layout === undefined
-      ? 'No saved value matches the term in the messages, so the saved state was not checked. Either the nodes do not save their term when it changes, or they do not save it as an integer.'
-      : "No saved value matches the votes in the messages, so saved votes were not checked. Either the nodes do not save their vote when they cast it, or they do not save it as the candidate's index in peers.",
+      ? 'No saved value matches the term in the messages unambiguously, so the saved state was not checked. The nodes may not save their term when it changes or as an integer, or the run may be too short to tell it from another value.'
+      : "No saved value matches the votes in the messages unambiguously, so saved votes were not checked. The nodes may not save their vote when they cast it or as the candidate's index in peers, or the run may be too short to tell it from another value.",
   ];
 }
 
@@ -126,9 +126,9 @@ export function savedLogProblems({ layout, unreadableLogs }: SavesSeen, { hasLog
   if (layout === undefined || !hasLog || unreadableLogs === 0) return [];
   const mismatch =
     layout.log === undefined
-      ? 'No saved value matches the log in the messages'
+      ? 'No saved value matches the log in the messages unambiguously'
       : `In ${unreadableLogs === 1 ? '1 test' : `${unreadableLogs} tests`}, the saved log did not match the messages`;
   return [
-    `${mismatch}, so saved entries were not checked. Either the nodes do not save their log when it changes, or they do not save it as a list of entries, with the index of any snapshot.`,
+    `${mismatch}, so saved entries were not checked. The nodes may not save their log when it changes or as a list of entries with the index of any snapshot, or the run may be too short to identify that index.`,
   ];
 }

@@ -24,7 +24,7 @@ const PATHS_MAX = 48;
 const SAMPLES_PER_TEST = 100;
 const SHIFTS = [0, -1, 1];
 
-/** Returns undefined if the term is not among the saved values. */
+/** Returns undefined unless exactly one reading of the term fits. An ambiguous vote or log is undefined too. */
 export function learnLayout(tests: readonly TestSamples[]): SavedLayout | undefined {
   const all: TestSamples = {
     campaigns: tests.flatMap(({ campaigns }) => campaigns),
@@ -120,20 +120,26 @@ function learnTerm(
     count(samples, ({ saved, term }) => saved.get(path) === term);
   const plausible = numbers.filter((path) => groups.some((group) => fits(group, path) * 2 > group.length));
   const valuesAt = (path: string): number[] => saves.map(({ saved }) => asInteger(saved.get(path)) ?? 0);
-  const ranked = plausible
-    .map((path) => ({ path, values: valuesAt(path) }))
-    .filter(({ values }) => values.every((value) => value >= 0))
-    // The term of a vote or of a snapshot never exceeds the current term.
-    .map(({ path, values }) => ({ path, total: values.reduce((sum, value) => sum + value, 0) }))
-    .sort((left, right) => right.total - left.total);
-  return best(
-    ranked.map(({ path }) => path),
+  const termMax = groups.flat().reduce((highest, { term }) => Math.max(highest, term), 0);
+  const tied = best(
+    plausible.filter((path) => valuesAt(path).every((value) => value >= 0)),
     (path) => groups.reduce((sum, group) => sum + fits(group, path), 0),
   );
+  // The term of a vote or of a snapshot never exceeds the current term. A value above every known term may be an index.
+  const highest = tied.find((path) =>
+    valuesAt(path).every(
+      (value, at) =>
+        value <= termMax && tied.every((other) => (asInteger(saves[at]?.saved.get(other)) ?? 0) <= value),
+    ),
+  );
+  return highest ?? unambiguous(tied, saves, (saved, path) => saved.get(path));
 }
 
 /** Voters are the better witnesses, because a candidate may save a wrong vote. Candidates serve if voters do not save. */
-function learnVote({ grants, campaigns }: TestSamples, numbers: string[]): string | undefined {
+function learnVote(
+  { grants, campaigns, afterVotes, saves }: TestSamples,
+  numbers: string[],
+): string | undefined {
   const fits = (samples: Sample[], path: string): number =>
     count(samples, ({ saved, vote }) => vote !== undefined && saved.get(path) === vote);
   for (const samples of [grants, campaigns]) {
@@ -144,8 +150,10 @@ function learnVote({ grants, campaigns }: TestSamples, numbers: string[]): strin
     const plausible = numbers.filter(
       (path) => samples.length > 0 && byCandidate.every((own) => fits(own, path) * 2 > own.length),
     );
-    const vote = best(plausible, (path) => fits(grants, path) + fits(campaigns, path));
-    if (vote !== undefined) return vote;
+    const tied = best(plausible, (path) => fits(grants, path) + fits(campaigns, path));
+    // An index can equal the vote for a while, but only the vote lasts for the term.
+    const lasting = best(tied, (path) => fits(afterVotes, path));
+    if (tied.length > 0) return unambiguous(lasting, saves, (saved, path) => saved.get(path));
   }
   return undefined;
 }
@@ -208,10 +216,11 @@ function learnLogEnd(
       ? fits(campaigns, end) >= campaigns.length * 0.9
       : fits(requests, end) * 2 > requests.length,
   );
-  return best(
+  const tied = best(
     plausible,
     (end) => fits(campaigns, end) + fits(requests, end) - count(trims, (save) => shrinks(save, end)),
   );
+  return unambiguous(tied, samples.saves, lastIndexOf);
 }
 
 /** Omits the samples whose save belongs to another term than their message. */
@@ -240,9 +249,22 @@ function count<T>(items: readonly T[], matches: (item: T) => boolean): number {
   return total;
 }
 
-/** Returns the first of the items with the highest score. */
-function best<T>(items: readonly T[], scoreOf: (item: T) => number): T | undefined {
-  if (items.length < 2) return items[0];
+/** Returns the items with the highest score. */
+function best<T>(items: readonly T[], scoreOf: (item: T) => number): T[] {
+  if (items.length < 2) return [...items];
   const scores = items.map(scoreOf);
-  return items[scores.indexOf(Math.max(...scores))];
+  const highest = Math.max(...scores);
+  return items.filter((_item, at) => scores[at] === highest);
+}
+
+/** Returns the first of equally good readings, or undefined if they disagree about a save. */
+function unambiguous<T>(
+  [first, ...others]: readonly T[],
+  saves: TestSamples['saves'],
+  read: (saved: Leaves, reading: T) => unknown,
+): T | undefined {
+  if (first === undefined) return undefined;
+  return others.every((other) => saves.every(({ saved }) => read(saved, other) === read(saved, first)))
+    ? first
+    : undefined;
 }

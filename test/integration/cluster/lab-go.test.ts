@@ -105,6 +105,18 @@ describe('with Go', () => {
       expect(await run('Placeholder')).toMatchObject({ code: 0, report: { findings: [], problems: [] } });
     });
 
+    test.for([
+      ['SnapshotWithEntries', 'InstallSnapshot carried a list of entries that was not read'],
+      ['FirstIndex', 'No saved value matches the term in the messages unambiguously'],
+    ])(
+      'the valid design %s is not accused, and the report says what was not read',
+      async ([name, problem]) => {
+        const { report } = await run(name);
+        expect(report).toMatchObject({ findings: [], hints: [] });
+        expect(report.problems.join()).toContain(problem);
+      },
+    );
+
     test('an unsaved entry is found in a request without a list', async () => {
       const { report } = await run('SingleEntry');
       expect(violationsOf(report)).toMatchObject([{ rule: 'entriesNotSaved', node: 'S1' }]);

@@ -28,16 +28,28 @@ export function isHarmless({ type = '', body, fields = {}, n, to }: TapeLine): b
   );
 }
 
+/** Returns whether a leader's request has a list of entries that its `body` does not describe. */
+export function hasUnreadEntries({ type, body, fields = {} }: TapeLine): boolean {
+  if (type !== 'AppendEntries' && type !== 'InstallSnapshot') return false;
+  const lists = Object.values(fields).filter((value) => /^[1-9]\d* entr(?:y|ies)$/.test(String(value)));
+  const isDescribed = type === 'AppendEntries' && fieldOf(body, 'entries') !== undefined;
+  return lists.length > (isDescribed ? 1 : 0);
+}
+
 /** Returns null unless the line sends a request of Raft with a term. */
 export function callIn(line: TapeLine, sent: Moment, nodeNamed: (name: string) => NodeFacts): Call | null {
-  const { n, to, body } = line;
-  const [kind, term] = [KINDS.get(line.type), integerIn(body, 'term')];
+  const { n, to } = line;
+  // A partly read request counts as an AppendEntries that may have changed any part of the log.
+  const isPartlyRead = hasUnreadEntries(line);
+  const body = isPartlyRead ? {} : line.body;
+  const [kind, term] = [isPartlyRead ? 'append' : KINDS.get(line.type), integerIn(line.body, 'term')];
   if (kind === undefined || term === undefined || n === undefined || to === undefined) return null;
   const index = integerIn(body, INDEX_FIELDS[kind][0]);
   const entries = fieldOf(body, 'entries');
   const count = Array.isArray(entries) ? entries.length : integerIn(body, 'entries');
   return {
     kind,
+    isPartlyRead,
     from: nodeNamed(n),
     to: nodeNamed(to),
     term,

@@ -20,6 +20,8 @@ export interface EntryRun {
 /** A request between two nodes. A number is undefined if the recording does not have it. */
 export interface Call {
   kind: 'vote' | 'append' | 'snapshot';
+  /** The request has entries that were not read, so only its term is known. */
+  isPartlyRead: boolean;
   from: NodeFacts;
   to: NodeFacts;
   term: number;

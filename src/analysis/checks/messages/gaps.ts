@@ -12,6 +12,8 @@ export class Gaps {
   describesLogs = false;
   /** Whether a candidate showed an empty log after it had acknowledged entries, before any such proof. */
   hasUndescribedLog = false;
+  /** The first type of request that had entries which were not read. */
+  partlyReadType: string | undefined;
   readonly #unreadTypes = new Set<string>();
 
   /** Takes a message of an unknown type, or a request without a term. */
@@ -29,6 +31,10 @@ export class Gaps {
     if (this.hasUnreadMessages)
       problems.push(
         `Messages of type ${[...this.#unreadTypes].map((type) => JSON.stringify(type)).join(', ')} were not understood, so the rules that need every vote and acknowledgment were not checked.`,
+      );
+    if (this.partlyReadType !== undefined)
+      problems.push(
+        `${this.partlyReadType} carried a list of entries that was not read, so the logs of its receivers and the later commits were not checked. Only the one list of an AppendEntries can be read.`,
       );
     if (this.hasGrants && this.hasSaves && !this.hasSavedVotes)
       problems.push('No vote was identified in the saved state, so saved votes were not checked.');

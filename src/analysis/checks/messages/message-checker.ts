@@ -141,6 +141,7 @@ export class MessageChecker {
       return;
     }
     const { kind, from, to, term, indexTerm } = call;
+    if (call.isPartlyRead) facts.gaps.partlyReadType ??= line.type;
     // A new cluster begins with an election among empty logs.
     if (facts.highestTerm < 0 && (kind !== 'vote' || (indexTerm ?? term - 1) > 0)) facts.isComplete = false;
     facts.highestTerm = Math.max(facts.highestTerm, term, 0);
@@ -162,7 +163,7 @@ export class MessageChecker {
     node.handling.add(call);
     node.termReached = Math.max(node.termReached, call.term);
     if (call.kind !== 'vote') {
-      if (call.kind === 'snapshot')
+      if (call.kind === 'snapshot' || call.isPartlyRead)
         node.snapshotReached = Math.max(node.snapshotReached, call.index ?? UNKNOWN);
       const commit = call.kind === 'snapshot' ? node.snapshotReached : (call.commit ?? UNKNOWN);
       node.lastRequest = { call, commitBefore: node.commitReached };

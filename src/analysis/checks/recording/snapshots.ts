@@ -158,7 +158,7 @@ function remember<Item>(items: Item[], item: Item): void {
 }
 
 /** Returns the size of the snapshot in a request, unless it is ambiguous or the request is a later chunk. */
-function sizeIn({ fields = {} }: TapeLine): number | undefined {
+export function sizeIn({ fields = {} }: Pick<TapeLine, 'fields'>): number | undefined {
   if (Object.entries(fields).some(([name, value]) => /offset/i.test(name) && value !== 0)) return undefined;
   const sizes = Object.values(fields).flatMap((value) => /^(\d+) bytes$/.exec(String(value))?.[1] ?? []);
   return sizes.length === 1 ? Number(sizes[0]) : undefined;

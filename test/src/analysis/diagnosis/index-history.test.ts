@@ -58,3 +58,25 @@ it('reports a restart before a panic unless the node has applied an entry since'
   expect(explain(script(), 'panic: x').match(/\w had restarted \S+ s/g)).toEqual(['B had restarted 0.1 s']);
   expect(explain(script(), 'panic: x', 'A').match(/History of \w|had restarted/g)).toEqual(['History of A']);
 });
+
+it('lists the restart and the sizes of snapshots before an early exit', () => {
+  const script = new Script()
+    .add({ n: 'B', saved: { term: 1, last: 9, snapshotBytes: 80 }, first: 10 })
+    .restart('B');
+  const id = 'snapshot';
+  script.add(
+    {
+      n: 'A',
+      send: id,
+      to: 'B',
+      type: 'InstallSnapshot',
+      body: { term: 1, lastIncludedIndex: 9 },
+      fields: { Data: '70 bytes' },
+    },
+    { n: 'B', recv: id },
+    { n: 'B', apply: { index: 9, isSnapshot: true, bytes: 0 } },
+  );
+  expect(explain(script, 'the test process ended early (exit status 1)')).toMatch(
+    /snapshot of 80 bytes.*restarted with a compacted log.*received snapshot 9 \(70 bytes\).*delivered snapshot 9 \(0 bytes\)/s,
+  );
+});

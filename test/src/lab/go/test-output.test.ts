@@ -38,6 +38,11 @@ describe('output of go test', () => {
       'panic: test timed out after 1s',
     ],
     [['--- FAIL: TestA (1.00s)', 'panic: nil map', 'exit status 2'], 'panic: nil map'],
+    [['snapshot decode error', 'exit status 1'], 'snapshot decode error'],
+    [
+      ['no leader', 'exit status 1'],
+      'the test process ended early (exit status 1); its last line was: no leader',
+    ],
     [['signal: killed'], 'the test process ended early (signal: killed)'],
   ])('finds the cause of a failure in %j', (lines, message) => {
     expect(read('=== RUN   TestA', ...lines).results).toEqual([{ name: 'TestA', result: 'failed', message }]);
@@ -108,7 +113,7 @@ describe('diagnosis of a run', () => {
     [{ stoppedBy: 'timeout', counts: all }, /for 300 s.*--timeout/],
     [{ counts: { ...none, recorded: 1 }, hasServerProgram: true }, /Run make/],
     [{ counts: { ...all, withCalls: 0, checked: 0 } }, /made no calls/],
-    [{ counts: { ...all, checked: 0 } }, /not understood.*--field/],
+    [{ counts: { ...all, checked: 0 } }, /not understood.*--call/],
     [{ counts: all, exit: failure }, /exited with code 1 although no test failed/],
   ])('states the cause and the remedy (%#)', (facts, message) => {
     expect(diagnose({ ...base, ...facts })).toMatch(message);

@@ -16,6 +16,9 @@ const nobody = -1
 // savesNothing imitates a solution that does not have persistence yet.
 var savesNothing = os.Getenv("RAFTLAB_NO_PERSISTENCE") != ""
 
+// savesFirstIndex selects a valid layout that saves the index of the first entry, which is 1 in a new log.
+var savesFirstIndex = false
+
 type Entry struct {
 	Term    int
 	Command interface{}
@@ -69,7 +72,11 @@ func (rf *Raft) persist() {
 	}
 	buffer := new(bytes.Buffer)
 	encoder := labgob.NewEncoder(buffer)
-	for _, field := range []interface{}{rf.votedFor, rf.base, rf.term, rf.log} {
+	fields := []interface{}{rf.votedFor, rf.base, rf.term, rf.log}
+	if savesFirstIndex {
+		fields = []interface{}{rf.term, rf.votedFor, rf.base + 1, rf.log[1:]}
+	}
+	for _, field := range fields {
 		must(encoder.Encode(field))
 	}
 	rf.persister.Save(buffer.Bytes(), rf.snapshot)
