@@ -84,7 +84,7 @@ function workIn(link: string, name: string, lesson: Lesson): LessonWork | null {
   try {
     const target = parseFragment(link.trim().replace(/^[^#&]*#(?=lesson=|sandbox=)/, ''));
     if (target?.work !== undefined) return readWork(target.work, lesson);
-    const fileName = basename(name, '.lesson.yaml');
+    const fileName = basename(name).replace(/\..*/, '');
     if (target?.kind === 'lesson' && target.name !== fileName && fileName.startsWith(target.name))
       throw new Error(DAMAGED);
     if (target?.kind === 'lesson') return null;
