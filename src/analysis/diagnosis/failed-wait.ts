@@ -22,9 +22,6 @@ export interface Failure {
   outcome?: TestOutcome;
 }
 
-/** The start of the message of a test whose process exited without a result. */
-export const EARLY_EXIT = 'the test process ended early';
-
 /** The course's tester waits this long for an agreement, and half as long for a leader. */
 const AGREEMENT_MS = 10_000;
 const LEADER_MS = 5000;

@@ -1,7 +1,7 @@
 // Chooses the nodes and the index whose history accompanies a rejected or missing apply, a panic or an early exit.
 import type { NumberedLine } from '../recording/reader.ts';
 import type { LinkResult } from './diagnosis.ts';
-import { EARLY_EXIT, type Failure } from './failed-wait.ts';
+import type { Failure } from './failed-wait.ts';
 import { type HistorySubject, historyOf, type IndexHistory } from './index-history.ts';
 import { type Apply, findRejectedApply, lastSnapshots } from './rejected-apply.ts';
 import type { Run } from './run.ts';
@@ -36,10 +36,9 @@ function subjectsOf(
   });
   const evidence = broken?.evidence;
   if (evidence?.kind === 'neverApplied') return evidence.nodes.map((node) => atEnd(node, evidence.index));
-  const isEarlyExit = check === null && outcome?.message?.startsWith(EARLY_EXIT) === true;
-  // The tester can also exit with a message that is not known here.
-  const hasNoCause = check === null && wait.for === 'unknown' && broken === null && !failure.isUnfinished;
-  if (check === null && !isEarlyExit && !hasNoCause) return [];
+  // An early exit, or a message of the tester that is not known here, has no broken link.
+  const isUnexplained = check === null && wait.for === 'unknown' && broken === null && !failure.isUnfinished;
+  if (check === null && !isUnexplained) return [];
   const subjectOf = (apply: Apply) => ({
     node: apply.node,
     index: apply.isSnapshot ? null : apply.index,
@@ -58,5 +57,5 @@ function subjectsOf(
     .map((node) => atEnd(node))
     .filter((subject) => historyOf(run, lines, subject, 0).idleSinceRestartMs !== null);
   const last = run.applies.at(-1);
-  return idle.length === 0 && isEarlyExit && last !== undefined ? [atEnd(last.node)] : idle;
+  return idle.length === 0 && isUnexplained && last !== undefined ? [atEnd(last.node)] : idle;
 }

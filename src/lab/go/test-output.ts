@@ -1,5 +1,4 @@
 // Reads the result of each test from the output of `go test -v`, with or without -json.
-import { EARLY_EXIT } from '../../analysis/diagnosis/failed-wait.ts';
 import type { TestOutcome } from '../../analysis/model/recording-line.ts';
 import { GoroutineDump, type Stacks } from './goroutine-dump.ts';
 
@@ -28,7 +27,8 @@ const CRASH = /^(?:panic|fatal error): .+/;
 const HANG = /^(?:SIGQUIT: quit|panic: test timed out|fatal error: all goroutines are asleep)/;
 const LOG_PREFIX = /^(?:\d{4}\/\d\d\/\d\d )?\d\d:\d\d:\d\d(?:\.\d+)? /;
 /** A program can change the prefix of the logger, which the tester shares. */
-const APPLY_ERROR = /apply error: .*|(?<=^|\d:\d\d(?:\.\d+)? )(?:nil snapshot|snapshot decode error)$/;
+const APPLY_ERROR = /apply error: .*|(?<=\d:\d\d(?:\.\d+)? )(?:nil snapshot|snapshot decode error)$/;
+const SNAPSHOT_ERROR = /^(?:nil snapshot|snapshot decode error)$/;
 const BUILD_ERROR =
   /^(?:vet: )?\S+\.go:\d+:\d+: |^\S+\.go:\d+: |^go: (?!downloading|finding|found)|^\S*go\.mod:\d+: /;
 const TRACE_ERROR = 'quorumlab: cannot write the trace: ';
@@ -159,13 +159,21 @@ export class TestOutput {
   /** The test process has ended in the middle of a test, for example through log.Fatal. */
   #failRunning(status: string): void {
     const { lastLine } = this;
-    const logged = LOG_PREFIX.test(lastLine) ? lastLine.replace(LOG_PREFIX, '') : undefined;
+    const logged = LOG_PREFIX.test(lastLine)
+      ? lastLine.replace(LOG_PREFIX, '')
+      : SNAPSHOT_ERROR.exec(lastLine)?.[0];
     const cause = this.#current?.applyError ?? logged;
     // Without a timestamp, the line may be the tester's or the program's.
     const last = lastLine === '' || START.test(lastLine) ? '' : `; its last line was: ${lastLine.trim()}`;
-    const exit = `${EARLY_EXIT} (${status})${last}`.replaceAll('\t', ' ');
+    const exit = `the test process ended early (${status})${last}`.replaceAll('\t', ' ');
+    // An earlier message of the test does not explain an exit that follows another line.
+    const isLater =
+      status.startsWith('exit') && last !== '' && /^\S/.test(lastLine) && !TESTER_MESSAGE.test(lastLine);
     for (const [name, { crash, message }] of [...this.#running])
-      this.#finish(name, { result: 'failed', message: crash ?? cause ?? message ?? exit });
+      this.#finish(name, {
+        result: 'failed',
+        message: crash ?? cause ?? (isLater ? exit : (message ?? exit)),
+      });
   }
 
   #finish(name: string, outcome: TestOutcome): void {

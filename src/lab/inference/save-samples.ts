@@ -25,7 +25,7 @@ export interface TestSamples {
   appends: Sample[];
   accepts: Sample[];
   /** Every save, with the node's previous save and the last term in which it led, in the same incarnation. */
-  saves: { saved: Leaves; previous: Leaves | undefined; ledTerm: number | undefined }[];
+  saves: { saved: Leaves; previous: Leaves | undefined; ledTerm: number | undefined; hasSnapshot: boolean }[];
 }
 
 interface Incarnation {
@@ -63,7 +63,12 @@ export function collectSamples(test: readonly Observation[], reader: MessageRead
     else if (seen.kind === 'save') {
       const node = nodeNamed(seen.node);
       const saved = leavesOf(seen.values);
-      samples.saves.push({ saved, previous: node.saved, ledTerm: node.ledTerm });
+      samples.saves.push({
+        saved,
+        previous: node.saved,
+        ledTerm: node.ledTerm,
+        hasSnapshot: Boolean(seen.snapshotBytes),
+      });
       node.saved = saved;
       if (node.voted !== undefined) samples.afterVotes.push({ saved, ...node.voted });
     } else if (seen.kind === 'send') {

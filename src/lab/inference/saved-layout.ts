@@ -75,6 +75,9 @@ export function isLogReadable(test: TestSamples, { term, log }: SavedLayout): bo
     saves.some(({ saved }) => (lastIndexOf(saved, log) ?? 0) > lengthIn(saved, log.list))
   )
     return false;
+  // A length alone does not locate the entries that remain after a snapshot.
+  const isUnanchored = log.offset === undefined && log.indexField === undefined;
+  if (isUnanchored && saves.some((save) => save.hasSnapshot && shrinks(save, log))) return false;
   const isShort = ({ saved, last = 0 }: Sample): boolean => (lastIndexOf(saved, log) ?? -1) < last;
   if (appends.some(isShort) && accepts.some(isShort)) return false;
   return !saves.some((save) => save.saved.get(term) === save.ledTerm && shrinks(save, log));
@@ -136,10 +139,7 @@ function learnTerm(
 }
 
 /** Voters are the better witnesses, because a candidate may save a wrong vote. Candidates serve if voters do not save. */
-function learnVote(
-  { grants, campaigns, afterVotes, saves }: TestSamples,
-  numbers: string[],
-): string | undefined {
+function learnVote({ grants, campaigns, saves }: TestSamples, numbers: string[]): string | undefined {
   const fits = (samples: Sample[], path: string): number =>
     count(samples, ({ saved, vote }) => vote !== undefined && saved.get(path) === vote);
   for (const samples of [grants, campaigns]) {
@@ -151,9 +151,9 @@ function learnVote(
       (path) => samples.length > 0 && byCandidate.every((own) => fits(own, path) * 2 > own.length),
     );
     const tied = best(plausible, (path) => fits(grants, path) + fits(campaigns, path));
-    // An index can equal the vote for a while, but only the vote lasts for the term.
-    const lasting = best(tied, (path) => fits(afterVotes, path));
-    if (tied.length > 0) return unambiguous(lasting, saves, (saved, path) => saved.get(path));
+    // An index can equal the vote for a while, but only the vote is negative when it is cleared.
+    const votes = best(tied, (path) => Number(saves.some(({ saved }) => Number(saved.get(path)) < 0)));
+    if (tied.length > 0) return unambiguous(votes, saves, (saved, path) => saved.get(path));
   }
   return undefined;
 }

@@ -106,7 +106,7 @@ describe('with Go', () => {
     });
 
     test.for([
-      ['SnapshotWithEntries', 'InstallSnapshot carried a list of entries that was not read'],
+      ['SnapshotWithEntries', 'InstallSnapshot carried entries or other data that were not read'],
       ['FirstIndex', 'No saved value matches the term in the messages unambiguously'],
     ])(
       'the valid design %s is not accused, and the report says what was not read',
@@ -116,6 +116,11 @@ describe('with Go', () => {
         expect(report.problems.join()).toContain(problem);
       },
     );
+
+    test('a lost vote is found in a run in which the saved offset equals the vote', async () => {
+      const { report } = await labJson(compiled('TestBugForgetsVote'));
+      expect(violationsOf(report)).toMatchObject([{ node: 'S1' }]);
+    });
 
     test('an unsaved entry is found in a request without a list', async () => {
       const { report } = await run('SingleEntry');

@@ -16,6 +16,8 @@ const INDEX_FIELDS = {
 const PRE_VOTE = /pre.?vote/i;
 /** Message types that carry neither votes nor entries. Maelstrom nodes forward the requests of clients. */
 const HARMLESS_TYPE = /^(?:read|write|cas|error)(?:_ok)?$|pre.?vote|heart.?beat|timeout.?now/i;
+/** How `fields` shows a list or bytes that are not empty. */
+const FILLED_FIELD = /^[1-9]\d* (entry|entries|items|bytes)$/;
 const OPEN_CALLS_MAX = 100_000;
 const LOST_CALLS_MAX = 5000;
 
@@ -28,12 +30,16 @@ export function isHarmless({ type = '', body, fields = {}, n, to }: TapeLine): b
   );
 }
 
-/** Returns whether a leader's request has a list of entries that its `body` does not describe. */
+/** Returns whether a leader's request has a list or bytes besides the entries or the snapshot that its `body` describes. */
 export function hasUnreadEntries({ type, body, fields = {} }: TapeLine): boolean {
   if (type !== 'AppendEntries' && type !== 'InstallSnapshot') return false;
-  const lists = Object.values(fields).filter((value) => /^[1-9]\d* entr(?:y|ies)$/.test(String(value)));
-  const isDescribed = type === 'AppendEntries' && fieldOf(body, 'entries') !== undefined;
-  return lists.length > (isDescribed ? 1 : 0);
+  // The command of a single entry can be a list too.
+  const units = Object.entries(fields).flatMap(([name, value]) =>
+    /\.(?:command|cmd)/i.test(name) ? [] : (FILLED_FIELD.exec(String(value))?.[1] ?? []),
+  );
+  if (units.length !== 1) return units.length > 1;
+  if (type === 'InstallSnapshot') return units[0] !== 'bytes';
+  return units[0] === 'bytes' || fieldOf(body, 'entries') === undefined;
 }
 
 /** Returns null unless the line sends a request of Raft with a term. */

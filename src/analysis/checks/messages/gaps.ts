@@ -34,7 +34,7 @@ export class Gaps {
       );
     if (this.partlyReadType !== undefined)
       problems.push(
-        `${this.partlyReadType} carried a list of entries that was not read, so the logs of its receivers and the later commits were not checked. Only the one list of an AppendEntries can be read.`,
+        `${this.partlyReadType} carried entries or other data that were not read, so the logs of its receivers and the later commits were not checked. Only one list of entries in AppendEntries and one snapshot in InstallSnapshot can be read.`,
       );
     if (this.hasGrants && this.hasSaves && !this.hasSavedVotes)
       problems.push('No vote was identified in the saved state, so saved votes were not checked.');

@@ -40,7 +40,7 @@ describe('output of go test', () => {
     [['--- FAIL: TestA (1.00s)', 'panic: nil map', 'exit status 2'], 'panic: nil map'],
     [['snapshot decode error', 'exit status 1'], 'snapshot decode error'],
     [
-      ['no leader', 'exit status 1'],
+      ['    a_test.go:1: phase one', 'nil snapshot', 'no leader', 'exit status 1'],
       'the test process ended early (exit status 1); its last line was: no leader',
     ],
     [['signal: killed'], 'the test process ended early (signal: killed)'],
