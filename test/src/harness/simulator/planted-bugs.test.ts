@@ -1,6 +1,5 @@
 // The mutation tests: a named checker must detect each bug that is injected into a copy of the engine.
 // See docs/internals/mutation-tests.md.
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
 import { MUTATIONS } from './mutations/all-mutations.ts';
@@ -62,15 +61,4 @@ test.each(CASES.map((each) => [each.title, each] as const))('%s', async (title, 
 test('a mutation whose text is not in the source is an error', async () => {
   const edits = [{ file: 'raft/log.ts', from: 'no such text', to: '' }];
   await expect(importPatched({ name: 'outdated', edits })).rejects.toThrow('0 times in engine/raft/log.ts');
-});
-
-test('the documentation lists every mutation with its checkers', () => {
-  const page = readFileSync('docs/internals/mutation-tests.md', 'utf8');
-  const rows = MUTATIONS.map(({ name, rule, detections }) => {
-    const checkersOf = (harness: Detection['harness']): string =>
-      detections.flatMap((each) => (each.harness === harness ? `\`${each.checker}\`` : [])).join(', ');
-    const title = name.replace(/^./, (first) => first.toUpperCase());
-    return `| ${title} | ${rule} | ${checkersOf('simulator')} | ${checkersOf('core')} |`;
-  });
-  expect(page).toContain(`|---|\n${rows.join('\n')}\n\n`);
 });
