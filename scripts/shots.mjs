@@ -54,7 +54,8 @@ async function filmWhatIf(page) {
   await page.mouse.move(SIZE.width / 4, 2);
   let isOver = false;
   const over = page
-    .getByTestId('step-violation')
+    .getByText(/deleted its conflicting/)
+    .first()
     .waitFor({ timeout: LIMIT_MS })
     .finally(() => {
       isOver = true;

@@ -30,7 +30,8 @@ test('the counterexample of an edited rule plays, and reopens from a link', asyn
   await editor.fill(RULE);
   await panel.button('Try to break it').click();
   await expect(verdict).toHaveAttribute('data-verdict', 'unsafe', SLOW);
-  await expect(violation).toContainText('Allowed by editing "Election restriction"', SLOW);
+  await expect(page.getByText(/deleted its conflicting/).first()).toBeVisible(SLOW);
+  await expect(violation).toHaveText('1 violation');
   await expect(verdict.locator('li button').last()).toHaveAttribute('aria-current', 'step');
   const cards = await panel.cards();
   await panel.button('Copy link').click();
@@ -47,6 +48,6 @@ test('the counterexample of an edited rule plays, and reopens from a link', asyn
   await expect(page.getByTestId('move-count')).toHaveText(/^Move 1 of/);
   await expect(editor).toHaveValue(RULE);
   await verdict.locator('li button').last().click();
-  await expect(violation).toContainText('Allowed by editing');
+  await expect(violation).toHaveText('1 violation');
   await expect.poll(() => panel.cards()).toEqual(cards);
 });

@@ -109,10 +109,10 @@ function SpeedSlider() {
   );
 }
 
-/** Play stops at a reset, at a new violation, when a lesson moves on, and when the sandbox closes. */
+/** Play stops at a reset, when a lesson moves on, and when the sandbox closes. */
 function usePauseOnChange(): void {
-  const situation = useView(({ clusterId, step, lesson }) =>
-    [clusterId, step?.violations.length, lesson?.title, lesson?.step, lesson?.waitsFor].join(),
+  const situation = useView(({ clusterId, lesson }) =>
+    [clusterId, lesson?.title, lesson?.step, lesson?.waitsFor].join(),
   );
   // biome-ignore lint/correctness/useExhaustiveDependencies: the cleanup must run when `situation` changes.
   useEffect(() => pause, [situation]);

@@ -1,6 +1,6 @@
 // Play, which makes the sandbox's due moves in order, and the timers that drain in between.
 import { create } from 'zustand';
-import type { MovesView } from '../../../../engine/protocol/control/stepping.ts';
+import type { MovesView, StepView } from '../../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { motionEnded, motionStore } from '../../store/motion-store.ts';
 import { type Panel, useView } from '../../store/panel-context.tsx';
@@ -10,6 +10,7 @@ const SLOWDOWN = 12;
 const WAIT_MS_MAX = 4000;
 /** The pause before each redone move at normal speed. */
 const REDO_WAIT_MS = 350;
+const VIOLATION_WAIT_MS = 3000;
 
 interface PlayState {
   /** Identifies the running loop. Null while paused. */
@@ -28,14 +29,16 @@ export function pause(): void {
   usePlayState.setState({ run: null, wait: null });
 }
 
-/** Resolves when Play is paused, a move fails, or nothing is due. */
+/** Resolves when Play is paused, a move fails or causes a violation, or nothing is due. */
 export async function play({ cluster, actions }: Pick<Panel, 'cluster' | 'actions'>): Promise<void> {
   const run = Symbol('play');
   const isRunning = (): boolean => usePlayState.getState().run === run;
   usePlayState.setState({ run });
+  const stepNow = (): StepView | undefined => cluster.store.getState().view?.step;
+  const violations = stepNow()?.violations.length;
   while (isRunning()) {
-    const moves = cluster.store.getState().view?.step?.moves;
-    if (!moves?.due) break;
+    const moves = stepNow()?.moves;
+    if (!moves?.due || stepNow()?.violations.length !== violations) break;
     const toMs = moves.due.atMs;
     const durationMs = Math.min(WAIT_MS_MAX, (toMs - moves.timeMs) * SLOWDOWN) / motionStore.getState().speed;
     usePlayState.setState({ wait: { count: moves.count, toMs, durationMs } });
@@ -47,15 +50,17 @@ export async function play({ cluster, actions }: Pick<Panel, 'cluster' | 'action
   if (isRunning()) pause();
 }
 
-/** Redoes the undone moves one by one. Resolves when Play is paused or none is left. */
+/** Redoes the undone moves one by one, also past a violation. Resolves when Play is paused or none is left. */
 export async function playUndone({ cluster, actions }: Pick<Panel, 'cluster' | 'actions'>): Promise<void> {
   const run = Symbol('redo');
   const isRunning = (): boolean => usePlayState.getState().run === run;
   const redo = () => actions.perform({ type: 'redo' }).finally(motionEnded);
+  const stepNow = (): StepView | undefined => cluster.store.getState().view?.step;
   usePlayState.setState({ run, wait: null });
   while (isRunning()) {
-    await new Promise((resolve) => setTimeout(resolve, REDO_WAIT_MS / motionStore.getState().speed));
-    const moves = cluster.store.getState().view?.step?.moves;
+    const waitMs = stepNow()?.hasNewViolation ? VIOLATION_WAIT_MS : REDO_WAIT_MS;
+    await new Promise((resolve) => setTimeout(resolve, waitMs / motionStore.getState().speed));
+    const moves = stepNow()?.moves;
     if (!isRunning() || !moves?.canRedo || !(await cluster.showAsMove(moves.count + 1, redo))) break;
   }
   if (isRunning()) pause();
