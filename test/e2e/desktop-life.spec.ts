@@ -94,7 +94,9 @@ test('the app exits cleanly if it is asked to quit during its launch', async ({ 
 });
 
 test('a hidden window pauses the demo load, and is current when it returns', async ({ dataDir }) => {
-  const app = await launchPlainApp('.', { QUORUMLAB_DATA_DIR: dataDir }, { args: ['--disable-gpu'] });
+  // The window of another test can cover this one, which would also count as hidden.
+  const args = ['--disable-gpu', '--disable-backgrounding-occluded-windows'];
+  const app = await launchPlainApp('.', { QUORUMLAB_DATA_DIR: dataDir }, { args });
   const rate = async () => (await app.view()).samples.at(-1)?.writesPerSecond;
   try {
     await app.awaitLeader();

@@ -99,7 +99,7 @@ steps:
   await click('Next lesson');
   await expect(lesson).toContainText('Log replication and commit');
   await panel.button('Lessons').click();
-  await expect(challenge.getByLabel('Completed')).toBeVisible();
+  await expect(challenge).toHaveAccessibleName(/, completed$/);
   expect(await panel.barriers()).toEqual([]);
   await window.keyboard.press('Escape');
   await click('Close');

@@ -48,8 +48,8 @@ function codeOf(entry: string) {
 }
 
 it('builds the weakened rules into the backend, and not into a node', async () => {
-  // Quoted, because the text that explains a vote also names two of the switches.
-  const switches = SAFETY_RULES.map((rule) => `"${rule}"`);
+  // The code that explains a step names the other rules.
+  const switches = ['"fsync-before-reply"', '"read-confirmation"', '"persistence"'];
   const signs = ['function switchedSafetyRules', 'function sandboxDisk', 'function compileRule', ...switches];
   const backend = codeOf(await program('cli.js'));
   expect(signs.filter((sign) => !backend.includes(sign))).toEqual([]);
