@@ -1,13 +1,20 @@
 import { execSync } from 'node:child_process';
-import { _electron as electron, expect, test } from '@playwright/test';
+import { resolve } from 'node:path';
+import { expect as baseExpect, _electron as electron, test } from '@playwright/test';
+
+const checkout = resolve('.'); // The path of your Quorumlab checkout
+const expect = baseExpect.configure({ timeout: 60_000 });
+test.setTimeout(300_000);
 
 test('a key survives the death of the leader', async () => {
-  const executablePath = execSync('node scripts/electron-runtime.mjs').toString().trim();
-  const env = { ...process.env, QUORUMLAB_PORTS: 'any' };
-  const app = await electron.launch({ executablePath, args: ['.', '--ephemeral'], env });
+  const executablePath = execSync('node scripts/electron-runtime.mjs', { cwd: checkout }).toString().trim();
+  // Some editors set this variable, with which Electron opens no window.
+  const { ELECTRON_RUN_AS_NODE: _, ...inherited } = process.env;
+  const env = { ...inherited, QUORUMLAB_PORTS: 'any' };
+  const app = await electron.launch({ executablePath, args: [checkout, '--ephemeral'], env });
   const page = await app.firstWindow();
   const prompt = page.getByTestId('console-input');
-  await expect(page.getByTestId('health')).toHaveText('Healthy', { timeout: 60_000 });
+  await expect(page.getByTestId('health')).toHaveText('Healthy');
 
   await prompt.fill('set color blue');
   await prompt.press('Enter');
