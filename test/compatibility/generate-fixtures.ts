@@ -18,6 +18,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { APP_ARCHIVE, appOf, fillApp, readApp, withApp } from './app-directory.ts';
 import {
   ARCHIVE_SUFFIX,
   compress,
@@ -28,14 +29,20 @@ import {
   pack,
   unpack,
 } from './fixture-files.ts';
-import { createWorkLink, gradeWorkLink, WORK_SUFFIX } from './lesson-work.ts';
-import { LINK_SCENARIOS, type LinkScenario, PAPER_LINK_SCENARIOS } from './link-scenarios.ts';
+import { gradeWorkLink, takeLesson, WORK_SUFFIX } from './lesson-work.ts';
+import {
+  EDIT_ONLY_LINK_SCENARIOS,
+  LINK_SCENARIOS,
+  type LinkScenario,
+  PAPER_LINK_SCENARIOS,
+} from './link-scenarios.ts';
 import { createLink, type ExpectedLink, openLink, transcribeLink } from './link-summary.ts';
 import { clockInThePast } from './past-clock.ts';
 import { ReleaseCluster, readContents } from './release-cluster.ts';
 import { backendOf } from './release-sandbox.ts';
 import { analysisOf, summarizeReplay } from './replay-summary.ts';
 import { SCENARIOS, type Scenario, Workload } from './scenarios.ts';
+import { STORAGE_FILE, storageOver, storeWork } from './stored-work.ts';
 import { checkRecording, restoreBackup, runCli, runLesson } from './user-files.ts';
 
 const checkout = resolve(process.argv[2] ?? '');
@@ -156,9 +163,31 @@ async function writeLink(name: string, scenario: LinkScenario): Promise<Expected
 
 async function writeWorkLink(lesson: string): Promise<unknown> {
   const file = join(target, `sandbox-${lesson}.yaml`);
-  const link = await createWorkLink(lesson, file, await backendOf(checkout));
+  const link = await takeLesson(lesson, file, await backendOf(checkout));
   writeFileSync(join(target, `work-${lesson}${WORK_SUFFIX}`), `${link}\n`);
   return gradeWorkLink(cli, file, link);
+}
+
+async function writeAppDirectory(directory: string): Promise<unknown> {
+  const app = await appOf(checkout);
+  await withApp(entry, directory, fillApp, app);
+  for (const node of ['n1', 'n2', 'n3']) {
+    const files = readdirSync(join(app.clusterDirIn(directory), node));
+    assert.ok(
+      files.some((file) => file.endsWith('.snap')),
+      `${node} has no snapshot.`,
+    );
+  }
+  pack(directory, readdirSync(directory), join(target, APP_ARCHIVE));
+  return withApp(entry, directory, readApp, app);
+}
+
+async function writeStoredWork(): Promise<unknown> {
+  const items = {};
+  Object.defineProperty(globalThis, 'localStorage', { value: storageOver(items) });
+  const expected = await storeWork(checkout);
+  writeFileSync(join(target, STORAGE_FILE), `${JSON.stringify(items, null, 2)}\n`);
+  return expected;
 }
 
 mkdirSync(target, { recursive: true });
@@ -169,6 +198,7 @@ for (const [name, { since }] of Object.entries(SCENARIOS)) {
   if (since !== undefined && !descendsFrom(since)) continue;
   await generate(name, (directory) => writeDataDirectories(name, directory));
 }
+if (descendsFrom('5dabc026')) await generate('app-directory', writeAppDirectory);
 delete process.env.NODE_OPTIONS;
 const help = await runCli(cli, '--help');
 if (/^ {2}backup /m.test(help)) await generate('backup', writeBackup);
@@ -188,9 +218,13 @@ if (descendsFrom('46856717')) {
   const faults = join(FIXTURES, '../faults.lesson.yaml');
   await generateReplay('recording-faults', (directory) => recordLesson(faults, directory));
 }
+if (descendsFrom('5dabc026')) await generate('stored-work', writeStoredWork);
 if (descendsFrom('c6bcb8ed')) {
   // Each release pins the link version that its new sandboxes write.
-  const scenarios = descendsFrom('03ac6e6d') ? PAPER_LINK_SCENARIOS : LINK_SCENARIOS;
+  const scenarios = {
+    ...(descendsFrom('03ac6e6d') ? PAPER_LINK_SCENARIOS : LINK_SCENARIOS),
+    ...(descendsFrom('5dabc026') && EDIT_ONLY_LINK_SCENARIOS),
+  };
   for (const [name, scenario] of Object.entries(scenarios)) {
     await generate(`link-${name}`, () => writeLink(`link-${name}`, scenario));
   }

@@ -3,13 +3,18 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
 import type { Json } from './node-process.ts';
-import { type CreateBackend, withSandbox } from './release-sandbox.ts';
+import { type CreateBackend, type ReleaseSandbox, withSandbox } from './release-sandbox.ts';
 import { type Cli, outputOfViolation, runCli } from './user-files.ts';
 
 export const WORK_SUFFIX = '.work';
 
 /** Returns the link at the end of the lesson. Every second answer is wrong, and each challenge is solved with one hint. */
-export function createWorkLink(name: string, file: string, create: CreateBackend): Promise<string> {
+export function takeLesson(
+  name: string,
+  file: string,
+  create: CreateBackend,
+  beforeNext?: (backend: ReleaseSandbox['backend']) => Promise<void>,
+): Promise<string> {
   const { nodes, sandbox, steps } = parseLesson(readFileSync(file, 'utf8'));
   assert.ok(sandbox);
   const choices = steps
@@ -27,6 +32,7 @@ export function createWorkLink(name: string, file: string, create: CreateBackend
           await backend.call('lesson:hint', undefined);
           for (const line of solutions.shift() ?? []) await execute(line);
         }
+        await beforeNext?.(backend);
         await backend.call('lesson:next', prompt?.kind === 'question' ? { choice: choices.shift() } : {});
       }
     },

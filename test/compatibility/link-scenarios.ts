@@ -144,3 +144,59 @@ export const PAPER_LINK_SCENARIOS: Record<string, LinkScenario> = {
     String.raw`set k "\xff\x00\n", settle, get k, settle`,
   ),
 };
+
+const N2_RESTARTS = 'kill n2, restart n2';
+
+function withPersistence(expression: string): LinkScenario {
+  return paper(
+    3,
+    `rule persistence = "${expression}", ${ELECT_N1}, set x 1, settle, ${N2_RESTARTS}`,
+    `rule persistence on, ${N2_RESTARTS}, timeout n3, settle`,
+  );
+}
+
+/** The links with the rules that have no switch, and with `exact` lines. */
+export const EDIT_ONLY_LINK_SCENARIOS: Record<string, LinkScenario> = {
+  'edited-quorum': paper(
+    4,
+    'rule quorum = "count * 2 >= clusterSize", timeout n1, timeout n2, deliver n1 n3, deliver n3 n1',
+    'at n1 set x 1, deliver n1 n3, deliver n1 n3, deliver n3 n1, deliver n3 n1, deliver n2 n4, deliver n4 n2',
+  ),
+  'edited-stale-term': paper(
+    3,
+    'rule stale-term = "term >= currentTerm || isReply", timeout n1, deliver n1 n2, timeout n1, deliver n2 n1',
+    'drop all, timeout n2, deliver n2 n3, deliver n3 n2',
+  ),
+  'edited-vote-reset-within-term': paper(
+    3,
+    'rule vote-reset = "term > currentTerm || !isReply && !isVote", timeout n1, timeout n3',
+    `deliver n1 n2, deliver n2 n1, deliver n1 n2, deliver n3 n2, deliver n2 n3, ${N2_RESTARTS}`,
+  ),
+  'edited-vote-reset-restart': paper(
+    3,
+    `rule vote-reset = "term >= currentTerm", ${ELECT_N1}, ${N2_RESTARTS}, set x 1, settle`,
+    `rule vote-reset on, ${N2_RESTARTS}, timeout n3, settle`,
+  ),
+  'edited-vote-reset-across-terms': paper(
+    3,
+    `rule vote-reset = "false", ${ELECT_N1}, timeout n3, settle, ${N2_RESTARTS}, ${ELECT_N1}`,
+    'rule vote-reset on, timeout n3, settle',
+  ),
+  'edited-persistence-vote': withPersistence('isCurrentTerm || isLog'),
+  'edited-persistence-term': withPersistence('isVotedFor || isLog'),
+  'edited-persistence-log': withPersistence('isCurrentTerm || isVotedFor'),
+  'edited-truncation': paper(
+    3,
+    `rule truncation = "true", ${ELECT_N1}, timeout n1, at n1 set x 1, deliver 11, deliver n2 n1`,
+    `timeout n1, deliver 14, deliver n1 n2, ${N2_RESTARTS}`,
+  ),
+  'edited-follower-commit': paper(
+    3,
+    `rule follower-commit = "lastNewIndex", ${ELECT_N1}, set x 1, deliver n1 n2, drop all, timeout n3, settle`,
+  ),
+  'exact-lines': paper(
+    3,
+    String.raw`${ELECT_N1}, exact set a "\x41\u00e9", settle, get a, settle, set b 2, settle`,
+    'exact mget a b, settle, exact del a b, deliver n1 n2, deliver n2 n1, get b, settle',
+  ),
+};

@@ -1,6 +1,5 @@
 // Opens a sandbox of the current source or of a release. The pinned links reach the backend only through this file.
 
-import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ClusterView } from '../../src/analysis/model/cluster-view.ts';
@@ -19,12 +18,20 @@ export interface ReleaseSandbox {
   view(): Promise<Pick<ClusterView, 'nodes' | 'step'>>;
 }
 
-/** Loads the backend from the sources of a release. */
+/** Returns the combined exports of source files of a release. */
+export async function importRelease<Exports>(checkout: string, ...files: string[]): Promise<Exports> {
+  const modules = await Promise.all(files.map((file) => import(pathToFileURL(join(checkout, file)).href)));
+  return Object.assign({}, ...modules);
+}
+
+/** Loads the backend and the built-in lessons from the sources of a release. */
 export async function backendOf(checkout: string): Promise<CreateBackend> {
-  const url = pathToFileURL(join(checkout, 'src/backend/memory-backend.ts'));
-  const { createMemoryBackend: create } = await import(url.href);
-  assert.ok(create, `${url} does not export createMemoryBackend.`);
-  return create;
+  const release = await importRelease<{ createMemoryBackend: CreateBackend }>(
+    checkout,
+    'src/backend/memory-backend.ts',
+  );
+  return (options) =>
+    release.createMemoryBackend({ ...options, lessons: lessonFiles(join(checkout, 'lessons')) });
 }
 
 /** Calls `use` with a new sandbox, and then closes the sandbox. */

@@ -1,0 +1,32 @@
+// The lesson work that an earlier release kept in localStorage is restored in the present built-in lessons.
+// If a changed lesson fails here, add its former checksum to its `earlier-checksums`.
+import { readFileSync } from 'node:fs';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { findKeptWork } from '../../src/backend/lessons/work-record.ts';
+import { keptWork, takenLessons, useUnsavedWork } from '../../src/renderer/store/lesson-progress.ts';
+import { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
+import { findFixtures, readExpected } from './fixture-files.ts';
+import { type ExpectedStorage, resumeLesson, STORAGE_FILE, storageOver } from './stored-work.ts';
+
+describe.each(findFixtures(STORAGE_FILE))('the localStorage of $release', ({ release, name, path }) => {
+  const { completed, work } = readExpected<ExpectedStorage>(release, name);
+
+  beforeEach(() => {
+    vi.stubGlobal('localStorage', storageOver(JSON.parse(readFileSync(path, 'utf8'))));
+    useUnsavedWork.setState({ records: null });
+  });
+  afterEach(() => vi.unstubAllGlobals());
+
+  test('keeps its completed lessons', () => {
+    expect(takenLessons()).toEqual(expect.arrayContaining([...completed]));
+  });
+
+  test.each(Object.entries(work))('restores the work on %s', async (lessonName, expected) => {
+    const lesson = parseLesson(readFileSync(`lessons/${lessonName}.lesson.yaml`, 'utf8'));
+    const kept = keptWork();
+    const restored = lesson.sandbox
+      ? await resumeLesson(lessonName, lesson, kept)
+      : findKeptWork(kept, lesson);
+    expect(restored).toMatchObject(expected);
+  });
+});

@@ -1,0 +1,93 @@
+// Writes and resumes the lesson work that the app and the playground keep in localStorage.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Lesson } from '../../src/shared/lessons/lesson.ts';
+import { decodeWork, type LessonWork } from '../../src/shared/link-format.ts';
+import { takeLesson } from './lesson-work.ts';
+import { backendOf, type CreateBackend, importRelease, withSandbox } from './release-sandbox.ts';
+
+export const STORAGE_FILE = 'stored-work.local-storage.json';
+
+export interface ExpectedStorage {
+  completed: readonly string[];
+  /** The work that the release restored, by lesson name. */
+  work: Record<string, Omit<LessonWork, 'version'>>;
+}
+
+type Release = typeof import('../../src/renderer/store/lesson-progress.ts') &
+  typeof import('../../src/backend/lessons/work-record.ts') &
+  typeof import('../../src/shared/lessons/parse-lesson.ts') &
+  typeof import('../../src/shared/link-format.ts');
+
+/** Returns a localStorage that reads and writes `items`. */
+export function storageOver(items: Record<string, string>): object {
+  return {
+    getItem: (key: string) => items[key] ?? null,
+    setItem: (key: string, value: string) => {
+      items[key] = value;
+    },
+  };
+}
+
+/** Starts a sandbox lesson with the stored records, and returns the work and the stop with which it continues. */
+export function resumeLesson(
+  name: string,
+  { nodes, sandbox }: Lesson,
+  kept: string[],
+  create?: CreateBackend,
+): Promise<LessonWork | undefined> {
+  return withSandbox(
+    { nodes, kind: sandbox || true },
+    async ({ backend }) => {
+      await backend.call('lesson:start', { name, kept });
+      const record = await backend.call('lesson:work', undefined);
+      return record ? decodeWork(record.work) : undefined;
+    },
+    create,
+  );
+}
+
+/** Stores work on every built-in lesson of a release in the global localStorage. */
+export async function storeWork(checkout: string): Promise<ExpectedStorage> {
+  const create = await backendOf(checkout);
+  const release = await importRelease<Release>(
+    checkout,
+    'src/renderer/store/lesson-progress.ts',
+    'src/backend/lessons/work-record.ts',
+    'src/shared/lessons/parse-lesson.ts',
+    'src/shared/link-format.ts',
+  );
+  const work: ExpectedStorage['work'] = {};
+  for (const file of readdirSync(join(checkout, 'lessons')).filter((each) => each.endsWith('.lesson.yaml'))) {
+    const name = file.replace('.lesson.yaml', '');
+    const path = join(checkout, 'lessons', file);
+    const lesson = release.parseLesson(readFileSync(path, 'utf8'));
+    if (lesson.sandbox) {
+      // The last record precedes the end of the lesson, so the lesson resumes.
+      await takeLesson(name, path, create, async (backend) =>
+        release.keepWork(await backend.call('lesson:work', undefined)),
+      );
+    } else {
+      storeAnswers(release, lesson);
+      release.rememberLesson(name);
+    }
+    const kept = release.keptWork();
+    const restored = lesson.sandbox
+      ? await resumeLesson(name, lesson, kept, create)
+      : release.findKeptWork(kept, lesson);
+    if (restored === undefined) continue;
+    const { version: _version, ...content } = restored;
+    work[name] = content;
+  }
+  return { completed: release.takenLessons(), work };
+}
+
+/** The work on a real-time lesson consists of its answers, so the lesson need not run. */
+function storeAnswers(release: Release, lesson: Lesson): void {
+  const record = new release.WorkRecord(lesson, []);
+  for (const [index, { question }] of lesson.steps.entries()) {
+    if (question) record.addAnswer(index + 1, question.answer);
+  }
+  const work = record.save([], true);
+  if (work) release.keepWork({ key: `${work.version} ${work.id}`, work: release.encodeWork(work) });
+}
