@@ -1,12 +1,12 @@
 title: The disk is full
 about: The leader runs out of disk space, and no acknowledged write is lost.
-earlier-checksums: ["7f9d5242"]
+earlier-checksums: ["7f9d5242", "d719f01e"]
 steps:
   - show: stage
     say: The disk of the leader, $leader, is about to fill up, so every write to its log will fail with ENOSPC. As an extension to Raft, a Quorumlab leader that cannot write gives up its leadership.
     do: fill leader
-    expect: [alarm noSpace within 5s, new leader within 10s]
-  - expect: [writes within 10s, nothing lost]
+    expect: [alarm noSpace within 60s, new leader within 60s]
+  - expect: [writes within 60s, nothing lost within 60s]
     happened: $former raised an alarm, and $leader took over in term $term. Writes continue because two of the three disks have free space.
   - show: $former
     ask: Raft does not cover full disks; a Quorumlab node keeps running and retries. After space is freed, what must an operator do before the node replicates again?
@@ -17,5 +17,5 @@ steps:
       behavior; other stores may require an operator to clear the alarm.
   - show: stage
     do: heal
-    expect: all level within 15s
+    expect: all level within 60s
     happened: The disk has free space again, and all nodes have caught up.

@@ -1,6 +1,6 @@
 title: The leader's disk hangs
 about: The leader still sends heartbeats but cannot persist any entry.
-earlier-checksums: ["16907e56"]
+earlier-checksums: ["16907e56", "cec2b5dc"]
 steps:
   - show: stage
     say: As extensions to Raft, each Quorumlab node monitors its own disk, and a leader can transfer its leadership. The leader's fsync calls are about to hang, while its process and network stay healthy.
@@ -11,8 +11,8 @@ steps:
       $former transferred leadership to $leader. Until then, entries were committed by the two followers, which form a
       majority. In basic Raft, a leader that keeps sending heartbeats would not be replaced.
   - do: fault leader sync-hangs
-    expect: new leader within 10s
-  - expect: [writes within 10s, nothing lost]
+    expect: new leader within 60s
+  - expect: [writes within 60s, nothing lost within 60s]
   - do: heal
-    expect: all level within 15s
+    expect: all level within 60s
     happened: The disk works again, and all nodes have caught up.

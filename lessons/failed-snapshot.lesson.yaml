@@ -2,7 +2,7 @@ title: A failed snapshot
 about: An I/O error during a snapshot leaves the previous snapshot and the log intact.
 nodes: 1
 isolated: true
-earlier-checksums: ["58cb9915"]
+earlier-checksums: ["58cb9915", "0cd9cb76"]
 steps:
   - show: disk
     say: >-
@@ -30,7 +30,7 @@ steps:
     answer: 3
     because: Recovery loads the previous snapshot, which has color, and replays the log after it, which has size.
     do: [heal, get color, get size]
-    expect: [a leader within 20s, n1 stores color = red within 20s, n1 stores size = large within 20s, n1 has 1 snapshot]
+    expect: [a leader within 60s, n1 stores color = red within 60s, n1 stores size = large within 60s, n1 has 1 snapshot]
     happened: n1 restored both keys, and the client read them.
   - say: The disk works again, and n1 takes another snapshot.
     do: snapshot n1

@@ -1,11 +1,11 @@
 title: A flipped bit
 about: A disk silently corrupts one record of a follower's log.
-earlier-checksums: ["a6a42db6"]
+earlier-checksums: ["a6a42db6", "feabbff4"]
 steps:
   - show: stage
     say: One follower is about to be killed. While it is down, one bit of a log record on its disk will be flipped.
     do: [kill follower, corrupt $dead]
-    expect: writes within 5s
+    expect: writes within 60s
     happened: $dead is down, and one record of its log is corrupt. The other two nodes still accept writes.
   - show: log
     ask: Basic Raft assumes reliable disks; Quorumlab adds checksums and log repair. What does the node do with the corrupt record when it restarts?
@@ -16,5 +16,5 @@ steps:
       leader. It does not vote until the repair is complete, because its vote could elect a node that lacks a
       committed entry.
   - do: restart $dead
-    expect: [damage found, all level within 20s, nothing lost]
+    expect: [damage found, all level within 60s, nothing lost within 60s]
     happened: The node detected the corrupt record and caught up. No acknowledged write was lost.

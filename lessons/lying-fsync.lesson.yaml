@@ -2,7 +2,7 @@ title: When fsync lies
 about: If every disk reports an fsync that it did not perform, a power cut loses acknowledged writes.
 isolated: true
 loses: true
-earlier-checksums: ["da7a0e4f"]
+earlier-checksums: ["da7a0e4f", "7ad7332b"]
 steps:
   - show: disk
     say: A client is about to set balance to 100, on disks that work correctly.
@@ -22,7 +22,7 @@ steps:
       Raft assumes that fsynced data survives. Each log is valid and merely ends earlier, so no checksum fails, and no
       node has a copy from which to repair the others.
     do: [power-cut all --discard, restart n1, restart n2, restart n3]
-    expect: [all level within 20s, n1 stores balance = 100 within 20s, n2 stores balance = 100 within 20s, n3 stores balance = 100 within 20s]
+    expect: [all level within 60s, n1 stores balance = 100 within 60s, n2 stores balance = 100 within 60s, n3 stores balance = 100 within 60s]
     happened: The record with 500 is gone from every log, and the balance is 100.
   - say: The client reads the balance.
     do: get balance

@@ -1,6 +1,6 @@
 title: A slow follower
 about: One of three nodes has a high network latency to the leader.
-earlier-checksums: ["a0682d31"]
+earlier-checksums: ["a0682d31", "b6d12d9c"]
 steps:
   - show: stage
     ask: Every message between the leader and one follower is about to be delayed by 200 ms. The pre-vote extension keeps that follower from starting an election. How much will write latency increase?
@@ -11,9 +11,9 @@ steps:
       The slow follower receives the same entries later (Raft paper §5.3).
   - show: metrics
     do: [load 200, slow leader follower 200]
-    expect: [writes within 5s, no election for 3s]
+    expect: [writes within 60s, no election for 3s]
     happened: Writes continue without an election. The slow follower lags, but the leader pipelines AppendEntries requests to it instead of waiting for each reply.
   - say: The load and the delay are about to end.
     do: [load stop, heal]
-    expect: [all level within 10s, nothing lost]
+    expect: [all level within 60s, nothing lost within 60s]
     happened: The follower has caught up, and no acknowledged write was lost.

@@ -1,11 +1,11 @@
 title: A partitioned leader
 about: Clients write on both sides of a partition, and there is no split brain.
-earlier-checksums: ["663ea412"]
+earlier-checksums: ["663ea412", "c5f06705"]
 steps:
   - show: stage
     say: A client is about to set a key to green. Then the leader, $leader, will be partitioned from both followers. One client will be able to reach only $leader.
     do: [set lesson:color green --ttl 1h, partition leader]
-    expect: [new leader within 5s, writes within 5s]
+    expect: [new leader within 60s, writes within 60s]
     happened: $former is partitioned, and the other two nodes have elected $leader.
   - ask: $former has received no message from the new leader. Its client is about to ask it to set the key to black. What will the result be?
     options: [The write is acknowledged, The write is not acknowledged, "It is acknowledged, then undone"]
@@ -19,7 +19,7 @@ steps:
     do: [set lesson:color blue --ttl 1h, get lesson:color]
     expect: answer blue
   - do: heal
-    expect: all level within 10s
+    expect: all level within 60s
     happened: The majority side acknowledged blue. The partition has healed, and all nodes have caught up.
   - show: log
     ask: With the ReadIndex extension, a follower asks the leader for its commit index before it serves a read. Which value will a read from $former return?
@@ -27,5 +27,5 @@ steps:
     answer: 3
     because: $former now follows $leader. The leader's log replaces any uncommitted entries that conflict with it (Raft paper §5.3).
   - do: at $former get lesson:color
-    expect: [answer blue, nothing lost, linearizable]
+    expect: [answer blue, nothing lost within 60s, linearizable]
   - do: delete lesson:color

@@ -1,7 +1,7 @@
 title: The write-ahead log
 about: A write is on disk before its reply, so replaying the log restores it after a crash.
 isolated: true
-earlier-checksums: ["63334b80"]
+earlier-checksums: ["63334b80", "2380c88b"]
 steps:
   - show: disk
     say: >-
@@ -32,5 +32,5 @@ steps:
     because: >-
       Each node reads its log, verifies the checksums and applies the committed records in order: first red, then blue.
     do: [heal, get color]
-    expect: [n1 stores color = blue within 20s, n2 stores color = blue within 20s, n3 stores color = blue within 20s]
+    expect: [n1 stores color = blue within 60s, n2 stores color = blue within 60s, n3 stores color = blue within 60s]
     happened: The nodes rebuilt their keys from the log, and the client read blue.

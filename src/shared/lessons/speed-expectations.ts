@@ -19,6 +19,13 @@ export function writeRate({ samples }: ClusterView, from = 0): number | null {
   return recent.reduce((sum, { writesPerSecond }) => sum + writesPerSecond, 0) / RATE_SAMPLES;
 }
 
+/** Returns the writes per second before and after the step's commands, or null if either has too few samples. */
+function rateChange({ view, since }: Timed): { before: number; after: number } | null {
+  const before = writeRate({ ...view, samples: view.samples.filter(({ at }) => at <= since.from) });
+  const after = writeRate(view, since.at);
+  return before === null || after === null ? null : { before, after };
+}
+
 export const SPEED_EXPECTATIONS: readonly Condition<Timed>[] = [
   {
     example: 'over 200 writes per second',
@@ -34,6 +41,21 @@ export const SPEED_EXPECTATIONS: readonly Condition<Timed>[] = [
       return rate === null
         ? 'measuring the throughput takes about 3 s'
         : `the throughput is ${Math.round(rate)} writes per second`;
+    },
+  },
+  {
+    example: 'over 3 times the throughput',
+    pattern: /^over (\d+) times the throughput$/,
+    label: ([, factor]) => `Throughput is over ${factor} times as high as before`,
+    holds: (seen, [, factor]) => {
+      const rates = rateChange(seen);
+      return rates === null ? null : rates.after > rates.before * Number(factor);
+    },
+    instead: (seen) => {
+      const rates = rateChange(seen);
+      return rates === null
+        ? 'measuring the throughput takes about 3 s before and after the commands'
+        : `the throughput went from ${Math.round(rates.before)} to ${Math.round(rates.after)} writes per second`;
     },
   },
   {
