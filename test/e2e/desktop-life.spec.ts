@@ -22,15 +22,22 @@ test('the app isolates its window, keeps its size across a restart, and leaves n
   launch,
 }) => {
   const first = await launch();
-  await first.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.setSize(1210, 780));
+  await first.app.evaluate(({ BrowserWindow }) => {
+    // The initial size fits the screen, so a window that only shrinks is restored unchanged.
+    const [window] = BrowserWindow.getAllWindows();
+    const { width, height } = window.getBounds();
+    window.setSize(Math.min(1210, width), Math.min(780, height));
+  });
   await expect.poll(async () => (await sizeOf(first))?.[0]).toBeLessThan(1300);
   const size = await sizeOf(first);
   const panel = new PanelPage(first.window);
   const before = await panel.ready();
   await panel.setLoad(false);
   const pids = (await panel.processes()).map(({ pid }) => pid);
-  await test.step('the zoom keys and the context menu work, and Ctrl+W does not quit', () =>
-    hasDesktopControls(first));
+  // On macOS, the system handles the menu's Command shortcuts, and needs native key events.
+  if (process.platform !== 'darwin')
+    await test.step('the zoom keys work, and Ctrl+W does not quit', () => hasMenuShortcuts(first));
+  await test.step('the context menu works', () => hasContextMenu(first));
   await test.step('a call that the contract does not know, or that carries nonsense, is refused in words', () =>
     refusesNonsense(first));
   await test.step('the window has no Node.js, goes nowhere, opens nothing and reaches no other site', () =>
@@ -117,7 +124,7 @@ test('a hidden window pauses the demo load, and is current when it returns', asy
 });
 
 /** The keys are sent from the main process, because Playwright's keys do not reach the menu. */
-async function hasDesktopControls({ app, window }: Desktop): Promise<void> {
+async function hasMenuShortcuts({ app, window }: Desktop): Promise<void> {
   const contents = await app.evaluateHandle(
     ({ BrowserWindow }) => BrowserWindow.getAllWindows()[0].webContents,
   );
@@ -127,8 +134,7 @@ async function hasDesktopControls({ app, window }: Desktop): Promise<void> {
       for (const type of ['keyDown', 'keyUp'])
         contents.sendInputEvent({ type, keyCode, modifiers: ['control'] });
     }, keyCode);
-  const prompt = window.getByTestId('console-input');
-  await prompt.fill('get color');
+  await window.getByTestId('console-input').fill('get color');
   await press('w');
   for (const [key, level] of [
     ['=', 0.5],
@@ -139,6 +145,9 @@ async function hasDesktopControls({ app, window }: Desktop): Promise<void> {
     await press(key);
     await expect.poll(() => contents.evaluate((contents) => contents.getZoomLevel())).toBe(level);
   }
+}
+
+async function hasContextMenu({ app, window }: Desktop): Promise<void> {
   const menus = await app.evaluateHandle(({ Menu }) => {
     const shown: string[] = [];
     Menu.prototype.popup = function () {
@@ -146,7 +155,7 @@ async function hasDesktopControls({ app, window }: Desktop): Promise<void> {
     };
     return shown;
   });
-  await prompt.click({ button: 'right' });
+  await window.getByTestId('console-input').click({ button: 'right' });
   await expect.poll(() => menus.jsonValue()).toEqual(['undo,redo,cut,copy,paste,selectall']);
   const text = window
     .getByTestId('events')

@@ -53,7 +53,7 @@ test('disk controls', async ({ window }) => {
 
   await test.step('the command palette cuts the power of all running nodes', async () => {
     const { nodeId } = await panel.leader();
-    await window.keyboard.press('Control+k');
+    await window.keyboard.press('ControlOrMeta+k');
     await window.getByRole('option', { name: /Cut the power of all nodes/ }).click();
     await expect(window.locator('[data-testid^="node-"][data-state="crashed"]')).toHaveCount(2);
     await expect(panel.node(nodeId)).toContainText(/power cut/i);

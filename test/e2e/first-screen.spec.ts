@@ -1,6 +1,6 @@
 // What a new user sees without clicking or scrolling, in the normal layout and in Present mode.
 import { expect, type Locator } from '@playwright/test';
-import { type Desktop, test } from './fixtures.ts';
+import { test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
 
 /** The last size is the default. */
@@ -9,14 +9,6 @@ const SIZES = [
   [1920, 1080],
   [1440, 900],
 ] as const;
-
-async function resize({ app, window }: Desktop, width: number, height: number) {
-  await app.evaluate(
-    ({ BrowserWindow }, size) => BrowserWindow.getAllWindows()[0]?.setContentSize(size.width, size.height),
-    { width, height },
-  );
-  await expect.poll(() => window.evaluate(() => [innerWidth, innerHeight])).toEqual([width, height]);
-}
 
 /** Fails if the element is clipped, outside of the window or covered by another one. */
 async function expectOnScreen(element: Locator) {
@@ -33,7 +25,7 @@ async function box(element: Locator) {
   return (await element.boundingBox()) ?? { x: 0, y: 0, width: 0, height: 0 };
 }
 
-test('the first screen', async ({ window, desktop }) => {
+test('the first screen', async ({ window }) => {
   const panel = new PanelPage(window);
   const { nodeId } = await panel.ready();
 
@@ -54,7 +46,7 @@ test('the first screen', async ({ window, desktop }) => {
     await panel.setLoad(true);
     await expect(window.getByTestId('operations')).toHaveText(/^[1-9]/);
     for (const [width, height] of SIZES) {
-      await resize(desktop, width, height);
+      await window.setViewportSize({ width, height });
       const nodeButtons = [1, 2, 3].flatMap((id) => [`Kill n${id}`, `Disk fault on n${id}`]);
       const buttons = [...nodeButtons, 'Kill leader', 'Partition', 'Heal all', 'More actions'];
       await Promise.all([

@@ -23,6 +23,8 @@ const START_LIMIT_MS = 60_000;
 const CLOSE_LIMIT_MS = 30_000;
 /** Animations are drawn in software, and each click waits for them. A test of motion turns them on. */
 const DEFAULT_MEDIA = { colorScheme: 'light', reducedMotion: 'reduce' } as const;
+/** The size is emulated, because the system can limit a window to its screen. */
+const DEFAULT_VIEWPORT = { width: 1440, height: 900 };
 
 export interface Desktop {
   app: ElectronApplication;
@@ -70,6 +72,7 @@ async function launchDesktop(dataDir: string, options: LaunchOptions = {}): Prom
   await window.emulateMedia(DEFAULT_MEDIA);
   await window.addInitScript(ignoreWindowBlur);
   await window.waitForURL(/^quorumlab:/);
+  await window.setViewportSize(DEFAULT_VIEWPORT);
   await window.evaluate(ignoreWindowBlur);
   return { app, window };
 }

@@ -108,10 +108,10 @@ test('a sandbox elects, writes, reads, undoes and plays without the console', as
   await expect(entry(1)).toHaveAttribute('data-committed', 'true');
   await expect(window.getByTestId('log-2')).toContainText('matchIndex 1, nextIndex 2');
 
-  await window.keyboard.press('Control+z');
+  await window.keyboard.press('ControlOrMeta+z');
   await expect(entry(2)).toHaveCount(0);
   await expect(request).toHaveText('x←1 waiting for n1');
-  await window.keyboard.press('Control+Shift+z');
+  await window.keyboard.press('ControlOrMeta+Shift+z');
   await expect(entry(2)).toHaveCount(1);
   await panel.button('Undo').click();
   await expect(entry(2)).toHaveCount(0);

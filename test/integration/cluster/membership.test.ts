@@ -128,6 +128,7 @@ describe('a cluster under load', () => {
   });
 
   test('[M1] members and data are there after all of it was killed', async () => {
+    await eventually('enough writes are acknowledged', () => load.acknowledged.size > 100);
     await load.stop();
     const members = votersOf(await leader());
     expect(members).toHaveLength(3);
@@ -142,6 +143,5 @@ describe('a cluster under load', () => {
     );
     const client = cluster.client({ addresses: nodes.map((node) => node.clientAddress) });
     expectAll(await everything(client, 'w'), load.acknowledged);
-    expect(load.acknowledged.size).toBeGreaterThan(100);
   });
 });

@@ -38,8 +38,8 @@ describe.each(['the leader', 'a follower'])('ioredis on %s', (where) => {
   test('the first example of its documentation', async () => {
     expect(await redis.set('mykey', 'value')).toBe('OK');
     expect(await redis.get('mykey')).toBe('value');
-    expect(await redis.set('mykey', 'hello', 'EX', 10)).toBe('OK');
-    expect(await redis.ttl('mykey')).toBeGreaterThan(7);
+    expect(await redis.set('mykey', 'hello', 'EX', 1000)).toBe('OK');
+    expect(await redis.ttl('mykey')).toBeGreaterThan(700);
   });
 
   test('strings, numbers and bytes', async () => {
