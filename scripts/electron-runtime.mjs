@@ -4,7 +4,12 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { downloadFailedLately, downloadOfficialRuntime } from './lib/electron-download.mjs';
-import { cachedNpmRuntime, makeNpmRuntime } from './lib/electron-from-npm.mjs';
+import {
+  announceFallback,
+  cachedNpmRuntime,
+  isNpmRuntime,
+  makeNpmRuntime,
+} from './lib/electron-from-npm.mjs';
 import { inProject } from './lib/paths.mjs';
 import { run } from './lib/processes.mjs';
 import { PlainError, runMain, say } from './lib/terminal.mjs';
@@ -45,6 +50,12 @@ function packagedRuntime() {
   return existsSync(executable) ? { ...runtimeIn(join(folder, 'dist'), 'package'), executable } : undefined;
 }
 
+function isFallbackAllowed() {
+  const value = process.env.QUORUMLAB_ELECTRON_FALLBACK || 'on';
+  if (value === 'on' || value === 'off') return value === 'on';
+  throw new PlainError(`QUORUMLAB_ELECTRON_FALLBACK is "${value}". Set it to "on" or "off".`);
+}
+
 /**
  * In this order: ELECTRON_OVERRIDE_DIST_PATH, node_modules/electron, the official download, the npm registry.
  * A download that failed within the last day is not tried again while the cache holds another runtime.
@@ -53,9 +64,17 @@ function packagedRuntime() {
  * @throws {PlainError} naming every way that was tried
  */
 export async function resolveElectronRuntime({ retryDownload = false } = {}) {
+  const runtime = await findOrFetchRuntime(retryDownload);
+  if (isNpmRuntime(runtime.distPath)) announceFallback();
+  return runtime;
+}
+
+/** @param {boolean} retryDownload @returns {Promise<ElectronRuntime>} */
+async function findOrFetchRuntime(retryDownload) {
   const found = overriddenRuntime() ?? packagedRuntime();
   if (found) return found;
-  const cached = cachedNpmRuntime();
+  const mayFallBack = isFallbackAllowed();
+  const cached = mayFallBack ? cachedNpmRuntime() : undefined;
   if (cached && !retryDownload && (await downloadFailedLately())) return runtimeIn(cached, 'npm');
 
   const reasons = [];
@@ -68,7 +87,8 @@ export async function resolveElectronRuntime({ retryDownload = false } = {}) {
     say(`  ${reasons.at(-1)}`);
   }
   try {
-    return runtimeIn(cached ?? (await makeNpmRuntime()), 'npm');
+    if (mayFallBack) return runtimeIn(cached ?? (await makeNpmRuntime()), 'npm');
+    reasons.push('QUORUMLAB_ELECTRON_FALLBACK=off forbids the fallback runtime');
   } catch (error) {
     reasons.push(reasonOf(error));
   }

@@ -15,7 +15,7 @@ runMain(async () => {
   if (gitUrl && isGlobal && env.npm_config_install_links !== 'true') {
     const quotedUrl = process.platform === 'win32' ? `"${gitUrl}"` : `'${gitUrl.replaceAll("'", "'\\''")}'`;
     throw new PlainError(
-      `npm cannot install Quorumlab globally from a git URL without --install-links: it would link to a temporary clone. Run:\n\n  npm install -g --install-links ${quotedUrl}\n`,
+      `npm cannot install Quorumlab globally from a git URL without --install-links: it would link to a temporary clone. Run:\n\n  npm install -g --install-links ${quotedUrl} --allow-git=all\n`,
     );
   }
   const isOwnProject = realpathSync(env.npm_config_local_prefix ?? projectRoot) === realpathSync(projectRoot);

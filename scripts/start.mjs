@@ -2,7 +2,6 @@
 // same panel to a browser and says why. `--browser` asks for the browser; other arguments go to the app.
 import { missingLibraries, missingSandbox, resolveElectronRuntime } from './electron-runtime.mjs';
 import { DESKTOP_PACKAGES, installCommand } from './lib/debian-packages.mjs';
-import { FALLBACK_NOTICE, isNpmRuntime } from './lib/electron-from-npm.mjs';
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { runInForeground } from './lib/processes.mjs';
@@ -25,7 +24,6 @@ async function findDesktop() {
     const remedy = await missingSandbox(runtime);
     if (remedy !== undefined)
       return { reason: `this system blocks Chromium's sandbox. Run this once as root: ${remedy}` };
-    if (isNpmRuntime(runtime.distPath)) say(yellow(FALLBACK_NOTICE));
     return { executable: runtime.executable };
   } catch (error) {
     if (error instanceof PlainError) return { reason: error.message };

@@ -14,6 +14,8 @@ import { PlainError, runMain, say, step } from './lib/terminal.mjs';
 /** @typedef {[string, ...string[]]} CommandLine */
 
 const gitUrl = `git+${pathToFileURL(projectRoot).href}`;
+/** npm 12 rejects a git URL without the flag. */
+const fromGit = ['--allow-git=all', gitUrl];
 /** The environment of a user's shell, without the variables that `npm run` adds. */
 const env = {
   ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'))),
@@ -30,24 +32,24 @@ async function succeed(cwd, [command, ...args]) {
 /** Each form installs into `cwd` and returns the command. @type {Record<string, (cwd: string) => Promise<CommandLine>>} */
 const FORMS = {
   async tarball(cwd) {
-    const tarball = (await succeed(cwd, ['npm', 'pack', '--silent', gitUrl])).trim().split('\n').at(-1);
+    const tarball = (await succeed(cwd, ['npm', 'pack', '--silent', ...fromGit])).trim().split('\n').at(-1);
     await succeed(cwd, ['npm', 'install', '--offline', `./${tarball}`]);
     return [join(cwd, 'node_modules', '.bin', 'quorumlab')];
   },
   async project(cwd) {
-    await succeed(cwd, ['npm', 'install', gitUrl]);
+    await succeed(cwd, ['npm', 'install', ...fromGit]);
     return [join(cwd, 'node_modules', '.bin', 'quorumlab')];
   },
   async global(cwd) {
-    const install = ['install', '-g', '--prefix', join(cwd, 'prefix'), gitUrl];
+    const install = ['install', '-g', '--prefix', join(cwd, 'prefix'), ...fromGit];
     const { code, output } = await run('npm', install, { cwd, env });
     if (code !== 0 && !output.includes('npm install -g --install-links')) throw new PlainError(output);
     if (code !== 0) await succeed(cwd, ['npm', ...install, '--install-links']);
     return [join(cwd, 'prefix', 'bin', 'quorumlab')];
   },
   async npx(cwd) {
-    await succeed(cwd, ['npx', '--yes', gitUrl, '--version']);
-    return ['npx', '--yes', gitUrl];
+    await succeed(cwd, ['npx', '--yes', ...fromGit, '--version']);
+    return ['npx', '--yes', ...fromGit];
   },
 };
 

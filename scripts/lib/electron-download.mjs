@@ -2,16 +2,19 @@
 import { statSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { filesBelow } from './hashing.mjs';
 import { cacheRoot, inProject } from './paths.mjs';
 import { run } from './processes.mjs';
-import { PlainError, step } from './terminal.mjs';
+import { PlainError, say, step } from './terminal.mjs';
 
 const FIRST_BYTE_LIMIT_MS = 10_000;
 /** Once data has arrived, a pause can be a slow network or a virus scanner. */
 const PAUSE_LIMIT_MS = 60_000;
 const TOTAL_LIMIT_MS = 600_000;
 const RETRY_AFTER_MS = 24 * 3_600_000;
+const RETRY_DELAYS_MS = [1_000, 3_000, 9_000];
+const TEMPORARY_HTTP_ERROR = /Response code (408|429|5\d\d)\b/;
 
 const FAILURE_STAMP = 'electron-download-failed.txt';
 
@@ -54,35 +57,53 @@ export function watchForStall(directories) {
 }
 
 /**
- * Lets the electron package fetch its own runtime into node_modules/electron.
- * @param {{ electronPackage?: string, cache?: string }} [directories]
+ * Runs Electron's installer once. The download grows in `temporary`, and is then extracted into dist/.
+ * @param {string} electronPackage
+ * @param {string} temporary
+ * @returns {Promise<string | undefined>} the error message if it failed
+ */
+async function runInstaller(electronPackage, temporary) {
+  const isStuck = watchForStall([temporary, join(electronPackage, 'dist')]);
+  // Node.js reads TEMP and TMP on Windows, and TMPDIR elsewhere.
+  const env = {
+    ...process.env,
+    ...proxyEnvironment(),
+    TMPDIR: temporary,
+    TEMP: temporary,
+    TMP: temporary,
+    ELECTRON_GET_NO_PROGRESS: '1',
+  };
+  const script = join(electronPackage, 'install.js');
+  const result = await run(process.execPath, [script], { env, timeLimitMs: TOTAL_LIMIT_MS, isStuck });
+  if (result.timedOut) return "Electron's official download stalled";
+  if (result.code === 0) return undefined;
+  const cause = /^\w*Error\b.*/m.exec(result.output)?.[0] ?? `exit code ${result.code}`;
+  return `Electron's official download failed (${cause})`;
+}
+
+/**
+ * Lets the electron package fetch its own runtime into node_modules/electron, and retries after a temporary HTTP error.
+ * @param {{ electronPackage?: string, cache?: string, retryDelaysMs?: number[] }} [options]
  * @throws {PlainError} with the reason when it did not arrive
  */
 export async function downloadOfficialRuntime({
   electronPackage = inProject('node_modules', 'electron'),
   cache = cacheRoot,
+  retryDelaysMs = RETRY_DELAYS_MS,
 } = {}) {
   const failureStamp = join(cache, FAILURE_STAMP);
   await mkdir(cache, { recursive: true });
-  // The download grows in a temporary directory, and is then extracted into dist/.
   const temporary = await mkdtemp(join(cache, 'electron-download-'));
-  const isStuck = watchForStall([temporary, join(electronPackage, 'dist')]);
   try {
     await step("trying Electron's official download", async () => {
-      // Node.js reads TEMP and TMP on Windows, and TMPDIR elsewhere.
-      const env = {
-        ...process.env,
-        ...proxyEnvironment(),
-        TMPDIR: temporary,
-        TEMP: temporary,
-        TMP: temporary,
-        ELECTRON_GET_NO_PROGRESS: '1',
-      };
-      const script = join(electronPackage, 'install.js');
-      const result = await run(process.execPath, [script], { env, timeLimitMs: TOTAL_LIMIT_MS, isStuck });
-      if (result.timedOut) throw new PlainError("Electron's official download stalled");
-      const cause = /^\w*Error\b.*/m.exec(result.output)?.[0] ?? `exit code ${result.code}`;
-      if (result.code !== 0) throw new PlainError(`Electron's official download failed (${cause})`);
+      for (let attempt = 0; ; attempt++) {
+        const failure = await runInstaller(electronPackage, temporary);
+        if (failure === undefined) return;
+        const delayMs = retryDelaysMs[attempt];
+        if (delayMs === undefined || !TEMPORARY_HTTP_ERROR.test(failure)) throw new PlainError(failure);
+        say(`  ${failure}; retrying in ${delayMs / 1000} s`);
+        await sleep(delayMs);
+      }
     });
     await rm(failureStamp, { force: true });
   } catch (error) {

@@ -30,21 +30,43 @@ const BUILD_OUTPUTS = [
 ];
 const BUILD_STAMP = inProject('out', 'build-stamp.txt');
 
+/** Rejects a Node.js outside `engines` in package.json. npm would silently omit the native bundler for it. */
 function checkNode() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major > 20 || (major === 20 && minor >= 19)) return;
+  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
   throw new PlainError(
-    `Quorumlab needs Node.js 20.19 or later; this is ${process.version}. Install a current version from nodejs.org.`,
+    `Quorumlab's build tools need Node.js 22.12 or later, or Node.js 20 from 20.19; this is ${process.version}. Install a current version from nodejs.org.`,
   );
 }
 
-/** True when node_modules holds exactly the versions of package-lock.json (missing optional packages are fine). */
+/** @returns {Record<string, { version: string, optional?: boolean, peer?: boolean, os?: string[], cpu?: string[], libc?: string[] }>} */
+function lockedPackages() {
+  return JSON.parse(readFileSync(inProject('package-lock.json'), 'utf8')).packages;
+}
+
+function linuxLibc() {
+  // The report would otherwise look up the host name of each open socket.
+  Object.assign(process.report, { excludeNetwork: true });
+  const { header } = /** @type {{ header: { glibcVersionRuntime?: string } }} */ (process.report.getReport());
+  return header.glibcVersionRuntime ? 'glibc' : 'musl';
+}
+
+/** Returns the paths of this system's native packages that are not installed. They are optional only to npm. */
+function missingNativePackages() {
+  const systemLibc = process.platform === 'linux' ? linuxLibc() : '';
+  return Object.entries(lockedPackages())
+    .filter(([, { os, cpu }]) => os?.includes(process.platform) && cpu?.includes(process.arch))
+    .filter(([, { libc }]) => libc === undefined || libc.includes(systemLibc))
+    .map(([path]) => path)
+    .filter((path) => !existsSync(inProject(path, 'package.json')));
+}
+
+/** True when node_modules holds exactly the versions of package-lock.json, including this system's native packages. */
 function dependenciesAreCurrent() {
   const installedFile = inProject('node_modules', '.package-lock.json');
-  if (!existsSync(installedFile)) return false;
-  const wanted = JSON.parse(readFileSync(inProject('package-lock.json'), 'utf8')).packages;
+  if (!existsSync(installedFile) || missingNativePackages().length > 0) return false;
   const installed = JSON.parse(readFileSync(installedFile, 'utf8')).packages;
-  return Object.entries(wanted).every(([path, entry]) => {
+  return Object.entries(lockedPackages()).every(([path, entry]) => {
     if (path === '') return true;
     const found = installed[path];
     return found ? found.version === entry.version : Boolean(entry.optional || entry.peer);
@@ -52,17 +74,23 @@ function dependenciesAreCurrent() {
 }
 
 export async function ensureDependencies() {
+  checkNode();
   if (dependenciesAreCurrent()) return;
   const onWait = () => say('  waiting for another process that installs the dependencies');
   await withLock(inProject('.npm-ci.lock'), { onWait }, async () => {
     if (dependenciesAreCurrent()) return;
     await step('installing dependencies (npm ci, about half a minute)', async () => {
       // An enclosing `npm install --global` or `--omit=dev` passes its settings down in the environment.
-      const here = ['--global=false', '--location=project', '--include=dev'];
+      const here = ['--global=false', '--location=project', '--include=dev', '--include=optional'];
       const { code, output } = await runNpm(['ci', ...here, '--no-audit', '--no-fund', '--loglevel=error'], {
         cwd: projectRoot,
       });
       if (code !== 0) throw new PlainError(`${output.trim()}\n\nnpm ci failed (exit code ${code}).`);
+      const missing = missingNativePackages();
+      if (missing.length > 0)
+        throw new PlainError(
+          `npm ci did not install these native packages for ${process.platform}-${process.arch}: ${missing.join(', ')}. Check that your registry serves them and that npm's os, cpu and libc settings are unset, then try again.`,
+        );
     });
   });
 }
@@ -108,7 +136,6 @@ export async function ensureBuild({ force = false } = {}) {
 
 /** Everything that must stand before any part of Quorumlab can start. */
 export async function prepare() {
-  checkNode();
   await ensureDependencies();
   await ensureBuild();
 }

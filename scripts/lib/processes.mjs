@@ -99,7 +99,11 @@ export async function npmCommand() {
  */
 export async function runNpm(args, options) {
   const [program = '', ...first] = await npmCommand();
-  return run(program, [...first, ...args], options);
+  // An enclosing npm exports `allow-scripts` from .npmrc, but an installation in a project rejects it in the environment.
+  // The nested npm still reads the setting from the file.
+  const variables = Object.entries(options.env ?? process.env);
+  const env = Object.fromEntries(variables.filter(([name]) => !/^npm_config_allow[_-]scripts$/i.test(name)));
+  return run(program, [...first, ...args], { ...options, env });
 }
 
 /**
