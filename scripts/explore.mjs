@@ -110,38 +110,38 @@ const PARTS = [
   }),
   tests('planted-bugs', {
     what: 'mutation tests: the number of new seeds with which the expected checker detects each bug',
-    files: ['test/src/harness/simulator/planted-bugs.test.ts'],
+    files: ['test/src/harness/simulator/planted-bugs.slow.test.ts'],
     volume: 100,
   }),
   tests('sandbox', {
     what: 'determinism, undo and safety of the sandbox on random moves',
     files: [
-      'test/src/backend/steps/sandbox-properties.test.ts',
-      'test/src/backend/steps/sandbox-figure-2.test.ts',
+      'test/src/backend/steps/sandbox-properties.slow.test.ts',
+      'test/src/backend/steps/sandbox-figure-2.slow.test.ts',
     ],
     volume: 10,
   }),
   tests('search', {
     what: 'the counterexample search on wrong and safe rules, with each schedule replayed in a sandbox',
-    files: ['test/src/sandbox/search.test.ts'],
+    files: ['test/src/sandbox/search.slow.test.ts'],
     volume: 10,
   }),
   tests('window', {
     what: "the window's actions and verdicts under random faults, compared with a separate client and the disks",
-    files: ['test/src/window/truth.test.ts'],
+    files: ['test/src/window/truth.slow.test.ts'],
     volume: 170,
   }),
   tests('recordings', {
     what: 'simulated runs, which must be deterministic and write recordings that pass the checker',
     files: [
-      'test/src/harness/simulator/judged-tapes.test.ts',
+      'test/src/harness/simulator/judged-tapes.slow.test.ts',
       'test/src/harness/simulator/simulation.test.ts',
     ],
     volume: 20,
   }),
   tests('why', {
     what: 'the explanations of the Why? panel, checked against the events of simulated runs',
-    files: ['test/src/renderer/model/why/why-claims.test.ts'],
+    files: ['test/src/renderer/model/why/why-claims.slow.test.ts'],
     volume: 150,
   }),
   tests('crash-points', {
@@ -170,7 +170,7 @@ const PARTS = [
   }),
   tests('fuzz', {
     what: 'damaged recordings, histories, backups and other input files, none of which may crash a reader',
-    files: ['test/src/cli/fuzz-inputs.test.ts', 'test/src/shared/text/'],
+    files: ['test/src/cli/fuzz-inputs.slow.test.ts', 'test/src/shared/text/'],
     volume: 50,
   }),
   tests('checker', {
@@ -199,7 +199,7 @@ const PARTS = [
   }),
   tests('kills', {
     what: 'leaders killed under load and in the middle of bulk writes',
-    files: ['test/integration/cluster/durability.test.ts'],
+    files: ['test/integration/cluster/durability.quick.test.ts'],
     volume: 13,
   }),
   tests('cluster', {

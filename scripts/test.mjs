@@ -1,36 +1,41 @@
-// `npm test [-- unit|cluster|desktop|browser|e2e ...] [--strict] [--portable]`: sets up and runs every suite, or those named.
-// Ends with one line that counts all of them. A suite that cannot run here is skipped and says why; with --strict or
-// CI=true that is a failure. --portable limits the unit suite to the tests that also run on Windows.
+// `npm test [-- quick|slow|all] [unit|cluster|desktop|browser|e2e ...] [--strict] [--portable]` sets up and runs the quick
+// tier, or the named tiers and suites. Its last line counts the tests. A suite that cannot run here is skipped with the
+// reason; with --strict or CI=true, that is a failure. --portable limits the unit suite to the tests that also run on Windows.
+import { PORTABLE_TESTS } from './lib/portable-tests.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { sum, tally } from './lib/reports.mjs';
 import { filesOf, runSuite, SUITES, strayFiles } from './lib/suites.mjs';
 import { bold, elapsed, PlainError, runMain, say, yellow } from './lib/terminal.mjs';
+import { selectTests, tierOf } from './lib/tiers.mjs';
 
-/** @typedef {import('./lib/suites.mjs').Suite} Suite */
+/**
+ * @typedef {import('./lib/suites.mjs').Suite} Suite
+ * @typedef {{ suite: Suite, files: string[], preparation: Promise<import('./lib/suites.mjs').Command> }} SuiteRun
+ */
 
 const LEFT_TO_EXPLORE =
   'Left to `npm run explore`: installation from git, most upgrade checks, other test runners, real etcd, Wine and new seeds.';
 
-/** @param {string[]} names @returns {Suite[]} */
-function pickSuites(names) {
-  const wanted = names.flatMap((name) => (name === 'e2e' ? ['desktop', 'browser'] : [name]));
-  const known = SUITES.map((suite) => suite.name);
-  const unknown = wanted.filter((name) => !known.includes(name));
-  if (unknown.length > 0)
-    throw new PlainError(`Unknown suite ${unknown.join(', ')}. Use one of: ${known.join(', ')}, e2e.`);
-  return wanted.length === 0 ? SUITES : SUITES.filter((suite) => wanted.includes(suite.name));
+/** @param {Suite} suite @param {import('./lib/tiers.mjs').Tier[]} tiers @param {boolean} isPortable */
+function selectFiles(suite, tiers, isPortable) {
+  const files = filesOf(suite).filter((file) => tiers.includes(tierOf(file)));
+  if (suite.name !== 'unit' || !isPortable) return files;
+  say(yellow('The unit suite runs only its portable tests. The others assume a POSIX system.'));
+  return files.filter((file) => PORTABLE_TESTS.some((path) => `test/${file}`.startsWith(path)));
 }
 
-/** @typedef {Promise<import('./lib/suites.mjs').Command>} Preparation */
+function printSlowTier() {
+  say('Left to `npm test -- slow`:');
+  for (const suite of SUITES)
+    say(`  ${suite.name}, ${selectFiles(suite, ['slow'], false).length} files: ${suite.slowSubjects}`);
+}
 
-/** @param {Suite} suite @param {Preparation} preparation @param {boolean} strict */
-async function tallyOf(suite, preparation, strict) {
-  const files = filesOf(suite);
-  say(bold(`\n== ${suite.name}: ${files.length} files`));
-  if (files.length === 0) return tally({ reasons: [`${suite.name} has no test files`] });
+/** @param {SuiteRun} run @param {boolean} strict */
+async function tallyOf({ suite, files, preparation }, strict) {
+  say(bold(`\n== ${suite.name}: ${files.length} ${files.length === 1 ? 'file' : 'files'}`));
   const startedAtMs = Date.now();
   try {
-    return await runSuite(suite, await preparation);
+    return await runSuite(suite, await preparation, files);
   } catch (error) {
     if (!(error instanceof PlainError)) throw error;
     const reasons = [`${suite.name} was skipped: ${error.message}`];
@@ -44,25 +49,35 @@ async function tallyOf(suite, preparation, strict) {
 runMain(async () => {
   const args = process.argv.slice(2);
   const strict = args.includes('--strict') || process.env.CI === 'true';
-  const suites = pickSuites(args.filter((arg) => arg !== '--strict' && arg !== '--portable'));
-  const options = { isStrict: strict, isPortable: args.includes('--portable') };
+  const isPortable = args.includes('--portable') || process.platform === 'win32';
+  const names = args.filter((arg) => arg !== '--strict' && arg !== '--portable');
+  const suiteNames = SUITES.map((suite) => suite.name);
+  const { tiers, suites } = selectTests(names, suiteNames);
+  const selected = SUITES.filter((suite) => suites.includes(suite.name))
+    .map((suite) => ({ suite, files: selectFiles(suite, tiers, isPortable) }))
+    .filter(({ files }) => files.length > 0);
+  if (selected.length === 0)
+    throw new PlainError(`"${names.join(' ')}" selects no test. Name the suite without a tier.`);
   await prepare();
-  const tallies = [];
+  const options = { isStrict: strict, hasSlowTier: tiers.includes('slow') };
   // What the later suites need is fetched while the first one runs.
-  const preparations = suites.map((suite) => suite.prepare(suite.timeLimitMs, options));
-  for (const preparation of preparations) preparation.catch(() => {});
-  for (const [position, suite] of suites.entries()) {
-    tallies.push(await tallyOf(suite, /** @type {Preparation} */ (preparations[position]), strict));
-  }
+  const runs = selected.map((run) => ({
+    ...run,
+    preparation: run.suite.prepare(run.suite.timeLimitMs, options),
+  }));
+  for (const { preparation } of runs) preparation.catch(() => {});
+  const tallies = [];
+  for (const run of runs) tallies.push(await tallyOf(run, strict));
 
   say(bold('\n== summary'));
-  for (const [position, suite] of suites.entries()) {
+  for (const [position, { suite }] of runs.entries()) {
     const { passed, failed, skipped, reasons } = tallies[position] ?? tally();
     say(`${suite.name}: ${passed} passed, ${failed} failed, ${skipped} skipped`);
     for (const reason of reasons) say(yellow(`  ${reason}`));
   }
   const strays = strayFiles().map((file) => `test/${file} belongs to no suite and was not run`);
   for (const stray of strays) say(yellow(stray));
+  if (!options.hasSlowTier) printSlowTier();
   say(LEFT_TO_EXPLORE);
   const total = sum([...tallies, tally({ failed: strays.length })]);
   process.stdout.write(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped\n`);

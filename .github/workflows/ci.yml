@@ -77,7 +77,7 @@ jobs:
       - name: Run the desktop app (advisory)
         continue-on-error: true
         timeout-minutes: 15
-        run: npx playwright test --project desktop --workers 1 test/e2e/main-job.spec.ts
+        run: npx playwright test --project desktop --workers 1 test/e2e/main-job.quick.spec.ts
       - uses: actions/upload-artifact@v5
         if: ${{ !cancelled() }}
         with:

@@ -11,7 +11,6 @@ import {
 } from './debian-packages.mjs';
 import { filesBelow } from './hashing.mjs';
 import { inProject, projectRoot } from './paths.mjs';
-import { PORTABLE_TESTS } from './portable-tests.mjs';
 import { findProgram, run } from './processes.mjs';
 import { readPlaywrightReport, readVitestReport, tally } from './reports.mjs';
 import { PlainError, say, yellow } from './terminal.mjs';
@@ -19,13 +18,14 @@ import { PlainError, say, yellow } from './terminal.mjs';
 /**
  * @typedef {object} Suite
  * @property {string} name
+ * @property {string} slowSubjects what its slow tier covers
  * @property {number} timeLimitMs for all of its tests together, on a machine that has much else to do: a suite that hangs ends then
  * @property {(file: string) => boolean} owns whether a test file, given relative to test/, is one of its own
  * @property {(timeLimitMs: number, options: SuiteOptions) => Promise<Command>} prepare gets what it needs; a PlainError says
  *   why it cannot run here
  * @property {(report: string) => import('./reports.mjs').Tally | undefined} readReport
  *
- * @typedef {{ isStrict: boolean, isPortable: boolean }} SuiteOptions
+ * @typedef {{ isStrict: boolean, hasSlowTier: boolean }} SuiteOptions
  * @typedef {{ command: string, args: string[], env?: NodeJS.ProcessEnv }} Command
  */
 
@@ -100,21 +100,15 @@ async function prepareBrowser(timeLimitMs) {
   return playwrightCommand('browser', timeLimitMs, { QUORUMLAB_CHROMIUM: chromium });
 }
 
-/** @param {number} _timeLimitMs @param {SuiteOptions} options */
-async function prepareUnit(_timeLimitMs, { isPortable }) {
-  const { command, args } = vitestCommand('unit', ['unit', 'renderer']);
-  if (!isPortable && !IS_WINDOWS) return { command, args };
-  say(yellow('The unit suite runs only its portable tests. The others assume a POSIX system.'));
-  return { command, args: [...args, ...PORTABLE_TESTS] };
-}
-
 /**
- * Installs Redis and Go if they are missing. If that fails, only their tests are skipped, or the suite fails in
- * strict mode.
+ * Installs Redis and Go for the slow tier if they are missing. If that fails, only their tests are skipped, or the suite
+ * fails in strict mode.
  * @param {number} _timeLimitMs @param {SuiteOptions} options
  */
-async function prepareCluster(_timeLimitMs, { isStrict }) {
+async function prepareCluster(_timeLimitMs, { isStrict, hasSlowTier }) {
   if (IS_WINDOWS) throw new PlainError('it needs POSIX signals, sh and ps. Run it in WSL.');
+  const command = vitestCommand('cluster', ['cluster']);
+  if (!hasSlowTier) return command;
   try {
     const found = await Promise.all(['redis-server', 'redis-benchmark'].map((name) => findProgram([name])));
     const python = await run('/usr/bin/python3', ['-c', 'import redis'], { timeLimitMs: 20_000 });
@@ -127,14 +121,13 @@ async function prepareCluster(_timeLimitMs, { isStrict }) {
     if (isStrict || !(error instanceof PlainError)) throw error;
     say(yellow(error.message));
   }
-  return vitestCommand('cluster', ['cluster']);
+  return command;
 }
 
 /** @param {string} file relative to test/ @param {string[]} folders */
-const inFolders = (file, folders) =>
-  folders.some((folder) => file.replaceAll(sep, '/').startsWith(`${folder}/`));
+const inFolders = (file, folders) => folders.some((folder) => file.startsWith(`${folder}/`));
 /** @param {string} file */
-const isBrowserSpec = (file) => file.startsWith(`e2e${sep}browser${sep}`);
+const isBrowserSpec = (file) => file.startsWith('e2e/browser/');
 /** @param {string} file */
 const isTest = (file) => /\.test\.tsx?$/.test(file);
 /** @param {string} file */
@@ -144,13 +137,15 @@ const isSpec = (file) => /\.spec\.ts$/.test(file);
 export const SUITES = [
   {
     name: 'unit',
+    slowSubjects: 'long randomized tests, whole lessons, and the links of earlier releases',
     timeLimitMs: 20 * MINUTE_MS,
     owns: (file) => isTest(file) && !inFolders(file, ['integration', 'e2e']),
-    prepare: prepareUnit,
+    prepare: async () => vitestCommand('unit', ['unit', 'renderer']),
     readReport: readVitestReport,
   },
   {
     name: 'cluster',
+    slowSubjects: 'the command line, TLS, recovery, upgrades, Redis clients and the Go lab',
     timeLimitMs: 20 * MINUTE_MS,
     owns: (file) => isTest(file) && inFolders(file, ['integration/cluster', 'integration/redis-clients']),
     prepare: prepareCluster,
@@ -158,6 +153,7 @@ export const SUITES = [
   },
   {
     name: 'desktop',
+    slowSubjects: 'the desktop app beyond its main job',
     timeLimitMs: 16 * MINUTE_MS,
     owns: (file) => isSpec(file) && inFolders(file, ['e2e']) && !isBrowserSpec(file),
     prepare: prepareDesktop,
@@ -165,6 +161,7 @@ export const SUITES = [
   },
   {
     name: 'browser',
+    slowSubjects: 'the window and the playground in Chromium',
     timeLimitMs: 8 * MINUTE_MS,
     owns: (file) => isSpec(file) && isBrowserSpec(file),
     prepare: prepareBrowser,
@@ -172,11 +169,11 @@ export const SUITES = [
   },
 ];
 
-/** Every test file, relative to test/. */
+/** Returns every test file, relative to test/ and with forward slashes. */
 function testFiles() {
   const root = inProject('test');
   const named = filesBelow(root).filter((file) => /\.(test|spec)\.[cm]?[jt]sx?$/.test(file));
-  return named.map((file) => relative(root, file));
+  return named.map((file) => relative(root, file).replaceAll(sep, '/'));
 }
 
 /** @param {Suite} suite */
@@ -192,18 +189,19 @@ export function strayFiles() {
 }
 
 /**
- * Runs a suite to its end or its time limit.
+ * Runs files of a suite to their end or the suite's time limit.
  * @param {Suite} suite
  * @param {Command} command
+ * @param {string[]} files relative to test/
  */
-export async function runSuite(suite, { command, args, env }) {
+export async function runSuite(suite, { command, args, env }, files) {
   const report = reportOf(suite.name);
   mkdirSync(inProject('test-results', 'reports'), { recursive: true });
   rmSync(report, { force: true });
   // Tests reach nothing but loopback, and each of their hundreds of processes would take 90 ms to read a proxy's certificates.
   const { NODE_EXTRA_CA_CERTS: _unneeded, ...needed } = env ?? process.env;
   const options = { cwd: projectRoot, show: true, timeLimitMs: suite.timeLimitMs, env: needed };
-  const result = await run(command, args, options);
+  const result = await run(command, [...args, ...files.map((file) => `test/${file}`)], options);
   const counted = suite.readReport(report);
   if (result.timedOut) {
     const limit = `${suite.name} timed out after ${suite.timeLimitMs / MINUTE_MS} minutes`;

@@ -1,4 +1,4 @@
-// `npm test` makes one short chaos run. `npm run explore` adds the runs whose length depends on the machine.
+// `npm test -- slow` makes one short chaos run. `npm run explore` adds the runs whose length depends on the machine.
 import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -128,7 +128,7 @@ async function findsUnsyncedWrites(): Promise<void> {
   expect(report.marks.some(({ kind }) => describeFault(kind).cost === 'cluster')).toBe(true);
 }
 
-// In `npm test`, the simulator reaches the same conditions and detects the same mutations, with fixed seeds.
+// In `npm test -- slow`, the simulator reaches the same conditions and detects the same mutations, with fixed seeds.
 if (VOLUME > 1) {
   const options = { timeout: TIMEOUT_MS };
   test('every storage condition is found in a chaos run that passes', options, reachesStorageConditions);

@@ -1,4 +1,4 @@
-// Sandbox lessons through the command line. test/src/backend/memory-backend.test.ts runs the whole course.
+// Sandbox lessons through the command line. test/src/backend/memory-backend.slow.test.ts runs the whole course.
 import { expect, it } from 'vitest';
 import { cli } from './run-cli.ts';
 

@@ -1,5 +1,5 @@
 // A node on a file system that is really full behaves as with the injected fault. Needs root on Linux: a small
-// tmpfs is mounted. Elsewhere the injected fault in disk-faults.test.ts is all there is.
+// tmpfs is mounted. Elsewhere the injected fault in disk-faults.quick.test.ts is all there is.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';

@@ -55,7 +55,7 @@ async function expectOnEveryNode(
 
 describe.each(findFixtures(ARCHIVE_SUFFIX))('$name of $release', ({ release, name, path }) => {
   const { members, retries, contents, vote } = readExpected<ExpectedData>(release, name);
-  // Only a process can crash. `npm test` starts processes for one directory of the oldest release.
+  // Only a process can crash. `npm test -- slow` starts processes for one directory of the oldest release.
   const hasProcesses = IS_EXPLORING || (release === 'd06619e4' && name === 'values-and-ttls');
 
   test('every node has the expected contents', async () => {

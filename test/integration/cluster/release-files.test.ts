@@ -16,7 +16,7 @@ import { program } from './harness.ts';
 import { runHere } from './run-here.ts';
 
 const lessons = findFixtures('.yaml');
-/** A lesson on real processes takes seconds. `npm test` only parses those. */
+/** A lesson on real processes takes seconds. `npm test -- slow` only parses those. */
 const lessonsToRun = lessons.filter(({ name }) => IS_EXPLORING || name.startsWith('sandbox-'));
 
 let directory: string;

@@ -1,4 +1,4 @@
-// One run of the user's cluster. It compares the window with the witness after each step. truth.test.ts numbers the properties.
+// One run of the user's cluster. It compares the window with the witness after each step. truth.slow.test.ts numbers the properties.
 
 import { sleep } from '../../../engine/client/timer.ts';
 import { assess, lossIn } from '../../../src/analysis/model/assessment.ts';

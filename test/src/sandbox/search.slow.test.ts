@@ -11,7 +11,7 @@ import { openSandbox, type Sandbox } from '../../src/backend/steps/sandbox.ts';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
 import { VARIANTS, type Variant } from './rule-variants.ts';
 
-/** `npm test` searches these with a small budget. `npm run explore -- search` searches all variants. */
+/** `npm test -- slow` searches these with a small budget. `npm run explore -- search` searches all variants. */
 const QUICK: readonly Variant[] = [
   ['unsafe', 'fsync-before-reply'],
   ['unsafe', 'consistency-check', 'prevLogIndex <= myLastIndex'],

@@ -12,7 +12,7 @@ import { falseClaims } from './false-claims.ts';
 import { contradictions, electionLines } from './trace-claims.ts';
 import { CALM } from './why-cards.ts';
 
-/** Each has shown a false sentence, or a true one that was taken for false. `npm test` runs the first six. */
+/** Each has shown a false sentence, or a true one that was taken for false. `npm test -- slow` runs the first six. */
 const FOUND = [
   1, 15, 16, 23, 127_826_918, 302_818_198, 302_818_242, 348_348_776, 1_217_406_836, 1_217_406_838,
   1_217_406_881, 1_370_521_680, 1_027_559_221, 1_210_373_423, 340_219_933, 340_219_978, 1_387_811_278,

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { selectTests, tierOf } from '../../scripts/lib/tiers.mjs';
+
+const SUITES = ['unit', 'cluster', 'desktop', 'browser'];
+
+test.each([
+  ['engine/raft/log.test.ts', 'quick'],
+  ['engine/storage/slow.test.ts', 'quick'],
+  ['src/renderer/app.slow.test.tsx', 'slow'],
+  ['compatibility/release-links.test.ts', 'slow'],
+  ['integration/cluster/recover.test.ts', 'slow'],
+  ['e2e/browser/playground.spec.ts', 'slow'],
+  ['e2e/main-job.quick.spec.ts', 'quick'],
+])('%s belongs to the %s tier', (file, tier) => {
+  expect(tierOf(file)).toBe(tier);
+});
+
+test.each([
+  [[], ['quick'], SUITES],
+  [['slow'], ['slow'], SUITES],
+  [['all'], ['quick', 'slow'], SUITES],
+  [['unit'], ['quick', 'slow'], ['unit']],
+  [['slow', 'e2e'], ['slow'], ['desktop', 'browser']],
+])('the arguments %j select the tiers %j of %j', (names, tiers, suites) => {
+  expect(selectTests(names, SUITES)).toEqual({ tiers, suites });
+});
+
+test('an unknown argument is rejected with the known ones', () => {
+  expect(() => selectTests(['fast'], SUITES)).toThrow(
+    'Unknown tier or suite fast. Use one of: quick, slow, all, unit',
+  );
+});
