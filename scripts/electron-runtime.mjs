@@ -50,7 +50,7 @@ function packagedRuntime() {
   return existsSync(executable) ? { ...runtimeIn(join(folder, 'dist'), 'package'), executable } : undefined;
 }
 
-function isFallbackAllowed() {
+export function isFallbackAllowed() {
   const value = process.env.QUORUMLAB_ELECTRON_FALLBACK || 'on';
   if (value === 'on' || value === 'off') return value === 'on';
   throw new PlainError(`QUORUMLAB_ELECTRON_FALLBACK is "${value}". Set it to "on" or "off".`);

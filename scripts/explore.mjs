@@ -1,4 +1,4 @@
-// `npm run explore`: the randomised tests at full volume, on seeds that nobody has tried. `npm test` runs the same
+// `npm run explore`: the randomised tests at full volume, on seeds that nobody has tried. `npm test -- all` runs the same
 // tests shortly, and always on the same seeds. What this finds becomes a fixed case there.
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';

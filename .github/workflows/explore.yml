@@ -1,4 +1,4 @@
-# Runs what `npm test` leaves out. docs/operations/platforms.md describes the job.
+# Runs what `npm test -- all` leaves out. docs/operations/platforms.md describes the job.
 name: Explore
 
 on:

@@ -22,6 +22,7 @@ function run(cwd: string, command: string, ...args: string[]) {
   const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_|GIT_)/.test(name));
   const own = {
     npm_config_offline: 'true',
+    npm_config_allow_git: 'all',
     npm_config_audit: 'false',
     npm_config_cache: join(root, 'cache'),
   };

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isFallbackAllowed } from '../../../scripts/electron-runtime.mjs';
 import { cachedNpmRuntime } from '../../../scripts/lib/electron-from-npm.mjs';
 import { writeCertificates } from '../../support/certificates.ts';
 import { freePort } from '../../support/free-ports.ts';
@@ -12,7 +13,8 @@ import { waitUntil } from '../../support/wait-until.ts';
 const ETCD = process.env.QUORUMLAB_ETCD_35 || 'etcd';
 const help = spawnSync(ETCD, ['--help'], { encoding: 'utf8' });
 const hasHttpUrls = `${help.stdout}${help.stderr}`.includes('--listen-client-http-urls');
-const electronDirectory = process.env.ELECTRON_OVERRIDE_DIST_PATH || cachedNpmRuntime();
+const electronDirectory =
+  process.env.ELECTRON_OVERRIDE_DIST_PATH || (isFallbackAllowed() ? cachedNpmRuntime() : undefined);
 
 const directory = mkdtempSync(join(tmpdir(), 'quorumlab-etcd-'));
 const files = writeCertificates(directory);
