@@ -1,4 +1,4 @@
-// Runs a lesson on the user's cluster if it fits, and otherwise on a temporary cluster that is shown until the lesson closes.
+// Runs a lesson file on the user's cluster if it fits, and any other lesson on a temporary cluster that is shown until the lesson closes.
 import type { CallChannel } from '../../shared/contract.ts';
 import { parseCallArgument } from '../../shared/contract-schemas.ts';
 import type { Hosts } from '../steps/sandbox-router.ts';
@@ -78,7 +78,7 @@ export class LessonRouter {
     const before = current();
     const opening = own.openTemporary(mismatch.nodes, { sandbox: mismatch.sandbox });
     const temporary = await loader.load(opening, async (host) => {
-      await host.call('lesson:start', request);
+      await host.call('lesson:start', { ...parseCallArgument('lesson:start', request), pace: mismatch.pace });
       if (current() !== before)
         throw new Error('The lesson was canceled because the window switched clusters.');
     });

@@ -24,6 +24,7 @@ import {
 } from './lesson-catalog.ts';
 import { LessonTranscript } from './lesson-transcript.ts';
 import {
+  faultObstacle,
   type LessonEnd,
   newTiming,
   performLesson,
@@ -64,11 +65,14 @@ export const ANOTHER_LESSON = 'Another lesson is running. End it first.';
 export class NeedsNewCluster extends Error {
   readonly nodes: number;
   readonly sandbox: Lesson['sandbox'];
+  /** The slowdown factor at which the lesson would have run on this cluster. */
+  readonly pace: number | undefined;
 
-  constructor({ nodes, sandbox }: Lesson, message: string) {
+  constructor({ nodes, sandbox }: Lesson, message: string, pace?: number) {
     super(message);
     this.nodes = nodes;
     this.sandbox = sandbox;
+    this.pace = sandbox ? undefined : pace;
   }
 }
 
@@ -119,7 +123,7 @@ export class LessonRunner {
     return Object.fromEntries(await Promise.all(names.map(async (name) => [name, await lessons.read(name)])));
   }
 
-  /** Rejects if the lesson is invalid, and with NeedsNewCluster if it does not fit the cluster's members. */
+  /** Rejects if the lesson is invalid, and with NeedsNewCluster if it does not fit the cluster. */
   async start(
     { pace, step: asked, replace, work, kept = [], isReload, ...which }: CallArgument<'lesson:start'>,
     moves: SandboxMoves | null = null,
@@ -139,12 +143,13 @@ export class LessonRunner {
     this.#mustMakeSense(lesson);
     // The last one may have added nodes.
     await this.stop();
-    const mismatch = mismatchOf(lesson, this.#options);
-    if (mismatch !== null) throw new NeedsNewCluster(lesson, mismatch);
-    // Two windows may have waited here.
-    if (this.#run !== null) throw new Error(ANOTHER_LESSON);
     const name = 'name' in which ? which.name : null;
     const paced = { ...lesson, pace: pace ?? lesson.pace };
+    const mismatch = mismatchOf({ lesson, name }, this.#options);
+    if (mismatch !== null)
+      throw new NeedsNewCluster(lesson, mismatch, paced.pace ?? this.#options.timing().pace);
+    // Two windows may have waited here.
+    if (this.#run !== null) throw new Error(ANOTHER_LESSON);
     await this.#begin(
       {
         lesson: paced,
@@ -162,13 +167,13 @@ export class LessonRunner {
     );
   }
 
-  /** Rejects with NeedsNewCluster if the lesson no longer fits the cluster's members, and closes it. */
+  /** Rejects with NeedsNewCluster if the lesson no longer fits the cluster, and closes it. */
   async restart(): Promise<void> {
     const [run, started] = [this.#run, this.#started];
     if (started === null) throw new Error(NO_LESSON);
     if (run instanceof SandboxLesson) return run.restart();
     if (run === null || run.isAtNotice) return;
-    if (started.lesson.isolated) {
+    if (needsEmptyCluster(started)) {
       void this.abandon();
       this.#options.onChange(null);
       throw new NeedsNewCluster(started.lesson, NEEDS_EMPTY_CLUSTER);
@@ -179,7 +184,7 @@ export class LessonRunner {
     try {
       await ended;
       if (this.#started !== started) return;
-      const mismatch = mismatchOf(started.lesson, this.#options);
+      const mismatch = mismatchOf(started, this.#options);
       if (mismatch !== null) throw new NeedsNewCluster(started.lesson, mismatch);
     } catch (error) {
       if (this.#started === started) await this.stop();
@@ -326,13 +331,21 @@ export class LessonRunner {
   }
 }
 
+/** The text of a built-in lesson describes a new cluster, and its faults must not reach the user's data. */
+function needsEmptyCluster({ lesson, name }: Pick<Started, 'lesson' | 'name'>): boolean {
+  return !lesson.sandbox && (name !== null || lesson.isolated === true);
+}
+
 /** Returns why the lesson does not fit the cluster, or null if it does. */
-function mismatchOf(lesson: Lesson, options: LessonRunnerOptions): string | null {
+function mismatchOf(
+  { lesson, name }: Pick<Started, 'lesson' | 'name'>,
+  options: LessonRunnerOptions,
+): string | null {
   if (lesson.sandbox !== options.sandbox)
     return lesson.sandbox
       ? 'This lesson needs a sandbox of its own.'
       : 'This lesson cannot run in a sandbox.';
-  if (lesson.isolated && !options.isTemporary) return NEEDS_EMPTY_CLUSTER;
+  if (needsEmptyCluster({ lesson, name }) && !options.isTemporary) return NEEDS_EMPTY_CLUSTER;
   const view = options.view();
   if (!lesson.sandbox && isStepping(view)) return 'This lesson cannot start in step mode.';
   const unmanaged = view.nodes.find(({ process }) => process.isElsewhere)?.process.nodeId;
@@ -341,7 +354,8 @@ function mismatchOf(lesson: Lesson, options: LessonRunnerOptions): string | null
   if (lesson.nodes !== view.nodes.length)
     return `This lesson needs a cluster of ${lesson.nodes}, but this cluster has ${view.nodes.length} nodes.`;
   const removed = founderThatLeft(lesson, nodeIdsOf(view));
-  return removed === null ? null : `This lesson is about ${removed}, which has left the cluster.`;
+  if (removed !== null) return `This lesson is about ${removed}, which has left the cluster.`;
+  return lesson.sandbox ? null : faultObstacle(view);
 }
 
 /** A lesson may name the nodes with which a cluster begins, as in `restart n2`. The result is the first that is no more. */

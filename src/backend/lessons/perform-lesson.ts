@@ -73,7 +73,9 @@ export async function performLesson(
   options: PerformLessonOptions,
   tell: (event: LessonEvent) => void | Promise<void>,
 ): Promise<LessonEnd> {
-  mustBeWhole(options.view());
+  // The user may have added a fault while the lesson waited at its notice.
+  const obstacle = faultObstacle(options.view());
+  if (obstacle !== null) throw new LessonRefused(obstacle);
   const timing = newTiming(lesson, options.timing());
   if (timing !== null) await options.setTiming(timing);
   const { view, panelConsole, onAcknowledged, reader } = options;
@@ -315,20 +317,15 @@ async function keysOf(client: Client): Promise<Map<string, string>> {
 /** Nothing was done: the cluster is as it was. */
 export class LessonRefused extends Error {}
 
-/** What is broken is the user's: a lesson would not tell it from its own, and heal it at its end. */
-function mustBeWhole({ nodes }: ClusterView): void {
-  const down = nodes.find(({ process }) => ['paused', 'crashed', 'stopped'].includes(process.state));
-  if (down !== undefined) {
-    const { nodeId, state } = down.process;
-    throw new LessonRefused(
-      `The lesson cannot start because n${nodeId} is ${stateWords(state)}. Choose Heal all, then start it again.`,
-    );
+/** Returns why a lesson cannot start, or null. Its faults could destroy data in combination with existing ones. */
+export function faultObstacle({ nodes }: ClusterView): string | null {
+  for (const { process, disk, links } of nodes) {
+    const because = (condition: string): string =>
+      `The lesson cannot start because n${process.nodeId} ${condition}. Choose Heal all, then start it again.`;
+    if (['paused', 'crashed', 'stopped'].includes(process.state))
+      return because(`is ${stateWords(process.state)}`);
+    if (disk.length + links.length > 0) return because('has an active fault');
+    if (process.damage !== undefined) return because('has damaged data');
   }
-  const faulty = nodes.find(({ disk, links }) => disk.length + links.length > 0);
-  if (faulty !== undefined) {
-    const { nodeId } = faulty.process;
-    throw new LessonRefused(
-      `The lesson cannot start because n${nodeId} has an active fault. Choose Heal all, then start it again.`,
-    );
-  }
+  return null;
 }

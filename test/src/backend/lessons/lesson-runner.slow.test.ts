@@ -53,8 +53,8 @@ it('the pace that the cluster has already starts no node anew', async () => {
 });
 
 it('a file says what it will do, and does nothing before its reader agrees', async () => {
-  await run('slow n1 n2 5');
   await host.call('lesson:start', { text: 'title: x\nsteps:\n  - do: [wipe n1, wipe $former]' });
+  await run('slow n1 n2 5');
   const lesson = await shown();
   expect(lesson?.waitsFor).toBe('next');
   expect(lesson?.lines).toMatchObject([{ text: expect.stringContaining('› wipe n1\n› wipe $former\n') }]);
@@ -71,20 +71,49 @@ it('a file that only sets the timing says that all nodes start anew', async () =
   await host.call('lesson:stop', undefined);
 });
 
-it('a damaged log is found and mended also when the lesson is ended before that', async () => {
-  await host.call('lesson:start', { name: 'flipped-bit' });
-  for (const waitsFor of ['next', 'answer']) {
-    await eventually(waitsFor, async () => (await shown())?.waitsFor === waitsFor);
-    if (waitsFor === 'next') await host.call('lesson:next', {});
-  }
-  await host.call('lesson:stop', undefined);
-  const { nodes } = await host.call('cluster:view', undefined);
-  expect(nodes.flatMap(({ recovery }) => recovery.map(({ rule }) => rule))).toContain('W8');
+const openWindow = () =>
+  createSwitchableHost({ own: host, attach: () => Promise.reject(new Error('unused')) });
+
+it("starts and restarts a built-in lesson on a new cluster at the speed of the user's", async () => {
+  const window = openWindow();
+  const untilFirstStop = () =>
+    eventually('the first stop', async () => {
+      const view = await window.call('cluster:view', undefined);
+      return view.lesson?.waitsFor ? view : null;
+    });
+  await run('pace 2');
+  await window.call('lesson:start', { name: 'power-cut' });
+  const first = window.info;
+  expect(first.isStandIn).toBe(true);
+  expect((await untilFirstStop()).nodes[0]?.process.pace).toBe(2);
+  await window.call('lesson:restart', undefined);
+  expect(window.info).not.toBe(first);
+  expect((await untilFirstStop()).nodes[0]?.process.pace).toBe(2);
+  expect(await shown()).toBeNull();
+  await window.call('lesson:stop', undefined);
+  await run('pace 1');
 });
 
-it('one does not begin while a node is paused', async () => {
+it.each(['pause n2', 'partition n3', 'corrupt n2'])(
+  'runs a file on a temporary cluster after "%s"',
+  async (line) => {
+    const window = openWindow();
+    for (const each of ['set a 1', 'delete a', line]) await run(each);
+    await window.call('lesson:start', { text: 'title: x\nsteps:\n  - do: power-cut all' });
+    expect(window.info.isStandIn).toBe(true);
+    await window.call('lesson:stop', undefined);
+    await run('heal --repair');
+    await eventually('no damage', async () =>
+      (await host.call('cluster:view', undefined)).nodes.every(({ process }) => !process.damage),
+    );
+  },
+);
+
+it('does not begin if a node was paused during the notice', async () => {
+  await host.call('lesson:start', { text: 'title: x\nsteps:\n  - say: All are up.' });
   await run('pause n2');
-  expect((await begin('Early', '  - say: All are up.')).ended?.why).toContain('n2 is paused');
+  await host.call('lesson:next', {});
+  expect(await eventually('the end', async () => (await shown())?.ended?.why)).toContain('n2 is paused');
   await host.call('lesson:stop', undefined);
   const { nodes } = await host.call('cluster:view', undefined);
   expect(nodes.map(({ process }) => process.state)).toEqual(['running', 'paused', 'running']);
@@ -212,14 +241,6 @@ it('keys are equal whatever their values are', async () => {
   await host.call('lesson:stop', undefined);
 });
 
-it('does not begin beside faults, which would be taken for what it shows', async () => {
-  await run('partition n3');
-  const { ended } = await begin('Cut off', '  - say: Somebody leads.');
-  expect(ended?.why).toContain('has an active fault');
-  await host.call('lesson:stop', undefined);
-  await run('heal');
-});
-
 it('a command that times out offers Retry and Skip with a plain message', async () => {
   await host.call('lesson:start', { text: 'title: x\nsteps:\n  - do: [pause n2, at n2 get a, resume n2]' });
   await host.call('lesson:next', {});
@@ -235,7 +256,7 @@ it('a command that times out offers Retry and Skip with a plain message', async 
 });
 
 it('runs a sandbox lesson beside the own cluster, across a reset, and returns afterward', async () => {
-  const window = createSwitchableHost({ own: host, attach: () => Promise.reject(new Error('unused')) });
+  const window = openWindow();
   const text = `title: x
 sandbox: true
 steps:
@@ -278,7 +299,7 @@ it('one about a node that has left does not begin', async () => {
   // A membership change is refused until the cluster has a leader.
   await eventually('n3 is removed', async () => (await run('member remove n3')).includes('was removed'));
   await eventually('a node is added', async () => (await run('member add')).includes('has caught up'));
-  const started = host.call('lesson:start', { name: 'rolling-restart' });
+  const started = host.call('lesson:start', { text: 'title: x\nsteps:\n  - do: restart n3' });
   await expect(started).rejects.toThrow('about n3, which has left');
 });
 
