@@ -68,7 +68,11 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     setFaults: (faults) => fs.setFaults(faults),
     injectedDamage: () => fs.injectedDamage(),
     injectedPlaces: () => fs.injectedPlaces(),
-    powerCut: async (seed) => JSON.stringify(await fs.powerCut(seed)),
+    powerCut: async (seed) => {
+      // The power cut can delete an open segment, which must not end the process before the older files are restored.
+      stopWatch();
+      return JSON.stringify(await fs.powerCut(seed));
+    },
     close: () => {
       stopWatch();
       return log.close();

@@ -29,7 +29,7 @@ export interface FaultyFileSystem extends FileSystem {
   injectedPlaces(): InjectedPlaces;
   /**
    * From now on no call returns, and a part of what is not synced is lost or torn; `seed` decides which. The process must
-   * end right after. Two changes are never undone: a removed file, and a file that a rename replaced.
+   * end right after. A deleted or replaced file returns only if an fsync was skipped before its deletion.
    * A null `seed` discards everything that is not synced.
    */
   powerCut(seed: number | null): Promise<PowerCutReport>;
@@ -170,6 +170,7 @@ class Faulty implements FaultyFileSystem {
   rename(from: string, to: string): Promise<void> {
     return this.run(['rename'], to, async () => {
       const replaced = (await this.inner.stat(to)) !== null;
+      if (replaced && this.ledger.hasSkippedSync) await this.ledger.remove(this.inner, to);
       await this.inner.rename(from, to);
       this.ledger.renamed(from, to, replaced);
     });
@@ -177,8 +178,7 @@ class Faulty implements FaultyFileSystem {
 
   unlink(path: string): Promise<void> {
     return this.run(['unlink'], path, async () => {
-      await this.inner.unlink(path);
-      this.ledger.removed(path);
+      await this.ledger.remove(this.inner, path);
       this.#logPaths.delete(path);
     });
   }
@@ -249,7 +249,7 @@ class FaultyFileHandle implements FileHandle {
   }
 
   writeDurable(buffers: readonly Uint8Array[], position: number, done: Done): void {
-    if (this.#layer.hasFaults || this.#layer.isCut) {
+    if (this.#layer.hasFaults || this.#layer.isCut || this.#layer.ledger.hasDependentChanges) {
       this.#writeDurableWithFaults(buffers, position).then(
         () => done(null),
         (error: FileSystemError) => {
@@ -285,15 +285,26 @@ class FaultyFileHandle implements FileHandle {
   sync(): Promise<void> {
     return this.#layer.run(['sync'], this.path, async (injected) => {
       if (injected !== null && injected.error !== null) throw failure(injected, this.path);
-      if (injected?.lyingSync === true) return this.#layer.ledger.skippedSync(this.path);
-      const putBack = this.#layer.ledger.takeWritten(this.path);
-      try {
-        await this.#inner.sync();
-      } catch (error) {
-        putBack();
-        throw error;
-      }
+      await this.#sync(injected);
     });
+  }
+
+  /** Returns a function that marks the synced ranges as unsynced again, or null if the fsync was skipped. */
+  async #sync(injected: InjectedFault | null): Promise<(() => void) | null> {
+    const { ledger, inner } = this.#layer;
+    if (injected?.lyingSync === true) {
+      ledger.skippedSync(this.path);
+      return null;
+    }
+    if (ledger.hasDependentChanges) await ledger.flush(inner);
+    const putBack = ledger.takeWritten(this.path);
+    try {
+      await this.#inner.sync();
+      return putBack;
+    } catch (error) {
+      putBack();
+      throw error;
+    }
   }
 
   truncate(sizeBytes: number): Promise<void> {
@@ -334,15 +345,8 @@ class FaultyFileHandle implements FileHandle {
   #writeDurableWithFaults(buffers: readonly Uint8Array[], position: number): Promise<void> {
     return this.#layer.run(['write', 'sync'], this.path, async (injected) => {
       await this.#writePlain(joinBuffers(buffers), position, injected);
-      if (injected?.lyingSync === true) return this.#layer.ledger.skippedSync(this.path);
-      const putBackAll = this.#layer.ledger.takeWritten(this.path);
-      try {
-        await this.#inner.sync();
-      } catch (error) {
-        putBackAll();
-        throw error;
-      }
-      if (this.#layer.isCut) putBackAll();
+      const putBack = await this.#sync(injected);
+      if (this.#layer.isCut) putBack?.();
     });
   }
 }

@@ -3,6 +3,9 @@
 
 import { type DiskOperation, diskOperationName } from '../../protocol/control/faults.ts';
 
+/** Marks a deleted file that a simulated power cut can restore. */
+export const UNDO_SUFFIX = '.undo';
+
 /** The names of the calls in faults and errors. */
 export type FileSystemOperation = DiskOperation | 'mkdir' | 'stat' | 'close' | 'lock';
 

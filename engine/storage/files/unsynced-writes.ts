@@ -1,6 +1,6 @@
 // Notes which changes of a file system are not durable yet: ranges written since the last sync, and names changed since the
 // last sync of their folder. A simulated power cut undoes some of them.
-import { type FileSystem, FileSystemError, folderOf } from './file-system.ts';
+import { type FileSystem, FileSystemError, folderOf, removeIfThere, UNDO_SUFFIX } from './file-system.ts';
 import { type ByteRange, type Random, rangesOutside, tearMask } from './torn-write.ts';
 
 interface UnsyncedRange extends ByteRange {
@@ -24,9 +24,19 @@ export class UnsyncedWrites {
   readonly #ranges = new Map<string, UnsyncedRange[]>();
   #names: NameChange[] = [];
   readonly #skipped = new WeakSet<UnsyncedRange | NameChange>();
+  /**
+   * For each file that was created, renamed or deleted after a skipped fsync, its path before that fsync; null for a new file.
+   * These changes rely on the skipped data, as compaction relies on a snapshot, so they are lost or kept together with it.
+   */
+  readonly #formerPaths = new Map<string, string | null>();
+
+  get hasDependentChanges(): boolean {
+    return this.#formerPaths.size > 0;
+  }
 
   /** Whether a change that an fsync reported as durable is still unsynced. */
   get hasSkippedSync(): boolean {
+    if (this.hasDependentChanges) return true;
     const lists = [...this.#ranges.values(), this.#names];
     return lists.some((changes) => changes.some((change) => this.#skipped.has(change)));
   }
@@ -72,7 +82,8 @@ export class UnsyncedWrites {
   }
 
   created(path: string): void {
-    this.#names.push({ kind: 'created', path });
+    if (this.hasSkippedSync) this.#formerPaths.set(path, null);
+    else this.#names.push({ kind: 'created', path });
   }
 
   /** `replaced`: there was a file of that name, which is gone now, so the renaming cannot be undone. */
@@ -81,11 +92,26 @@ export class UnsyncedWrites {
     this.#ranges.delete(from);
     if (ranges === undefined) this.#ranges.delete(to);
     else this.#ranges.set(to, ranges);
-    if (!replaced) this.#names.push({ kind: 'renamed', from, to });
+    if (this.hasSkippedSync) {
+      this.#formerPaths.set(to, this.#formerPathOf(from));
+      this.#formerPaths.delete(from);
+    } else if (!replaced) this.#names.push({ kind: 'renamed', from, to });
   }
 
-  /** A removal cannot be undone, because the content is gone. */
-  removed(path: string): void {
+  #formerPathOf(path: string): string | null {
+    const former = this.#formerPaths.get(path);
+    return former === undefined ? path : former;
+  }
+
+  /** Deletes a file. A file from before a skipped fsync is only renamed, so the space that is held does not grow with time. */
+  async remove(fs: FileSystem, path: string): Promise<void> {
+    const former = this.hasSkippedSync ? this.#formerPathOf(path) : null;
+    if (former !== null) {
+      await fs.rename(path, former + UNDO_SUFFIX);
+      return this.renamed(path, former + UNDO_SUFFIX, false);
+    }
+    await fs.unlink(path);
+    this.#formerPaths.delete(path);
     this.#ranges.delete(path);
     this.#names = this.#names.filter((change) => pathOf(change) !== path);
   }
@@ -94,15 +120,30 @@ export class UnsyncedWrites {
     this.#names = this.#names.filter((change) => folderOf(pathOf(change)) !== folder);
   }
 
-  /** Undoes the changes on `fs` that `random` selects, or all if it is null. No other write may be in flight. */
-  async cut(fs: FileSystem, random: Random | null): Promise<PowerCutReport> {
+  /** Treats all changes as durable. Call it before a working fsync, whose data the undoing of dependent changes would lose. */
+  async flush(fs: FileSystem): Promise<void> {
+    const deleted = [...this.#formerPaths.keys()].filter((path) => path.endsWith(UNDO_SUFFIX));
+    this.#formerPaths.clear();
+    this.#ranges.clear();
+    this.#names = [];
+    for (const path of deleted) await removeIfThere(fs, path);
+  }
+
+  /** Undoes the changes on `fs` that `selector` selects, or all if it is null. No other write may be in flight. */
+  async cut(fs: FileSystem, selector: Random | null): Promise<PowerCutReport> {
+    const random = this.hasDependentChanges ? null : selector;
     const report: PowerCutReport = { bytesLost: 0, files: [], namesLost: [] };
     for (const [path, ranges] of this.#ranges) {
       const bytesLost = await undoWrites(fs, { path, ranges }, random);
-      if (bytesLost > 0) report.files.push(path);
+      if (bytesLost > 0) report.files.push(this.#formerPathOf(path) ?? path);
       report.bytesLost += bytesLost;
     }
     // Backwards, so that a file created and then renamed goes back step by step.
+    for (const [path, former] of [...this.#formerPaths].reverse()) {
+      if (former === null) await removeIfThere(fs, path);
+      else if ((await fs.stat(path)) !== null) await fs.rename(path, former);
+      if (!path.endsWith(UNDO_SUFFIX)) report.namesLost.push(path);
+    }
     for (const change of this.#names.reverse()) {
       if (random !== null && random() < 0.5) continue;
       try {

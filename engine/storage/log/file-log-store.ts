@@ -10,6 +10,7 @@ import {
   FileSystemError,
   type FolderLock,
   joinPath,
+  UNDO_SUFFIX,
 } from '../files/file-system.ts';
 import { type LogStore, LogStoreError, type Recovered, type RecoveryVerdict } from '../types.ts';
 import { migrateLegacyEntries } from './legacy-log.ts';
@@ -259,7 +260,8 @@ function writeDurably(handle: FileHandle, bytes: Uint8Array): Promise<void> {
 
 /** Removes segments without content and renames damaged ones. Returns the names of all damaged files in the folder. */
 async function putInOrder({ fs, folder }: FileLogOptions, found: FoundLog): Promise<string[]> {
-  for (const name of found.discard) await fs.unlink(joinPath(folder, name));
+  const deleted = found.names.filter((name) => name.endsWith(UNDO_SUFFIX));
+  for (const name of [...found.discard, ...deleted]) await fs.unlink(joinPath(folder, name));
   for (const name of found.setAside) {
     await fs.rename(joinPath(folder, name), joinPath(folder, `${name}${SET_ASIDE_SUFFIX}`));
   }

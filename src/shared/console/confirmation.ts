@@ -79,9 +79,7 @@ function unsyncedWarning(command: ConsoleCommand, targets: readonly NodeView[]):
   return {
     title: 'Cut the power after fsync did not write?',
     description: `${listed(unsynced.map(({ process }) => `n${process.nodeId}`))} can lose acknowledged entries without noticing.`,
-    details: [
-      'A write can be lost unless a majority of the nodes still has it. A snapshot during the fault also puts older writes at risk.',
-    ],
+    details: ['A write can be lost unless a majority of the nodes still has it.'],
     confirm: 'Cut the power',
   };
 }
