@@ -253,7 +253,7 @@ export interface NodeStatus {
 /** An event that originates outside the Raft core. */
 export type HostEvent =
   | { type: 'started'; clientAddress: string; peerAddress: string; lastIndex: number; recoveryMs: number }
-  | { type: 'recovery'; message: string; lostBytes: number; rule: string }
+  | { type: 'recovery'; message: string; lostBytes: number; rule: string; isCovered?: true }
   | { type: 'stopping'; reason: string }
   | { type: 'diskFailed'; operation: string; code: string; message: string; rule: string; place?: DiskPlace }
   | { type: 'snapshotTaken'; index: number; sizeBytes: number; elapsedMs: number; rule: string }

@@ -24,6 +24,8 @@ export interface NodeDamage {
   cause: DamageCause;
   /** Whether the node has found the damage, and so does not vote. Until then, a running node works normally. */
   isDetected: boolean;
+  /** A power cut has discarded the unsynced data. */
+  isLost?: true;
   /** The corrupted entry, if it is known. */
   index?: number | undefined;
   /** The byte with the flipped bit, or the first byte that was not synced, if it is known. */

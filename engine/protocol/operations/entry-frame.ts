@@ -16,6 +16,7 @@ import { crc32 } from '../bytes/crc32.ts';
 import { readU32, readU48, writeU32, writeU48 } from '../bytes/little-endian.ts';
 
 export const FRAME_HEADER_BYTES = 24;
+export const SEGMENT_HEADER_BYTES = FRAME_HEADER_BYTES + 64;
 export const FRAME_VERSION = 1;
 /** Largest frame: a bulk write at its limit fits with room to spare. */
 export const FRAME_BYTES_MAX = 64 * 1024 * 1024;

@@ -12,6 +12,6 @@ const RULES: Record<RecoveryVerdict['kind'], string> = {
 };
 
 /** Tells people what recovery found on the disk. */
-export function recoveryEvent({ kind, message, lostBytes }: RecoveryVerdict): HostEvent {
-  return { type: 'recovery', message, lostBytes, rule: RULES[kind] };
+export function recoveryEvent({ kind, message, lostBytes, isCovered }: RecoveryVerdict): HostEvent {
+  return { type: 'recovery', message, lostBytes, rule: RULES[kind], ...(isCovered && { isCovered }) };
 }

@@ -1,58 +1,52 @@
 // Flips one bit of a record in a node's log files, for the fault "corrupt a log record". The node may be running: it has its
 // log in memory, and finds the damage at its next start.
-import type { CorruptionRequest } from '../../protocol/control/corruption-request.ts';
+import type { CorruptionRequest, DamageOutlook } from '../../protocol/control/corruption-request.ts';
 import type { FileSystem } from '../../storage/files/file-system.ts';
 import { seededRandom } from '../../storage/files/seeded-random.ts';
 import { inspectLog } from '../../storage/log/log-inspect.ts';
 import { type CorruptedRecord, corruptRecord } from '../../storage/log/log-repair.ts';
+import { pointOfName } from '../../storage/snapshots/snapshot-format.ts';
 
-/** Rejects if the log has no such entry. */
+/** Rejects if the log has no such entry. `batchEnd` is the last entry of the damaged batch. */
 export async function corruptLog(
   fs: FileSystem,
-  { folder, seed, index }: CorruptionRequest,
-): Promise<CorruptedRecord> {
+  { folder, seed, index, anyEntry }: CorruptionRequest,
+): Promise<CorruptedRecord & { batchEnd: number; outlook: DamageOutlook | undefined }> {
   const random = seededRandom(seed);
-  const chosen = index ?? (await chooseEntry(fs, folder, random));
-  const done = chosen === null ? null : await corruptRecord(fs, folder, { index: chosen, random });
-  if (done === null)
-    throw new Error(
-      index === undefined
-        ? 'the log is empty'
-        : `the log has no entry ${index}: ${await rangeOf(fs, folder)}`,
-    );
-  return done;
+  const batches = await readBatches(fs, folder);
+  const names = await fs.readdir(folder);
+  const snapshotIndex = Math.max(0, ...names.map((name) => pointOfName(name)?.index ?? 0));
+  // Damage in the last batch looks like an interrupted write, which the node just drops. [W7] [W8]
+  const settled = batches.slice(0, -1).flat();
+  const last = batches.at(-1) ?? [];
+  // A later record replaces all entries from its index on.
+  const end = last[0] ?? (settled.at(-1) ?? 0) + 1;
+  const needed = anyEntry ? [] : settled.filter((each) => each > snapshotIndex && each < end);
+  const chosen = index ?? choose(needed, random) ?? choose(settled, random) ?? choose(last, random);
+  if (chosen === undefined) throw new Error('the log is empty');
+  const done = await corruptRecord(fs, folder, { index: chosen, random });
+  if (done === null) throw new Error(`the log has no entry ${chosen}: ${rangeOf(batches.flat())}`);
+  const batch = batches.findLast((each) => each.includes(chosen)) ?? last;
+  const batchEnd = Math.max(chosen, batch.at(-1) ?? 0);
+  if (batchEnd <= snapshotIndex) return { ...done, batchEnd, outlook: 'covered' };
+  return { ...done, batchEnd, outlook: batch === last ? 'torn' : undefined };
 }
 
-async function rangeOf(fs: FileSystem, folder: string): Promise<string> {
-  let first = 0;
-  let last = 0;
+/** Returns the entry indexes of each batch, oldest first. */
+async function readBatches(fs: FileSystem, folder: string): Promise<number[][]> {
+  const batches: number[][] = [[]];
   for await (const record of inspectLog(fs, folder)) {
-    if (record.kind !== 'entry') continue;
-    first ||= record.index;
-    last = record.index;
+    if (record.kind === 'batch') batches.push([]);
+    else if (record.kind === 'entry') batches.at(-1)?.push(record.index);
   }
-  return last === 0 ? 'it is empty' : `it contains entries ${first} to ${last}`;
+  return batches;
 }
 
-/**
- * Chooses any entry, but one of the last batch only when there is no other. Damage in the last batch looks like a write that
- * a crash has interrupted, and the node would just drop it. [W7] [W8]
- */
-async function chooseEntry(fs: FileSystem, folder: string, random: () => number): Promise<number | null> {
-  let chosen: number | null = null;
-  let settled = 0;
-  let batch: number[] = [];
-  const settle = (): void => {
-    for (const index of batch) {
-      settled += 1;
-      if (random() * settled < 1) chosen = index;
-    }
-    batch = [];
-  };
-  for await (const record of inspectLog(fs, folder)) {
-    if (record.kind === 'batch') settle();
-    else if (record.kind === 'entry') batch.push(record.index);
-  }
-  if (chosen === null) settle();
-  return chosen;
+function rangeOf(indexes: readonly number[]): string {
+  return indexes.length === 0 ? 'it is empty' : `it contains entries ${indexes[0]} to ${indexes.at(-1)}`;
+}
+
+/** Draws one number for each index, because stored links depend on that sequence. */
+function choose(indexes: readonly number[], random: () => number): number | undefined {
+  return indexes.filter((_, position) => random() * (position + 1) < 1).at(-1);
 }

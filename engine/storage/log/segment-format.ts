@@ -6,6 +6,7 @@ import {
   FRAME_HEADER_BYTES,
   FRAME_VERSION,
   RecordKind,
+  SEGMENT_HEADER_BYTES,
   sealFrame,
 } from '../../protocol/operations/entry-frame.ts';
 import type { HardState } from '../../raft/types.ts';
@@ -52,7 +53,7 @@ export interface BatchHead {
   refetchIndex: number;
 }
 
-export const SEGMENT_HEADER_BYTES = FRAME_HEADER_BYTES + 64;
+export { SEGMENT_HEADER_BYTES };
 export const BATCH_HEAD_BYTES = FRAME_HEADER_BYTES + 48;
 
 /** Fills the first SEGMENT_HEADER_BYTES of `into`. */

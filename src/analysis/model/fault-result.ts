@@ -1,6 +1,7 @@
 // The result of the faults that the user has injected: what was injected, what was observed afterwards, and the measured
 // verdict. It holds typed values only. All times are Unix times in milliseconds.
 
+import type { DamageOutlook } from '../../../engine/protocol/control/corruption-request.ts';
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
 import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
@@ -61,6 +62,8 @@ export type InjectedFault = FaultAction & {
   wasLeader: boolean;
   /** The byte with the flipped bit, or the start of the write that failed or was not synced, if it is known. */
   place?: DiskPlace;
+  /** Set if recovery does not treat the flipped bit as corruption. */
+  outlook?: DamageOutlook;
   /** For a disk fault or a power cut: the last entry that the node had reported before it. */
   lastIndex?: number;
   /** When the fault was removed or used up, or the node ran again, or the entry was repaired; null until then. */
@@ -84,7 +87,7 @@ export type FaultObservation = { at: number; nodeId: NodeId } & (
    * its last index at the power cut and the last index that it recovers. It stays null if either is unknown.
    */
   | { kind: 'discarded'; entries: number | null; bytes: number | null }
-  /** The node found damage in its log when it started. `index` is the first entry that it lost, if that is known. */
+  /** The node found damage in its log when it started. `index` is the first damaged entry, if that is known. */
   | { kind: 'damageDetected'; index: number | null }
   /** The node has the entries `from` to `to` again. `leader` is null if no leader was known at that time. */
   | { kind: 'repaired'; from: number; to: number; leader: NodeId | null; bySnapshot: boolean }

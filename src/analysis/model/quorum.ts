@@ -81,7 +81,7 @@ function obstacleAmong(
 
 /**
  * Returns how many more voters may fail before writes stop, or a negative number if too few are up. Returns null if
- * that is unknown, because neither a leader nor several other members respond to this app.
+ * that is unknown, because neither a leader nor several other members respond to this app. Only intact nodes count.
  */
 export function spareVoters(view: View, sides = votingSides(view)): number | null {
   const spare = (absent: readonly NodeId[]): number =>
@@ -96,7 +96,9 @@ export function spareVoters(view: View, sides = votingSides(view)): number | nul
     return null;
   const { withoutMajority } = quorumState(view);
   const up = view.nodes.filter((node) => isVoterUp(view, idOf(node)));
-  const idle = up.filter((node) => isIdle(node, leader) || withoutMajority.includes(idOf(node)));
+  const idle = up.filter(
+    (node) => isIdle(node, leader) || mayLackData(node) || withoutMajority.includes(idOf(node)),
+  );
   // With cut links, a single node may be the only one that reaches a majority.
   const connected = up.filter((node) => !withoutMajority.includes(idOf(node)));
   const isFragile =
@@ -132,7 +134,8 @@ export function mayLackData({ process, disk }: NodeView): boolean {
 export function survivesRestart(view: View): boolean {
   return hasMajorityExcept(
     view,
-    ({ process: { damage } }) => damage !== undefined && (damage.isDetected || damage.cause !== 'unsynced'),
+    ({ process: { damage } }) =>
+      damage !== undefined && (damage.isDetected || damage.isLost || damage.cause !== 'unsynced'),
   );
 }
 

@@ -1,6 +1,7 @@
 // Damages a node's files on request: corrupts a log record, or empties the data directory.
 
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
+import { describeOutlook } from '../../analysis/model/covered-damage.ts';
 import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
 import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
@@ -33,21 +34,22 @@ export class DamageInjection {
     const { nodeId, name } = node;
     const flip = () =>
       changes.run(nodeId, async (mustGoOn) => {
-        const flipped = await node.corruptRecord({ index, seed });
+        const flipped = await node.corruptRecord({ index, seed, anyEntry: damage.isSandbox() });
         mustGoOn();
-        damage.corrupted(nodeId, flipped.index, placeOf(flipped));
+        damage.corrupted(nodeId, flipped);
         return flipped;
       });
     const record = await faults
       .run({ kind: 'corrupt', nodeId, index: index ?? 0 }, flip, (done) => ({
-        index: done.index,
+        ...done,
         place: placeOf(done),
       }))
       .catch((error: Error) => {
         throw new Error(`Could not corrupt a record on ${name}: ${error.message}`);
       });
     const where = `bit ${record.bit} at offset ${record.offsetBytes} of ${record.file}`;
-    const when = node.alive ? '; the node will detect it at its next start' : '';
+    const outlook = record.outlook && `. ${describeOutlook(record.outlook, name)}`;
+    const when = outlook ?? (node.alive ? '; the node will detect it at its next start' : '');
     listener.onRemark(`Corrupted entry ${record.index} on ${name}'s disk (${where})${when}`, nodeId);
     return record;
   }

@@ -48,7 +48,7 @@ export class DamageRepair {
 
   /** Writes a snapshot over damage that the node has not detected, so that its applied entries survive a restart. */
   async saveState(node: ManagedNode): Promise<void> {
-    if (this.#parts.damage.of(node.nodeId)?.isDetected === false) await node.act({ kind: 'snapshot' });
+    if (this.#parts.damage.isUndetected(node.nodeId)) await node.act({ kind: 'snapshot' });
   }
 
   /** Gives all nodes, which must be stopped, the merge of their logs. Resolves to a report for the user. */
@@ -112,7 +112,9 @@ export class DamageRepair {
   /** Diverged nodes come first, because they add nothing to the quorum. The leader comes last. */
   #nextDamaged(): ManagedNode | undefined {
     const { cluster, damage } = this.#parts;
-    const damaged = cluster.nodes.filter((node) => damage.of(node.nodeId) && !this.#isFetching(node));
+    const damaged = cluster.nodes.filter(
+      (node) => damage.isUndetected(node.nodeId) || this.#hasDiverged(node),
+    );
     const follower = damaged.find(({ nodeId }) => nodeId !== cluster.leaderId);
     return damaged.find((node) => this.#hasDiverged(node)) ?? follower ?? damaged[0];
   }

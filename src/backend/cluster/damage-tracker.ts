@@ -5,29 +5,47 @@ import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { isCovered } from '../../analysis/model/covered-damage.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
+import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
+
+type UnreadDamage = { damage: NodeDamage & { place: DiskPlace }; batchEnd: number };
 
 export class DamageTracker {
   readonly #lastStatus = new Map<NodeId, NodeStatus>();
   readonly #damage = new Map<NodeId, NodeDamage | undefined>();
-  /** The damage that was injected since the node last read its files. */
-  readonly #unread = new Map<NodeId, readonly NodeDamage[]>();
+  /** The damage that was injected since the node last read its files. The list is empty if snapshots cover it all. */
+  readonly #unread = new Map<NodeId, readonly UnreadDamage[]>();
   readonly #onChange: (nodeId: NodeId) => void;
-  readonly #isSandbox: () => boolean;
+  readonly isSandbox: () => boolean;
 
-  /** In a sandbox, damage lasts until a restart, because stored links depend on which nodes a repair restarts. */
   constructor(onChange: (nodeId: NodeId) => void, isSandbox = () => false) {
     this.#onChange = onChange;
-    this.#isSandbox = isSandbox;
+    this.isSandbox = isSandbox;
   }
 
   of(nodeId: NodeId): NodeDamage | undefined {
     return this.#damage.get(nodeId);
   }
 
-  corrupted(nodeId: NodeId, index: number, place?: DiskPlace): void {
-    const damage: NodeDamage = { cause: 'corruption', isDetected: false, index, ...(place && { place }) };
-    this.#unread.set(nodeId, [...(this.#unread.get(nodeId) ?? []), damage]);
-    if (!this.of(nodeId)?.isDetected) this.#set(nodeId, damage);
+  /** In a sandbox, this includes covered damage, because stored links depend on which nodes a repair restarts. */
+  isUndetected(nodeId: NodeId): boolean {
+    const damage = this.of(nodeId);
+    return damage ? !damage.isDetected : this.isSandbox() && this.#unread.has(nodeId);
+  }
+
+  corrupted(nodeId: NodeId, { index, file, offsetBytes, batchEnd, outlook }: CorruptedRecord): void {
+    const damage = { cause: 'corruption', isDetected: false, index, place: { file, offsetBytes } } as const;
+    const unread = this.#unread.get(nodeId) ?? [];
+    this.#unread.set(nodeId, outlook === 'covered' ? unread : [...unread, { damage, batchEnd }]);
+    if (outlook !== 'covered' && !this.of(nodeId)?.isDetected) this.#set(nodeId, damage);
+  }
+
+  /** Call this when a power cut has discarded data. The node had acknowledged that data only if an fsync lied. */
+  discarded(nodeId: NodeId): void {
+    const status = this.#lastStatus.get(nodeId);
+    if (status && (isLying(status) || hasUnsyncedData(status)))
+      this.#set(nodeId, { cause: 'unsynced', isDetected: false, ...this.of(nodeId), isLost: true });
   }
 
   wiped(nodeId: NodeId): void {
@@ -39,6 +57,7 @@ export class DamageTracker {
   }
 
   observe(status: NodeStatus): void {
+    this.#updateUnread(status);
     this.#lastStatus.set(status.nodeId, status);
     this.#set(status.nodeId, this.#damageAfter(status));
   }
@@ -73,34 +92,38 @@ export class DamageTracker {
     const isComplete = (damage?: NodeDamage): boolean =>
       damage === undefined ||
       damage.cause === 'diverged' ||
-      (damage.cause === 'unsynced' && !damage.isDetected);
+      (damage.cause === 'unsynced' && !damage.isDetected && (!damage.isLost || this.isSandbox()));
     return this.hasMajority(all, (id) => id !== nodeId && isComplete(this.of(id)));
   }
 
-  #damageAfter({
-    nodeId,
-    raft,
-    alarms,
-    disk: { oldestSegment = '' },
-    faults,
-    injectedDamage,
-    injectedPlaces,
-  }: NodeStatus): NodeDamage | undefined {
+  /** Adds a newly flipped bit, and drops the damage that a snapshot covers. */
+  #updateUnread(status: NodeStatus): void {
+    const { nodeId, raft } = status;
+    const place = status.injectedPlaces?.bitFlip;
+    let unread = this.#unread.get(nodeId);
+    if (place && !sameJson(place, this.#lastStatus.get(nodeId)?.injectedPlaces?.bitFlip)) {
+      const others = unread?.filter(({ damage }) => damage.cause !== 'bitFlip') ?? [];
+      unread = [
+        { damage: { cause: 'bitFlip', isDetected: false, place }, batchEnd: raft.lastIndex },
+        ...others,
+      ];
+    }
+    const needed = unread?.filter(({ damage, batchEnd }) => !isCovered(damage.place, batchEnd, status));
+    if (needed) this.#unread.set(nodeId, needed);
+  }
+
+  #damageAfter(status: NodeStatus): NodeDamage | undefined {
+    const { nodeId, raft, alarms } = status;
     if (alarms.includes('diverged')) return { cause: 'diverged', isDetected: true };
     if (raft.refetching !== null || alarms.includes('refetching')) {
       const known = this.of(nodeId);
       return { cause: 'unknown', ...(known?.cause !== 'diverged' && known), isDetected: true };
     }
-    const isCompacted = (place?: DiskPlace): boolean =>
-      !this.#isSandbox() && place?.file.startsWith('segment-') === true && place.file < oldestSegment;
-    const unread = this.#unread.get(nodeId)?.findLast(({ place }) => !isCompacted(place));
-    if (unread !== undefined || injectedDamage === undefined) return unread;
+    const unread = this.#unread.get(nodeId)?.at(-1);
     // Unsynced data is part of the fault while the fault is active.
-    const isLying = faults.disk.some(({ effect }) => effect.kind === 'lyingSync');
-    const place = injectedPlaces?.[injectedDamage];
-    return (injectedDamage === 'unsynced' ? isLying : isCompacted(place) && !injectedPlaces?.unsynced)
-      ? undefined
-      : { cause: injectedDamage, isDetected: false, ...(place && { place }) };
+    if (unread || isLying(status) || !hasUnsyncedData(status)) return unread?.damage;
+    const place = status.injectedPlaces?.unsynced;
+    return { cause: 'unsynced', isDetected: false, ...(place && { place }) };
   }
 
   #set(nodeId: NodeId, damage: NodeDamage | undefined): void {
@@ -108,4 +131,12 @@ export class DamageTracker {
     this.#damage.set(nodeId, damage);
     this.#onChange(nodeId);
   }
+}
+
+function isLying({ faults }: NodeStatus): boolean {
+  return faults.disk.some(({ effect }) => effect.kind === 'lyingSync');
+}
+
+function hasUnsyncedData({ injectedDamage, injectedPlaces }: NodeStatus): boolean {
+  return injectedDamage === 'unsynced' || injectedPlaces?.unsynced !== undefined;
 }

@@ -70,6 +70,10 @@ export class Supervisor {
       if (process.state === 'starting') this.#damage.starting(process.nodeId);
       this.stepper.processChanged(process);
       this.#report(process);
+      const loss =
+        process.state === 'crashed' &&
+        this.#nodes.find(({ nodeId }) => nodeId === process.nodeId)?.lastPowerCut;
+      if (loss && !loss.isLossless) this.#damage.discarded(process.nodeId);
     };
     const onStatus = (status: NodeStatus): void => {
       this.#damage.observe(status);

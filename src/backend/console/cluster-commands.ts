@@ -11,6 +11,7 @@ import {
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, FailoverSeries } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { describeOutlook } from '../../analysis/model/covered-damage.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';
@@ -99,9 +100,12 @@ export class ClusterCommands {
         const index = command.index ?? undefined;
         const { file, offsetBytes, bit, ...record } = await supervisor.corruptRecord(nodeId, { index });
         const place = `bit ${bit} at offset ${offsetBytes} of ${file}`;
+        const text = record.outlook
+          ? describeOutlook(record.outlook, `n${nodeId}`)
+          : `The node detects the damage at its next start. Run "restart n${nodeId}"`;
         return [
           ...done(`Entry ${record.index} on n${nodeId}'s disk is corrupt: ${place}`),
-          { tone: 'note', text: `The node detects the damage at its next start. Run "restart n${nodeId}"` },
+          { tone: 'note', text },
         ];
       }
       case 'load': {
@@ -133,7 +137,9 @@ export class ClusterCommands {
         await heal(command.repair);
         const isDamaged =
           !command.repair &&
-          this.#options.view().nodes.some(({ process }) => process.damage?.isDetected === false);
+          this.#options
+            .view()
+            .nodes.some(({ process }) => process.damage?.isDetected === false && !process.damage.isLost);
         const rest = isDamaged ? '. Damage on disk remains; run "heal --repair"' : '';
         return done(`All faults removed, all ${this.#nodesWord()} up${rest}`);
       }

@@ -1,5 +1,6 @@
 // Follows one incident: which faults are active, what the nodes did about them, and whether they have recovered.
 
+import type { DamageOutlook } from '../../../engine/protocol/control/corruption-request.ts';
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
 import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
@@ -13,6 +14,7 @@ import {
   paceOf,
   timingOf,
 } from '../../analysis/model/cluster-view.ts';
+import { isCovered } from '../../analysis/model/covered-damage.ts';
 import { exitCause } from '../../analysis/model/exit-cause.ts';
 import {
   type DamagedEntry,
@@ -26,6 +28,7 @@ import {
 import { entriesBehind } from '../../analysis/model/lag.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import type { PowerCutLoss } from '../../cluster/local/power-cut-report.ts';
+import { isListedIn, isReplaced } from './active-faults.ts';
 import { findPlace } from './fault-place.ts';
 
 const LAG_MS_MIN = 150;
@@ -43,6 +46,8 @@ export interface FaultOutcome {
   /** The entry that was corrupted. */
   index?: number;
   place?: DiskPlace;
+  batchEnd?: number;
+  outlook?: DamageOutlook | undefined;
   powerCut?: PowerCutLoss | null;
 }
 
@@ -54,6 +59,8 @@ export interface TrackedFault {
   lastIndex: number;
   placesBefore: InjectedPlaces | undefined;
   wasSeen: boolean;
+  /** The highest index that the damaged batch can hold. Unset once the node has restarted. */
+  batchEnd?: number | undefined;
 }
 
 /** A node that has yet to catch up. */
@@ -112,7 +119,11 @@ export class Incident {
     this.#faults = this.#faults.filter((other) => other !== tracked);
   }
 
-  applied(tracked: TrackedFault, { index, place, powerCut }: FaultOutcome, at: number): void {
+  applied(
+    tracked: TrackedFault,
+    { index, place, batchEnd, outlook, powerCut }: FaultOutcome,
+    at: number,
+  ): void {
     const { fault } = tracked;
     const { nodeId } = fault;
     tracked.appliedAt = at;
@@ -122,6 +133,8 @@ export class Incident {
     }
     if (fault.kind === 'corrupt' && index !== undefined) fault.index = index;
     if (place) fault.place = place;
+    if (outlook) fault.outlook = outlook;
+    tracked.batchEnd ??= batchEnd;
     if (fault.kind === 'wipe') {
       this.#recovery(nodeId).wasWiped = true;
       delete this.#recovery(nodeId).powerCut;
@@ -136,9 +149,16 @@ export class Incident {
   take(item: ClusterItem, view: View): void {
     if (item.type === 'process') this.#takeProcess(item.process, view);
     if (item.type === 'event') this.#takeEvent(item.event);
-    for (const { fault, placesBefore } of this.#faults) {
+    for (const tracked of this.#faults) {
+      const { fault, placesBefore } = tracked;
       const place = findPlace(fault, placesBefore, item);
+      const status = item.type === 'status' && item.status.nodeId === fault.nodeId ? item.status : null;
+      if (place && !fault.place && place === status?.injectedPlaces?.bitFlip)
+        tracked.batchEnd = status.raft.lastIndex;
       if (place) fault.place ??= place;
+      if (!status || !fault.place || tracked.batchEnd === undefined) continue;
+      if (isCovered(fault.place, tracked.batchEnd, status)) fault.outlook = 'covered';
+      if (fault.outlook === 'torn' && status.disk.syncedIndex > tracked.batchEnd) delete fault.outlook;
     }
   }
 
@@ -205,6 +225,11 @@ export class Incident {
     if (before === state || before === undefined) return;
     if (state === 'running' && before === 'paused') this.#observe({ kind: 'resumed', nodeId, at });
     if (state === 'starting' && exit !== null) this.#observe({ kind: 'restarted', nodeId, at });
+    for (const tracked of this.#faults) {
+      if (state !== 'starting' || tracked.fault.nodeId !== nodeId) continue;
+      delete tracked.batchEnd;
+      if (tracked.fault.outlook === 'torn') delete tracked.fault.outlook;
+    }
     if (state === 'running' || state === 'starting') return;
     const recovery = this.#recovery(nodeId);
     delete recovery.target;
@@ -244,6 +269,8 @@ export class Incident {
         break;
       }
       case 'recovery':
+        // A node reports covered damage at every start, until compaction deletes the segment.
+        if (event.isCovered) break;
         // Damage to the last batch looks like a torn write.
         if (DAMAGE_RULES.includes(event.rule) || (this.#isCorrupted(nodeId) && event.rule === TORN_RULE))
           this.#recovery(nodeId).detected ??= this.#observe({
@@ -274,7 +301,12 @@ export class Incident {
       powerCut.seen.entries = Math.max(0, powerCut.lastIndex - lastIndex);
     delete recovery.powerCut;
     recovery.hadIndex = Math.max(recovery.hadIndex, this.#processes.get(nodeId)?.damage?.index ?? 0);
-    if (detected !== undefined && lastIndex < recovery.hadIndex) detected.index ??= lastIndex + 1;
+    // The log can end before the corrupted entry, as with a torn batch, or after it, at a snapshot.
+    const corrupted = this.#faults.flatMap(({ fault }) =>
+      fault.kind === 'corrupt' && fault.nodeId === nodeId && fault.endedAt === null ? fault.index : [],
+    );
+    const isAtDamage = corrupted.length === 0 || corrupted.includes(lastIndex + 1);
+    if (detected && isAtDamage && lastIndex < recovery.hadIndex) detected.index ??= lastIndex + 1;
   }
 
   #watchLag({ raft }: NodeStatus, view: View, now: number): void {
@@ -346,7 +378,7 @@ export class Incident {
     if (appliedAt === null) return true;
     const node = nodeIn(view, fault.nodeId);
     if (node === undefined) return false;
-    if (fault.kind === 'corrupt') return node.process.damage !== undefined;
+    if (fault.kind === 'corrupt') return fault.outlook !== 'covered' && node.process.damage !== undefined;
     if (fault.kind !== 'disk' && fault.kind !== 'link' && fault.kind !== 'partition')
       return node.process.state !== 'running';
     const isListed = isListedIn(view, fault);
@@ -375,26 +407,4 @@ function nodeIn(view: View, nodeId: NodeId): NodeView | undefined {
 
 function lastIndexOf(node: NodeView | undefined): number {
   return (node?.status ?? node?.lastWords)?.raft.lastIndex ?? 0;
-}
-
-/** A disk or link fault replaces an active one with the same ID on the same node. */
-function isReplaced(old: FaultAction, next: FaultAction): boolean {
-  return old.nodeId === next.nodeId && 'fault' in old && 'fault' in next && old.fault.id === next.fault.id;
-}
-
-function isListedIn(
-  view: View,
-  action: Extract<FaultAction, { kind: 'disk' | 'link' | 'partition' }>,
-): boolean {
-  if (action.kind !== 'partition') {
-    const node = nodeIn(view, action.nodeId);
-    return (
-      (action.kind === 'disk' ? node?.disk : node?.links)?.some(({ id }) => id === action.fault.id) ?? false
-    );
-  }
-  const sideOf = (nodeId: NodeId): number => action.groups.findIndex((group) => group.includes(nodeId));
-  const crosses = (from: number, to: number): boolean => from !== to && from !== -1 && to !== -1;
-  return view.nodes.some(({ process, links }) =>
-    links.some(({ peer, effect }) => effect.kind === 'cut' && crosses(sideOf(process.nodeId), sideOf(peer))),
-  );
 }

@@ -1,5 +1,6 @@
 // Flips a bit of a record on disk. Runs the node's own program for it, which knows the format.
 import { z } from 'zod';
+import type { CorruptionRequest } from '../../../engine/protocol/control/corruption-request.ts';
 import type { NodeLauncher } from './node-launcher.ts';
 
 const corruptedRecord = z.object({
@@ -7,14 +8,15 @@ const corruptedRecord = z.object({
   offsetBytes: z.int().min(0),
   bit: z.int().min(0).max(7),
   index: z.int().min(1),
+  batchEnd: z.int().min(1),
+  outlook: z.enum(['covered', 'torn']).optional(),
 });
 
 export type CorruptedRecord = z.infer<typeof corruptedRecord>;
 
-/** `index` absent: any entry. */
 export async function corruptRecord(
   launcher: NodeLauncher,
-  request: { folder: string; seed: number; index?: number | undefined },
+  request: CorruptionRequest,
 ): Promise<CorruptedRecord> {
   const output = await launcher.runTask(['--corrupt-record', JSON.stringify(request)]);
   return corruptedRecord.parse(JSON.parse(output));

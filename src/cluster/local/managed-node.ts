@@ -2,6 +2,7 @@
 // process has said so, and `stopped` or `crashed` after the process's exit event.
 
 import type { NodeAction, NodeMessage } from '../../../engine/protocol/control/control.ts';
+import type { CorruptionRequest } from '../../../engine/protocol/control/corruption-request.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
 import { NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
@@ -270,8 +271,8 @@ export class ManagedNode {
     return { entries, firstIndex, lastIndex };
   }
 
-  /** Flips a bit of a record in its log. It may be running, and finds the damage at its next start. `index` absent: any entry. */
-  corruptRecord(request: { index?: number | undefined; seed: number }): Promise<CorruptedRecord> {
+  /** Flips a bit of a record in its log. It may be running, and finds the damage at its next start. */
+  corruptRecord(request: Omit<CorruptionRequest, 'folder'>): Promise<CorruptedRecord> {
     return corruptRecord(this.#options.launcher, { folder: this.#options.settings.dataDir, ...request });
   }
 

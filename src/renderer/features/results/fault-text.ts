@@ -9,6 +9,7 @@ import {
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { assess } from '../../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { describeOutlook } from '../../../analysis/model/covered-damage.ts';
 import { exitCause } from '../../../analysis/model/exit-cause.ts';
 import type { FaultObservation, FaultResult, InjectedFault } from '../../../analysis/model/fault-result.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
@@ -249,8 +250,10 @@ export function damageNow(view: ClusterView): string[] {
 function diskEffects({ needsWrites, faults, observations }: FaultResult, view: ClusterView): string[] {
   if (needsWrites) return ['The fault has no effect until a client writes.'];
   const ofDisks = faults.flatMap((fault) => {
-    if (fault.kind !== 'disk') return [];
     const name = nodeName(fault.nodeId);
+    const damage = fault.kind === 'corrupt' ? `entry ${count(fault.index)}` : 'the damaged record';
+    if (fault.outlook) return `${describeOutlook(fault.outlook, name, damage)}.`;
+    if (fault.kind !== 'disk') return [];
     const isPending = fault.endedAt === null && !find(observations, 'snapshotFailed', fault.nodeId);
     if (isPending && diskFaultCost(fault.fault) === 'snapshot')
       return `The fault has no effect until ${name} takes a snapshot.`;

@@ -10,7 +10,7 @@ interface DamageText {
   detail: string;
 }
 
-export function describeDamage({ cause, isDetected, index }: NodeDamage, name: string): DamageText {
+export function describeDamage({ cause, isDetected, isLost, index }: NodeDamage, name: string): DamageText {
   const text = (badge: string, summary: string, detail: string): DamageText => ({ badge, summary, detail });
   if (cause === 'diverged')
     return text(
@@ -24,6 +24,8 @@ export function describeDamage({ cause, isDetected, index }: NodeDamage, name: s
       `${name} lost entries`,
       `${name} cannot vote until a leader restores the lost entries.`,
     );
+  if (cause === 'unsynced' && isLost)
+    return text('lost data', `${name} lost data`, `${name} lost data that fsync did not write.`);
   if (cause === 'unsynced')
     return text(
       'unsynced data',

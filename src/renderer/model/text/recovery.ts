@@ -22,7 +22,12 @@ export function recoveryWords({ message, lostBytes, rule }: RecoveryNote): {
 
 /** Whether the item reports corruption that a node found in its log at startup. [W8] */
 export function isCorruptionFound(item: FeedItem): boolean {
-  return item.source === 'node' && item.event.type === 'recovery' && item.event.rule === 'W8';
+  return (
+    item.source === 'node' &&
+    item.event.type === 'recovery' &&
+    item.event.rule === 'W8' &&
+    !item.event.isCovered
+  );
 }
 
 /** Whether the item reports that a node has received its lost entries again. [E11] */

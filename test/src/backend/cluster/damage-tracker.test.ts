@@ -4,11 +4,13 @@ import { DamageTracker } from '../../../../src/backend/cluster/damage-tracker.ts
 import { sampleStatus } from '../sample-values.ts';
 
 const ALL = [1, 2, 3];
+const placeIn = (number) => ({ file: `segment-00000000000${number}.log`, offsetBytes: 500 });
+const record = (index, segment = 1) => ({ ...placeIn(segment), bit: 0, index, batchEnd: index + 2 });
 
 test('damage counts from when it is done until its node has fetched what it lost, whether that runs or not', () => {
   const voters = new DamageTracker(() => {});
   const steps = [
-    () => voters.corrupted(2, 1),
+    () => voters.corrupted(2, record(1)),
     () => voters.observe(sampleStatus(2)),
     () => voters.starting(2),
     () => voters.observe({ ...sampleStatus(2), alarms: ['refetching'] }),
@@ -32,13 +34,28 @@ test('a learner is no voter', () => {
 
 test('damage ends when compaction has deleted every damaged segment', () => {
   const voters = new DamageTracker(() => {});
-  const placeIn = (number) => ({ file: `segment-00000000000${number}.log`, offsetBytes: 0 });
   const indexAfter = (number) => {
     const status = sampleStatus(2);
     voters.observe({ ...status, disk: { ...status.disk, oldestSegment: placeIn(number).file } });
     return voters.of(2)?.index;
   };
-  voters.corrupted(2, 90, placeIn(2));
-  voters.corrupted(2, 5, placeIn(1));
+  voters.corrupted(2, record(90, 2));
+  voters.corrupted(2, record(5));
   expect([1, 2, 3].map(indexAfter)).toEqual([5, 90, undefined]);
+});
+
+test.each([
+  { when: 'the snapshot ends inside the batch', index: 6, remains: true },
+  { when: 'the snapshot includes the batch', index: 7, remains: false },
+  { when: 'fsync did not write the snapshot', index: 7, unsynced: placeIn(1), remains: true },
+])('corruption remains if $when: $remains', ({ index, unsynced, remains }) => {
+  const voters = new DamageTracker(() => {});
+  const status = sampleStatus(2);
+  voters.corrupted(2, record(5));
+  voters.observe({
+    ...status,
+    injectedPlaces: { unsynced },
+    disk: { ...status.disk, snapshots: [{ index }] },
+  });
+  expect(voters.of(2)?.cause).toBe(remains ? 'corruption' : undefined);
 });

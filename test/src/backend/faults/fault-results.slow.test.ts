@@ -2,6 +2,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ClusterClient } from '../../../../engine/client/cluster-client.ts';
 import { leaderOf } from '../../../../src/analysis/model/leader.ts';
+import { damagesMajority, spareVoters } from '../../../../src/analysis/model/quorum.ts';
+import { faultStory } from '../../../../src/renderer/features/results/fault-text.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
 import { allUp, host, leaderId, run, view, watch } from '../watch-backend.ts';
@@ -53,6 +55,66 @@ it('reports a corrupted entry until it is detected and repaired from the leader'
   expect(observed('damageDetected')).toMatchObject([{ nodeId, index: 5 }]);
   expect(observed('repaired')).toMatchObject([{ nodeId, from: 5, leader }]);
   expect(view.faultResult).toMatchObject({ damage: [], verdict: { loss: { acknowledged: 10, lost: 0 } } });
+});
+
+const story = () => faultStory(view.faultResult, view).join(' ');
+
+it('corrupts an entry between the snapshot and the last batch', async () => {
+  await allHave((await write(40))[39]);
+  const nodeId = leaderId();
+  await run(`snapshot n${nodeId}`);
+  const [index, last] = await write(2);
+  await allHave(last);
+  await run(`corrupt n${nodeId}`);
+  await run(`restart n${nodeId}`);
+  await until('the incident has a verdict', hasVerdict);
+  expect(observed('damageDetected')).toMatchObject([{ index }]);
+});
+
+it.each([
+  ['snapshot n1', 'corrupt n1 3'],
+  ['corrupt n1 3', 'snapshot n1'],
+  ['fault n1 bit-flip', 'snapshot n1'],
+])('reports the damage of "%s, %s" as covered, and not with the next fault', async (...lines) => {
+  for (const line of lines) {
+    await allHave((await write(5))[4]);
+    await until(
+      'n1 has applied its log',
+      () => view.nodes[0].status.raft.lastApplied === view.nodes[0].status.raft.lastIndex,
+    );
+    await run(line);
+  }
+  await until('the incident has a verdict', hasVerdict);
+  expect(story().match(/A snapshot covers/g)).toHaveLength(1);
+  expect(view.nodes[0].process.damage).toBeUndefined();
+  await run('kill n1');
+  await run('restart n1');
+  await until('the kill has a verdict', () => hasVerdict() && view.faultResult.faults[0].kind === 'kill');
+  expect(story()).not.toMatch(/damage|restored|covers/);
+});
+
+it('predicts that damage to the last batch looks torn', async () => {
+  const [, index] = await write(2);
+  await allHave(index);
+  await run('kill n1');
+  expect(await run(`corrupt n1 ${index}`)).toContain('torn write');
+  await until('the result has the prediction', () => view.faultResult && story().includes('torn write'));
+  await run('restart n1');
+  await until('the incident has a verdict', hasVerdict);
+  expect(view.nodes[0].recovery.map(({ rule }) => rule)).toEqual(['W7']);
+  expect(story()).not.toContain('will look');
+});
+
+it('does not count a node as intact during a lying fsync, or while it is down with the loss', async () => {
+  await run('fault n1 sync-lies');
+  await allHave((await write(3))[2]);
+  expect(spareVoters(view)).toBe(0);
+  await run('power-cut n1 --discard');
+  await until('the loss is reported', () => view.nodes[0].process.damage?.isLost);
+  expect(damagesMajority(view, [2])).toBe(true);
+  await expect(run('wipe n2')).rejects.toThrow(/intact/);
+  await run('restart n1');
+  await until('n1 is intact', () => spareVoters(view) === 1);
 });
 
 async function lose(writeAll) {
