@@ -48,4 +48,10 @@ test('a lesson on real nodes is answered, presented and replayed', async ({ page
   const goal = Math.max(x + 20, (await boxOf('[data-testid="timeline"]')).x + 140);
   await page.mouse.click(goal, y + 12);
   await expect.poll(async () => Math.abs((await boxOf('.strips-cursor')).x - goal)).toBeLessThan(4);
+
+  await page.keyboard.press('Escape');
+  await lesson.getByRole('button', { name: 'Restart' }).click();
+  await expect(lesson.getByRole('progressbar')).toHaveAttribute('aria-valuetext', /^Step 1 of/);
+  await expect(lesson).toContainText('Temporary cluster');
+  await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'running');
 });

@@ -5,7 +5,6 @@ import type { LessonBrief } from '../../../shared/contract.ts';
 import { focusInPage, scrollInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
 import { takenLessons } from '../../store/lesson-progress.ts';
-import { useCluster } from '../../store/panel-context.tsx';
 import './lesson-course.css';
 
 interface CourseProps {
@@ -80,13 +79,10 @@ function Topic({
 }
 
 function Row({ lesson, lessons, isDisabled, onChoose }: CourseProps & { lesson: LessonBrief }) {
-  // While a temporary cluster is shown, the size of the user's cluster is unknown.
-  const ownNodes = useCluster(({ info, view }) => (info?.isStandIn ? undefined : view?.nodes.length));
-  const { name, sandbox, title, about, nodes, refusal } = lesson;
+  const { name, title, about, refusal } = lesson;
   const path = lessons.filter(({ isOnPath }) => isOnPath);
   const isNext = lesson === path.find((each) => !isTaken(each) && each.refusal === null);
   const challenge = lessons.find(({ follows }) => follows === name);
-  const note = !sandbox && (ownNodes ?? nodes) !== nodes ? `Runs on a temporary ${nodes}-node cluster.` : '';
   return (
     <li>
       <button
@@ -102,8 +98,8 @@ function Row({ lesson, lessons, isDisabled, onChoose }: CourseProps & { lesson: 
           {isTaken(lesson) ? <Check size={14} aria-label="Completed" /> : path.indexOf(lesson) + 1 || ''}
         </span>
         <span className="font-semibold">{title}</span>
-        <Prose as="span" className={isNext ? 'text-small text-accent' : 'text-small text-dim'}>
-          {isNext ? 'Up next' : note}
+        <Prose as="span" className="text-small text-accent">
+          {isNext ? 'Up next' : ''}
         </Prose>
         <Prose as="span" className="lesson-about">
           {refusal === null ? about : `Unavailable: ${refusal}.`}

@@ -25,7 +25,7 @@ export function LessonList() {
       <Dialog.Title className="text-figure font-semibold">Lessons</Dialog.Title>
       <Dialog.Description className="mt-1 text-dim">
         The course follows the Raft paper in a simulated sandbox. Storage and failures run mostly on{' '}
-        {isPage ? 'simulated nodes in real time' : 'real nodes'}.
+        {isPage ? 'simulated nodes in real time' : 'real nodes'}, in a temporary cluster.
       </Dialog.Description>
       <Lessons close={close} />
     </Modal>
