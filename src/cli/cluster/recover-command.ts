@@ -1,4 +1,4 @@
-// recover: creates a new one-node cluster from the data directory of a node that survived the loss of a majority.
+// recover: creates a new one-node cluster from the data directories of the nodes that survived the loss of a majority.
 import type { Command } from 'commander';
 import { integer } from '../common/client-options.ts';
 import { parsePeers } from './peers-option.ts';
@@ -11,7 +11,10 @@ export function addRecover(program: Command): void {
   program
     .command('recover')
     .description('create a new cluster after the permanent loss of a majority')
-    .argument('<source>', 'data directory of a stopped node, of "quorumlab cluster" or of the app')
+    .argument(
+      '<source...>',
+      'data directories of stopped nodes, their parent, or the directory of "quorumlab cluster" or of the app',
+    )
     .option('--to <dir>', 'data directory to create; required except with --dry-run')
     .option('--dry-run', 'show what would be kept and lost, and write nothing')
     .option('-y, --yes', 'do not ask for confirmation; required without a terminal')
@@ -33,19 +36,18 @@ export function addRecover(program: Command): void {
     .addHelpText(
       'after',
       `
-Use this command only if a majority of the voters can never return with their data. Writes that did not reach the
+Use this command only if a majority of the voters can never return with their data. Writes that reached no
 survivor are lost. If the old majority does return, it continues as a separate cluster.
 
 The command reads the source without changing it, shows what is kept and lost, and asks for confirmation. It then
 writes a one-node cluster with a new cluster ID, and prints the commands that start it and add members. Keys, TTLs,
-revisions and sessions are preserved. Given the directory of "quorumlab cluster" or of the app, it uses the node with
-the most complete log, fills its holes from the others,
-and writes a directory that they can open.
+revisions and sessions are preserved. It merges the logs of several nodes, which must belong to one cluster. Given the
+directory of "quorumlab cluster" or of the app, it writes a directory that they can open.
 See docs/operations/backup-and-recovery.md for the procedure.
 
 Examples:
   quorumlab recover n3 --dry-run
-  quorumlab recover n3 --to n3-recovered
+  quorumlab recover quorumlab-n2 quorumlab-n3 --to recovered
   quorumlab recover quorumlab-data --to recovered-data --yes --json
 
 Exit codes:
@@ -54,9 +56,9 @@ Exit codes:
   2  the source or the target is unusable, or --yes is missing
   3  a disk read or write failed`,
     )
-    .action(async (source: string, flags: RecoverFlags) => {
+    .action(async (sources: string[], flags: RecoverFlags) => {
       // Imported only here, because it loads the state machine and other commands start faster without it.
       const { recover } = await import('./recover.ts');
-      await recover(source, flags);
+      await recover(sources, flags);
     });
 }

@@ -86,7 +86,7 @@ function serveSteps(plan: Plan, { to, clusterId }: Created): Step[] {
       ],
     };
   });
-  const parent = dirname(source.path);
+  const parent = dirname(source.survivor.folder);
   const local: Step = {
     text: [
       'The source is a node of a local cluster. For a directory that "quorumlab cluster" and the app can open, run',

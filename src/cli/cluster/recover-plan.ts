@@ -8,7 +8,7 @@ import { type Entry, EntryKind, type NodeId } from '../../../engine/raft/types.t
 import { counted } from '../../shared/console/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import type { PeerFlag } from './peers-option.ts';
-import { type Source, shownPath } from './recover-source.ts';
+import type { Source } from './recover-source.ts';
 
 export interface RecoverFlags {
   to?: string;
@@ -46,7 +46,7 @@ export function planRecovery(source: Source, flags: RecoverFlags): Plan {
   const survivorId = owner?.nodeId ?? (named === undefined ? null : Number(named));
   if (source.isCluster && (flags.id !== undefined || flags.peers !== undefined))
     throw new UsageError(
-      '--id and --peers apply only to the directory of one node. Omit them, or specify a node',
+      '--id and --peers do not apply to a local cluster. Omit them, or specify the directory of each node',
     );
   const nodeId = source.isCluster ? 1 : (flags.id ?? survivorId ?? 1);
   if (flags.peers?.some(({ id }) => id === nodeId) === false)
@@ -70,7 +70,7 @@ export function planReport({ source, flags, survivorId, nodeId, revision }: Plan
   const entries = listUnknown(survivor, LISTED_IN_JSON_MAX);
   const unknown = { from: committedIndex + 1, to: lastIndex, kept: !flags.committedOnly, entries };
   return {
-    source: shownPath(source, survivor),
+    source: survivor.shown,
     sourceNodeId: survivorId,
     sourceClusterId: owner?.clusterId ?? null,
     committedIndex,
@@ -112,9 +112,9 @@ export function planLines(
     ]),
     '',
     'Recover only if the majority is permanently lost. If it returns, it runs as a second cluster with different data.',
-    ...(source.isCluster
+    ...(source.isCluster || nodes.length > 1
       ? []
-      : ['If several nodes survive, use the one with the highest last term, then the highest last entry.']),
+      : ['If several nodes survive, specify all their directories to merge their logs.']),
   ];
 }
 
@@ -127,10 +127,13 @@ function sourceLines({ source, survivorId }: Plan): string[] {
   const isVoter = voters.length === 0 || [...voters, ...votersOutgoing].includes(survivorId ?? 0);
   const role = learners.includes(survivorId ?? 0) ? 'was a learner' : 'was not a member at its last entry';
   return [
-    `${shownPath(source, survivor)}: ${name}${cluster}, ${end(survivor)}`,
+    `${survivor.shown}: ${name}${cluster}, ${end(survivor)}`,
     ...nodes.flatMap((node) =>
-      node.folder === survivor.folder ? [] : `compared with: ${shownPath(source, node)}, ${end(node)}`,
+      node.folder === survivor.folder ? [] : `compared with: ${node.shown}, ${end(node)}`,
     ),
+    ...nodes
+      .filter(({ owner }) => nodes.length > 1 && !owner?.origin)
+      .map(({ shown }) => `${shown} has no cluster UID; make sure that it belongs to this cluster`),
     ...(isVoter || survivorId === null ? [] : [`${name} ${role}, so it can be far behind the voters`]),
     ...(votersOutgoing.length > 0
       ? ['a membership change was in progress; the new membership replaces it']

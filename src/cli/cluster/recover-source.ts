@@ -1,7 +1,7 @@
-// Opens the source of `quorumlab recover`: the data directory of one node, of a local cluster or of the app. Writes nothing.
+// Opens the source of `quorumlab recover`: the data directories of nodes, of a local cluster or of the app. Writes nothing.
 import { existsSync } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { lockFolderForReading } from '../../../engine/node/disk/folder-lock.ts';
 import { refuseSandboxFolder } from '../../../engine/node/disk/sandbox-folder.ts';
 import { readSurvivor, type Survivor } from '../../../engine/node/disk/survivor.ts';
@@ -16,18 +16,24 @@ import { mergeLogs } from '../../../engine/storage/repair/merge-logs.ts';
 import { findClusterIn } from '../../cluster/local/cluster-folder.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
+import { isPartialName } from './recover-leftovers.ts';
+
+interface SourceNode extends Survivor {
+  /** The node's directory, starting with the path that the user typed. */
+  shown: string;
+}
 
 export interface Source {
-  /** The path as the user typed it. */
+  /** The paths as the user typed them. */
   shown: string;
-  /** The real path. */
-  path: string;
+  /** The real paths of the directories that must not change. */
+  paths: readonly string[];
   /** True for the directory of a local cluster or of the app. */
   isCluster: boolean;
   /** All nodes that have files in the source. */
-  nodes: readonly Survivor[];
+  nodes: readonly SourceNode[];
   /** The node to recover from, with the entries that the other nodes add to its log. */
-  survivor: Survivor;
+  survivor: SourceNode;
   lost: RepairedLogs['lost'];
   /** Rejects if a node's files have changed since they were read. */
   requireUnchanged(): Promise<void>;
@@ -37,49 +43,84 @@ export interface Source {
 const EXPECTED = 'Specify the data directory of a stopped node';
 
 /** Rejects with a UsageError if the source is unusable or in use, and with an UnavailableError if the disk fails. */
-export async function openSource(fs: FileSystem, shown: string): Promise<Source> {
+export async function openSource(fs: FileSystem, given: readonly string[]): Promise<Source> {
+  const shown = given.join(', ');
   const locks: FolderLock[] = [];
   const release = async (): Promise<void> => {
     for (const lock of locks.splice(0)) await lock.release();
   };
   try {
-    if (!(await stat(shown)).isDirectory()) throw new UsageError(`${shown} is a file. ${EXPECTED}`);
-    const path = await realpath(shown);
-    const isCluster = !(await hasNodeFiles(path));
-    const root = isCluster ? (findClusterIn(path, 'quorumlab') ?? path) : path;
-    const folders = isCluster ? await nodeFoldersIn(root) : [path];
-    if (folders.length === 0) throw noNodeError(shown, path);
+    const found: Directories[] = [];
+    for (const each of given)
+      found.push(await findDirectories(each).catch((error) => Promise.reject(sourceError(each, error))));
+    const isCluster = found.every(({ cluster }) => cluster !== null);
+    const shownByFolder = new Map(found.flatMap((each) => [...each.shownByFolder]));
+    const folders = [...shownByFolder.keys()];
+    const roots = found.flatMap(({ cluster }) => cluster?.root ?? []);
+    const paths = [...found.flatMap(({ cluster }) => cluster?.path ?? []), ...folders];
     for (const folder of folders) refuseSandboxFolder(folder);
-    for (const folder of new Set([root, ...folders])) locks.push(await lockFolderForReading(folder));
+    for (const folder of new Set([...roots, ...folders])) locks.push(await lockFolderForReading(folder));
     const before = await fingerprint(folders);
-    const nodes: Survivor[] = [];
-    for (const folder of folders) nodes.push(await readSurvivor(fs, folder));
+    const nodes: SourceNode[] = [];
+    for (const [folder, shown] of shownByFolder) nodes.push({ ...(await readSurvivor(fs, folder)), shown });
+    requireOneCluster(nodes, (node) => isCluster || given.includes(node.shown));
     const requireUnchanged = async (): Promise<void> => {
       if ((await fingerprint(folders).catch(() => null)) !== before)
         throw new UsageError(`${shown} has changed since it was read. Stop its node and try again`);
     };
     const { merged: survivor, lost } = await merge(fs, shown, nodes);
     await requireUnchanged();
-    return { shown, path, isCluster, nodes, survivor, lost, requireUnchanged, release };
+    return { shown, paths, isCluster, nodes, survivor, lost, requireUnchanged, release };
   } catch (error) {
     await release();
     throw sourceError(shown, error);
   }
 }
 
-export function shownPath({ shown, path }: Source, { folder }: Survivor): string {
-  return join(shown, relative(path, folder));
+interface Directories {
+  /** The real path of the argument and the parent of the nodes, if they have the layout of a local cluster. */
+  cluster: { path: string; root: string } | null;
+  shownByFolder: Map<string, string>;
+}
+
+/** Finds the node directories that one argument names: the directory itself, or its children. */
+async function findDirectories(shown: string): Promise<Directories> {
+  if (!(await stat(shown)).isDirectory()) throw new UsageError(`${shown} is a file. ${EXPECTED}`);
+  const path = await realpath(shown);
+  if (await hasNodeFiles(path)) return { cluster: null, shownByFolder: new Map([[path, shown]]) };
+  const managed = findClusterIn(path, 'quorumlab');
+  const root = managed ?? path;
+  const children = await nodeFoldersIn(root);
+  const members = children.filter((folder) => /^n\d+$/.test(basename(folder)));
+  const shownByFolder = new Map<string, string>();
+  for (const folder of managed === null ? children : members)
+    shownByFolder.set(await realpath(folder), join(shown, relative(path, folder)));
+  if (shownByFolder.size === 0) throw noNodeError(shown, path);
+  return { cluster: members.length > 0 ? { path, root } : null, shownByFolder };
+}
+
+/** A directory without a cluster UID cannot be checked, so it is merged only if `isChosen` accepts it. */
+function requireOneCluster(nodes: readonly SourceNode[], isChosen: (node: SourceNode) => boolean): void {
+  for (const field of ['clusterId', 'origin'] as const) {
+    const [first, ...rest] = nodes.filter(({ owner }) => owner?.[field]);
+    const other = rest.find(({ owner }) => owner?.[field] !== first?.owner?.[field]);
+    if (first !== undefined && other !== undefined)
+      throw new UsageError(
+        `${first.shown} and ${other.shown} are nodes of different clusters. Specify only the directories of one cluster`,
+      );
+  }
+  const unknown = nodes.find((node) => !node.owner?.origin && !isChosen(node));
+  if (unknown !== undefined && nodes.length > 1)
+    throw new UsageError(
+      `${unknown.shown} has no cluster UID in node.json, so it may belong to another cluster. Specify each directory to merge`,
+    );
 }
 
 async function merge(
   fs: FileSystem,
   shown: string,
-  nodes: readonly Survivor[],
-): Promise<{ merged: Survivor; lost: Source['lost'] }> {
-  const clusterIds = new Set(nodes.flatMap(({ owner }) => owner?.clusterId ?? []));
-  const origins = new Set(nodes.flatMap(({ owner }) => owner?.origin ?? []));
-  if (clusterIds.size > 1 || origins.size > 1)
-    throw new UsageError(`${shown} contains nodes of different clusters. Specify the directory of one node`);
+  nodes: readonly SourceNode[],
+): Promise<{ merged: SourceNode; lost: Source['lost'] }> {
   const [first] = nodes;
   if (nodes.length > 1) {
     const result = await mergeLogs(nodes.map((node) => ({ ...node, fs })));
@@ -103,7 +144,9 @@ async function hasNodeFiles(folder: string): Promise<boolean> {
 
 async function nodeFoldersIn(root: string): Promise<string[]> {
   const folders: string[] = [];
-  for (const name of (await readdir(root)).filter((each) => /^n\d+$/.test(each)).sort()) {
+  for (const name of (await readdir(root))
+    .filter((each) => each !== 'lost+found' && !isPartialName(each))
+    .sort()) {
     const folder = join(root, name);
     const isDirectory = existsSync(folder) && (await stat(folder)).isDirectory();
     if (isDirectory && (await hasNodeFiles(folder))) folders.push(folder);

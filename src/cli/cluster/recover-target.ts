@@ -21,8 +21,8 @@ export async function checkTarget(shown: string, source: Source): Promise<Target
   if (/^~([\\/]|$)/.test(shown))
     throw new UsageError(`--to ${shown} starts with ~, which only a shell expands. Write the full path`);
   const path = await resolveLinks(resolve(shown));
-  const fromSource = relative(source.path, path);
-  if (fromSource.split(sep)[0] !== '..' && !isAbsolute(fromSource))
+  const fromSource = source.paths.map((each) => relative(each, path));
+  if (fromSource.some((each) => each.split(sep)[0] !== '..' && !isAbsolute(each)))
     throw new UsageError(
       `--to ${shown} is inside the source, which must not change. Choose a directory outside it`,
     );

@@ -16,12 +16,12 @@ import { planLines, planRecovery, planReport, type RecoverFlags } from './recove
 import { openSource, type Source, sourceError } from './recover-source.ts';
 import { checkTarget, createTarget } from './recover-target.ts';
 
-export async function recover(shown: string, flags: RecoverFlags): Promise<void> {
+export async function recover(sources: readonly string[], flags: RecoverFlags): Promise<void> {
   if (!flags.to && !flags.dryRun)
     throw new UsageError('the new data directory is missing. Pass --to NEW_DIR, or preview with --dry-run');
   installHostCodecs(null);
   const fs = createNodeFileSystem();
-  const source = await openSource(fs, shown);
+  const source = await openSource(fs, sources);
   try {
     await recoverFrom(fs, source, flags);
   } finally {

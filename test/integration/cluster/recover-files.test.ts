@@ -200,6 +200,24 @@ test('the directory of the app yields a local cluster from its most complete nod
   expect(folder).toMatchObject({ clusterId: report.clusterId, nodes: [{ nodeId: 1 }] });
 });
 
+test('directories of any name are merged if they belong to one cluster', async () => {
+  await writeLog();
+  const own = (name, nodeId, origin) =>
+    markersOf(at(name)).writeOwner({ clusterId: 'quorumlab', nodeId, founders: [1, 2], origin });
+  fs.cpSync(at('old'), at('other'), { recursive: true });
+  damage(at('old/segment-000000000001.log'), 'value2');
+  damage(at('other/segment-000000000001.log'), 'value4');
+  own('old', 1, 7);
+  expect((await recover('.', '--dry-run')).error.message).toContain('other has no cluster UID');
+  expect(await recover('old', at('other'), '--dry-run')).toMatchObject({ keys: 5, missing: null });
+  own('other', 2, 8);
+  expect((await recover('old', at('other'), '--yes')).error.message).toContain('different clusters');
+  own('other', 2, 7);
+  expect((await recover('old', at('absent'), '--yes')).error.message).toContain('absent does not exist');
+  expect((await recover('.', '--to', at('other/new'), '--yes')).error.message).toContain('inside the source');
+  expect(await recover('.', '--yes')).toMatchObject({ keys: 5, layout: 'node', written: true });
+});
+
 test('old and new directories without node.json cannot be started in the other cluster', async () => {
   await writeLog();
   const { clusterId } = await recover('old', '--yes');
