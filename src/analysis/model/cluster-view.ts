@@ -228,6 +228,7 @@ export interface RecoveryNote {
   message: string;
   lostBytes: number;
   rule: string;
+  isCovered?: true;
 }
 
 export interface ClusterView {

@@ -359,8 +359,8 @@ function withEvent(node: NodeView, { at, sequence, event }: NodeEvent): NodeView
     return { ...node, disk: event.faults.disk, links: event.faults.links };
   }
   if (event.type === 'recovery') {
-    const { message, lostBytes, rule } = event;
-    const recovery = [...node.recovery, { at, message, lostBytes, rule }].slice(-RECOVERY_NOTES_MAX);
+    const { type: _, ...note } = event;
+    const recovery = [...node.recovery, { at, ...note }].slice(-RECOVERY_NOTES_MAX);
     return { ...node, recovery };
   }
   if (node.status === null) return node;

@@ -251,7 +251,7 @@ function diskEffects({ needsWrites, faults, observations }: FaultResult, view: C
   if (needsWrites) return ['The fault has no effect until a client writes.'];
   const ofDisks = faults.flatMap((fault) => {
     const name = nodeName(fault.nodeId);
-    const damage = fault.kind === 'corrupt' ? `entry ${count(fault.index)}` : 'the damaged record';
+    const damage = fault.kind === 'corrupt' ? `entry ${count(fault.index)}` : 'the damage';
     if (fault.outlook) return `${describeOutlook(fault.outlook, name, damage)}.`;
     if (fault.kind !== 'disk') return [];
     const isPending = fault.endedAt === null && !find(observations, 'snapshotFailed', fault.nodeId);

@@ -59,3 +59,16 @@ test.each([
   });
   expect(voters.of(2)?.cause).toBe(remains ? 'corruption' : undefined);
 });
+
+test('a snapshot with a flipped bit covers nothing, and a newer snapshot covers it', () => {
+  const voters = new DamageTracker(() => {});
+  const status = sampleStatus(2);
+  const bitFlip = { file: 'snapshot-000000000009-000000000001.snap.tmp', offsetBytes: 3 };
+  const causeWith = (...snapshots) => {
+    voters.observe({ ...status, injectedPlaces: { bitFlip }, disk: { ...status.disk, snapshots } });
+    return voters.of(2)?.cause;
+  };
+  voters.corrupted(2, record(5));
+  expect(causeWith({ index: 9 })).toBe('corruption');
+  expect(causeWith({ index: 12 }, { index: 9 })).toBeUndefined();
+});
