@@ -6,3 +6,7 @@ export const LAST_RESORT =
 
 export const PERMANENT_LOSS = `Restart or reconnect the missing nodes if you can. Only if a majority is permanently lost, stop a surviving node and
 create a new cluster from its data, which can lose recent writes: quorumlab recover DIR --to NEW_DIR`;
+
+/** The advice for a majority with damaged logs. The merge comes first, because it keeps the entries that any disk holds. */
+export const DAMAGED_MAJORITY =
+  'stop all nodes and merge their directories with "quorumlab recover". Alternatively, "quorumlab wal repair" lets a stopped node vote again, but discards entries';

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
-import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
+import { DAMAGED_MAJORITY } from '../../../engine/protocol/control/last-resort.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import { ENGINES } from '../../cluster/engines.ts';
 import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
@@ -313,7 +313,7 @@ function memoryLoss({ nodes }: LocalCluster): string | null {
   if (lost.length === 0 || (nodes.length - lost.length) * 2 > nodes.length) return null;
   return (
     `${lost.map(({ nodeId }) => `n${nodeId}`).join(', ')} lost log entries and cannot vote, so no leader can be elected. ` +
-    `If a log is damaged, "quorumlab wal repair" lets its node vote again. Repair one node at a time, and only as many as a majority needs. Otherwise, ${LAST_RESORT}.`
+    `To continue, ${DAMAGED_MAJORITY}. Repair one node at a time, and only as many as a majority needs.`
   );
 }
 

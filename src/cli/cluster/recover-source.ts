@@ -88,12 +88,12 @@ async function findDirectories(shown: string): Promise<Directories> {
   if (!(await stat(shown)).isDirectory()) throw new UsageError(`${shown} is a file. ${EXPECTED}`);
   const path = await realpath(shown);
   if (await hasNodeFiles(path)) return { cluster: null, shownByFolder: new Map([[path, shown]]) };
-  const managed = findClusterIn(path, 'quorumlab');
-  const root = managed ?? path;
+  const root = findClusterIn(path, 'quorumlab') ?? path;
   const children = await nodeFoldersIn(root);
   const members = children.filter((folder) => /^n\d+$/.test(basename(folder)));
   const shownByFolder = new Map<string, string>();
-  for (const folder of managed === null ? children : members)
+  // Beside the nodes of a local cluster, other directories are copies or the results of earlier recoveries.
+  for (const folder of members.length > 0 ? members : children)
     shownByFolder.set(await realpath(folder), join(shown, relative(path, folder)));
   if (shownByFolder.size === 0) throw noNodeError(shown, path);
   return { cluster: members.length > 0 ? { path, root } : null, shownByFolder };

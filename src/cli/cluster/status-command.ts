@@ -9,7 +9,7 @@ import {
 } from '../../../engine/client/cluster-groups.ts';
 import { areTlsAddresses, TLS_SCHEME, withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
-import { LAST_RESORT, PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
+import { DAMAGED_MAJORITY, PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import {
   type CommonFlags,
@@ -242,8 +242,7 @@ function hasAlarm({ status }: NodeRow, alarm: string): boolean {
 }
 
 const NO_MEMORY = `Nodes with the refetching alarm cannot vote, and the remaining nodes are not a majority.
-Stop one of those nodes and run: quorumlab wal repair DIR
-Otherwise, ${LAST_RESORT}.`;
+To continue, ${DAMAGED_MAJORITY}.`;
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
   const members = leader === null ? [] : memberIds(leader);

@@ -216,6 +216,9 @@ test('directories of any name are merged if they belong to one cluster', async (
   expect((await recover('old', at('absent'), '--yes')).error.message).toContain('absent does not exist');
   expect((await recover('.', '--to', at('other/new'), '--yes')).error.message).toContain('inside the source');
   expect(await recover('.', '--yes')).toMatchObject({ keys: 5, layout: 'node', written: true });
+  fs.renameSync(at('old'), at('n1'));
+  own('other', 2, 8);
+  expect(await recover('.', '--dry-run')).toMatchObject({ sourceNodeId: 1, layout: 'cluster' });
 });
 
 test('old and new directories without node.json cannot be started in the other cluster', async () => {

@@ -1,5 +1,5 @@
 // Alarms in plain words: short ones for chips, and whole sentences about a node.
-import { LAST_RESORT } from '../../../../engine/protocol/control/last-resort.ts';
+import { DAMAGED_MAJORITY } from '../../../../engine/protocol/control/last-resort.ts';
 import type { Alarm } from '../../../../engine/protocol/control/node-status.ts';
 
 const SHORT: Record<Alarm, string> = {
@@ -72,7 +72,7 @@ export function alarmAdvice(alarm: Alarm, isSimulated = false): string {
     case 'diskHung':
       return 'An fsync call has not returned. While it is stalled, a leader transfers leadership if the other nodes can commit without it.';
     case 'refetching':
-      return `The node cannot vote until a leader has restored every entry that it may have acknowledged. If a majority has lost entries, no leader can be elected. In that case, choose Repair or Start over above the nodes. On an attached cluster with an intact node, stop this node, run quorumlab wal repair on its data directory in a terminal, and restart it. Otherwise, ${LAST_RESORT}.`;
+      return `The node cannot vote until a leader has restored every entry that it may have acknowledged. If a majority has lost entries, no leader can be elected. In that case, choose Repair or Start over above the nodes. On an attached cluster, ${DAMAGED_MAJORITY}.`;
     case 'diverged':
       return 'The node’s committed entries differ from the leader’s. Raft prevents this unless a disk loses fsynced data or files are restored from another time or cluster. The node has stopped replicating and serving clients, and it may hold the last copy of acknowledged writes. Once the other nodes are working without it, wipe it so that it fetches the leader’s log.';
     case 'noQuorum':
