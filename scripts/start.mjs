@@ -46,7 +46,7 @@ function openDesktop(executable, args) {
   delete env.ELECTRON_RUN_AS_NODE;
   // Chromium reads its own options only before the app's path.
   const all = [...(isRoot ? ['--no-sandbox'] : []), projectRoot, ...args];
-  return runInForeground(executable, all, { cwd: projectRoot, env });
+  return runInForeground(executable, all, { cwd: projectRoot, env, ownSession: true });
 }
 
 runMain(async () => {

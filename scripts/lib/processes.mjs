@@ -1,10 +1,12 @@
 // Starting other programs: with a time limit that ends the whole group, or in the foreground with signals passed on.
 import { spawn } from 'node:child_process';
-import { accessSync, constants as fileConstants, statSync } from 'node:fs';
+import { accessSync, closeSync, constants as fileConstants, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { basename, delimiter, dirname, join, resolve as resolvePath } from 'node:path';
 
 const OUTPUT_CHARS_MAX = 200_000;
+/** One Ctrl-C can arrive twice within this time: from the terminal and from npm. */
+const REPEATED_SIGNAL_MS = 500;
 
 /**
  * @typedef {object} RunResult
@@ -110,22 +112,38 @@ export async function runNpm(args, options) {
  * Runs a program in the foreground, as if the person had started it: its terminal, its signals, its exit code.
  * @param {string} command
  * @param {string[]} args
- * @param {{ cwd?: string, env?: NodeJS.ProcessEnv }} options
+ * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, ownSession?: boolean }} options
+ *   With `ownSession`, the terminal's signals reach only the program, and only once. Electron needs this to shut down: a second
+ *   SIGHUP kills it, and the first kills its helper processes.
  * @returns {Promise<number>}
  */
-export function runInForeground(command, args, options) {
+export function runInForeground(command, args, { ownSession = false, ...options }) {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { ...options, stdio: 'inherit' });
+    const detached = ownSession && process.platform !== 'win32';
+    const child = spawn(command, args, { ...options, detached, stdio: 'inherit' });
+    let forwardedAt = 0;
     // Ctrl-C in a terminal reaches the child by itself; a signal sent to this process alone does not.
     const passOn = (/** @type {NodeJS.Signals} */ signal) => {
       // On Windows, the console sends its events to the child too, and `kill` would terminate it without a shutdown.
       if (process.platform === 'win32') return;
-      if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);
+      if (signal === 'SIGINT' && !detached && process.stdin.isTTY) return;
+      const isRepeated =
+        signal === 'SIGHUP' ? forwardedAt > 0 : Date.now() - forwardedAt < REPEATED_SIGNAL_MS;
+      if (detached && isRepeated) return;
+      forwardedAt = Date.now();
+      child.kill(signal);
     };
     for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) process.on(signal, passOn);
+    if (detached) process.on('SIGQUIT', passOn);
+    process.once('SIGHUP', () => process.once('exit', closeStdio));
     child.on('error', reject);
     child.on('close', (code, signal) => resolve(exitCodeOf(code, signal)));
   });
+}
+
+/** Node.js aborts at its exit if it cannot restore the settings of a terminal that was closed. */
+function closeStdio() {
+  for (const descriptor of [0, 1, 2]) closeSync(descriptor);
 }
 
 function searchPath() {
