@@ -23,6 +23,7 @@ import type { Timing } from '../cluster/timing.ts';
 import { type ClusterCommand, done, nodeOf } from './console.ts';
 import { memberLines } from './console-status.ts';
 import { performFault } from './fault-commands.ts';
+import { healReply } from './heal-reply.ts';
 
 export interface ClusterCommandsOptions {
   supervisor: Supervisor;
@@ -141,7 +142,7 @@ export class ClusterCommands {
             .view()
             .nodes.some(({ process }) => process.damage?.isDetected === false && !process.damage.isLost);
         const rest = isDamaged ? '. Damage on disk remains; run "heal --repair"' : '';
-        return done(`All faults removed, all ${this.#nodesWord()} up${rest}`);
+        return healReply(this.#options.view, `All faults removed, all ${this.#nodesWord()} up`, rest);
       }
       case 'pace':
         supervisor.mustNotReset();
