@@ -50,13 +50,15 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
     return host.started.then(() => host.checkGoals(lesson, goals)).finally(() => host.close());
   };
   const parts = createParts({ ...options, checkGoals }, cluster, platform, info);
-  parts.faults.restore(platform.lossMarker.read());
-  platform.lossMarker.write(null);
+  parts.faults.restore();
   const started = parts.supervisor.startAll();
   parts.lessons.clean(started);
   if (!options.sandbox) parts.experiment.clean(started);
   void started.then(() => {
-    for (const text of cluster.notes()) parts.recorder.notice(text, null);
+    cluster.onNote((text) => {
+      parts.recorder.notice(text, null);
+      options.printNote?.(text);
+    });
     return parts.changes.announceMoved(cluster.moved());
   });
   const handlers = createHandlers(parts, info, options.sandbox);
@@ -64,7 +66,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
   const windows = new Set<unknown>();
   let closing: Promise<void> | null = null;
   const closeAll = (): Promise<void> => {
-    platform.lossMarker.write(parts.faults.save());
+    parts.faults.finishSaving();
     const others = temporaries.close();
     return closeParts(parts, folder).finally(() => others);
   };

@@ -1,9 +1,10 @@
 // The desktop app. Creates the window and the PanelHost, which runs the cluster, and connects the two.
 
-import { rmSync } from 'node:fs';
+import { closeSync, rmSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
-import { app, type BrowserWindow, dialog } from 'electron';
+import { isatty } from 'node:tty';
+import { app, type BrowserWindow, dialog, session } from 'electron';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
 import { makeFolder } from '../../engine/node/disk/make-folder.ts';
 import { printableLines } from '../../engine/protocol/bytes/printable.ts';
@@ -39,6 +40,8 @@ import { rememberPlace } from './window-state.ts';
 
 extendSearchPath(process.env);
 
+const STORAGE_FLUSH_MS = 250;
+
 const files = programFiles(import.meta.dirname);
 const ephemeral = process.argv.includes('--ephemeral');
 const engine = asked(engineFlag);
@@ -46,6 +49,7 @@ const dataDir = ephemeral ? makeEphemeralFolder() : (asked(dataDirFlag) ?? defau
 // One window for each: they can be open side by side.
 const windowDir = join(dataDir, ENGINES[engine ?? 'quorumlab'].appDir, 'window');
 const opened = new OpenedFiles();
+const terminals = [0, 1, 2].filter(isatty);
 
 let window: BrowserWindow | null = null;
 let host: WindowHost | null = null;
@@ -142,6 +146,8 @@ async function start(): Promise<void> {
   window = createWindow(files.preload, windowDir);
   // `window-all-closed` would be too late: closing first aborts the loading of the page, which looks like a failed launch.
   window.once('close', () => app.quit());
+  // Chromium can delay writing localStorage, which holds lesson work, for minutes. A flush without changes writes nothing.
+  setInterval(() => session.defaultSession.flushStorageData(), STORAGE_FLUSH_MS);
   installContextMenu(window);
   registerCalls(window, host);
   forwardBatches(window, host);
@@ -163,6 +169,7 @@ async function openHost(): Promise<void> {
     ...program,
     engine,
     ports: wantedPorts(),
+    printNote: (text) => console.error(printableLines(text)),
     lessonsDir: files.lessonsDir,
   });
   host = createSwitchableHost({
@@ -193,6 +200,8 @@ async function stop(): Promise<void> {
     } catch {
       // Chromium still writes its own files there. The next start removes what is left.
     }
+    // Node.js aborts at its exit if it cannot restore the settings of a terminal that was closed.
+    for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
     app.exit(0);
   }
 }

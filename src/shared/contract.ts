@@ -113,7 +113,6 @@ export interface LessonBrief {
   /** For a challenge, the lesson that teaches its rule. */
   follows?: string | undefined;
   sandbox: boolean;
-  /** If the cluster has another number of nodes, the lesson runs on a temporary cluster. */
   nodes: number;
   steps: number;
   /** Why it makes no sense on this cluster; null when it can be taken. */
@@ -232,7 +231,7 @@ export interface Calls {
   'lesson:texts': [undefined, Record<string, string>];
   /**
    * Starts a built-in lesson, or the one in `text`, whose errors are reported with line and column. `pace` replaces the lesson's
-   * own. `lesson` in the view shows its progress. A lesson that needs other members runs on a temporary cluster, which
+   * own. `lesson` in the view shows its progress. A built-in lesson, or a file that does not fit, runs on a temporary cluster, which
    * is shown until `lesson:stop`. `step` is the number of the first stop at which the lesson waits; earlier questions stay
    * unanswered. `replace` ends a running lesson first.
    */

@@ -49,12 +49,14 @@ export async function openCluster({
   const wishes = ports === 'any' || isOther ? { anyPorts: true } : { firstPort: ports ?? firstPort };
   const why = isOther ? [`Started a temporary cluster because another process is using ${dataDir}`] : [];
   let notes: readonly string[] = [];
+  let report: (text: string) => void = () => {};
   const moved = new Set<NodeId>();
   const choose = async () => {
     const chosen = await choosePorts(folder, wishes);
     await checkInstalled();
     if (hasFixedPorts) refuseMoved(profile, chosen.moved);
     notes = [...why, ...chosen.notes];
+    for (const text of chosen.notes) report(text);
     for (const { nodeId } of chosen.moved) moved.add(nodeId);
     return chosen.ports;
   };
@@ -66,11 +68,16 @@ export async function openCluster({
       ports: await choose(),
       choosePorts: choose,
       async choosePortsOf(nodeId) {
-        const [chosen] = (await chooseNodePorts([nodeId], { ...wishes, reserved: folder.nodes })).ports;
+        const choice = await chooseNodePorts([nodeId], { ...wishes, reserved: folder.nodes });
+        for (const text of choice.notes) report(text);
+        const [chosen] = choice.ports;
         return { nodeId, client: chosen?.client ?? 0, peer: chosen?.peer ?? 0 };
       },
       openReader: openDirectoryReader,
-      notes: () => notes,
+      onNote(listener) {
+        report = listener;
+        for (const text of notes) report(text);
+      },
       idle: () => Promise.resolve(),
       moved: () => folder.nodes.filter(({ nodeId }) => moved.has(nodeId)),
     };

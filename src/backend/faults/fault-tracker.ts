@@ -1,14 +1,14 @@
 // Produces `faultResult`, `outages` and `dataLoss` of the cluster view. It follows each incident and reads the acknowledged
 // writes back after each phase. It never writes to the cluster, and it runs no timer unless a read-back is due.
-import { isUndisturbed } from '../../analysis/model/assessment.ts';
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { DataLoss, FaultAction, FaultResult, WriteLoss } from '../../analysis/model/fault-result.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { quorumState } from '../../analysis/model/quorum.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
+import type { StateMarker } from '../clients/demo-load.ts';
 import { CommitMark, lacks } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
-import { parseStoredLoss, type StoredLoss } from './stored-loss.ts';
+import { LossStore } from './stored-loss.ts';
 import type { AcknowledgedWrite, EntryReader, LossCheck, LossCount } from './write-ledger.ts';
 import { type WriteStage, WriteStalls } from './write-stalls.ts';
 
@@ -27,6 +27,7 @@ export interface FaultTrackerOptions {
   now: () => number;
   /** Completes a linearizable read, and returns a reader for the log of the leader that served it. */
   confirmLeader: () => Promise<EntryReader>;
+  marker: StateMarker;
   createLedger: () => LossCheck;
   record: (item: ClusterItem) => void;
 }
@@ -49,6 +50,7 @@ interface Current {
 
 export class FaultTracker {
   readonly #options: FaultTrackerOptions;
+  readonly #store: LossStore;
   #ledger: LossCheck;
   #stalls = new WriteStalls();
   #commits = new CommitMark();
@@ -60,6 +62,7 @@ export class FaultTracker {
 
   constructor(options: FaultTrackerOptions) {
     this.#options = options;
+    this.#store = new LossStore(options.marker);
     this.#ledger = options.createLedger();
   }
 
@@ -134,18 +137,13 @@ export class FaultTracker {
     queueMicrotask(() => this.#update());
   }
 
-  /** Returns the text for `restore` at the next launch, or null if the cluster is healthy. */
-  save(): string | null {
-    const view = this.#options.view();
-    const { clusterId, dataLoss } = view;
-    const committed = isUndisturbed(view) ? null : this.#commits.entry;
-    return dataLoss || committed
-      ? JSON.stringify({ clusterId, dataLoss, committed } satisfies StoredLoss)
-      : null;
+  /** Call this before the app stops its nodes, which the next launch must not take for a fault. */
+  finishSaving(): void {
+    this.#store.close(this.#options.view(), this.#commits.entry);
   }
 
-  restore(text: string | null): void {
-    const stored = parseStoredLoss(text);
+  restore(): void {
+    const stored = this.#store.read();
     if (stored?.clusterId !== this.#options.view().clusterId) return;
     this.#commits.entry = stored.committed;
     if (stored.dataLoss) this.#options.record({ type: 'dataLoss', dataLoss: stored.dataLoss });
@@ -206,6 +204,7 @@ export class FaultTracker {
     if (settled) this.#addLoss(settled);
     const { outages } = this.#stalls;
     if (!sameJson(outages, view.outages)) this.#options.record({ type: 'outages', outages });
+    this.#store.update(this.#options.view(), this.#commits.entry, now);
   }
 
   #takeItem(item: ClusterItem, view: ClusterView): void {

@@ -1,5 +1,11 @@
 // What the next launch needs to report a data loss: an undismissed loss, and the entry that its first leader must have.
 import { z } from 'zod';
+import { assess, isUndisturbed } from '../../analysis/model/assessment.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { StateMarker } from '../clients/demo-load.ts';
+
+/** While a faulty cluster keeps committing, its latest entry is stored at this interval. */
+const COMMIT_INTERVAL_MS = 1000;
 
 const schema = z.object({
   clusterId: z.string(),
@@ -13,13 +19,49 @@ const schema = z.object({
     .optional(),
 });
 
-export type StoredLoss = z.infer<typeof schema>;
+type StoredLoss = z.infer<typeof schema>;
 
-/** Returns null if the text is absent or damaged. */
-export function parseStoredLoss(text: string | null): StoredLoss | null {
-  try {
-    return schema.parse(JSON.parse(text ?? ''));
-  } catch {
-    return null;
+export class LossStore {
+  readonly #marker: StateMarker;
+  #last: { text: string | null; dataLoss: ClusterView['dataLoss']; at: number } | null = null;
+  #isClosed = false;
+
+  constructor(marker: StateMarker) {
+    this.#marker = marker;
   }
+
+  /** Returns null if the stored text is absent or damaged. */
+  read(): StoredLoss | null {
+    try {
+      return schema.parse(JSON.parse(this.#marker.read() ?? ''));
+    } catch {
+      return null;
+    }
+  }
+
+  update(view: ClusterView, entry: StoredLoss['committed'], now: number): void {
+    const text = textOf(view, entry);
+    const last = this.#last;
+    if (this.#isClosed || text === last?.text) return;
+    const isProgress =
+      text && last?.text && last.dataLoss === view.dataLoss && assess(view).phase === 'working';
+    if (isProgress && now - last.at < COMMIT_INTERVAL_MS) return;
+    this.#marker.write(text);
+    this.#last = { text, dataLoss: view.dataLoss, at: now };
+  }
+
+  /** Stores the final state and ignores later updates. */
+  close(view: ClusterView, entry: StoredLoss['committed']): void {
+    this.#isClosed = true;
+    this.#marker.write(textOf(view, entry));
+  }
+}
+
+/** Returns null if the cluster is healthy. */
+function textOf(view: ClusterView, entry: StoredLoss['committed']): string | null {
+  const { clusterId, dataLoss } = view;
+  const committed = isUndisturbed(view) ? null : entry;
+  return dataLoss || committed
+    ? JSON.stringify({ clusterId, dataLoss, committed } satisfies StoredLoss)
+    : null;
 }

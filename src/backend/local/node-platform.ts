@@ -3,6 +3,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tcpDial } from '../../../engine/client/tcp-dial.ts';
+import { renameWithRetry } from '../../../engine/node/disk/retry-busy.ts';
 import type { StateMarker } from '../clients/demo-load.ts';
 import { lessonFiles } from '../lessons/lesson-files.ts';
 import { recordingDirectory } from '../recorder/recording-directory.ts';
@@ -30,7 +31,11 @@ function markerFile(path: string): StateMarker {
     write(text) {
       try {
         if (text === null) rmSync(path, { force: true });
-        else writeFileSync(path, text);
+        else {
+          // A kill during the write must leave the previous state.
+          writeFileSync(`${path}.tmp`, text);
+          renameWithRetry(`${path}.tmp`, path);
+        }
       } catch {
         // The app still works on a full disk; the state is only not remembered.
       }

@@ -47,6 +47,7 @@ export function createObserverParts(
   const stopwatch = createStopwatch(folder, recorder, () => clients.probe());
   const faults = new FaultTracker({
     isEnabled: options.sandbox === undefined,
+    marker: platform.lossMarker,
     createLedger: () =>
       PROFILES[folder.engine].replyIndex === 'index'
         ? new WriteLedger()

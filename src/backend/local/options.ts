@@ -12,6 +12,8 @@ export interface PanelHostOptions {
   sandbox?: SandboxKind | undefined;
   /** Reads the members that were started elsewhere. Absent in memory, where no other program can join. */
   openMemberSource?: (clusterId: string) => MemberSource;
+  /** Prints a note about the launch, such as a moved port, in the terminal. */
+  printNote?: (text: string) => void;
   host: AppInfo['host'];
   version: string;
   /** `Electron 45.4.1`, `Node.js 20.20.0` */

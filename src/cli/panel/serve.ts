@@ -22,7 +22,7 @@ import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
 import { openBrowser } from '../common/open-browser.ts';
 import { whenAskedToStop, whenNpmEnds } from '../common/stop-signals.ts';
-import { printJson, printLine } from '../common/terminal.ts';
+import { printJson, printLine, remark } from '../common/terminal.ts';
 
 const EXIT_FAILED = 1;
 
@@ -80,6 +80,7 @@ export async function servePanel(flags: PanelFlags, files: ProgramFiles): Promis
     ...program,
     engine: flags.engine,
     ports: wantedPorts(),
+    printNote: remark,
     lessonsDir: files.lessonsDir,
     history: { durationMs: flags.history * 60_000, bytes: flags.historyMib * 1024 * 1024 },
   });

@@ -89,8 +89,8 @@ export interface ClusterHost {
   choosePorts(): Promise<readonly NodePorts[]>;
   /** Chooses the ports of a node that joins the cluster. */
   choosePortsOf(nodeId: NodeId): Promise<NodePorts>;
-  /** Notices about the last choice of ports. */
-  notes(): readonly string[];
+  /** Reports the notes of the launch, such as a port that was in use, and then those of each later choice of ports. */
+  onNote(listener: (text: string) => void): void;
   /** The nodes that could not get back the ports at which their peers look for them. */
   moved(): readonly NodePorts[];
   /** Resolves when the nodes in memory have done all work that is due. Resolves immediately for processes. */

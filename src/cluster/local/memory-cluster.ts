@@ -86,7 +86,7 @@ export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptio
     ports: choosePorts(),
     choosePorts: async () => choosePorts(),
     choosePortsOf: async (nodeId) => portsOf(nodeId),
-    notes: () => [],
+    onNote: () => {},
     moved: () => [],
     idle: () => host.idle(),
     connect: (address) => host.dial(address),

@@ -79,9 +79,9 @@ export function rowsOf(
       { type: 'episode', episode, headline, isOpen },
       ...(isOpen ? shown.toReversed() : []),
     ];
-    // Events that damage, discard or repair entries are visible even while their incident is collapsed.
-    const repairs = wanted === '' ? events.filter(altersLog) : [];
-    return [{ at: timeOf(episode), rows }, ...repairs.map(standalone)];
+    // Moved ports and events that damage, discard or repair entries are visible even while their incident is collapsed.
+    const notable = wanted === '' ? events.filter(isNotable) : [];
+    return [{ at: timeOf(episode), rows }, ...notable.map(standalone)];
   });
   return groups
     .sort((left, right) => left.at - right.at)
@@ -157,8 +157,8 @@ function repeatsFailover({ item }: EventRow): boolean {
   );
 }
 
-function altersLog({ item }: EventRow): boolean {
-  if (item.source === 'userAction') return item.text.startsWith('Corrupted entry');
+function isNotable({ item }: EventRow): boolean {
+  if (item.source === 'userAction') return /^(Corrupted entry|Port \d+ is in use)/.test(item.text);
   if (isCorruptionFound(item) || isLogRepaired(item)) return true;
   return item.source === 'node' && item.event.type === 'logTruncated';
 }
