@@ -129,7 +129,7 @@ const PARTS = [
   tests('window', {
     what: "the window's actions and verdicts under random faults, compared with a separate client and the disks",
     files: ['test/src/window/truth.slow.test.ts'],
-    volume: 170,
+    volume: 85,
   }),
   tests('recordings', {
     what: 'simulated runs, which must be deterministic and write recordings that pass the checker',

@@ -1,17 +1,24 @@
 // Backends of production nodes on the memory host.
 
+import { readdirSync, readFileSync } from 'node:fs';
 import { createClusterBackend, type PanelHost } from '../../../src/backend/cluster-backend.ts';
-import { lessonFiles } from '../../../src/backend/lessons/lesson-files.ts';
+import type { LessonSource } from '../../../src/backend/lessons/lesson-catalog.ts';
 import { type BackendPlatform, memoryPlatform } from '../../../src/backend/local/platform.ts';
 import { createMemoryBackend } from '../../../src/backend/memory-backend.ts';
 import { openMemoryCluster } from '../../../src/cluster/local/memory-cluster.ts';
+
+/** Reads synchronously, because a run in virtual time cannot wait for I/O. */
+const LESSONS: LessonSource = {
+  names: async () => readdirSync('lessons').flatMap((file) => /^(.+)\.lesson\.yaml$/.exec(file)?.[1] ?? []),
+  read: async (name) => readFileSync(`lessons/${name}.lesson.yaml`, 'utf8'),
+};
 
 const OPTIONS = {
   host: 'browser',
   version: '0.0.0',
   runtime: 'test',
   system: 'test',
-  lessons: lessonFiles('lessons'),
+  lessons: LESSONS,
   seed: 1,
 } as const;
 
@@ -45,5 +52,11 @@ export function persistentMemoryCluster(
       },
     );
   };
-  return { launch, folder: cluster.folder, dial: platform().dial, fileSystemOf: cluster.fileSystemOf };
+  return {
+    launch,
+    launcher: cluster.launcher,
+    folder: cluster.folder,
+    dial: platform().dial,
+    fileSystemOf: cluster.fileSystemOf,
+  };
 }

@@ -15,7 +15,14 @@ interface StoredEntry {
 }
 
 export interface Disk {
+  nodeId: number;
   snapshotIndex: number;
+  /** The last index that a start would recover. */
+  lastIndex: number;
+  /** The indexes in the newest batch, where damage looks like a torn write. */
+  lastBatch: number[];
+  /** Whether a start would find damage, a damaged snapshot or a torn write. */
+  isCut: boolean;
   /** The entries after the snapshot that a start would recover, by index. */
   recoverable: Map<number, StoredEntry>;
   /** All valid records, including those after a damaged one, by index. */
@@ -28,27 +35,45 @@ function stored({ index, term, data }: { index: number; term: number; data: Uint
   return { index, term, isNoop: data.length === 0, id: `${index}/${term}/${crc32(data, 0, data.length)}` };
 }
 
-export async function readDisk(live: MemoryFileSystem | undefined): Promise<Disk> {
-  const disk: Disk = { snapshotIndex: 0, recoverable: new Map(), written: new Map(), damage: [] };
+/** Copies the files before it returns, so the result describes the moment of the call. */
+export async function readDisk(nodeId: number, live: MemoryFileSystem | undefined): Promise<Disk> {
+  const disk: Disk = {
+    nodeId,
+    snapshotIndex: 0,
+    lastIndex: 0,
+    lastBatch: [],
+    isCut: false,
+    recoverable: new Map(),
+    written: new Map(),
+    damage: [],
+  };
   const fs = live?.afterKill();
   const [directory] = fs?.paths().map(folderOf).sort() ?? [];
-  if (fs === undefined || directory === undefined) return { ...disk, damage: ['no files'] };
+  if (fs === undefined || directory === undefined) return { ...disk, isCut: true, damage: ['no files'] };
   let snapshot = { index: 0, term: 0 };
   for (const name of (await fs.readdir(directory)).filter((file) => file.endsWith('.snap')).sort()) {
     const { identity, problem } = await inspectSnapshot(fs, `${directory}/${name}`);
     if (identity !== null && problem === null)
       snapshot = { index: identity.lastIncludedIndex, term: identity.lastIncludedTerm };
+    else disk.isCut = true;
   }
   disk.snapshotIndex = snapshot.index;
   try {
-    const { replay, lastDurableIndexKnown } = await recoverLog(fs, directory, snapshot);
+    const { replay, verdicts, lastDurableIndexKnown } = await recoverLog(fs, directory, snapshot);
+    disk.lastIndex = replay.lastIndex;
+    disk.isCut ||= verdicts.some(({ kind }) => kind === 'tornTail');
     for (const entry of replay.entries) disk.recoverable.set(entry.index, stored(entry));
     if (lastDurableIndexKnown > replay.lastIndex) disk.damage.push(`lost entry ${replay.lastIndex + 1}`);
-    for await (const record of inspectLog(fs, directory))
-      if (record.kind === 'entry' && !record.givenUp) disk.written.set(record.index, stored(record));
+    for await (const record of inspectLog(fs, directory)) {
+      if (record.kind === 'batch') disk.lastBatch = [];
+      if (record.kind !== 'entry' || record.givenUp) continue;
+      disk.written.set(record.index, stored(record));
+      disk.lastBatch.push(record.index);
+    }
   } catch (error) {
     disk.damage.push(String(error));
   }
+  disk.isCut ||= disk.damage.length > 0;
   return disk;
 }
 

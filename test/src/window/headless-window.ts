@@ -17,13 +17,17 @@ import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import { parseConsoleLine } from '../../../src/shared/console/grammar.ts';
 import { type Refusal, refusalOf } from '../../../src/shared/console/refusal.ts';
 import { NOTHING_HELD } from '../../../src/shared/console/state-obstacle.ts';
-import type { ConsoleReply } from '../../../src/shared/contract.ts';
+import type { CallArgument, ConsoleReply } from '../../../src/shared/contract.ts';
+// The backend loads this on first use, but a run in virtual time cannot wait for I/O.
+import '../../../src/shared/lessons/parse-lesson.ts';
 import { type Mode, modeOf } from '../../../src/shared/mode.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { contentOf, incompleteTexts } from './texts.ts';
 
 /** The shortest time between two clicks. */
 export const REACTION_MS = 300;
+/** The user closes a lesson after this time. */
+const LESSON_MS_MAX = 6000;
 const REFUSAL_CODES = ['UNSUPPORTED', 'REPLAY', 'STEP_MODE', 'WRONG_STATE'];
 
 export function commandOf(line: string): ConsoleCommand {
@@ -126,6 +130,29 @@ export class HeadlessWindow {
       if (refusal === null || (command.type === 'partition' && command.groups.flat().length === 0)) continue;
       this.#checkRefusal(label, refusal, await this.#host.call('command', { command }));
     }
+  }
+
+  /** Starts a lesson, and continues or answers at up to `stops` of its stops. */
+  async startLesson(request: CallArgument<'lesson:start'>, stops: number): Promise<void> {
+    await this.#host.call('lesson:start', request);
+    this.#record(`start the lesson ${JSON.stringify(request)}`);
+    const deadline = wallClockMs() + LESSON_MS_MAX;
+    for (let passed = 0; passed < stops && wallClockMs() < deadline; ) {
+      await sleep(REACTION_MS);
+      const { waitsFor, ended } = this.view.lesson ?? {};
+      if (ended) break;
+      if (!waitsFor) continue;
+      await this.#host.call('lesson:next', waitsFor === 'answer' ? { choice: 1 } : {});
+      passed++;
+    }
+    await sleep(REACTION_MS);
+    this.checkTexts();
+  }
+
+  async closeLesson(): Promise<void> {
+    await this.#host.call('lesson:stop', undefined);
+    await sleep(REACTION_MS);
+    this.#record('close the lesson');
   }
 
   /** Property 6. */

@@ -9,8 +9,10 @@ import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { healthOf } from '../../../src/renderer/model/cluster/health.ts';
 import type { ConsoleCommand } from '../../../src/shared/console/command.ts';
 import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
+import type { CallArgument } from '../../../src/shared/contract.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { persistentMemoryCluster } from '../backend/memory-launches.ts';
+import { checkChosenEntry, falseClaims } from './damage-claims.ts';
 import { commandOf, HeadlessWindow, REACTION_MS } from './headless-window.ts';
 import { OutageBounds } from './outage-bounds.ts';
 import { Witness } from './witness.ts';
@@ -35,6 +37,10 @@ const INTERRUPTING: readonly ConsoleCommand['type'][] = [
   'pace',
 ];
 
+/** The app's thresholds, scaled down to the memory host's segments of 16 KiB. */
+const SMALL_LOG = { snapshotLogBytes: 8192, snapshotLogBytesMax: 8192, snapshotTrailingBytes: 6144 };
+const AGING_ROUNDS_MAX = 20;
+
 export class TruthRun {
   readonly window = new HeadlessWindow();
   readonly #cluster: ReturnType<typeof persistentMemoryCluster>;
@@ -49,17 +55,41 @@ export class TruthRun {
   /** The keys that a dismissed loss may cover. The next successful scan decides. */
   #dismissed = new Set<string>();
 
-  constructor(nodes: number, seed: number) {
+  constructor(nodes: number, seed: number, hasSmallLog: boolean) {
     let stored: string | null = null;
     const write = (text: string | null): void => {
       stored = text;
     };
     this.#cluster = persistentMemoryCluster(nodes, { lossMarker: { read: () => stored, write } }, seed);
     this.#witness = new Witness(this.#cluster);
+    const { launcher } = this.#cluster;
+    const { launch } = launcher;
+    launcher.launch = ({ settings, ...request }) => {
+      this.#witness.recordStart(settings.nodeId);
+      return launch({ ...request, settings: { ...settings, ...(hasSmallLog && SMALL_LOG) } });
+    };
   }
 
-  async launch(lines: readonly string[]): Promise<void> {
+  async launch(): Promise<void> {
     await this.window.open(await this.#cluster.launch());
+  }
+
+  /** Gives the cluster earlier terms, a changed membership, snapshots, deleted segments and a relaunch. */
+  async age(seed: number): Promise<void> {
+    const { window } = this;
+    // Typed steps name the first nodes, so these stay in most plans.
+    const removed = window.view.nodes.length + (seed % 3 === 0 ? 0 : 1);
+    await this.setUp(['set old 1', 'restart leader', 'member add', `member remove n${removed}`]);
+    for (let rounds = 0; (await this.#witness.readDisks()).some(({ written }) => written.has(1)); rounds++) {
+      if (rounds === AGING_ROUNDS_MAX) throw new Error('A node has not deleted its first segment.');
+      for (let writes = 10 + (seed % 7); writes > 0; writes--)
+        await this.#witness.write(WRITE_MS_MAX, 'x'.repeat(700));
+      await sleep(REPORT_MS);
+    }
+    await this.relaunch();
+  }
+
+  async setUp(lines: readonly string[]): Promise<void> {
     for (const line of lines) {
       this.window.assert(1, await this.window.type(line), `"${line}" failed`);
       await this.check();
@@ -82,13 +112,42 @@ export class TruthRun {
     return this.#perform(commandOf(line), () => this.window.type(line));
   }
 
-  async #perform({ type }: ConsoleCommand, send: () => Promise<boolean>): Promise<void> {
+  /** Starts a lesson, closes it or the app after `stops` stops, and checks property 12. */
+  async runLesson(
+    request: CallArgument<'lesson:start'>,
+    stops: number,
+    end: 'close' | 'quit',
+  ): Promise<void> {
+    const { window } = this;
+    const { clusterId } = this.#cluster.folder;
+    const safe = await this.#witness.presentKeys();
+    const isDamaged = (await this.#witness.readDisks()).some(({ damage }) => damage.length > 0);
+    await window.startLesson(request, stops);
+    const isOnOwn = window.view.clusterId === clusterId && !window.view.lesson?.ended?.why;
+    if (isOnOwn) this.#outages.interrupt();
+    if (end === 'close') {
+      await window.closeLesson();
+      window.assert(
+        12,
+        window.view.clusterId === clusterId,
+        "the window did not return to the user's cluster",
+      );
+      const lost = (await this.check()).filter((key) => safe.includes(key));
+      window.assert(12, lost.length === 0, `the lesson lost keys: ${lost}`);
+    } else await this.relaunch();
+    window.assert(12, !isOnOwn || ('text' in request && !isDamaged), "the lesson ran on the user's cluster");
+  }
+
+  async #perform(command: ConsoleCommand, send: () => Promise<boolean>): Promise<void> {
+    const { type } = command;
     if (this.window.mode.cluster === 'sandbox') return void (await send());
-    await this.#witness.readDisks();
+    const disks = await this.#witness.readDisks();
     if (type === 'dismiss' && this.#reportsLoss())
       this.#dismissed = new Set(this.#witness.acknowledged.keys());
     const sentAt = wallClockMs();
     const isDone = await send();
+    if (type === 'corrupt' && command.index === null)
+      checkChosenEntry(this.window, sentAt, disks, await this.#witness.readDisks());
     if (INTERRUPTING.includes(type)) this.#outages.interrupt();
     if (type !== 'reset' || !isDone) return;
     this.window.assert(10, this.window.warnedAt >= sentAt, 'all data was deleted without a warning');
@@ -110,7 +169,7 @@ export class TruthRun {
       this.#outages.failed({ from, to: Math.min(consoleFailedAt, witnessFailedAt) });
   }
 
-  /** Lets the reports settle, and checks all properties but 1 and 5. Returns the keys that were found missing. */
+  /** Lets the reports settle, and checks all properties but 1, 5 and 12. Returns the keys that were found missing. */
   async check(): Promise<string[]> {
     const { window } = this;
     if (window.mode.time === 'stepping') {
@@ -119,6 +178,7 @@ export class TruthRun {
       return [];
     }
     await sleep(SETTLE_MS);
+    await this.#checkDamage();
     const wasHealthy = this.#isHealthy();
     const wasBlocked = this.#isBlocked();
     const missing = await this.#missingKeys();
@@ -192,6 +252,17 @@ export class TruthRun {
     window.assert(2, missing?.length === 0, `Healthy, but a restart lost keys: ${missing}`);
   }
 
+  /** A snapshot can cover damage at any moment, so a claim is false only if it outlasts the next report. */
+  async #checkDamage(): Promise<void> {
+    const suspects = await falseClaims(this.window, this.#witness);
+    if (suspects.length === 0) return;
+    await sleep(REPORT_MS);
+    const claims = (await falseClaims(this.window, this.#witness)).filter((claim) =>
+      suspects.includes(claim),
+    );
+    this.window.assert(11, claims.length === 0, `the disks contradict the result: ${claims}`);
+  }
+
   #checkLoss(isIntact: boolean): void {
     const { window } = this;
     const losses = this.#witness.committed.losses.size;
@@ -214,7 +285,11 @@ export class TruthRun {
 
   #isBlocked(): boolean {
     const { view } = this.window;
-    return assess(view).phase === 'blocked' || stripOf(view).verdict?.availability?.kind === 'unavailable';
+    return (
+      assess(view).phase === 'blocked' ||
+      healthOf(view).words.includes('No quorum') ||
+      stripOf(view).verdict?.availability?.kind === 'unavailable'
+    );
   }
 
   async #missingKeys(): Promise<string[] | null> {

@@ -9,16 +9,18 @@
 // 8. The length of an outage lies within the witness's bounds. Recovered is not shown while one is open.
 // 9. A fault that lost nothing reports no loss.
 // 10. No acknowledged write disappears, and no working cluster becomes unable to start, without a warning.
+// 11. Corrupt hits an entry that recovery needs. The entries that a result calls damaged or restored match the disks.
+// 12. A lesson loses none of the user's keys. Only a lesson file runs on the user's cluster, and only without damage.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
-import { click, plans, REFUSED, RELAUNCH, runPlan, type Step, typed, WRITE } from './user-steps.ts';
+import { click, lesson, plans, REFUSED, RELAUNCH, runPlan, type Step, typed, WRITE } from './user-steps.ts';
 
 /** Limits the time for shrinking. A run that has begun always finishes, because it owns the global clock. */
 const SHRINK_MS_MAX = 30_000;
 
 for (const [mode, count] of [
-  ['running', 2],
+  ['running', 4],
   ['step', 1],
   ['sandbox', 1],
 ] as const) {
@@ -86,6 +88,22 @@ const CASES: Record<string, Step[]> = {
 test.each(Object.entries(CASES))('the window is true after %s', async (_name, steps) => {
   await runPlan({ seed: 1, nodes: 3, setup: ['load stop'], steps });
 });
+
+const USED_CASES: Record<string, Step[]> = {
+  'a lesson file that cuts the power after fsync has lied': [
+    click('sync-lies', 3),
+    typed('set unsynced 1'),
+    typed('fault n1 clear', 'fault n2 clear', 'fault n3 clear'),
+    lesson('own', 3),
+  ],
+};
+
+test.each(Object.entries(USED_CASES))(
+  'the window is true on a used cluster after %s',
+  async (_name, steps) => {
+    await runPlan({ seed: 1, nodes: 3, isUsed: true, setup: ['load stop'], steps });
+  },
+);
 
 test('the window is true after an idle node waits for a lost entry that the leader lacks', async () => {
   const steps = [

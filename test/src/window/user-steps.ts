@@ -59,6 +59,20 @@ export function typed(...lines: string[]): Step {
   });
 }
 
+const OWN_LESSON = `
+title: Power cut
+about: A lesson file of the user.
+steps:
+  - do: [power-cut all --discard, heal]
+    expect: writes within 60s
+`;
+
+/** Starts a built-in lesson or, for `own`, a file. Closes the lesson or quits the app after `stops` stops. */
+export function lesson(name: string, stops: number, end: 'close' | 'quit' = 'close'): Step {
+  const request = name === 'own' ? { text: OWN_LESSON } : { name };
+  return step(`lesson('${name}', ${stops}, '${end}')`, (truth) => truth.runLesson(request, stops, end));
+}
+
 const EXAMPLES = COMMAND_HELP.flatMap(({ examples }) => examples);
 /** Omits the examples that cost too much time. */
 const CHEAP_EXAMPLES = EXAMPLES.filter((line) => !/^(load (\d|max)|pace 20)/.test(line));
@@ -105,6 +119,17 @@ const RISKY = lines(2, [
 ]);
 const TIMING = lines(2, [...TIMING_PRESETS.map(({ name }) => `timing ${name}`), 'pace 2']);
 const DISABLED = { weight: 2, arbitrary: fc.constant(REFUSED) };
+const SNAPSHOT = clicks(1, ['snapshot'], [1, 5]);
+const LESSON = {
+  weight: 2,
+  arbitrary: fc
+    .tuple(
+      fc.constantFrom('own', 'own', 'own', 'power-cut', 'leader-dies', 'flipped-bit', 'first-election'),
+      fc.nat(4),
+      fc.constantFrom('close', 'close', 'quit'),
+    )
+    .map((chosen) => lesson(...chosen)),
+};
 
 /** Favors the faults that damage data, and the actions that reveal the damage. */
 const FAULT_STEPS = fc.oneof(
@@ -120,6 +145,10 @@ const FAULT_STEPS = fc.oneof(
   RISKY,
   TIMING,
   DISABLED,
+  LESSON,
+  sequence(1, DAMAGE, LESSON),
+  sequence(1, LIE, LESSON),
+  sequence(2, DAMAGE, SNAPSHOT, CRASH),
   sequence(1, DAMAGE, TIMING),
   sequence(1, DAMAGE, RISKY),
   sequence(2, LIE, CRASH, HEAL),
@@ -137,21 +166,45 @@ const STEPPING_STEPS = fc.oneof(
   DISABLED,
 );
 
+/** Successive seeds begin with these steps, so that even a few plans reach each of their states. */
+const OPENINGS: Step[][] = [
+  [],
+  [click('corrupt'), click('heal'), click('corrupt'), click('snapshot', 5), click('restart')],
+  // One cut link leaves a quorum.
+  [click('link')],
+  [],
+  [lesson('leader-dies', 2)],
+  [],
+  [],
+];
+
 interface Plan {
   seed: number;
   nodes: number;
+  /** Whether the cluster has a history before the setup. */
+  isUsed?: boolean;
   /** The console lines that run before the steps. */
   setup: readonly string[];
+  opening?: Step[];
   steps: Iterable<Step>;
 }
 
 /** Runs the steps, follows the way out and restarts all nodes. Returns the transcript, or throws it with a violation. */
-export function runPlan({ seed, nodes, setup, steps }: Plan): Promise<string[]> {
+export function runPlan({
+  seed,
+  nodes,
+  isUsed = false,
+  setup,
+  opening = [],
+  steps,
+}: Plan): Promise<string[]> {
   return inVirtualTime(seed, async () => {
-    const truth = new TruthRun(nodes, seed);
+    const truth = new TruthRun(nodes, seed, isUsed);
     const { window } = truth;
-    await truth.launch(setup);
-    await fc.asyncModelRun(() => ({ model: window, real: truth }), steps);
+    await truth.launch();
+    if (isUsed) await truth.age(seed);
+    await truth.setUp(setup);
+    await fc.asyncModelRun(() => ({ model: window, real: truth }), [...opening, ...steps]);
     await truth.followWayOut();
     await truth.restartAll(seed % 2 === 0 ? 'launch' : 'powerCut');
     await window.close();
@@ -169,6 +222,9 @@ export function plans(seed: number, mode: 'running' | 'step' | 'sandbox'): fc.Ar
   return fc.record({
     seed: fc.constant(seed),
     nodes: fc.constantFrom(3, 3, 3, 3, 3, 5),
+    // Odd and even seeds end differently, so both occur in each half.
+    isUsed: fc.constant(seed % 4 < 2),
+    opening: fc.constant(mode === 'running' ? (OPENINGS[seed % OPENINGS.length] ?? []) : []),
     setup: fc.constantFrom('load stop', 'load stop', 'load 5 --clients 1').map((load) => [load, ...enter]),
     steps: fc.commands([mode === 'running' ? FAULT_STEPS : STEPPING_STEPS], {
       maxCommands: { running: 8, step: 14, sandbox: 30 }[mode],

@@ -3,6 +3,7 @@ import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { ClusterClient } from '../../../engine/client/cluster-client.ts';
+import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
 import type { persistentMemoryCluster } from '../backend/memory-launches.ts';
 import { CommittedEntries, type Disk, readDisk } from './disks.ts';
 
@@ -17,6 +18,7 @@ export class Witness {
   /** The keys whose writes were acknowledged. Each key is written once. */
   readonly acknowledged = new Map<string, Receipt>();
   readonly #cluster: Cluster;
+  readonly #starts: { at: number; disk: Promise<Disk> }[] = [];
   #writes = 0;
 
   constructor(cluster: Cluster) {
@@ -24,10 +26,10 @@ export class Witness {
   }
 
   /** Returns the term in which a new key was committed, or null if the write failed. */
-  write(deadlineMs: number): Promise<number | null> {
+  write(deadlineMs: number, value = 'value'): Promise<number | null> {
     const key = `${PREFIX}${++this.#writes}`;
     return this.#request(deadlineMs, async (client) => {
-      const { receipt } = await client.set(key, 'value');
+      const { receipt } = await client.set(key, value);
       this.acknowledged.set(key, receipt);
       return receipt.term;
     });
@@ -55,10 +57,24 @@ export class Witness {
   }
 
   async readDisks(): Promise<Disk[]> {
-    const { folder, fileSystemOf } = this.#cluster;
-    const disks = await Promise.all(this.#nodeIds().map((id) => readDisk(fileSystemOf(folder.nodeDir(id)))));
+    const disks = await Promise.all(this.#nodeIds().map((id) => this.#readDisk(id)));
     this.committed.observe(disks);
     return disks;
+  }
+
+  /** Call this before a node reads its files. */
+  recordStart(nodeId: number): void {
+    this.#starts.push({ at: wallClockMs(), disk: this.#readDisk(nodeId) });
+  }
+
+  /** Returns the disk that each start at `since` or later has found. */
+  disksAtStarts(since: number): Promise<Disk[]> {
+    return Promise.all(this.#starts.filter(({ at }) => at >= since).map(({ disk }) => disk));
+  }
+
+  #readDisk(nodeId: number): Promise<Disk> {
+    const { folder, fileSystemOf } = this.#cluster;
+    return readDisk(nodeId, fileSystemOf(folder.nodeDir(nodeId)));
   }
 
   #nodeIds(): number[] {
