@@ -9,7 +9,7 @@ import {
 } from '../../analysis/model/cluster-view.ts';
 import { type Outage, STALL_MS_MIN, type WriteAvailability } from '../../analysis/model/fault-result.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
-import { quorumState } from '../../analysis/model/quorum.ts';
+import { needsRepair, quorumState } from '../../analysis/model/quorum.ts';
 
 /** `failed`: the cluster could not commit the write. `dropped`: it ended otherwise, for example because it was invalid. */
 export type WriteStage = 'sent' | 'acknowledged' | 'failed' | 'dropped';
@@ -28,8 +28,8 @@ export class WriteStalls {
   #waitingSince = 0;
   #stalledSince: number | null = null;
   #hasFailed = false;
-  /** Whether the cluster has been able to commit. The time before its first leader is not an outage. */
-  #hasServed = false;
+  /** Whether the cluster has been able to commit, or has needed Repair. The time before that is not an outage. */
+  #hasStarted = false;
   /** The longest wait for an acknowledgement in this incident; null before the first. */
   longestMs: number | null = null;
 
@@ -46,11 +46,12 @@ export class WriteStalls {
 
   update(view: View, now: number): void {
     const stallMs = STALL_MS_MIN * (paceOf(view) ?? 1);
+    this.#hasStarted ||= needsRepair(view);
     if (view.step !== undefined) this.#endWait(now);
     else if (canCommit(view, this.#hasFailed)) {
-      if (!this.#hasServed || this.#stalledSince !== null || this.#hasFailed) this.#endWait(now);
-      this.#hasServed = true;
-    } else if (this.#hasServed) {
+      if (!this.#hasStarted || this.#stalledSince !== null || this.#hasFailed) this.#endWait(now);
+      this.#hasStarted = true;
+    } else if (this.#hasStarted) {
       const isWaiting = this.#pending > 0 && now - this.#waitingSince >= stallMs;
       if (isWaiting || this.#hasFailed) this.#stalledSince ??= this.#waitingSince;
     }

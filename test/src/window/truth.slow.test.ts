@@ -73,6 +73,7 @@ const CASES: Record<string, Step[]> = {
     typed('kill n3', 'corrupt n3 2'),
   ],
   'a rejected write on an idle cluster': [click('kill', 2), WRITE, click('heal')],
+  'a rejected write in a launch that never had a leader': [WRITE, click('corrupt', 3), RELAUNCH, WRITE],
   'refused commands in each mode': [REFUSED, typed('step on'), REFUSED, typed('sandbox'), REFUSED],
   'a change of timing with a damaged majority': [click('corrupt', 2), typed('timing paper')],
   'a harmless fault that follows a loss in step mode': [
