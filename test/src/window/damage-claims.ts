@@ -36,7 +36,11 @@ export async function falseClaims({ view }: HeadlessWindow, witness: Witness): P
   const starts = await witness.disksAtStarts(startedAt);
   const harmless = damage.filter(({ nodeId, index, state }) => {
     const disk = diskOf(disks, nodeId);
-    return state === 'undetected' && disk !== undefined && (!disk.isCut || disk.recoverable.has(index));
+    if (state !== 'undetected' || disk === undefined) return false;
+    // After a lying fsync, a power cut can undo the snapshot that covers the entry.
+    const node = view.nodes.find(({ process }) => process.nodeId === nodeId);
+    const isUnsynced = (node?.status ?? node?.lastWords)?.injectedPlaces?.unsynced !== undefined;
+    return disk.recoverable.has(index) || (!disk.isCut && !isUnsynced);
   });
   // A later fault may have removed the restored entries again.
   const missing = observations.filter(
