@@ -218,7 +218,10 @@ test('directories of any name are merged if they belong to one cluster', async (
   expect(await recover('.', '--yes')).toMatchObject({ keys: 5, layout: 'node', written: true });
   fs.renameSync(at('old'), at('n1'));
   own('other', 2, 8);
-  expect(await recover('.', '--dry-run')).toMatchObject({ sourceNodeId: 1, layout: 'cluster' });
+  expect(await recover('.', '--dry-run', '--to', at('../unwritten'))).toMatchObject({
+    sourceNodeId: 1,
+    layout: 'cluster',
+  });
 });
 
 test('old and new directories without node.json cannot be started in the other cluster', async () => {
