@@ -53,12 +53,12 @@ export async function falseClaims({ view }: HeadlessWindow, witness: Witness): P
   return [...harmless, ...missing, ...invented].map((claim) => JSON.stringify(claim));
 }
 
-/** Returns false if the claim names a first lost entry that no start of the node has lost. */
+/** Returns false if the claim names damage, or a first lost entry, that no start of the node has found. */
 function matchesStart(claim: FaultObservation, starts: Disk[]): boolean {
   const own = starts.filter(({ nodeId }) => nodeId === claim.nodeId);
-  const lostFrom = (index: number): boolean =>
-    own.some(({ isCut }) => isCut) && own.some(({ lastIndex }) => lastIndex + 1 === index);
-  if (claim.kind === 'damageDetected') return claim.index === null || lostFrom(claim.index);
+  const lostFrom = (index: number | null): boolean =>
+    own.some(({ isCut }) => isCut) && own.some(({ lastIndex }) => index === null || lastIndex + 1 === index);
+  if (claim.kind === 'damageDetected') return lostFrom(claim.index);
   return claim.kind !== 'repaired' || lostFrom(claim.from);
 }
 

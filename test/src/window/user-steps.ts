@@ -169,7 +169,7 @@ const STEPPING_STEPS = fc.oneof(
 /** Successive seeds begin with these steps, so that even a few plans reach each of their states. */
 const OPENINGS: Step[][] = [
   [],
-  [click('corrupt'), click('heal'), click('corrupt'), click('snapshot', 5), click('restart')],
+  [click('corrupt'), click('heal'), click('corrupt'), click('snapshot', 5), click('kill'), click('heal')],
   // One cut link leaves a quorum.
   [click('link')],
   [],
