@@ -43,7 +43,7 @@ const CASES: readonly Case[] = [
   {
     item: 'Power cut',
     headline: /^Power cut on/,
-    during: 'n# discarded',
+    during: 'n# (may have )?discarded',
     replacesLeader: true,
     remedy: 'Restart n#',
     after: 'n# discarded \\d+ unsynced entr',

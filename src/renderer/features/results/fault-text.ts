@@ -210,7 +210,8 @@ function discardSentence(discarded: Observed<'discarded'>, view: ClusterView): s
   const isWaiting = view.nodes.some(
     (node) => node.process.nodeId === discarded.nodeId && (isDown(node) || node.status === null),
   );
-  return `${name} discarded ${isWaiting ? 'unsynced entries, which are counted at restart' : 'an unknown number of unsynced entries'}.`;
+  // A torn power cut can keep every entry.
+  return `${name} may have discarded unsynced entries${isWaiting ? ', which are counted at restart' : ''}.`;
 }
 
 function repairSentence({ nodeId, from, to, leader, bySnapshot }: Observed<'repaired'>): string {

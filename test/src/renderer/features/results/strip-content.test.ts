@@ -1,5 +1,6 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
+import { faultStory } from '../../../../../src/renderer/features/results/fault-text.ts';
 import { stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../../../src/renderer/features/topology/card-content.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
@@ -197,4 +198,12 @@ test('a failover does not return as the result after its incident is closed', ()
   const failoverAt = (at) => ({ type: 'failover', failover: failoverOf({ lastAcknowledgedAt: at }) });
   expect(stripOf(viewAfter(failoverAt(START), ...closed)).kind).toBe('advice');
   expect(stripOf(viewAfter(...closed, failoverAt(START + 100))).kind).toBe('failover');
+});
+
+test('a power cut does not report discarded entries before they are counted', () => {
+  const observations = [{ kind: 'discarded', nodeId: 3, at: START, entries: null, bytes: 0 }];
+  const view = viewAfter(node(3, killed(3)), incident({ observations }));
+  expect(view.faultResult && faultStory(view.faultResult, view)).toContain(
+    'n3 may have discarded unsynced entries, which are counted at restart.',
+  );
 });
