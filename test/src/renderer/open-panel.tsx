@@ -47,5 +47,5 @@ export async function openPanel(
       bridge.push(...items);
       host.frame();
     });
-  return { bridge, host, ui, tape, cluster, happen };
+  return { actions, bridge, host, ui, tape, cluster, happen };
 }
