@@ -23,7 +23,7 @@ import {
   type NodePorts,
 } from './cluster-host.ts';
 import type { NodeLauncher } from './node-launcher.ts';
-import { wallClockLeadMs, wallClockMs } from './wall-clock.ts';
+import { leadOf, wallClockLeadMs, wallClockMs } from './wall-clock.ts';
 
 const REAL_TIME: RealTime = {
   now: () => performance.now(),
@@ -59,7 +59,7 @@ export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptio
         })
       : createMemoryHost({
           realTime: REAL_TIME,
-          epochMs: Date.now(),
+          epochMs: wallClockMs(),
           seed: seed ?? Math.floor(Math.random() * 2 ** 31),
         });
   let host = create();
@@ -81,7 +81,7 @@ export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptio
   };
   return {
     isInMemory: true,
-    launcher: memoryLauncher(() => host),
+    launcher: memoryLauncher(() => host, isSandbox),
     folder,
     ports: choosePorts(),
     choosePorts: async () => choosePorts(),
@@ -103,26 +103,30 @@ function portsOf(nodeId: NodeId): NodePorts {
   return { nodeId, client: 7000 + nodeId, peer: 17_000 + nodeId };
 }
 
-function memoryLauncher(host: () => MemoryHost): NodeLauncher {
+function memoryLauncher(host: () => MemoryHost, isSandbox: boolean): NodeLauncher {
+  // One offset for all reports keeps their order across nodes. A sandbox has virtual time and shows the time of arrival.
+  const offsetMs = leadOf(wallClockMs, () => host().clock.wallTime());
+  const timeOf = (at: number): number => (isSandbox ? wallClockMs() : at + offsetMs());
   return {
     isSimulated: true,
     runTask: (args) => host().launcher.runTask(args),
     launch: ({ settings, listener }) =>
       host().launcher.launch({
         settings,
-        listener: { ...listener, onMessage: (message) => listener.onMessage(forDisplay(message)) },
+        listener: { ...listener, onMessage: (message) => listener.onMessage(forDisplay(message, timeOf)) },
       }),
   };
 }
 
-/** Replaces virtual times with the time of arrival, which the timeline shows, and removes the simulated path. */
-function forDisplay(message: NodeMessage): NodeMessage {
+/** Converts the host's times to those of the timeline, and removes the simulated path. */
+function forDisplay(message: NodeMessage, timeOf: (at: number) => number): NodeMessage {
   if (message.type !== 'status' && message.type !== 'events') return message;
   // ManagedNode adds the lead to every time that a node reports.
-  const at = wallClockMs() - wallClockLeadMs();
+  const leadMs = wallClockLeadMs();
   if (message.type === 'events')
-    return { ...message, events: message.events.map((event) => movedTo(event, at)) };
+    return { ...message, events: message.events.map((event) => movedTo(event, timeOf(event.at) - leadMs)) };
   const { status } = message;
+  const at = timeOf(status.at) - leadMs;
   return { ...message, status: { ...status, at, process: { ...status.process, dataDir: '' } } };
 }
 
