@@ -128,7 +128,7 @@ export class Replica {
     this.#parts = parts;
     this.#startedAt = parts.startedAt;
     this.#limits = { ...CLIENT_LIMITS_DEFAULT, ...config.limits };
-    this.#events = new EventRecorder(config.nodeId, clock, (events) => {
+    this.#events = new EventRecorder(config, clock, (events) => {
       this.steps.observe(events);
       parts.events(events);
     });

@@ -2,6 +2,7 @@
 // oldest are dropped, which shows as a gap in the numbers.
 
 import type { Clock } from '../../platform/clock.ts';
+import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeEvent } from '../../protocol/control/node-status.ts';
 import type { Message, NodeId } from '../../raft/types.ts';
 import type { EntryTimes } from './entry-times.ts';
@@ -33,10 +34,10 @@ export class EventRecorder {
   #sequence = 0;
   #scheduled = false;
 
-  constructor(nodeId: NodeId, clock: Clock, deliver: (events: readonly NodeEvent[]) => void) {
-    this.#nodeId = nodeId;
+  constructor(config: NodeConfig, clock: Clock, deliver: (events: readonly NodeEvent[]) => void) {
+    this.#nodeId = config.nodeId;
     this.#clock = clock;
-    this.#messages = new MessageRecorder(nodeId, clock);
+    this.#messages = new MessageRecorder(config.nodeId, clock, config.heartbeatIntervalMs);
     this.#deliver = deliver;
   }
 

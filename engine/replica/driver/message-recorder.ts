@@ -14,6 +14,8 @@ import { wallOffsetOf } from './wall-offset.ts';
 const MESSAGES_MAX = 4096;
 const TOLD_BEFORE_MS = 250;
 const TOLD_AFTER_MS = 1000;
+/** Extends the reporting window of a slowed cluster. At normal speed, no timing preset exceeds TOLD_AFTER_MS. */
+const WINDOW_HEARTBEATS = 10;
 const TOLD_PER_MS_MAX = 2;
 
 /** Each of them is an event of its own, and they are the last to be left out here. */
@@ -43,6 +45,7 @@ const [RECEIVED, LOST, CODE] = [1, 2, 4];
 export class MessageRecorder {
   readonly #nodeId: NodeId;
   readonly #clock: Clock;
+  readonly #windowMs: number;
   /** A ring buffer. */
   readonly #rows = new Float64Array(MESSAGES_MAX * COLUMNS);
   /** Messages recorded since the start. */
@@ -54,9 +57,10 @@ export class MessageRecorder {
   #tellFrom = 0;
   #tellUntil = Number.NEGATIVE_INFINITY;
 
-  constructor(nodeId: NodeId, clock: Clock) {
+  constructor(nodeId: NodeId, clock: Clock, heartbeatIntervalMs = 0) {
     this.#nodeId = nodeId;
     this.#clock = clock;
+    this.#windowMs = Math.max(TOLD_AFTER_MS, WINDOW_HEARTBEATS * heartbeatIntervalMs);
   }
 
   /** To be called after the transport was given them, so that `lost` has been called for those that it dropped. */
@@ -120,11 +124,11 @@ export class MessageRecorder {
     rows[row + FIELDS + 3] = fourth;
   }
 
-  /** `take` reports the messages from TOLD_BEFORE_MS before now until TOLD_AFTER_MS after. */
+  /** `take` reports the messages from TOLD_BEFORE_MS before now until `#windowMs` after. */
   somethingHappened(): void {
     const now = this.#clock.now();
     if (!this.#isTelling) this.#tellFrom = now - TOLD_BEFORE_MS;
-    this.#tellUntil = now + TOLD_AFTER_MS;
+    this.#tellUntil = now + this.#windowMs;
   }
 
   /** The next `take` begins there, by the monotonic clock. */

@@ -70,6 +70,22 @@ test('sender and receiver name a message alike', () => {
   expect(received).toEqual(sent);
 });
 
+test.each([
+  [100, 1000],
+  [1000, 10_000],
+])('with a heartbeat interval of %i ms, messages are reported for %i ms', (heartbeatIntervalMs, windowMs) => {
+  const clock = new TestClock(0);
+  const recorder = new MessageRecorder(1, clock, heartbeatIntervalMs);
+  const reported: RecordedMessage[] = [];
+  recorder.somethingHappened();
+  while (clock.now() < 2 * windowMs) {
+    recorder.sent([vote], clock.now());
+    clock.pass(50);
+    reported.push(...(recorder.take()?.messages ?? []));
+  }
+  expect(reported.at(-1)?.at).toBe(WALL_MS + windowMs);
+});
+
 test('what the transport throws away is told as lost, on its way out and in', () => {
   const clock = new TestClock();
   const recorder = new MessageRecorder(1, clock);

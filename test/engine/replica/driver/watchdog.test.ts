@@ -47,7 +47,7 @@ function watch(single: SingleNode, disk: { noSpace: boolean; syncInFlightMs: num
     peer: { port: 2 },
     peers,
   });
-  const alarms = new Alarms(new EventRecorder(1, new FakeClock(), () => {}));
+  const alarms = new Alarms(new EventRecorder(config, new FakeClock(), () => {}));
   const keyspace = { isFull: false };
   const warnings: string[] = [];
   const watchdog = new Watchdog({
