@@ -1,0 +1,116 @@
+// Combines an election with the recorded roles and messages into the content of its drawing.
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { TimedItem } from '../model/recording-line.ts';
+import { wasCut } from '../timeline/link-faults.ts';
+import { beginOf, messagesIn, type TapeMessage } from '../timeline/messages.ts';
+import type { OutlineSpan } from '../timeline/outline.ts';
+import type { Election, ElectionContent, ElectionMessage, LaneSpan } from './election.ts';
+import { messagesOnPath, pairedMessages } from './election-messages.ts';
+import { firstCommitAt } from './election-steps.ts';
+
+/** A long lane keeps this many spans at each end. */
+const END_SPANS = 20;
+
+interface Recorded {
+  /** The items of the election's range, with a margin for late reports. */
+  items: readonly TimedItem[];
+  spans: readonly OutlineSpan[];
+  nodeIds: readonly NodeId[];
+  /** The position of a replay. */
+  now?: number | undefined;
+  /** Whether to include more than the election's path. */
+  showsAll?: boolean;
+}
+
+export function electionContent(election: Election, recorded: Recorded): ElectionContent {
+  const { items, spans, nodeIds, showsAll, now = Number.POSITIVE_INFINITY } = recorded;
+  const { episode, state } = election;
+  const committedAt = state.kind === 'won' ? firstCommitAt(items, state, now) : null;
+  const endAt = committedAt ?? (state.kind === 'won' && state.firstIndex === undefined ? state.at : now);
+  const lanes = [...new Set([...episode.nodes, ...nodeIds])]
+    .sort((a, b) => a - b)
+    .map((nodeId) => ({ nodeId, spans: laneOf(election, nodeId, spans, endAt) }));
+  const known = messagesIn(items, episode.linkTroubles).flatMap(
+    (message) => withLoss(message, election, lanes) ?? [],
+  );
+  const all = pairedMessages(election, known, endAt, now);
+  const messages = showsAll ? all : messagesOnPath(election, all, endAt);
+  const [steps, rounds] = [[...election.steps], [...election.rounds]];
+  if (state.kind === 'won') {
+    if (committedAt !== null) steps.push({ kind: 'firstCommit', nodeId: state.leaderId, at: committedAt });
+    const last = messages.findLast(({ type }) => type.startsWith('AppendEntries'));
+    if (last)
+      rounds.push({
+        kind: 'AppendEntries',
+        index: state.firstIndex ?? 0,
+        at: state.at,
+        until: committedAt ?? beginOf(last),
+      });
+  }
+  return { lanes, messages, steps, rounds, missing: missingIn(election, messages) };
+}
+
+/** Marks a message to a node that is down as lost. Returns null for a loss that does not explain the election. */
+function withLoss(
+  message: TapeMessage,
+  { state, occasion, episode }: Election,
+  lanes: ElectionContent['lanes'],
+): TapeMessage | null {
+  const { from, to, lost, receivedAt } = message;
+  if (!lost && receivedAt !== null) return message;
+  const at = beginOf(message);
+  const role = lanes.find(({ nodeId }) => nodeId === to)?.spans.findLast((span) => span.at <= at)?.role;
+  // The lane shows that the node is down, and the cross would cover a delivered message of the same broadcast.
+  if (role === 'dead') return state.kind === 'blocked' ? { ...message, lost: true } : null;
+  const isConnecting =
+    (role === 'starting' || occasion !== null) && !wasCut(episode.linkTroubles, { from, to, at });
+  return lost && isConnecting ? null : message;
+}
+
+function missingIn(
+  { state, term, majority }: Election,
+  messages: readonly ElectionMessage[],
+): ElectionContent['missing'] {
+  if (state.kind !== 'won') return 'none';
+  const votes = messages.filter(
+    (each) =>
+      each.type === 'RequestVoteResponse' &&
+      each.reply?.isAccepted &&
+      each.delivery === 'delivered' &&
+      each.to === state.leaderId &&
+      each.term === term,
+  );
+  if (new Set(votes.map(({ from }) => from)).size + 1 >= majority) return 'none';
+  return messages.length === 0 ? 'all' : 'some';
+}
+
+function laneOf(election: Election, nodeId: NodeId, all: readonly OutlineSpan[], endAt: number): LaneSpan[] {
+  const { episode, originAt, steps, polledIds } = election;
+  let spans: LaneSpan[] = all.filter((span) => span.nodeId === nodeId);
+  const loss = steps.find((step) => step.nodeId === nodeId && ['killed', 'crashed'].includes(step.kind));
+  const next = spans.find(({ at }) => at >= (loss?.at ?? originAt));
+  if (polledIds.includes(nodeId)) {
+    // A poll fails only after a timeout, so the old leader's last response says nothing about the election.
+    if (nodeId === episode.before?.leaderId && (next?.role ?? 'dead') === 'dead')
+      spans.push({ nodeId, at: originAt, role: 'unknown', term: episode.before.term });
+    spans = spans.map((span) =>
+      ['dead', 'starting'].includes(span.role) ? { ...span, role: 'unknown' } : span,
+    );
+  } else if (loss && next?.role === 'dead') {
+    // The exit may be reported only after the election.
+    spans = spans.map((span) => (span === next ? { ...span, at: loss.at } : span));
+  }
+  spans = spans.filter(({ at }) => at <= endAt).sort((a, b) => a.at - b.at);
+  spans = spans.slice(
+    Math.max(
+      0,
+      spans.findLastIndex(({ at }) => at < originAt),
+    ),
+  );
+  if (spans[0] === undefined || spans[0].at > originAt)
+    spans.unshift({ nodeId, at: originAt, role: 'unknown', term: 0 });
+  const [omitted] = spans.slice(END_SPANS, -END_SPANS);
+  return omitted
+    ? [...spans.slice(0, END_SPANS), { ...omitted, role: 'unknown' }, ...spans.slice(-END_SPANS)]
+    : spans;
+}

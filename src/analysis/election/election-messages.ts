@@ -1,0 +1,115 @@
+// Pairs the recorded requests of an election with their replies, and selects those that explain it.
+import { CLOCK_MS } from '../timeline/entry-timings.ts';
+import { beginOf, endOf, type TapeMessage } from '../timeline/messages.ts';
+import type { Election, ElectionMessage } from './election.ts';
+
+const VOTING = ['PreVote', 'RequestVote', 'TimeoutNow'];
+
+/** Returns the requests that were sent by `endAt`, and their replies, as they were at `now`. `recorded` is in order of time. */
+export function pairedMessages(
+  election: Election,
+  recorded: readonly TapeMessage[],
+  endAt: number,
+  now: number,
+): ElectionMessage[] {
+  const { state, term, range, campaigns } = election;
+  const firstIndex = (state.kind === 'won' && state.firstIndex) || 0;
+  const sent = recorded.filter((each) => beginOf(each) <= now);
+  const requests = sent
+    .filter((each) => beginOf(each) >= range.from - CLOCK_MS && beginOf(each) <= endAt)
+    .filter((each) =>
+      each.type === 'AppendEntries'
+        ? each.term === term && Number(each.body.prevLogIndex) < firstIndex
+        : VOTING.includes(each.type),
+    )
+    .map((each) => messageAt(each, election, now));
+  const unanswered = new Set(requests.filter(({ lost }) => !lost));
+  const replies = sent.flatMap((each) => {
+    const possible = [...unanswered].filter((request) => mayAnswer(each, request));
+    const request =
+      possible.findLast(({ receivedAt }) => receivedAt !== null && receivedAt <= beginOf(each)) ??
+      possible.at(-1);
+    if (request === undefined) return [];
+    unanswered.delete(request);
+    // The reply proves that the request arrived before it, whatever the clocks show.
+    request.delivery = 'delivered';
+    request.receivedAt ??= Math.max(beginOf(request), beginOf(each));
+    const message = messageAt(each, election, now);
+    message.sentAt = Math.max(request.receivedAt, beginOf(each));
+    message.receivedAt &&= Math.max(message.sentAt, message.receivedAt);
+    const isAccepted = (each.body.voteGranted ?? each.body.success) === true;
+    const answer = campaigns
+      .findLast((campaign) => isRequestOf(campaign, request))
+      ?.answers.find(({ voter, granted }) => voter === each.from && granted === isAccepted);
+    return { ...message, reply: { request, isAccepted, reason: answer?.cause?.code } };
+  });
+  return [...requests, ...replies].sort((a, b) => beginOf(a) - beginOf(b));
+}
+
+function messageAt(recorded: TapeMessage, { state }: Election, now: number): ElectionMessage {
+  const { receivedAt, lost } = recorded;
+  const message = { ...recorded, recorded, reply: null };
+  if (receivedAt !== null && receivedAt > now)
+    return { ...message, receivedAt: null, lost: false, delivery: 'inFlight' };
+  if (lost || receivedAt !== null) return { ...message, delivery: lost ? 'lost' : 'delivered' };
+  return { ...message, delivery: state.kind === 'won' ? 'unknown' : 'inFlight' };
+}
+
+function mayAnswer(reply: TapeMessage, request: TapeMessage): boolean {
+  const { type, from, to, term, body } = request;
+  if (reply.from !== to || reply.to !== from || reply.type !== `${type}Response`) return false;
+  // A candidate requests a vote once per term, so the clocks do not matter.
+  if (type === 'RequestVote' && reply.term === term) return true;
+  if (beginOf(request) > endOf(reply) + CLOCK_MS) return false;
+  // A rejection carries the voter's own term.
+  if (reply.body.voteGranted === false) return type === 'PreVote' || reply.term > term;
+  const { success, matchIndex } = reply.body;
+  const isOtherEntry =
+    success && matchIndex !== undefined && matchIndex !== Number(body.prevLogIndex) + Number(body.entries);
+  return reply.term === term && !isOtherEntry;
+}
+
+function isRequestOf(
+  { candidate, term, preVote, at }: Election['path'][number],
+  request: TapeMessage,
+): boolean {
+  if (request.from !== candidate || request.term !== term) return false;
+  return preVote
+    ? request.type === 'PreVote' && beginOf(request) >= at - CLOCK_MS
+    : request.type === 'RequestVote';
+}
+
+/** Keeps the rounds of `election.path`. After a win, it keeps only the deciding replies, the rejections and their requests. */
+export function messagesOnPath(
+  { state, path, term }: Election,
+  all: readonly ElectionMessage[],
+  endAt: number,
+): ElectionMessage[] {
+  const own = all.filter((each) => {
+    const request = each.reply?.request ?? each;
+    if (request.type === 'TimeoutNow' || path.some((campaign) => isRequestOf(campaign, request))) return true;
+    return (
+      state.kind === 'won' &&
+      request.from === state.leaderId &&
+      request.term === term &&
+      request.type !== 'PreVote'
+    );
+  });
+  if (state.kind !== 'won') return own;
+  const replies = own.filter(({ reply, type, from, lost, recorded }) => {
+    if (reply === null || lost) return false;
+    const isGrant = reply.isAccepted && type !== 'AppendEntriesResponse';
+    if (isGrant && type === 'RequestVoteResponse' && state.votes.length > 1)
+      return state.votes.includes(from);
+    const decidedAt = type === 'PreVoteResponse' ? (path[1]?.at ?? state.at) : state.at;
+    return endOf(recorded) <= (isGrant ? decidedAt : endAt) + CLOCK_MS;
+  });
+  return own.filter((each) => {
+    if (each.reply !== null) return replies.includes(each);
+    // The lost requests of one round suffice to show a partition.
+    if (each.lost) return each.type === 'RequestVote';
+    const ofRound = replies.filter(({ reply }) => reply?.request.type === each.type);
+    // Third-party nodes need not record their responses.
+    return ofRound.length === 0 || ofRound.some(({ reply }) => reply?.request === each);
+  });
+}

@@ -1,0 +1,65 @@
+// Reduces an election to its recorded steps and their times.
+import type { TimedItem } from '../model/recording-line.ts';
+import type { Campaign, LeaderEnd, Win } from '../timeline/election-facts.ts';
+import { CLOCK_MS } from '../timeline/entry-timings.ts';
+import type { Episode } from '../timeline/episodes.ts';
+import type { Election, ElectionStep } from './election.ts';
+
+/** `first` is the first campaign of the winner, or of the best candidate so far. */
+export function stepsOf(
+  episode: Episode,
+  end: LeaderEnd | null,
+  first: Campaign | undefined,
+  win: Win | null,
+  occasion: Election['occasion'],
+): ElectionStep[] {
+  const loss = lossOf(episode, end);
+  const steps: (ElectionStep | null)[] = [
+    loss && occasion === 'timing' ? { ...loss, kind: 'stopped' } : loss,
+    triggerOf(first),
+    win && { kind: 'elected', nodeId: win.leaderId, at: win.at, votes: win.votes.length },
+  ];
+  return steps.filter((step) => step !== null);
+}
+
+/** Returns what happened to the old leader, or null if it is unknown. */
+function lossOf({ before, cause }: Episode, end: LeaderEnd | null): ElectionStep | null {
+  if (before === null) return null;
+  const nodeId = before.leaderId;
+  switch (end?.how) {
+    case 'died':
+      return { kind: end.isKilled ? 'killed' : 'crashed', nodeId, at: end.at };
+    case 'stopped':
+    case 'paused':
+      return { kind: end.how, nodeId, at: end.at };
+    case 'handedOver':
+      return { kind: 'transfer', nodeId, at: end.at };
+    default:
+      if (cause?.kind === 'fault') return { kind: 'fault', nodeId, at: cause.from };
+      return end?.how === 'lostQuorum' ? { kind: 'steppedDown', nodeId, at: end.toldAt } : null;
+  }
+}
+
+/** Returns the cause of a campaign, or null if it is unknown. */
+function triggerOf(first: Campaign | undefined): ElectionStep | null {
+  if (first?.cause === undefined) return null;
+  const { at, candidate: nodeId, cause } = first;
+  if (cause.code === 'leaderConnectionClosed') return { kind: 'connectionClosed', nodeId, at };
+  const isTimeout = ['electionTimeout', 'preVoteRoundTimeout', 'voteRoundTimeout'].includes(cause.code);
+  return isTimeout ? { kind: 'timedOut', nodeId, at } : null;
+}
+
+/** Returns the time at which the new leader committed the first entry of its term, or null if none is recorded by `now`. */
+export function firstCommitAt(items: readonly TimedItem[], win: Win, now: number): number | null {
+  const { leaderId, firstIndex } = win;
+  if (firstIndex === undefined) return null;
+  const batches = items.flatMap(({ item }) =>
+    item.type === 'event' && item.event.nodeId === leaderId && item.event.event.type === 'messages'
+      ? (item.event.event.entries?.committed ?? [])
+      : [],
+  );
+  const batch = batches.find(
+    ([first, last, at]) => first <= firstIndex && firstIndex <= last && at >= win.at - CLOCK_MS && at <= now,
+  );
+  return batch?.[2] ?? null;
+}

@@ -1,0 +1,128 @@
+// The title, captions and message labels of an election's drawing.
+import type { Reason } from '../../../../engine/raft/types.ts';
+import type { Caption } from '../../../analysis/diagram/election-diagram.ts';
+import type {
+  Election,
+  ElectionContent,
+  ElectionMessage,
+  ElectionRound,
+  ElectionStep,
+} from '../../../analysis/election/election.ts';
+import type { Obstacle } from '../../../analysis/model/quorum.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { spanWords } from '../../model/text/episodes.ts';
+import { count, duration, listed } from '../../model/text/format.ts';
+
+const OCCASIONS = { launch: 'at launch', timing: 'after a change of timing' };
+const FAILURES = { splitVote: 'split vote', noWinner: 'no winner', preVoteFailed: 'pre-vote failed' };
+const MISSING = { none: '', some: 'Some messages are missing', all: 'No messages available' };
+const REJECTIONS: Partial<Record<Reason['code'], string>> = {
+  logBehind: 'no: log is behind',
+  alreadyVoted: 'no: already voted',
+  staleTerm: 'no: old term',
+  leaderActive: 'no: has a leader',
+  termHasLeader: 'no: has a leader',
+  stillLeader: 'no: is the leader',
+  entriesLost: 'no: lost entries',
+};
+
+/** `content` is null until the messages have been read. */
+export function electionTitle(election: Election, content: ElectionContent | null, now: number): string {
+  const { state, term, occasion, isEarlier, majority, path, steps } = election;
+  const subject = occasion === null ? `for term ${count(term)}` : OCCASIONS[occasion];
+  if (state.kind === 'won') {
+    const age = now - state.at < 1000 ? 'just now' : `${duration(now - state.at)} ago`;
+    if (isEarlier) return `Earlier election ${subject}, ${age}`;
+    return content?.missing === 'all' && path.length === 0
+      ? `${nodeName(state.leaderId)} became leader of term ${count(term)}, ${age}`
+      : `Election ${subject}, ${age}`;
+  }
+  if (state.kind === 'blocked') {
+    const tally =
+      path[0] && state.votes < majority
+        ? `${nodeName(path[0].candidate)} has ${state.votes} of the ${majority} votes that it needs`
+        : 'No leader can be elected';
+    return `${tally}: ${obstacleText(state.obstacle, election)}`;
+  }
+  const [loss] = steps;
+  if (state.kind === 'campaigning' || occasion !== null || loss === undefined || loss.kind === 'transfer')
+    return `Election ${subject}, in progress`;
+  const isDown = ['killed', 'crashed', 'stopped'].includes(loss.kind);
+  return `${isDown ? `${nodeName(loss.nodeId)} went down` : stepLabel(loss)}; the followers’ timers are running`;
+}
+
+function obstacleText(obstacle: Obstacle, { polledIds }: Election): string {
+  if (obstacle.kind === 'links') return 'no majority is connected';
+  const problems = {
+    down:
+      polledIds.length > 0
+        ? 'cannot be reached'
+        : `${obstacle.nodeIds.length === 1 ? 'is' : 'are'} not running`,
+    lostEntries: 'lost entries',
+    diverged: 'diverged',
+    disks: 'cannot write to disk',
+  };
+  return `${listed(obstacle.nodeIds.map(nodeName))} ${problems[obstacle.kind]}`;
+}
+
+export function electionCaptions(
+  { originAt, isTruncated }: Election,
+  content: ElectionContent,
+  now: number,
+  showsAll = false,
+): { steps: Caption[]; rounds: Caption[] } {
+  const steps = content.steps.map((step) => ({
+    label: stepLabel(step),
+    value: step.at > originAt ? spanWords(step.at - originAt) : '0 ms',
+    nodeId: step.nodeId,
+    at: step.at,
+  }));
+  const rounds = content.rounds.map((round) => ({
+    ...roundText(round),
+    at: round.at,
+    until: round.until ?? now,
+  }));
+  const note = MISSING[content.missing] || (showsAll && isTruncated ? 'Earlier messages omitted' : '');
+  return { steps, rounds: note === '' ? rounds : [{ label: '', value: note, at: originAt }, ...rounds] };
+}
+
+function stepLabel(step: ElectionStep): string {
+  const name = nodeName(step.nodeId);
+  if (step.kind === 'elected') return `${name} elected${step.votes > 1 ? ` with ${step.votes} votes` : ''}`;
+  const labels: Partial<Record<ElectionStep['kind'], string>> = {
+    transfer: 'Transfer started',
+    fault: 'Fault injected',
+    steppedDown: `${name} stepped down`,
+    connectionClosed: 'Connection closed',
+    timedOut: `${name} timed out`,
+    firstCommit: 'First commit',
+  };
+  return labels[step.kind] ?? `${name} ${step.kind}`;
+}
+
+function roundText(round: ElectionRound): Omit<Caption, 'at'> {
+  switch (round.kind) {
+    case 'PreVote':
+      return { label: round.kind, value: '', isMinor: true };
+    case 'RequestVote':
+      return { label: round.kind, value: `term ${count(round.term)}` };
+    case 'AppendEntries':
+      return { label: round.kind, value: `entry ${count(round.index)}`, isMinor: true };
+    case 'failed':
+      return { label: `term ${count(round.term)}: ${FAILURES[round.failure]}`, value: '', isFailed: true };
+    case 'folded': {
+      const amount = round.isLowerBound ? 'Many' : count(round.attempts);
+      return { label: `${amount} ${round.isSplit ? 'split votes' : 'attempts'}`, value: '', isFailed: true };
+    }
+  }
+}
+
+/** Returns an empty string for a request, unless it was lost. */
+export function messageLabel({ type, reply, delivery }: ElectionMessage): string {
+  if (delivery === 'lost') return 'not delivered';
+  if (reply === null) return '';
+  const granted = type === 'RequestVoteResponse' ? 'vote' : 'yes';
+  const accepted = type === 'AppendEntriesResponse' ? 'stored' : granted;
+  const meaning = reply.isAccepted ? accepted : ((reply.reason && REJECTIONS[reply.reason]) ?? 'no');
+  return delivery === 'inFlight' ? `${meaning}, in flight` : meaning;
+}
