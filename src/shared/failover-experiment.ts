@@ -61,7 +61,10 @@ export function killLeaderCount(view: ClusterView): Pick<FailoverFindings, 'ackn
   const { experiment, failovers, results } = view;
   if (experiment?.stage !== 'done') return null;
   const endedAt = failovers.find(({ id }) => id === experiment.failoverId)?.firstAcknowledgedAt ?? 0;
-  const loss = results?.findLast(({ faults }) => faults.some(({ at }) => at <= endedAt))?.verdict.loss;
+  const loss = results?.findLast(
+    ({ failoverIds, faults }) =>
+      failoverIds?.includes(experiment.failoverId) ?? faults.some(({ at }) => at <= endedAt),
+  )?.verdict.loss;
   if (loss === undefined) return experiment;
   return loss.kind === 'checked' ? loss : null;
 }

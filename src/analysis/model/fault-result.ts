@@ -13,7 +13,7 @@ import type { ExitCause } from './exit-cause.ts';
  * One incident. It begins with a fault, and further faults join it until it has ended. The backend does not report
  * incidents for lessons, step mode, sandboxes or attached clusters.
  */
-export interface FaultResult {
+export interface FaultResult extends IncidentCourse {
   /** Increases by one with each incident. */
   id: number;
   startedAt: number;
@@ -30,6 +30,16 @@ export interface FaultResult {
   verdict: FaultVerdict;
   /** Absent in older recordings. */
   setup?: IncidentSetup;
+}
+
+/** Where an incident stands and what belongs to it. Each list is oldest first. */
+export interface IncidentCourse {
+  /** `electing`: no leader has a majority. `active`: a fault or its effect lasts. `recovering`: nodes are catching up. */
+  phase: 'electing' | 'active' | 'recovering' | 'ended';
+  /** The elections that were won. */
+  elections: readonly { term: number; winner: NodeId; at: number }[];
+  outages: readonly Outage[];
+  failoverIds: readonly number[];
 }
 
 /** The cluster at the first fault of an incident. */
@@ -81,6 +91,8 @@ export type FaultObservation = { at: number; nodeId: NodeId } & (
   | { kind: 'leaderElected'; term: number }
   /** The follower fell behind. `entries` is the largest lag that was observed before it caught up. */
   | { kind: 'lagging'; entries: number }
+  /** The node removed entries that conflicted with the leader's log. */
+  | { kind: 'truncated'; entries: number }
   | { kind: 'restarted' | 'resumed' }
   /**
    * What a power cut discarded. `entries` is null until the node restarts, because the count is the difference between

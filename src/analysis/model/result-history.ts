@@ -7,6 +7,8 @@ export interface ResultSummary extends Pick<FaultResult, 'id' | 'faults' | 'verd
   setup: IncidentSetup;
   /** How far the term advanced from the first fault to the last election that was won; null if none was won. */
   terms: number | null;
+  /** Absent in older recordings. */
+  failoverIds?: readonly number[];
 }
 
 /** Adds or updates the summary of `result`. A result without a setup, as in older recordings, is omitted. */
@@ -15,9 +17,9 @@ export function withResult(
   result: FaultResult | null,
 ): readonly ResultSummary[] | undefined {
   if (result?.setup === undefined) return history;
-  const { id, faults, verdict, setup, observations } = result;
-  const election = observations.findLast((each) => each.kind === 'leaderElected');
+  const { id, faults, verdict, setup, elections, failoverIds } = result;
+  const election = elections.at(-1);
   const terms = election === undefined ? null : election.term - setup.term;
   const others = (history ?? []).filter((each) => each.id !== id);
-  return [...others, { id, faults, verdict, setup, terms }].slice(-RESULTS_MAX);
+  return [...others, { id, faults, verdict, setup, terms, failoverIds }].slice(-RESULTS_MAX);
 }

@@ -3,6 +3,7 @@ import { memberSource } from '../../../engine/protocol/bytes/json-source.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ClusterView } from '../model/cluster-view.ts';
 import { foreignStatus } from '../model/external-nodes.ts';
+import { withCourse } from '../model/incident-course.ts';
 import {
   LIVES,
   OBSERVABLE,
@@ -187,6 +188,7 @@ function completed(frame: ClusterView): ClusterView {
       status ? withChanges(foreignStatus(status.nodeId, node.process, []), status) : null;
     return { ...node, status: whole(node.status), lastWords: whole(node.lastWords) };
   });
+  if (view.faultResult) view.faultResult = withCourse(view.faultResult, { ...view, nodes });
   return { ...view, nodes };
 }
 

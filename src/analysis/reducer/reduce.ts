@@ -15,6 +15,7 @@ import type {
   WorkloadStatus,
 } from '../model/cluster-view.ts';
 import { FAILOVERS_MAX, FEED_MAX, RECOVERY_NOTES_MAX, SAMPLES_MAX } from '../model/cluster-view.ts';
+import { withCourse } from '../model/incident-course.ts';
 import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
 import { withResult } from '../model/result-history.ts';
 import { isReplayedChange } from './replayed-change.ts';
@@ -204,8 +205,10 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       draft.experiment = item.experiment;
       break;
     case 'faultResult':
-      draft.faultResult = item.faultResult ?? undefined;
-      draft.results = withResult(draft.results, item.faultResult);
+      draft.faultResult = item.faultResult
+        ? withCourse(item.faultResult, { ...draft, nodes: draft.nodes.done() })
+        : undefined;
+      draft.results = withResult(draft.results, draft.faultResult ?? null);
       break;
     case 'outages':
       draft.outages = item.outages;

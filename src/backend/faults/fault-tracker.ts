@@ -1,7 +1,8 @@
 // Produces `faultResult`, `outages` and `dataLoss` of the cluster view. It follows each incident and reads the acknowledged
-// writes back after each phase. It never writes to the cluster, and it runs no timer unless a read-back is due.
+// writes back after each change. It never writes to the cluster, and it runs no timer unless a read-back is due.
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { DataLoss, FaultAction, FaultResult, WriteLoss } from '../../analysis/model/fault-result.ts';
+import { withCourse } from '../../analysis/model/incident-course.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { quorumState } from '../../analysis/model/quorum.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
@@ -12,7 +13,7 @@ import { LossStore } from './stored-loss.ts';
 import type { AcknowledgedWrite, EntryReader, LossCheck, LossCount } from './write-ledger.ts';
 import { type WriteStage, WriteStalls } from './write-stalls.ts';
 
-/** The delay of a read-back after a phase, so that one read-back covers the events that belong together. */
+/** The delay of a read-back after a change, so that one read-back covers the events that belong together. */
 const SETTLE_MS = 300;
 /** The interval of read-backs while an incident lasts and writes continue, and of retries. */
 const RECHECK_MS = 2000;
@@ -39,10 +40,10 @@ interface Current {
   hasLostEntries?: true;
   /** The last count that showed a loss. */
   worst: LossCount;
-  /** The phase that `loss` describes. */
-  checkedPhase: number;
-  /** The phase in which the last read-back failed, or null if it succeeded. */
-  failedPhase: number | null;
+  /** The revision that `loss` describes. */
+  checkedRevision: number;
+  /** The revision in which the last read-back failed, or null if it succeeded. */
+  failedRevision: number | null;
   checking: Promise<void> | null;
   /** Whether the incident has ended and has its verdict. */
   isComplete: boolean;
@@ -92,7 +93,7 @@ export class FaultTracker {
   truncated(lastIndex: number): void {
     this.#update();
     this.#ledger.truncated?.(lastIndex);
-    if (this.#current !== null) this.#current.checkedPhase = -1;
+    if (this.#current !== null) this.#current.checkedRevision = -1;
     const index = this.#commits.entry?.index ?? 0;
     if (index <= lastIndex) return;
     this.#commits.entry = null;
@@ -175,8 +176,8 @@ export class FaultTracker {
       incident: new Incident(view, now),
       worst: { acknowledged: 0, lost: 0 },
       loss: { kind: 'pending', reason: 'checking' },
-      checkedPhase: -1,
-      failedPhase: null,
+      checkedRevision: -1,
+      failedRevision: null,
       checking: null,
       isComplete: false,
     };
@@ -235,27 +236,24 @@ export class FaultTracker {
     const loss = this.#lossOf(current, view);
     const described = incident.describe(view);
     if (described.faults.length === 0) return;
-    this.#show({
-      id,
-      ...described,
-      verdict: { availability, loss, ...(hasLostEntries && { hasLostEntries }) },
-    });
-    const isChecked = this.#ledger.isEmpty || current.checkedPhase === incident.phase;
+    const verdict = { availability, loss, ...(hasLostEntries && { hasLostEntries }) };
+    this.#show(withCourse({ id, ...described, verdict }, { ...view, outages: this.#stalls.outages }));
+    const isChecked = this.#ledger.isEmpty || current.checkedRevision === incident.revision;
     current.isComplete = incident.endedAt !== null && isChecked && availability.kind !== 'unavailable';
     if (current.isComplete) {
       if (now - (incident.endedAt ?? now) >= LINGER_MS) this.close();
     } else if (!isChecked)
-      this.#checkIn(current, current.failedPhase === incident.phase ? RECHECK_MS : SETTLE_MS);
+      this.#checkIn(current, current.failedRevision === incident.revision ? RECHECK_MS : SETTLE_MS);
     else if (this.#ledger.hasUnchecked) this.#checkIn(current, RECHECK_MS);
   }
 
-  #lossOf({ incident, loss, checkedPhase, failedPhase }: Current, view: ClusterView): WriteLoss {
+  #lossOf({ incident, loss, checkedRevision, failedRevision }: Current, view: ClusterView): WriteLoss {
     if (this.#ledger.isEmpty) return { kind: 'notChecked', reason: 'noWrites' };
     // A loss that was found stays visible while it is checked again.
-    if (loss.kind === 'checked' && (checkedPhase === incident.phase || loss.lost > 0)) return loss;
+    if (loss.kind === 'checked' && (checkedRevision === incident.revision || loss.lost > 0)) return loss;
     if (!canRead(view)) return { kind: 'pending', reason: 'noQuorum' };
-    if (failedPhase === incident.phase) return { kind: 'notChecked', reason: 'readFailed' };
-    return checkedPhase === incident.phase ? loss : { kind: 'pending', reason: 'checking' };
+    if (failedRevision === incident.revision) return { kind: 'notChecked', reason: 'readFailed' };
+    return checkedRevision === incident.revision ? loss : { kind: 'pending', reason: 'checking' };
   }
 
   #checkIn(current: Current, delayMs: number): void {
@@ -276,15 +274,15 @@ export class FaultTracker {
   }
 
   async #readBack(current: Current): Promise<void> {
-    const { phase } = current.incident;
+    const { revision } = current.incident;
     const { view, confirmLeader } = this.#options;
     // Without a leader nothing is decided: Repair can restore a write that no running node has.
     if (!canRead(view())) return;
     const counts = await this.#ledger.readBack(confirmLeader).catch(() => null);
     if (this.#current !== current) return;
     const isCounted = counts !== null && counts.acknowledged > 0;
-    current.failedPhase = counts === null ? phase : null;
-    current.checkedPhase = counts === null ? -1 : phase;
+    current.failedRevision = counts === null ? revision : null;
+    current.checkedRevision = counts === null ? -1 : revision;
     if (isCounted) this.#count(current, counts);
     else if (counts !== null) current.loss = { kind: 'notChecked', reason: 'noWrites' };
   }

@@ -21,6 +21,7 @@ import {
   type FaultAction,
   type FaultObservation,
   type FaultResult,
+  type IncidentCourse,
   type IncidentSetup,
   type InjectedFault,
   OBSERVATIONS_MAX,
@@ -84,7 +85,7 @@ export class Incident {
   readonly startedAt: number;
   endedAt: number | null = null;
   /** Increases whenever something happens that calls for a new read-back. */
-  phase = 0;
+  revision = 0;
   readonly #setup: IncidentSetup;
   #faults: TrackedFault[] = [];
   #observations: FaultObservation[] = [];
@@ -127,7 +128,7 @@ export class Incident {
     const { fault } = tracked;
     const { nodeId } = fault;
     tracked.appliedAt = at;
-    this.phase += 1;
+    this.revision += 1;
     for (const other of this.#faults) {
       if (other !== tracked && isReplaced(other.fault, fault)) other.fault.endedAt ??= at;
     }
@@ -175,7 +176,7 @@ export class Incident {
       const { fault } = tracked;
       if (fault.endedAt !== null || this.#isActive(tracked, view)) continue;
       fault.endedAt = now;
-      this.phase += 1;
+      this.revision += 1;
     }
     const isOver = this.#faults.every(({ fault }) => fault.endedAt !== null);
     const isIntact = this.#recoveries.size === 0 && !view.nodes.some(({ process }) => process.damage);
@@ -183,7 +184,7 @@ export class Incident {
   }
 
   /** Returns a copy that later changes do not affect. */
-  describe(view: View): Omit<FaultResult, 'id' | 'verdict'> {
+  describe(view: View): Omit<FaultResult, 'id' | 'verdict' | keyof IncidentCourse> {
     const isWriting = view.workload.running && view.workload.writeRatio > 0;
     const waits = ({ fault, lastIndex }: TrackedFault): boolean =>
       fault.kind === 'disk' &&
@@ -208,7 +209,7 @@ export class Incident {
 
   #observe<Observation extends FaultObservation>(observation: Observation): Observation {
     this.#observations = [...this.#observations, observation].slice(-OBSERVATIONS_MAX);
-    if (observation.kind !== 'lagging') this.phase += 1;
+    if (observation.kind !== 'lagging') this.revision += 1;
     return observation;
   }
 
@@ -262,6 +263,9 @@ export class Incident {
         break;
       case 'leaderElected':
         this.#observe({ kind: 'leaderElected', nodeId, at, term: event.term });
+        break;
+      case 'logTruncated':
+        this.#observe({ kind: 'truncated', nodeId, at, entries: event.toIndex - event.fromIndex + 1 });
         break;
       case 'snapshotInstalled': {
         const recovery = this.#recoveries.get(nodeId);

@@ -167,6 +167,8 @@ function sentenceOf(
         : `${name} ${observation.kind}.`;
     case 'discarded':
       return discardSentence(observation, view);
+    case 'truncated':
+      return `${name} removed ${entries(observation.entries)} that conflicted with the leader's log.`;
     case 'damageDetected':
       return `At restart, ${name} detected the damage${observation.index === null ? '' : ` at entry ${count(observation.index)}`}.`;
     case 'repaired':

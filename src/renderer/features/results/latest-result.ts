@@ -27,16 +27,13 @@ export interface Result {
   gap?: FailoverGap | undefined;
 }
 
-/** The exit of the old leader may be reported after the first write under its successor. */
-const EXIT_REPORT_MS_MAX = 1000;
-
 export function latestResult(view: ClusterView): Result | null {
   return progressOf(view) ?? incidentOf(view) ?? partitionOf(view) ?? failoverOf(view);
 }
 
 /** Returns the term of the first election after the incident's last fault, or else of its last election. */
 export function incidentTerm({ faultResult }: Pick<ClusterView, 'faultResult'>): number | undefined {
-  const wins = faultResult?.observations.filter((each) => each.kind === 'leaderElected') ?? [];
+  const wins = faultResult?.elections ?? [];
   const faultAt = faultResult?.faults.at(-1)?.at ?? 0;
   return (wins.find(({ at }) => at >= faultAt) ?? wins.at(-1))?.term;
 }
@@ -53,9 +50,10 @@ function progressOf({ experiment, faultResult }: ClusterView): Result | null {
 
 function incidentOf(view: ClusterView): Result | null {
   const { faultResult: incident, failovers, clusterId } = view;
-  if (incident === undefined || (lossIn(incident) === null && isOutdated(view, incident.endedAt)))
-    return null;
-  const terms = incident.observations.flatMap((each) => (each.kind === 'leaderElected' ? each.term : []));
+  if (incident === undefined) return null;
+  const { endedAt, observations, failoverIds } = incident;
+  const observedUntil = endedAt === null ? null : Math.max(endedAt, observations.at(-1)?.at ?? 0);
+  if (lossIn(incident) === null && isOutdated(view, observedUntil)) return null;
   return {
     kind: 'fault',
     // A further fault shows a dismissed incident again.
@@ -63,7 +61,9 @@ function incidentOf(view: ClusterView): Result | null {
     headline: faultHeadline(incident),
     story: faultStory(incident, view),
     verdict: incident.verdict,
-    gap: failovers.findLast(({ fromTerm, toTerm }) => toTerm !== fromTerm && terms.includes(toTerm ?? -1)),
+    gap: failovers.findLast(
+      ({ id, fromTerm, toTerm }) => failoverIds.includes(id) && (toTerm ?? fromTerm) !== fromTerm,
+    ),
   };
 }
 
@@ -77,14 +77,18 @@ function partitionOf(view: ClusterView): Result | null {
 function failoverOf(view: ClusterView): Result | null {
   const { failovers, experiment, clusterId, at } = view;
   const gap = failovers.at(-1);
-  if (gap === undefined || isOutdated(view, gap.firstAcknowledgedAt) || assess(view).obstacle !== null)
-    return null;
+  if (gap === undefined || assess(view).obstacle !== null) return null;
+  const { id, fromLeader, fromTerm, toLeader, gapMs, lastAcknowledgedAt: since } = gap;
+  // The exit of the old leader may be reported after the first write under its successor.
+  const exit = view.feed.find(
+    (item) => item.source === 'process' && item.nodeId === fromLeader && item.at >= since,
+  );
+  if (isOutdated(view, gap.firstAcknowledgedAt, exit)) return null;
   // An incident that has been closed, as by a lesson, has reported this failover or came after it.
-  const lastFault = view.results?.at(-1)?.faults.at(-1);
-  const reportedUntil =
-    lastFault === undefined ? 0 : (lastFault.endedAt ?? lastFault.at + EXIT_REPORT_MS_MAX);
-  if (gap.gapMs !== null && gap.lastAcknowledgedAt <= reportedUntil) return null;
-  const { id, fromLeader, fromTerm, toLeader, gapMs } = gap;
+  const closed = view.results?.at(-1);
+  const isReported =
+    closed?.failoverIds?.includes(id) || closed?.faults.some((fault) => (fault.endedAt ?? fault.at) >= since);
+  if (gapMs !== null && isReported) return null;
   const verdict: Partial<FaultVerdict> = { availability: availabilityOf(view, gap) };
   const writes = experiment?.stage === 'done' && experiment.failoverId === id && killLeaderCount(view);
   if (writes) verdict.loss = { kind: 'checked', lost: writes.lost, acknowledged: writes.acknowledged, at };
@@ -108,10 +112,8 @@ function availabilityOf(
 }
 
 /** A later fault or leadership transfer outdates a finished result. An election alone does not. */
-function isOutdated({ feed }: ClusterView, endedAt: number | null): boolean {
-  return (
-    endedAt !== null && feed.some((item) => item.at > endedAt + EXIT_REPORT_MS_MAX && isDisruption(item))
-  );
+function isOutdated({ feed }: ClusterView, endedAt: number | null, cause?: FeedItem): boolean {
+  return endedAt !== null && feed.some((item) => item.at > endedAt && item !== cause && isDisruption(item));
 }
 
 function isDisruption(item: FeedItem): boolean {
