@@ -121,7 +121,7 @@ test('faults of nodes and links', async ({ window }) => {
     await expect(sides.and(window.locator('[data-quorum="false"]'))).toContainText('1 of 3');
     const isLeftOfWall = async (id: number) =>
       (await leftOf(panel.node(id))) < (await leftOf(window.getByTestId('partition-wall')));
-    await expect(result).toContainText(/Partition .* was elected/);
+    await expect(result).toContainText(/is partitioned\. n\d leads the majority/);
     const isolated = Number(/n(\d)/.exec(await result.locator('.experiment-headline').innerText())?.[1]);
     for (const other of panel.followersOf(isolated))
       await expect
@@ -137,7 +137,7 @@ test('faults of nodes and links', async ({ window }) => {
     const [follower] = panel.followersOf((await panel.ready()).nodeId);
     await panel.choose(follower, /^Pause/);
     await expect(panel.node(follower)).toHaveAttribute('data-state', 'paused');
-    await expect(result).toContainText(`n${follower} paused`);
+    await expect(result).toContainText(`n${follower} was paused`);
     await panel.button(`Next step: Resume n${follower}`).click();
   });
 

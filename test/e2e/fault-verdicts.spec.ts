@@ -5,7 +5,7 @@ import { PanelPage } from './panel-page.ts';
 
 interface Case {
   item: string;
-  headline: RegExp;
+  headline: string;
   /** The account while the fault is active. `n#` stands for the node. */
   during: string;
   /** The leader must lose its leadership. */
@@ -18,7 +18,7 @@ interface Case {
 const CASES: readonly Case[] = [
   {
     item: 'Slow fsync',
-    headline: /^Slow fsync on/,
+    headline: 'n# has a slow fsync.',
     during: "n#'s median fsync takes",
     replacesLeader: false,
     remedy: 'Remove fault',
@@ -26,7 +26,7 @@ const CASES: readonly Case[] = [
   },
   {
     item: 'Failing fsync',
-    headline: /^Failing fsync on/,
+    headline: 'n# exited after a disk error.',
     during: 'n# exited after fsync failed with EIO',
     replacesLeader: true,
     remedy: 'Restart n#',
@@ -34,7 +34,7 @@ const CASES: readonly Case[] = [
   },
   {
     item: 'Disk full',
-    headline: /^Disk full on/,
+    headline: 'n# has a full disk.',
     during: 'n# could not append entries',
     replacesLeader: true,
     remedy: 'Remove fault',
@@ -42,7 +42,7 @@ const CASES: readonly Case[] = [
   },
   {
     item: 'Power cut',
-    headline: /^Power cut on/,
+    headline: 'n# lost power.',
     during: 'n# (may have )?discarded',
     replacesLeader: true,
     remedy: 'Restart n#',
@@ -50,7 +50,7 @@ const CASES: readonly Case[] = [
   },
   {
     item: 'Corrupt record',
-    headline: /^Entry [\d,]+ corrupted on/,
+    headline: "is corrupt on n#'s disk. n# has not read it yet.",
     during: 'n# has not detected the damage',
     replacesLeader: false,
     remedy: 'Restart n#',
@@ -75,9 +75,9 @@ for (const role of ['leader', 'follower'] as const) {
         const named = (text: string) => text.replaceAll('n#', `n${target}`);
         const layout = await panel.layout();
         await panel.chooseFrom(`Disk fault on n${target}`, new RegExp(`^${item}`));
-        await expect(sentence).toHaveText(new RegExp(`${headline.source} (leader )?n${target}(;|$)`));
+        await expect(sentence).toContainText(named(headline));
         // The node may have had the other role only if an election has intervened.
-        const hitLeader = (await sentence.innerText()).includes('leader');
+        const hitLeader = (await panel.view()).faultResult?.faults.at(-1)?.wasLeader;
         if (hitLeader !== (role === 'leader')) expect((await panel.leader()).term).toBeGreaterThan(term);
         const story = await panel.story();
         await expect(story).toContainText(new RegExp(named(during)));
@@ -91,6 +91,7 @@ for (const role of ['leader', 'follower'] as const) {
 
         await panel.button(`Next step: ${named(remedy)}`).click();
         await expect(strip).toHaveAttribute('data-tone', 'good');
+        await expect(sentence).toContainText(/has ended|caught up|restored/);
         await expect(story).toContainText(new RegExp(named(after)));
         await expect(strip.locator('dd')).toHaveText(verdict);
         await expect(health).toHaveText('Healthy');

@@ -35,7 +35,7 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
     const killed = await panel.killLeader();
     await expect(panel.node(killed)).toContainText('SIGKILL');
     await expect.poll(() => nodes.filter(({ pid }) => !isAlive(pid))).toMatchObject([{ nodeId: killed }]);
-    await expect(result).toContainText(`Leader n${killed} killed`);
+    await expect(result).toContainText(`Leader n${killed} was killed`);
     return killed;
   });
 
@@ -64,6 +64,7 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
 
   await test.step('the killed node restarts and catches up', async () => {
     await panel.button(`Next step: Restart n${victim}`).click();
+    await expect(result).toContainText(`n${victim} is back and has caught up.`);
     await expect(health).toHaveText('Healthy');
   });
 

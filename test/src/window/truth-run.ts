@@ -4,6 +4,7 @@ import { sleep } from '../../../engine/client/timer.ts';
 import { assess, lossIn } from '../../../src/analysis/model/assessment.ts';
 import { paceOf, timingOf } from '../../../src/analysis/model/cluster-view.ts';
 import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
+import { LINE_CHARS_MAX } from '../../../src/renderer/features/results/result-line.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { healthOf } from '../../../src/renderer/model/cluster/health.ts';
@@ -208,6 +209,7 @@ export class TruthRun {
     if (term !== null && this.#isHealthy()) this.#healthyAt = sentAt;
     this.#checkLoss(term !== null && damage.length === 0);
     this.#outages.check(window);
+    this.#checkLine();
     window.checkTexts();
     return missing ?? [];
   }
@@ -261,6 +263,17 @@ export class TruthRun {
       suspects.includes(claim),
     );
     this.window.assert(11, claims.length === 0, `the disks contradict the result: ${claims}`);
+  }
+
+  #checkLine(): void {
+    const { window } = this;
+    const { kind, headline } = stripOf(window.view);
+    if (kind !== 'fault') return;
+    window.assert(13, headline.length <= LINE_CHARS_MAX, 'the line is too long');
+    for (const [claim, id] of headline.matchAll(/n(\d+) (is back|is still the leader|leads|is asking)/g)) {
+      const state = window.view.nodes.find(({ process }) => process.nodeId === Number(id))?.process.state;
+      window.assert(13, state === undefined || state === 'running', `"${claim}", but the node is ${state}`);
+    }
   }
 
   #checkLoss(isIntact: boolean): void {

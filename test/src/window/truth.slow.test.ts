@@ -11,6 +11,7 @@
 // 10. No acknowledged write disappears, and no working cluster becomes unable to start, without a warning.
 // 11. Corrupt hits an entry that recovery needs. The entries that a result calls damaged or restored match the disks.
 // 12. A lesson loses none of the user's keys. Only a lesson file runs on the user's cluster, and only without damage.
+// 13. The result's line fits the strip, and calls a node back or the leader only if it runs.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';

@@ -21,30 +21,41 @@ import { count, listed, milliseconds } from '../../model/text/format.ts';
 type Kind = FaultObservation['kind'];
 type Observed<K extends Kind> = FaultObservation & { kind: K };
 
-const entries = (amount: number, adjective = ''): string =>
+export const entries = (amount: number, adjective = ''): string =>
   `${count(amount)} ${adjective}${amount === 1 ? 'entry' : 'entries'}`;
 
-const HEADLINE_FAULTS_MAX = 3;
+export const entryRange = ({ from, to }: Observed<'repaired'>): string =>
+  from >= to ? `entry ${count(to)}` : `entries ${count(from)}–${count(to)}`;
 
-/** Names what broke, such as `Power cut on leader n1`. Consecutive equal faults on several nodes are named together. */
-export function faultHeadline({ faults }: Pick<FaultResult, 'faults'>): string {
-  const groups: InjectedFault[][] = [];
-  for (const fault of faults) {
-    const last = groups.at(-1);
-    if (last?.[0] && faultLabel(last[0], '') === faultLabel(fault, '')) last.push(fault);
-    else groups.push([fault]);
-  }
-  const labels = groups.flatMap(([first, ...others]) => {
-    if (first === undefined) return [];
-    const names = [...new Set([first, ...others].map(({ nodeId }) => nodeName(nodeId)))];
-    return faultLabel(first, `${faults.length === 1 && first.wasLeader ? 'leader ' : ''}${listed(names)}`);
-  });
-  const newest = labels.slice(-HEADLINE_FAULTS_MAX).join(', then ');
-  return labels.length > HEADLINE_FAULTS_MAX ? `… ${newest}` : capitalized(newest);
+const NAMES_MAX = 3;
+
+/** Returns the nodes with the verb that agrees with them, such as `n1 and n2 are`. */
+export function subject(nodeIds: readonly NodeId[], singular: string, plural = singular): string {
+  const names = [...new Set(nodeIds)].toSorted((a, b) => a - b).map(nodeName);
+  return `${names.length > NAMES_MAX ? `${names.length} nodes` : listed(names)} ${names.length === 1 ? singular : plural}`;
 }
 
-export function sidesText(sides: readonly (readonly NodeId[])[]): string {
-  return sides.map((side) => side.map(nodeName).join(' ')).join(' | ');
+/** Describes the faults in their order. Consecutive equal faults on several nodes share a sentence. */
+export function faultSentences(faults: readonly InjectedFault[]): string[] {
+  const groups: { fault: InjectedFault; nodeIds: NodeId[] }[] = [];
+  for (const fault of faults) {
+    const last = groups.at(-1);
+    if (last && faultClause(last.fault, last.nodeIds) === faultClause(fault, last.nodeIds))
+      last.nodeIds.push(fault.nodeId);
+    else groups.push({ fault, nodeIds: [fault.nodeId] });
+  }
+  return groups.map(({ fault, nodeIds }) => {
+    const namesRole =
+      faults.length === 1 && fault.wasLeader && !['corrupt', 'partition', 'link'].includes(fault.kind);
+    return `${namesRole ? 'Leader ' : ''}${faultClause(fault, nodeIds)}.`;
+  });
+}
+
+/** Names the nodes outside the largest side. */
+export function partitionClause(sides: readonly (readonly NodeId[])[], isOver = false): string {
+  const apart = sides.toSorted((a, b) => a.length - b.length).slice(0, -1);
+  if (apart.length !== 1) return `The network ${isOver ? 'had' : 'has'} ${sides.length} partitions`;
+  return `${isOver ? subject(apart.flat(), 'was', 'were') : subject(apart.flat(), 'is', 'are')} partitioned`;
 }
 
 /** A node name such as n1 keeps its case. */
@@ -52,28 +63,32 @@ export function capitalized(text: string): string {
   return /^[a-z]{2}/.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text;
 }
 
-function faultLabel(fault: InjectedFault, target: string): string {
+function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
+  const isOver = fault.endedAt !== null;
+  const [were, is] = [subject(nodeIds, 'was', 'were'), isOver ? 'was' : 'is'];
   switch (fault.kind) {
     case 'kill':
-      return `${target} killed`;
+      return `${were} killed`;
     case 'stop':
-      return `${target} stopped`;
+      return `${were} stopped`;
     case 'pause':
-      return `${target} paused`;
+      return `${were} paused`;
     case 'wipe':
-      return `${target} wiped`;
+      return `${were} wiped`;
     case 'powerCut':
-      return `power cut on ${target}`;
-    case 'disk':
-      return `${diskFaultName(fault.fault)} on ${target}`;
+      return subject(nodeIds, 'lost power');
+    case 'disk': {
+      const name = diskFaultName(fault.fault).replace('disk full', 'full disk');
+      return `${isOver ? subject(nodeIds, 'had') : subject(nodeIds, 'has', 'have')} a ${name}`;
+    }
     case 'corrupt':
-      return `entry ${count(fault.index)} corrupted on ${target}`;
+      return `Entry ${count(fault.index)} ${is} corrupt on ${nodeName(fault.nodeId)}'s disk`;
     case 'partition':
-      return `partition ${sidesText(fault.groups)}`;
+      return partitionClause(fault.groups, isOver);
     case 'link': {
       const { peer, direction, effect } = fault.fault;
       const arrow = { both: '–', outbound: '→', inbound: '←' }[direction];
-      return `link ${nodeName(fault.nodeId)}${arrow}${nodeName(peer)} ${linkEffectWords(effect)}`;
+      return `Link ${nodeName(fault.nodeId)}${arrow}${nodeName(peer)} ${is} ${effect.kind === 'loss' ? 'lossy' : linkEffectWords(effect)}`;
     }
   }
 }
@@ -216,10 +231,10 @@ function discardSentence(discarded: Observed<'discarded'>, view: ClusterView): s
   return `${name} may have discarded unsynced entries${isWaiting ? ', which are counted at restart' : ''}.`;
 }
 
-function repairSentence({ nodeId, from, to, leader, bySnapshot }: Observed<'repaired'>): string {
-  const range = from >= to ? `entry ${count(to)}` : `entries ${count(from)}–${count(to)}`;
+function repairSentence(repair: Observed<'repaired'>): string {
+  const { nodeId, leader, bySnapshot } = repair;
   const source = leader === null ? '' : ` from leader ${nodeName(leader)}`;
-  return `${nodeName(nodeId)} restored ${range}${bySnapshot ? ' with a snapshot' : ''}${source}.`;
+  return `${nodeName(nodeId)} restored ${entryRange(repair)}${bySnapshot ? ' with a snapshot' : ''}${source}.`;
 }
 
 function leadership({ observations, endedAt }: FaultResult, view: ClusterView): string[] {

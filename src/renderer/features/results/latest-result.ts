@@ -12,13 +12,15 @@ import { linkStates } from '../../model/cluster/links.ts';
 import { partitionSides } from '../../model/cluster/partition-sides.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
-import { faultHeadline, faultStory, leadershipNow, sidesText } from './fault-text.ts';
+import { faultSentences, faultStory, leadershipNow, partitionClause } from './fault-text.ts';
+import { resultLine } from './result-line.ts';
 
 export interface Result {
   /** `partition` and `failover` are changes without an incident, as in a lesson. */
   kind: 'progress' | 'fault' | 'partition' | 'failover' | 'advice';
   /** Identifies the result for its dismissal. Absent if it cannot be dismissed. */
   key?: string | undefined;
+  /** The result's line, in complete sentences. */
   headline: string;
   /** Sentences, oldest first. */
   story: readonly string[];
@@ -26,6 +28,8 @@ export interface Result {
   /** The failover whose election is shown. */
   gap?: FailoverGap | undefined;
 }
+
+const STORY_FAULTS_MAX = 10;
 
 export function latestResult(view: ClusterView): Result | null {
   return progressOf(view) ?? incidentOf(view) ?? partitionOf(view) ?? failoverOf(view);
@@ -44,7 +48,9 @@ function progressOf({ experiment, faultResult }: ClusterView): Result | null {
   const { stage, victim, acknowledged } = experiment;
   if (stage !== 'writing' && faultResult?.endedAt === null) return null;
   const headline =
-    stage === 'writing' ? `Writing, then killing ${nodeName(victim)}` : `Leader ${nodeName(victim)} killed`;
+    stage === 'writing'
+      ? `Writing, then killing ${nodeName(victim)}.`
+      : `Leader ${nodeName(victim)} was killed.`;
   return { kind: 'progress', headline, story: [`Acknowledged writes: ${count(acknowledged)}.`] };
 }
 
@@ -58,8 +64,8 @@ function incidentOf(view: ClusterView): Result | null {
     kind: 'fault',
     // A further fault shows a dismissed incident again.
     key: `${clusterId} ${incident.faults.at(-1)?.at}`,
-    headline: faultHeadline(incident),
-    story: faultStory(incident, view),
+    headline: resultLine(incident, view),
+    story: [...faultSentences(incident.faults.slice(-STORY_FAULTS_MAX)), ...faultStory(incident, view)],
     verdict: incident.verdict,
     gap: failovers.findLast(
       ({ id, fromTerm, toTerm }) => failoverIds.includes(id) && (toTerm ?? fromTerm) !== fromTerm,
@@ -71,7 +77,7 @@ function partitionOf(view: ClusterView): Result | null {
   const sides = partitionSides(view, linkStates(view.nodes));
   if (sides.length === 0) return null;
   const key = `partition ${view.feed.findLast(isDisruption)?.at}`;
-  return { kind: 'partition', key, headline: `Partition ${sidesText(sides)}`, story: leadershipNow(view) };
+  return { kind: 'partition', key, headline: `${partitionClause(sides)}.`, story: leadershipNow(view) };
 }
 
 function failoverOf(view: ClusterView): Result | null {
@@ -94,8 +100,8 @@ function failoverOf(view: ClusterView): Result | null {
   if (writes) verdict.loss = { kind: 'checked', lost: writes.lost, acknowledged: writes.acknowledged, at };
   const headline =
     toLeader === null || toLeader === fromLeader
-      ? `Writes ${gapMs === null ? 'stopped' : 'resumed'} under leader ${nodeName(fromLeader)}`
-      : `${nodeName(toLeader)} took over from ${nodeName(fromLeader)}`;
+      ? `Writes ${gapMs === null ? 'stopped' : 'resumed'} under leader ${nodeName(fromLeader)}.`
+      : `${nodeName(toLeader)} took over from ${nodeName(fromLeader)}.`;
   const key = `${clusterId} ${fromTerm} ${id}`;
   return { kind: 'failover', key, headline, story: leadershipNow(view), verdict, gap };
 }

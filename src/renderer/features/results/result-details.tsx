@@ -17,17 +17,23 @@ interface ResultDetailsProps {
 
 export function ResultDetails({ strip, feed, abortReason }: ResultDetailsProps) {
   const { ui } = usePanel();
-  const { kind, headline, story, figures, remedies, gap } = strip;
+  const { kind, story, figures, remedies, gap } = strip;
   const onDisk = hasDiskFiles(useMode()) ? strip.onDisk : null;
   const episode = episodesIn(feed).findLast(({ after, linkTroubles }) =>
     gap === undefined
       ? kind === 'partition' && linkTroubles.length > 0
       : gap.toTerm !== gap.fromTerm && after?.term === gap.toTerm,
   );
+  const election = (
+    <div className="-mx-4 empty:hidden">{episode && <WhyCard asked={{ episode, item: null }} />}</div>
+  );
+  // The answer comes first. After a disk fault or a warning, the election is only a consequence.
+  const isElectionFirst = strip.onDisk === null && (strip.warning ?? abortReason) === null;
   return (
     <div className="selectable flex flex-col gap-2" data-testid="result-details">
+      {isElectionFirst && election}
       <p className="text-bad empty:hidden">{strip.warning ?? abortReason}</p>
-      <p data-testid="fault-story">{[headline.replace(/\.?$/, '.'), ...story].join(' ')}</p>
+      <p data-testid="fault-story">{story.join(' ')}</p>
       <ul className="text-dim">
         {figures.map(({ label, value, note }) => (
           <li key={label}>{`${label}: ${value} (${note})`}</li>
@@ -41,7 +47,7 @@ export function ResultDetails({ strip, feed, abortReason }: ResultDetailsProps) 
         ))}
         {onDisk && <Button onClick={() => showOnDisk(ui, onDisk.nodeId, onDisk.anchor)}>Show on disk</Button>}
       </div>
-      <div className="-mx-4">{episode && <WhyCard asked={{ episode, item: null }} />}</div>
+      {!isElectionFirst && election}
     </div>
   );
 }

@@ -18,7 +18,7 @@ export function ResultStrip({ view }: { view: ClusterView }) {
   const dismissed = useInterface((state) => state.dismissedResult);
   const now = useNow(250, view.failovers.at(-1)?.gapMs === null || outagesOf(view).at(-1)?.to === null);
   const strip = stripOf(view, dismissed, Math.max(now, view.at));
-  const { kind, key, tone, sentence, story, figures } = strip;
+  const { kind, key, tone, headline, story, figures } = strip;
   const [remedy] = strip.remedies;
   const abortReason = useAbortReason(view);
   const announcement = useAnnouncement(strip);
@@ -34,7 +34,7 @@ export function ResultStrip({ view }: { view: ClusterView }) {
     >
       <p className="result-sentence">
         <span className="experiment-headline">
-          {abortReason === null || tone === 'loss' ? sentence : 'The failover test did not finish'}
+          {abortReason === null || tone === 'loss' ? headline : 'The failover test did not finish'}
         </span>{' '}
         {hasDetails ? null : story.join(' ')}
       </p>
@@ -96,8 +96,8 @@ function guardRemedy(event: MouseEvent<HTMLElement>): void {
 }
 
 /** Returns the first announcement of each outcome, so that a screen reader does not repeat it when a figure changes. */
-function useAnnouncement({ key, sentence, announcement }: StripContent): string {
-  const outcome = `${key} ${sentence}`;
+function useAnnouncement({ key, headline, announcement }: StripContent): string {
+  const outcome = `${key} ${headline}`;
   const [spoken, setSpoken] = useState({ outcome, text: '' });
   if (outcome === spoken.outcome) return spoken.text;
   if (announcement !== null) setSpoken({ outcome, text: announcement });

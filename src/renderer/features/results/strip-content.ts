@@ -11,14 +11,12 @@ import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
 import { describeObstacle } from '../../model/text/obstacle.ts';
 import { capitalized, damageNow } from './fault-text.ts';
-import { incidentTerm, latestResult, type Result } from './latest-result.ts';
+import { latestResult, type Result } from './latest-result.ts';
 import { availabilityFigure, type Figure, lossFigure } from './verdict-text.ts';
 
 export interface StripContent extends Result {
   /** `good`: the cluster has recovered from an incident. */
   tone: 'plain' | 'good' | 'warn' | 'bad' | 'loss';
-  /** The fault and its outcome. */
-  sentence: string;
   /** The text for a screen reader. Null if there is no result, or while it is being measured. */
   announcement: string | null;
   figures: readonly Figure[];
@@ -44,20 +42,23 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
   // The length of an open outage would be outdated before it has been read aloud.
   const isOpen = phase === 'blocked' || availability?.kind === 'unavailable';
   const spoken = figures.filter((figure) => figure !== outage || !isOpen);
-  const sentence = loss === null ? sentenceOf(result, view) : lossHeadline(loss);
+  const headline = loss === null ? result.headline : lossHeadline(loss);
+  const incident = result.kind === 'fault' ? view.faultResult : undefined;
+  const isSettled = incident?.phase !== 'electing' && incident?.phase !== 'recovering';
+  const isNew = (sentence: string): boolean => !headline.includes(sentence);
   const isMeasured =
     availability !== undefined && availability.kind !== 'unavailable' && check?.kind !== 'pending';
   const isDecided =
     loss !== null ||
     phase === 'blocked' ||
-    (phase === 'working' && (isMeasured || result.kind === 'partition'));
+    (phase === 'working' && isSettled && (isMeasured || result.kind === 'partition'));
   const content: StripContent = {
     ...result,
     tone: phase === 'blocked' ? 'bad' : toneOf(result, view),
-    story: needsRepair ? [...result.story, LAST_RESORTS] : result.story,
-    sentence,
+    story: [...result.story.filter(isNew), ...(needsRepair ? [LAST_RESORTS] : [])],
+    headline,
     announcement: isDecided
-      ? [sentence, ...spoken.map(({ label, value }) => `${label}: ${value}`)].join('. ')
+      ? [headline.replace(/\.$/, ''), ...spoken.map(({ label, value }) => `${label}: ${value}`)].join('. ')
       : null,
     figures,
     warning: phase === 'blocked' ? `Writes are unavailable: ${describeObstacle(view)?.reason}.` : null,
@@ -65,40 +66,14 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
     onDisk: diskPlaceOf(result, view),
   };
   if (loss === null) return content;
-  const isCause = result.kind === 'fault' && lossIn(view.faultResult) !== null;
-  const context =
-    result.kind === 'advice' ? result.headline : `${isCause ? '' : 'Latest: '}${result.headline}.`;
+  const context = `${result.kind === 'advice' ? '' : 'Latest: '}${result.headline}`;
   return {
     ...content,
     key: undefined,
     tone: 'loss',
-    headline: sentence,
-    story: [context, ...content.story],
+    story: lossIn(incident) === null ? [context, ...content.story] : content.story,
     warning: content.warning ?? (loss.finding && capitalized(loss.finding)),
   };
-}
-
-/** A longer list of faults leaves no room for the outcome in the smallest window. */
-const HEADLINE_CHARS_MAX = 50;
-
-function sentenceOf({ kind, headline }: Result, view: ClusterView): string {
-  if (kind !== 'fault' || view.faultResult === undefined) return headline;
-  const { faults, observations, needsWrites, endedAt } = view.faultResult;
-  const cause =
-    headline.length > HEADLINE_CHARS_MAX && faults.length > 1
-      ? `${count(faults.length)} faults injected`
-      : headline;
-  if (assess(view).phase === 'blocked') return `${cause}; writes are unavailable`;
-  const wins = observations.filter((each) => each.kind === 'leaderElected');
-  const elected = wins.at(-1);
-  // The Overview keeps the election that followed the fault, which another node may have won.
-  const drawnTerm = incidentTerm(view);
-  const drawn = wins.find(({ term }) => term === drawnTerm);
-  const order = drawn && drawn.nodeId !== elected?.nodeId ? ` after ${nodeName(drawn.nodeId)}` : '';
-  if (elected !== undefined && (endedAt !== null || elected.nodeId === assess(view).leader?.process.nodeId))
-    return `${cause}; ${nodeName(elected.nodeId)} was elected${order}`;
-  if (endedAt !== null) return `${cause}; the fault has ended`;
-  return needsWrites ? `${cause}; no effect until a client writes` : cause;
 }
 
 function diskPlaceOf({ kind }: Result, { faultResult, nodes }: ClusterView): StripContent['onDisk'] {

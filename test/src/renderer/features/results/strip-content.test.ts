@@ -106,15 +106,90 @@ test('damage is shown without an incident', () => {
 test('a later election keeps the result of a kill', () => {
   const failover = failoverOf({ lastAcknowledgedAt: START + 9000, firstAcknowledgedAt: START + 9184 });
   expect(stripOf(viewAfter(incident(), { type: 'failover', failover }))).toMatchObject({
-    headline: 'Leader n2 killed',
+    kind: 'fault',
     tone: 'good',
   });
 });
 
-test('the headline lists a repeated fault in its order', () => {
+test('the story lists a repeated fault in its order', () => {
   const kill = { kind: 'kill', nodeId: 3, at: START };
   const faults = [kill, { kind: 'pause', nodeId: 2, at: START }, kill];
-  expect(stripOf(viewAfter(incident({ faults }))).headline).toBe('n3 killed, then n2 paused, then n3 killed');
+  expect(stripOf(viewAfter(incident({ faults }))).story.join(' ')).toMatch(
+    /^n3 was killed. n2 was paused. n3 was killed/,
+  );
+});
+
+const seen = (kind: string, nodeId: number, fields = {}) => ({ kind, nodeId, at: START, ...fields });
+const KILL = seen('kill', 2, { wasLeader: true });
+const PARTITION = seen('partition', 2, { groups: [[1, 3], [2]] });
+const CORRUPT = seen('corrupt', 2, { index: 4242 });
+const FULL = seen('disk', 3, { fault: { operations: ['write'], effect: { kind: 'error', code: 'ENOSPC' } } });
+const WON = seen('leaderElected', 1, { term: 4 });
+const BACK = [seen('restarted', 2), seen('caughtUp', 2)];
+const lasting = (faults: object[], changes = {}) =>
+  incident({ endedAt: null, faults: faults.map((fault) => ({ endedAt: null, ...fault })), ...changes });
+const ended = (faults: object[], ...observations: object[]) => incident({ faults, observations });
+const n1As = (role: string) => statusItem(1, { raft: { role, leaderId: 0 } });
+
+test.each([
+  ['Leader n2 was killed. There is no new leader yet.', false, [n1As('follower'), lasting([KILL])]],
+  ['Leader n2 was killed. n1 is asking for votes.', false, [n1As('preCandidate'), lasting([KILL])]],
+  ['Leader n2 was killed. n1 took over.', true, [lasting([KILL], { observations: [WON] })]],
+  [
+    'n1 took over from n2. n2 is rejoining.',
+    false,
+    [incident({ endedAt: null, observations: [WON, BACK[0]] })],
+  ],
+  ['n1 took over from n2. n2 is back and has caught up.', true, [ended([KILL], WON, ...BACK)]],
+  ['The leader did not change. n2 is back and has caught up.', true, [ended([seen('stop', 2)], ...BACK)]],
+  ['n2 is partitioned. n1 leads the majority.', true, [lasting([PARTITION])]],
+  [
+    'The partition has healed. n2 discarded 4 uncommitted entries.',
+    true,
+    [ended([PARTITION], seen('truncated', 2, { entries: 4 }))],
+  ],
+  [
+    "Entry 4,242 is corrupt on n2's disk. n2 has not read it yet.",
+    true,
+    [lasting([CORRUPT], { damage: [{ nodeId: 2, index: 4242, state: 'undetected' }] })],
+  ],
+  [
+    'n2 detected the damage and restored entries 4,242–4,612.',
+    true,
+    [
+      ended(
+        [CORRUPT],
+        seen('damageDetected', 2, { index: 4242 }),
+        seen('repaired', 2, { from: 4242, to: 4612 }),
+      ),
+    ],
+  ],
+  [
+    'The disk fault has ended. A snapshot covers the damage on n2.',
+    true,
+    [ended([{ ...CORRUPT, outlook: 'covered' }])],
+  ],
+  ['n2 is partitioned. n3 has a full disk. n1 is still the leader.', true, [lasting([PARTITION, FULL])]],
+  ['3 faults are active. n1 is still the leader.', true, [lasting([CORRUPT, PARTITION, FULL])]],
+  ['All faults have ended. n2 is back and has caught up.', true, [ended([KILL, FULL], ...BACK)]],
+])('the line "%s" is announced: %s', (line, isAnnounced, items) => {
+  const { headline, announcement, story } = stripOf(viewAfter(...items));
+  expect(headline).toBe(line);
+  expect(announcement !== null).toBe(isAnnounced);
+  expect(story.filter((sentence) => line.includes(sentence))).toEqual([]);
+});
+
+test('an incident names only the failovers and outages that overlap it', () => {
+  const failovers = [-500, 0].map((ms, id) => ({
+    type: 'failover',
+    failover: failoverOf({ id, lastAcknowledgedAt: START + ms, firstAcknowledgedAt: START + ms + 184 }),
+  }));
+  expect(viewAfter(...failovers, ended([KILL], WON)).faultResult).toMatchObject({
+    phase: 'ended',
+    elections: [{ term: 4, winner: 1 }],
+    outages: [{ from: START, to: START + 184 }],
+    failoverIds: [1],
+  });
 });
 
 test('a failover without writes is not called an outage', () => {
@@ -127,7 +202,7 @@ test('a failover without writes is not called an outage', () => {
 
 test('exit code 66 is reported as a lost directory', () => {
   const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'unusableData', code: 66 }];
-  expect(stripOf(viewAfter(incident({ observations }))).story[0]).toMatch(/directory or log disappeared/);
+  expect(stripOf(viewAfter(incident({ observations }))).story[1]).toMatch(/directory or log disappeared/);
 });
 
 test('a link that loses every message must be healed before the leader is killed', () => {
@@ -176,7 +251,7 @@ test('only a measured result is announced, with the leader, the outage and the l
   expect(stripOf(viewAfter()).announcement).toBeNull();
   expect(stripOf(viewAfter(incident({ verdict: pending }))).announcement).toBeNull();
   expect(stripOf(viewAfter(incident({ observations }))).announcement).toBe(
-    'Leader n2 killed; n1 was elected. Writes unavailable for: 184 ms. Acknowledged writes lost: 0 of 90',
+    'n1 took over from n2. The cluster has recovered. Writes unavailable for: 184 ms. Acknowledged writes lost: 0 of 90',
   );
 });
 
@@ -188,14 +263,14 @@ test('the length of an open outage is not announced', () => {
     incident({ verdict: { ...verdict(0), availability } }),
   );
   expect(stripOf(blocked).announcement).toMatch(
-    /writes are unavailable\. Acknowledged writes lost: 0 of 90$/,
+    /Writes are unavailable\. Acknowledged writes lost: 0 of 90$/,
   );
 });
 
 test('a failover does not return as the result after its incident is closed', () => {
   const setup = { nodes: 3, term: 1, pace: 1, timing: null };
   const closed = [incident({ setup }), { type: 'faultResult', faultResult: null }];
-  const failoverAt = (at) => ({ type: 'failover', failover: failoverOf({ lastAcknowledgedAt: at }) });
+  const failoverAt = (at) => ({ type: 'failover', failover: failoverOf({ id: at, lastAcknowledgedAt: at }) });
   expect(stripOf(viewAfter(failoverAt(START), ...closed)).kind).toBe('advice');
   expect(stripOf(viewAfter(...closed, failoverAt(START + 100))).kind).toBe('failover');
 });

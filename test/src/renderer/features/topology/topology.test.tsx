@@ -52,7 +52,7 @@ test('Kill leader runs the test, which can be stopped and ends with a verdict', 
   await press('Kill leader');
   expect(bridge.commands).toEqual([{ type: 'killLeader' }]);
   happen({ type: 'experiment', experiment: { stage: 'electing', victim: 1, acknowledged: 1 } });
-  expect(strip()).toContain('n1 killed Acknowledged writes: 1');
+  expect(strip()).toContain('n1 was killed. Acknowledged writes: 1');
   await press('Stop');
   expect(bridge.commands.at(-1)).toEqual({ type: 'killLeaderStop' });
   happen(...FAILOVER);
@@ -81,7 +81,8 @@ test('a dismissed result stays dismissed when the stage is mounted again', async
 test('a partition shows its sides and the stale leader, and healing removes its cuts', async () => {
   const { bridge, happen } = await openPanel(<Stage />);
   happen(statusItem(1, { raft: { role: 'leader' }, faults: cut(2, 3) }), leads(2, 5));
-  expect(await why()).toMatch(/^Partition n1 \| n2 n3.*n2 is the leader of term 5. n1 is a stale leader/);
+  expect(strip()).toMatch(/^n1 is partitioned/);
+  expect(await why()).toMatch(/^n2 is the leader of term 5. n1 is a stale leader/);
   expect(screen.getByTestId('node-1').textContent).toContain('stale leader');
   await press('Dismiss the result');
   expect(strip()).not.toContain('stale leader');

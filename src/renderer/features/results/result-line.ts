@@ -1,0 +1,132 @@
+// The result's one line: a fault and its effect while it lasts, and the recovery afterwards.
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { assess } from '../../../analysis/model/assessment.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import type { FaultResult } from '../../../analysis/model/fault-result.ts';
+import { quorumState } from '../../../analysis/model/quorum.ts';
+import { isDown, isUp, nodeName } from '../../model/text/appearance.ts';
+import { describeDamage } from '../../model/text/damage.ts';
+import { entries, entryRange, faultSentences, subject } from './fault-text.ts';
+
+/** A longer line does not fit beside the verdicts. */
+export const LINE_CHARS_MAX = 80;
+
+export function resultLine(result: FaultResult, view: ClusterView): string {
+  const causes = result.phase === 'ended' ? [] : causesOf(result, view);
+  const outcome =
+    unavailability(result, view) ?? (causes.length > 0 ? effectOf(result, view) : recoveryOf(result));
+  const active = result.faults.filter(({ endedAt }) => endedAt === null).length;
+  const total = Math.max(active, causes.length);
+  const summary = total === 1 ? 'A fault is active.' : `${total} faults are active.`;
+  const openings = causes.length > 0 ? [causes.join(' '), summary] : [endingOf(result)];
+  return (
+    openings.map((opening) => `${opening} ${outcome}`).find((line) => line.length <= LINE_CHARS_MAX) ??
+    outcome
+  );
+}
+
+/** Describes the active faults, and the exits and damage that have outlasted their fault. */
+function causesOf({ faults, observations }: FaultResult, view: ClusterView): string[] {
+  const active = faults.filter(({ endedAt }) => endedAt === null);
+  const remains = view.nodes.flatMap((node) => {
+    const { nodeId, damage } = node.process;
+    if (active.some((fault) => fault.nodeId === nodeId && fault.kind !== 'partition')) return [];
+    const exit = observations
+      .filter((each) => each.kind === 'exited')
+      .findLast((each) => each.nodeId === nodeId);
+    if (exit && isDown(node))
+      return `${nodeName(nodeId)} exited${exit.cause === 'diskError' ? ' after a disk error' : ''}.`;
+    return damage ? `${describeDamage(damage, nodeName(nodeId)).summary}.` : [];
+  });
+  return [...faultSentences(active), ...remains];
+}
+
+function unavailability({ phase }: FaultResult, view: ClusterView): string | null {
+  if (assess(view).phase === 'blocked') return 'Writes are unavailable.';
+  if (phase !== 'electing') return null;
+  const { withoutMajority } = quorumState(view);
+  const candidates = view.nodes
+    .filter((node) => isUp(node) && ['preCandidate', 'candidate'].includes(node.status?.raft.role ?? ''))
+    .map(({ process }) => process.nodeId)
+    .filter((nodeId) => !withoutMajority.includes(nodeId));
+  return candidates.length === 0
+    ? 'There is no new leader yet.'
+    : `${subject(candidates, 'is', 'are')} asking for votes.`;
+}
+
+function effectOf(result: FaultResult, view: ClusterView): string {
+  const { leader } = assess(view);
+  const fault = result.faults.findLast(({ endedAt }) => endedAt === null);
+  const damage = fault?.kind === 'corrupt' && result.damage?.find(({ nodeId }) => nodeId === fault.nodeId);
+  if (damage)
+    return `${nodeName(damage.nodeId)} ${damage.state === 'undetected' ? 'has not read it yet' : 'is restoring its log'}.`;
+  if (result.needsWrites) return 'Nothing happens until a client writes.';
+  if (leader === null) return 'There is no leader.';
+  const name = nodeName(leader.process.nodeId);
+  if (fault?.kind === 'partition') return `${name} leads the majority.`;
+  if (result.elections.at(-1)?.winner === leader.process.nodeId)
+    return `${name} ${formerLeader(result) === undefined ? 'was elected' : 'took over'}.`;
+  const isBehind = fault !== undefined && nodesWith(result, 'lagging').includes(fault.nodeId);
+  return isBehind ? `${nodeName(fault.nodeId)} fell behind.` : `${name} is still the leader.`;
+}
+
+function endingOf(result: FaultResult): string {
+  const { faults, elections, phase } = result;
+  const [fault] = faults;
+  if (faults.some(({ kind }) => kind !== fault?.kind)) return 'All faults have ended.';
+  if (fault?.kind === 'partition') return 'The partition has healed.';
+  if (fault?.kind === 'link') return 'The network has healed.';
+  if (fault?.kind === 'disk' || fault?.kind === 'corrupt') return 'The disk fault has ended.';
+  const [winner, former] = [elections.at(-1)?.winner, formerLeader(result)];
+  if (phase === 'electing')
+    return `${subject(
+      faults.map(({ nodeId }) => nodeId),
+      'is',
+      'are',
+    )} back.`;
+  if (winner === undefined) return 'The leader did not change.';
+  return `${nodeName(winner)} ${former === undefined ? 'was elected' : `took over from ${nodeName(former)}`}.`;
+}
+
+function recoveryOf(result: FaultResult): string {
+  const { phase, faults, observations, elections } = result;
+  const returned = nodesWith(result, 'restarted', 'resumed');
+  if (phase !== 'ended')
+    return returned.length === 1
+      ? `${subject(returned, 'is', 'are')} rejoining.`
+      : 'The cluster is recovering.';
+  const repaired = nodesWith(result, 'repaired');
+  if (repaired.length > 1) return `${subject(repaired, 'has', 'have')} restored their logs.`;
+  const repair = observations.findLast((each) => each.kind === 'repaired');
+  if (repair) {
+    const isDetected = nodesWith(result, 'damageDetected').includes(repair.nodeId);
+    return `${nodeName(repair.nodeId)} ${isDetected ? 'detected the damage and ' : ''}restored ${entryRange(repair)}.`;
+  }
+  const covered = faults.findLast(({ outlook }) => outlook === 'covered');
+  if (covered) return `A snapshot covers the damage on ${nodeName(covered.nodeId)}.`;
+  const caughtUp = nodesWith(result, 'caughtUp');
+  const back = returned.filter((nodeId) => caughtUp.includes(nodeId));
+  if (back.length > 0) return `${subject(back, 'is back and has', 'are back and have')} caught up.`;
+  const truncated = observations.findLast((each) => each.kind === 'truncated');
+  if (truncated)
+    return `${nodeName(truncated.nodeId)} discarded ${entries(truncated.entries, 'uncommitted ')}.`;
+  if (caughtUp.length > 0) return `${subject(caughtUp, 'has', 'have')} caught up.`;
+  return elections.length > 0 ? 'The cluster has recovered.' : 'No election was needed.';
+}
+
+/** Returns the leader before the last election, unless it is unknown or has won that election. */
+function formerLeader(result: FaultResult): NodeId | undefined {
+  const { elections, faults } = result;
+  const former =
+    elections.at(-2)?.winner ??
+    nodesWith(result, 'steppedDown')[0] ??
+    faults.find(({ wasLeader }) => wasLeader)?.nodeId;
+  return former === elections.at(-1)?.winner ? undefined : former;
+}
+
+function nodesWith(
+  { observations }: FaultResult,
+  ...kinds: FaultResult['observations'][number]['kind'][]
+): NodeId[] {
+  return [...new Set(observations.filter(({ kind }) => kinds.includes(kind)).map(({ nodeId }) => nodeId))];
+}
