@@ -21,6 +21,8 @@ export type Shape =
       colour: string;
       size: number;
       isBold?: boolean;
+      /** The color behind the text. The default is `surface`. */
+      background?: string;
     };
 
 export function rectangle(left: number, top: number, width: number, height: number): number[] {
@@ -58,7 +60,7 @@ function elementOf(shape: Shape, colour: (name: string) => string): string {
     const weight = shape.isBold ? ' font-weight="600"' : '';
     const place = `x="${round(shape.x)}" y="${round(shape.y)}" dominant-baseline="central"`;
     // An outline in the colour of the background keeps text readable where lines cross it.
-    const outline = `stroke="${colour('surface')}" stroke-width="3" paint-order="stroke"`;
+    const outline = `stroke="${colour(shape.background ?? 'surface')}" stroke-width="3" paint-order="stroke"`;
     return `<text ${place} font-size="${shape.size}"${weight} fill="${paint}" ${outline}>${escaped(shape.text)}</text>`;
   }
   const points = shape.points.map(round).join(' ');

@@ -131,9 +131,7 @@ function arrowOf(
   // Nothing is drawn over the names.
   const edges = { left: GUTTER_PX, right: input.width - RIGHT_PX };
   const [start, last] = [clipped(first, end, edges), clipped(end, first, edges)];
-  const colour = lost
-    ? 'dead'
-    : (input.colourOf?.(message) ?? ROLE_COLOURS[roleAt(input.outline.spans, from, sentAt)]);
+  const colour = lost ? 'dead' : ROLE_COLOURS[roleAt(input.outline.spans, from, sentAt)];
   // The line is solid when both nodes have reported the message.
   const isSolid = message.sentAt !== null && message.receivedAt !== null && !lost;
   const line: Shape = {
@@ -170,7 +168,7 @@ interface Point {
   y: number;
 }
 
-function head(from: Point, to: Point, colour: string, along: number): Shape {
+export function head(from: Point, to: Point, colour: string, along: number): Shape {
   const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
   const unit = { x: (to.x - from.x) / length, y: (to.y - from.y) / length };
   const base = { x: to.x - unit.x * along, y: to.y - unit.y * along };

@@ -25,8 +25,6 @@ export interface SpaceTimeInput {
   height: number;
   /** False: distances tell the order and nothing more. */
   isTimed?: boolean;
-  /** Returns the color of a message's arrow. The default is that of its sender's role. */
-  colourOf?: (message: TapeMessage) => string;
   /** Width of a text in pixels. */
   measure: (text: string, size: number) => number;
 }

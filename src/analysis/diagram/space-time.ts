@@ -117,7 +117,7 @@ export const ROLE_LINES: Record<OutlineSpan['role'], { width: number; dash?: rea
 
 const NAME_PX = 9;
 
-export function nodeShapes(input: SpaceTimeInput, scale: Scale, nodeId: NodeId, name: string): Shape[] {
+function nodeShapes(input: SpaceTimeInput, scale: Scale, nodeId: NodeId, name: string): Shape[] {
   const { from, to, end, outline, measure } = input;
   const y = scale.yOf(nodeId);
   const spans = outline.spans.filter((span) => span.nodeId === nodeId && span.at <= to);

@@ -14,7 +14,7 @@ export function paintShapes(
     if (shape.kind === 'text') {
       brush.font = `${shape.isBold ? 600 : 400} ${shape.size}px ${CANVAS_FONT}`;
       // An outline in the colour of the background keeps text readable where lines cross it.
-      brush.strokeStyle = colour('--surface');
+      brush.strokeStyle = colour(`--${shape.background ?? 'surface'}`);
       brush.lineWidth = 3;
       brush.strokeText(shape.text, shape.x, shape.y);
       brush.fillStyle = paint;

@@ -28,12 +28,25 @@ export function useMessages(edges: Edges, { operations = true } = {}): Told {
   const from = (Math.floor((edges.from - delayMs) / STEP_MS) - 1) * STEP_MS;
   const to =
     (Math.ceil((edges.to + Math.max(delayMs, operations ? OPERATION_MS_MAX : 0)) / STEP_MS) + 1) * STEP_MS;
-  const read = useReadItems(from, to);
+  const items = useItems(from, to);
+  return useMemo(
+    () => ({ messages: messagesIn(items, troubles), operations: operationsIn(items) }),
+    [items, troubles],
+  );
+}
+
+/** Returns the recorded and the live items of a period. The recording is read only up to `readTo`. */
+export function useItems(from: number, to: number, readTo = to): readonly TimedItem[] {
+  const read = useReadItems(from, readTo);
   const recent = useRecentItems(from, to);
-  return useMemo(() => {
-    const items = joined(read, recent);
-    return { messages: messagesIn(items, troubles), operations: operationsIn(items) };
-  }, [read, recent, troubles]);
+  return useMemo(
+    () =>
+      joined(
+        read.filter(({ at }) => at >= from),
+        recent,
+      ),
+    [read, recent, from],
+  );
 }
 
 /** Of messages, operations and entries, whose terms begin with elections and which are gone when a log is cut back. */

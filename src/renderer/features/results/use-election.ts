@@ -1,0 +1,72 @@
+// Provides the election that the Overview shows, and follows its messages until it is settled.
+import { useMemo, useRef, useState } from 'react';
+import { currentElection, electionContext } from '../../../analysis/election/current-election.ts';
+import type { Election, ElectionContent } from '../../../analysis/election/election.ts';
+import { electionContent } from '../../../analysis/election/election-content.ts';
+import { type ClusterView, paceOf } from '../../../analysis/model/cluster-view.ts';
+import { episodesIn } from '../../model/playback/feed-episodes.ts';
+import { useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import { useItems } from '../messages/use-messages.ts';
+
+/** Nodes report their messages and commit times within this time. */
+const REPORT_DELAY_MS = 1200;
+/** The time allowed for the first commit after a win, at normal speed. */
+const COMMIT_MS = 100;
+const OPEN = Number.POSITIVE_INFINITY;
+
+export interface ElectionProgress {
+  election: Election;
+  content: ElectionContent;
+  /** Whether the win or the first commit is still expected. */
+  isGrowing: boolean;
+}
+
+export function useElection(): Election | null {
+  const feed = useView((view) => view.feed);
+  const context = useView((view) => JSON.stringify(electionContext(view)));
+  return useMemo(() => currentElection(episodesIn(feed), JSON.parse(context)), [feed, context]);
+}
+
+/** Once all reports of an election have arrived, later events do not change the returned object. */
+export function useElectionProgress(election: Election, showsAll: boolean): ElectionProgress {
+  const { tape } = usePanel();
+  const [mountedAt] = useState(() => tape.edges().to);
+  const to = useReportsEnd(election);
+  const isSettled = useCluster(({ view, pastAt }) => (pastAt ?? view?.at ?? 0) > to);
+  const now = useCluster(({ pastAt }) => (pastAt === null || isSettled ? OPEN : pastAt));
+  // Reading the recording would compete with a live failover, whose items arrive anyway.
+  const neededAt = now === OPEN ? mountedAt : Math.ceil(now / REPORT_DELAY_MS) * REPORT_DELAY_MS;
+  const items = useItems(
+    election.range.from - REPORT_DELAY_MS,
+    to,
+    isSettled ? to : neededAt + REPORT_DELAY_MS,
+  );
+  const spans = useTape(({ outline }) => outline?.spans);
+  const ids = useView(({ nodes }) => nodes.map(({ process }) => process.nodeId).join(' '));
+  const inputs = isSettled ? [to, spans === undefined] : [election, spans];
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `inputs` omits the changes after a settled election.
+  return useMemo(() => {
+    const nodeIds = ids.split(' ').map(Number);
+    const content = electionContent(election, { items, spans: spans ?? [], nodeIds, now, showsAll });
+    const isGrowing = !isSettled && !content.steps.some(({ kind }) => kind === 'firstCommit');
+    return { election, content, isGrowing };
+  }, [inputs[0], inputs[1], items, ids, now, showsAll]);
+}
+
+/** Returns the time by which all messages of the election are reported. Step mode can delay the first commit without limit. */
+function useReportsEnd(election: Election): number {
+  const { originAt, endedAt } = election;
+  const pace = useView((view) => paceOf(view) ?? 1);
+  const pendingAt = useView((view) => (view.step && isCommitPending(view, election) ? view.at : null));
+  const pending = useRef({ originAt, at: 0 });
+  if (pendingAt !== null || pending.current.originAt !== originAt)
+    pending.current = { originAt, at: pendingAt ?? 0 };
+  if (endedAt === null || pendingAt !== null) return OPEN;
+  return Math.max(endedAt + COMMIT_MS * pace, pending.current.at) + REPORT_DELAY_MS;
+}
+
+function isCommitPending({ nodes }: ClusterView, { state }: Election): boolean {
+  if (state.kind !== 'won') return false;
+  const status = nodes.find(({ process }) => process.nodeId === state.leaderId)?.status;
+  return status?.raft.role === 'leader' && status.raft.commitIndex < (state.firstIndex ?? 0);
+}
