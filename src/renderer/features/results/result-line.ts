@@ -14,7 +14,10 @@ export const LINE_CHARS_MAX = 80;
 export function resultLine(result: FaultResult, view: ClusterView): string {
   const causes = result.phase === 'ended' ? [] : causesOf(result, view);
   const outcome =
-    unavailability(result, view) ?? (causes.length > 0 ? effectOf(result, view) : recoveryOf(result));
+    unavailability(result, view) ??
+    (causes.length > 0 ? effectOf(result, view, causes.length === 1) : recoveryOf(result));
+  // A repair implies that its fault has ended.
+  if (result.phase === 'ended' && nodesWith(result, 'repaired').length > 0) return outcome;
   const active = result.faults.filter(({ endedAt }) => endedAt === null).length;
   const total = Math.max(active, causes.length);
   const summary = total === 1 ? 'A fault is active.' : `${total} faults are active.`;
@@ -54,11 +57,11 @@ function unavailability({ phase }: FaultResult, view: ClusterView): string | nul
     : `${subject(candidates, 'is', 'are')} asking for votes.`;
 }
 
-function effectOf(result: FaultResult, view: ClusterView): string {
+function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean): string {
   const { leader } = assess(view);
   const fault = result.faults.findLast(({ endedAt }) => endedAt === null);
   const damage = fault?.kind === 'corrupt' && result.damage?.find(({ nodeId }) => nodeId === fault.nodeId);
-  if (damage)
+  if (damage && hasOneCause)
     return `${nodeName(damage.nodeId)} ${damage.state === 'undetected' ? 'has not read it yet' : 'is restoring its log'}.`;
   if (result.needsWrites) return 'Nothing happens until a client writes.';
   if (leader === null) return 'There is no leader.';
@@ -91,8 +94,9 @@ function endingOf(result: FaultResult): string {
 function recoveryOf(result: FaultResult): string {
   const { phase, faults, observations, elections } = result;
   const returned = nodesWith(result, 'restarted', 'resumed');
+  const caughtUp = nodesWith(result, 'caughtUp');
   if (phase !== 'ended')
-    return returned.length === 1
+    return returned.length > 0 && caughtUp.length === 0
       ? `${subject(returned, 'is', 'are')} rejoining.`
       : 'The cluster is recovering.';
   const repaired = nodesWith(result, 'repaired');
@@ -104,7 +108,6 @@ function recoveryOf(result: FaultResult): string {
   }
   const covered = faults.findLast(({ outlook }) => outlook === 'covered');
   if (covered) return `A snapshot covers the damage on ${nodeName(covered.nodeId)}.`;
-  const caughtUp = nodesWith(result, 'caughtUp');
   const back = returned.filter((nodeId) => caughtUp.includes(nodeId));
   if (back.length > 0) return `${subject(back, 'is back and has', 'are back and have')} caught up.`;
   const truncated = observations.findLast((each) => each.kind === 'truncated');
