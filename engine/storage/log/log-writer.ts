@@ -169,7 +169,7 @@ export class LogWriter implements LogStore {
   }
 
   status(): LogStoreStatus {
-    const { p50Ms, p99Ms } = this.#figures.percentiles();
+    const { p50Ms, p99Ms } = this.#figures.percentiles(this.#options.now());
     const { active, older, firstIndex } = this.#log;
     return {
       firstIndex,

@@ -18,10 +18,12 @@ export class SyncFigures {
     this.#endedAt[place] = endedAt;
   }
 
-  /** Milliseconds; 0 before the first sync. */
-  percentiles(): { p50Ms: number; p99Ms: number } {
+  /** Returns zeros if no fsync has ended within the window before `now`. */
+  percentiles(now: number): { p50Ms: number; p99Ms: number } {
+    const lastEndedAt = this.#endedAt[(this.#count - 1) % RING_LENGTH] ?? 0;
+    if (now - lastEndedAt > WINDOW_MS) return { p50Ms: 0, p99Ms: 0 };
     if (this.#percentiles !== null) return this.#percentiles;
-    const since = (this.#endedAt[(this.#count - 1) % RING_LENGTH] ?? 0) - WINDOW_MS;
+    const since = lastEndedAt - WINDOW_MS;
     const recent = this.#durationsMs.slice(0, this.#count);
     let length = 0;
     for (let place = 0; place < recent.length; place++)

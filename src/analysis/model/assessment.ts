@@ -1,6 +1,6 @@
 // The state of the cluster as typed values. The header, the result strip, the cards and the charts are drawn from it.
 import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
-import type { Alarm, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { Alarm, FollowerProgress, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
@@ -22,6 +22,7 @@ const PROBLEM_KINDS = [
   'diskFault',
   'damage',
   'lag',
+  'rejoining',
   'staleLeader',
 ] as const;
 
@@ -50,6 +51,8 @@ export interface Assessment {
 const CATCHING_UP_MS = 1500;
 /** A node whose status is this much older than another node's has stopped reporting. */
 const SILENT_MS = 2000;
+/** After this uptime, a restarted node that has not rejoined is reported by its lag or its `noQuorum` alarm. */
+const REJOINING_MS_MAX = 10_000;
 
 const assessments = new WeakMap<ClusterView, Assessment>();
 
@@ -136,6 +139,8 @@ function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
       const entries = entriesBehind(view, progress) ?? progress.lagEntries;
       if (entries > 0) found.push({ nodeId, kind: 'lag', entries });
     }
+    if (found.length === 0 && !isExplained && leader && progress && isRejoining(node, leader, progress))
+      found.push({ nodeId, kind: 'rejoining' });
     // A stale Quorumlab leader steps down by itself.
     if (
       state === 'running' &&
@@ -147,6 +152,13 @@ function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
     return found;
   });
   return PROBLEM_KINDS.flatMap((kind) => problems.filter((problem) => problem.kind === kind));
+}
+
+/** Whether a restarted follower has yet to hear from the leader, or to acknowledge the entries that it missed. */
+function isRejoining({ process, status }: NodeView, leader: NodeStatus, progress: FollowerProgress): boolean {
+  const uptimeMs = status?.process.uptimeMs ?? 0;
+  if (process.restarts === 0 || uptimeMs > REJOINING_MS_MAX * (process.pace ?? 1)) return false;
+  return status?.raft.leaderId !== leader.nodeId || progress.matchIndex === 0 || progress.lagMs > uptimeMs;
 }
 
 /** Omits the nodes that are being added or have left the cluster. */

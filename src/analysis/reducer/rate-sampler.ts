@@ -98,17 +98,7 @@ export class RateSampler {
       writeP50Ms: rounded(leader?.clients.writeP50Ms ?? 0),
       writeP99Ms: rounded(leader?.clients.writeP99Ms ?? 0),
       lag: this.#lag(view, leader),
-      sync: view.nodes.flatMap(({ status }) =>
-        status === null
-          ? []
-          : [
-              {
-                nodeId: status.nodeId,
-                p50Ms: rounded(status.disk.syncP50Ms),
-                p99Ms: rounded(status.disk.syncP99Ms),
-              },
-            ],
-      ),
+      sync: view.nodes.flatMap(({ status }) => (status === null ? [] : syncTimes(status))),
     };
   }
 
@@ -145,6 +135,12 @@ export class RateSampler {
     this.#revisions = { newest, sampled: newest, rate };
     return rate;
   }
+}
+
+/** A pending fsync counts toward the p99 with its duration so far, so that a hung disk rises in the chart. */
+function syncTimes({ nodeId, disk }: NodeStatus): RateSample['sync'][number] {
+  const p99Ms = Math.max(disk.syncP99Ms, disk.syncInFlightMs);
+  return { nodeId, p50Ms: rounded(disk.syncP50Ms), p99Ms: rounded(p99Ms) };
 }
 
 /** Every picture on a tape repeats the last 600 samples: with all their digits they were most of what a jump had to read. */

@@ -178,14 +178,12 @@ export class MemberReader {
     const members = listed.toSorted((left, right) => this.#nodeIdOf(left) - this.#nodeIdOf(right));
     const metrics = new Metrics(page);
     const syncs = metrics.histogram('etcd_disk_wal_fsync_duration_seconds');
-    const syncMs = (share: number) => {
-      const seconds = quantileBetween(before?.syncs ?? [], syncs, share);
-      return seconds === null ? null : seconds * 1000;
-    };
+    const syncMs = (share: number): number =>
+      (quantileBetween(before?.syncs ?? [], syncs, share) ?? 0) * 1000;
     this.#slow = {
       ...{ at, members, metrics, syncs },
-      syncP50Ms: syncMs(0.5) ?? before?.syncP50Ms ?? 0,
-      syncP99Ms: syncMs(0.99) ?? before?.syncP99Ms ?? 0,
+      syncP50Ms: syncMs(0.5),
+      syncP99Ms: syncMs(0.99),
       trips: new Map(members.map(({ ID }) => [ID, tripsOf(ID, metrics, before?.trips.get(ID))])),
     };
     return this.#slow;

@@ -45,7 +45,7 @@ export function chartRows(samples: readonly RateSample[], since: number): ChartR
       p99: wrote ? sample.writeP99Ms : null,
     };
     for (const { nodeId, entries } of sample.lag) row[`lag${nodeId}`] = entries;
-    for (const { nodeId, p99Ms } of sample.sync) row[`sync${nodeId}`] = p99Ms;
+    for (const { nodeId, p99Ms } of sample.sync) if (p99Ms > 0) row[`sync${nodeId}`] = p99Ms;
     rows.push(row);
   }
   // Clocks of three processes: order before drawing.

@@ -152,7 +152,7 @@ function BatchSize({ batch }: { batch: DiskBatch }) {
 
 function RowNote({ disk, onNavigate }: Pick<DiskRowProps, 'disk' | 'onNavigate'>) {
   const { process, view } = disk;
-  const note = view && pageNote(view);
+  const note = view && pageNote(view, disk.isFull);
   const { damage } = process;
   const place = damagePlaceOf(disk);
   return damage && place && !note?.tone ? (

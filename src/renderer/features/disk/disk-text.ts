@@ -37,10 +37,14 @@ function rangeText({ first, last }: { first: number; last: number }): string {
 }
 
 /** Summarizes the state of the batches on a page. */
-export function pageNote({ page, durable }: DiskView): { text: string; tone?: 'warn' | 'bad' } {
+export function pageNote(
+  { page, durable }: DiskView,
+  isFull = false,
+): { text: string; tone?: 'warn' | 'bad' } {
   const current = page.batches.filter(({ records }) => records.every(({ isDiscarded }) => !isDiscarded));
   if (current.some(({ damage }) => damage === 'corrupt')) return { text: 'corrupt record', tone: 'bad' };
   if (current.some(({ damage }) => damage === 'torn')) return { text: 'torn write', tone: 'bad' };
+  if (isFull) return { text: 'disk full', tone: 'bad' };
   if (durable?.cached) return { text: `${rangeText(durable.cached)} in the page cache`, tone: 'warn' };
   if (page.batches.length === 0) return { text: '' };
   if (current.at(-1) !== page.batches.at(-1)) return { text: 'discarded records' };

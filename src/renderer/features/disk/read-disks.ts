@@ -28,6 +28,7 @@ export interface NodeDisk {
   process: ProcessView;
   view: DiskView | null;
   error: string | null;
+  isFull: boolean;
 }
 
 export interface Disks {
@@ -50,27 +51,37 @@ export async function readDisks(
 ): Promise<Disks | null> {
   const node = nodes.find(({ process }) => process.nodeId === selection.nodeId) ?? defaultNode(nodes);
   if (node === undefined) return null;
-  const read = ({ process }: NodeView, anchor: DiskAnchor): Promise<NodeDisk> =>
-    actions
+  const read = ({ process, status }: NodeView, anchor: DiskAnchor): Promise<NodeDisk> => {
+    const isFull = status?.alarms.includes('noSpace') ?? false;
+    return actions
       .readDiskPage({
         nodeId: process.nodeId,
         anchor: selection.pinned?.get(process.nodeId) ?? anchor,
         limit,
       })
       .then(
-        (view) => ({ process, view, error: null }),
-        (error: Error) => ({ process, view: null, error: error.message }),
+        (view) => ({ process, view, error: null, isFull }),
+        (error: Error) => ({ process, view: null, error: error.message, isFull }),
       );
+  };
   const { anchor, record } = selection;
   const reading = read(node, anchor);
-  const aligned = anchor.kind === 'newest' ? NEWEST : alignedWith(await reading);
+  const followsEnd =
+    anchor.kind === 'newest' || (anchor.kind === 'around' && !record && isUnwritten(await reading));
+  const aligned = followsEnd ? NEWEST : alignedWith(await reading);
   const rows = await Promise.all(nodes.map((each) => (each === node ? reading : read(each, aligned))));
   const selected = await reading;
-  const isRequested = record !== undefined || anchor.kind === 'around' || anchor.kind === 'index';
+  const isRequested =
+    record !== undefined || (anchor.kind === 'around' && !followsEnd) || anchor.kind === 'index';
   const place = isRequested ? (record ?? targetOf(selected)) : defaultRecord(selected);
   const detail =
     place && selected.view ? await actions.readDiskRecord({ nodeId: node.process.nodeId, place }) : null;
   return { rows, selected, detail, isMissing: isRequested && selected.view !== null && detail === null };
+}
+
+/** Whether the requested place is that of a write for which the disk has no space. */
+function isUnwritten({ isFull, view }: NodeDisk): boolean {
+  return isFull && view?.page.newer === null && !view.page.target;
 }
 
 function defaultNode(nodes: readonly NodeView[]): NodeView | undefined {

@@ -7,7 +7,7 @@ import { briefName, nodeName } from '../../model/text/appearance.ts';
 import { count, UNKNOWN } from '../../model/text/format.ts';
 import { RISK_EXPLANATIONS, riskCaption } from './durability.ts';
 import { EntryDetails } from './entry-details.tsx';
-import { type CellGrid, gridFor, type LogWindow } from './log-window.ts';
+import { type CellGrid, cellOf, entryAt, gridFor } from './log-window.ts';
 import { entryWords, isCommitted, type Logs, termColours } from './node-logs.ts';
 import { type Chosen, paintLog, RULER_PX } from './paint-log.ts';
 import { type LogView, useLogWindow } from './use-log-window.ts';
@@ -28,8 +28,11 @@ function LogsOfNodes() {
   const rowHeight = rowHeightOf(logs.nodeIds.length);
   const namedEvery = Math.ceil(10 / rowHeight);
   const height = RULER_PX + logs.nodeIds.length * rowHeight + 2;
+  const head = useSize<HTMLDivElement>();
+  const rulerWidth = size.width - head.size.width;
+  const from = entryAt(0, view.window);
   const canvas = useCanvas({ width: size.width, height }, (brush, colour) =>
-    paintLog(brush, colour, { ...view, logs, grid, rowHeight, termColours: colours }),
+    paintLog(brush, colour, { ...view, logs, grid, rowHeight, rulerWidth, termColours: colours }),
   );
   const close = () => {
     setOpen(false);
@@ -51,7 +54,7 @@ function LogsOfNodes() {
         ref={ref}
         className="log-cells"
         style={{ height }}
-        title={`Entries from ${count(Math.max(1, view.window.from))}, ${count(view.window.entriesPerCell)} per cell`}
+        title={`Entries from ${count(Math.max(1, from))}, ${count(view.window.entriesPerCell)} per cell`}
         role="slider"
         tabIndex={0}
         aria-label="Entry"
@@ -68,12 +71,12 @@ function LogsOfNodes() {
         }}
       >
         <canvas ref={canvas} style={{ width: size.width, height }} />
-        <div className="log-head">
+        <div ref={head.ref} className="log-head">
           <Captions logs={logs} />
           <span className="log-commit">committed: {commitText(logs)}</span>
         </div>
         {logs.nodeIds.map((nodeId, row) => {
-          const note = namedEvery === 1 ? rowNote(logs, nodeId, view.window) : null;
+          const note = namedEvery === 1 ? rowNote(logs, nodeId, from) : null;
           const place = { top: RULER_PX + row * rowHeight, lineHeight: `${rowHeight - 2}px` };
           return note === null ? null : (
             <span key={nodeId} className="log-note" style={place}>
@@ -131,7 +134,7 @@ function rowText({ nodes }: Logs, nodeId: number): string {
 }
 
 /** Explains a row that has no entry in the visible range. Returns null for other rows. */
-function rowNote(logs: Logs, nodeId: number, { from }: LogWindow): string | null {
+function rowNote(logs: Logs, nodeId: number, from: number): string | null {
   const log = logs.nodes.find((other) => other.nodeId === nodeId);
   if (log === undefined) return 'Waiting for the node to report its log';
   if (log.risks.some(({ kind, last }) => kind === 'repairing' && last >= from)) return null;
@@ -154,10 +157,9 @@ function cellAt(
   const zoom = event.currentTarget.currentCSSZoom || 1;
   const nodeId = logs.nodeIds[Math.floor(((event.clientY - box.top) / zoom - RULER_PX) / rowHeight)];
   const log = logs.nodes.find((other) => other.nodeId === nodeId);
-  const cells = window.from / window.entriesPerCell + (event.clientX - box.left) / zoom / grid.pitch;
-  const first = Math.floor(cells) * window.entriesPerCell;
-  if (log === undefined || first > log.lastIndex || first + window.entriesPerCell <= log.firstIndex)
-    return null;
+  const column = Math.floor((event.clientX - box.left) / zoom / grid.pitch);
+  const { first, last } = cellOf(entryAt(column, window), window);
+  if (log === undefined || first > log.lastIndex || last < log.firstIndex) return null;
   return { nodeId: log.nodeId, index: Math.max(first, log.firstIndex) };
 }
 

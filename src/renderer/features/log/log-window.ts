@@ -4,6 +4,8 @@ export interface LogWindow {
   /** At the left edge. */
   from: number;
   entriesPerCell: number;
+  /** Replaces the leftmost cells with single entries around a term boundary, and one wide cell for this range. */
+  fold?: { first: number; last: number };
 }
 
 export interface CellGrid {
@@ -21,6 +23,8 @@ const FREE_CELLS = 2;
 /** While the end is followed, an entry stays in sight for so long. */
 const IN_SIGHT_SECONDS = 4;
 const ENTRIES_PER_CELL_MAX = 1_000_000_000;
+const BOUNDARY_CELLS = 6;
+const FOLD_CELLS = 4;
 
 export function gridFor(width: number): CellGrid {
   // The window moves by one group of cells, so the end of the log needs two groups to stay in sight.
@@ -64,4 +68,33 @@ export function revealing(window: LogWindow, index: number, { columns }: CellGri
   const { from, entriesPerCell } = window;
   const cell = Math.floor(index / entriesPerCell) * entriesPerCell;
   return { entriesPerCell, from: Math.min(cell, Math.max(from, cell + (1 - columns) * entriesPerCell)) };
+}
+
+/** Keeps `boundary`, the first index of a term, in view after the window has passed it, if the grid has room. */
+export function foldedAfter(boundary: number, window: LogWindow, { columns }: CellGrid): LogWindow {
+  const cells = BOUNDARY_CELLS + FOLD_CELLS;
+  const isInView = window.from <= Math.max(0, boundary - (BOUNDARY_CELLS / 2) * window.entriesPerCell);
+  if (isInView || columns < 2 * cells) return window;
+  const last = window.from + cells * window.entriesPerCell - 1;
+  return { ...window, fold: { first: boundary + BOUNDARY_CELLS / 2, last } };
+}
+
+/** Returns the position at which an entry begins, in columns from the left edge. */
+export function columnOf(index: number, { from, entriesPerCell, fold }: LogWindow): number {
+  if (!fold || index > fold.last) return (index - from) / entriesPerCell;
+  const width = index < fold.first ? 1 : FOLD_CELLS / (fold.last + 1 - fold.first);
+  return BOUNDARY_CELLS + (index - fold.first) * width;
+}
+
+/** Returns the first entry of the cell in a column. */
+export function entryAt(column: number, { from, entriesPerCell, fold }: LogWindow): number {
+  if (!fold || column >= BOUNDARY_CELLS + FOLD_CELLS) return from + column * entriesPerCell;
+  return fold.first + Math.min(0, column - BOUNDARY_CELLS);
+}
+
+/** Returns the entries that share a cell with `index`. */
+export function cellOf(index: number, { entriesPerCell, fold }: LogWindow): { first: number; last: number } {
+  if (fold && index <= fold.last) return index < fold.first ? { first: index, last: index } : fold;
+  const first = index - (index % entriesPerCell);
+  return { first, last: first + entriesPerCell - 1 };
 }

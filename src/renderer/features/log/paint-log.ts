@@ -2,7 +2,8 @@
 // paler. Unsynced entries are hatched, damaged ones crossed, and those under repair dotted.
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { CANVAS_FONT } from '../../components/use-canvas.ts';
-import type { CellGrid, LogWindow } from './log-window.ts';
+import { count } from '../../model/text/format.ts';
+import { type CellGrid, cellOf, columnOf, entryAt, type LogWindow } from './log-window.ts';
 import { type Logs, type NodeLog, partsOf, termAt, termColour } from './node-logs.ts';
 
 export interface Chosen {
@@ -19,6 +20,8 @@ export interface LogScene {
   /** By term, counted from 1. */
   termColours: ReadonlyMap<number, number>;
   chosen: Chosen | null;
+  /** The width above the cells that the captions leave free. */
+  rulerWidth: number;
 }
 
 type Brush = CanvasRenderingContext2D;
@@ -45,12 +48,12 @@ export function paintLog(brush: Brush, colour: Colour, scene: LogScene): void {
   paintTerms(brush, colour, scene);
 }
 
-function visibleRange({ window: { from, entriesPerCell }, grid }: LogScene): { from: number; to: number } {
-  return { from: Math.max(1, from), to: from + grid.columns * entriesPerCell - 1 };
+function visibleRange({ window, grid }: LogScene): { from: number; to: number } {
+  return { from: Math.max(1, entryAt(0, window)), to: entryAt(grid.columns, window) - 1 };
 }
 
 function xOfEntry(index: number, { window, grid }: LogScene): number {
-  return Math.round(((index - window.from) / window.entriesPerCell) * grid.pitch);
+  return Math.round(columnOf(index, window) * grid.pitch);
 }
 
 /** Returns the visible cells, or parts of cells, of the entries from `first` to `last`. Whole pixels are cheap to fill. */
@@ -62,7 +65,7 @@ function boxesOf(scene: LogScene, { nodeId }: NodeLog, first: number, last: numb
   const boxes: Box[] = [];
   for (let index = Math.max(first, from); index <= Math.min(last, to); ) {
     const left = xOfEntry(index, scene);
-    index = Math.min(last + 1, index - (index % window.entriesPerCell) + window.entriesPerCell);
+    index = Math.min(last, cellOf(index, window).last) + 1;
     boxes.push({ left, top, width: Math.max(2, xOfEntry(index, scene) - left - GAP_PX), height });
   }
   return boxes;
@@ -97,13 +100,12 @@ function paintEntries(brush: Brush, colour: Colour, scene: LogScene, log: NodeLo
 /** Marks damage, repair and the selection. A mark fills its cell, so that one entry is visible at any scale. */
 function paintMarks(brush: Brush, colour: Colour, scene: LogScene, log: NodeLog): void {
   const { chosen, window } = scene;
-  const cellStart = (index: number): number => index - (index % window.entriesPerCell);
   brush.lineWidth = 1.5;
   for (const { kind, first, last } of log.risks) {
     if (kind === 'unsynced') continue;
     brush.strokeStyle = colour(kind === 'damaged' ? '--bad' : '--warn');
     brush.setLineDash(kind === 'damaged' ? [] : [1.5, 2]);
-    for (const box of boxesOf(scene, log, cellStart(first), cellStart(last) + window.entriesPerCell - 1)) {
+    for (const box of boxesOf(scene, log, cellOf(first, window).first, cellOf(last, window).last)) {
       brush.clearRect(box.left, box.top, box.width, box.height);
       outline(brush, box);
       if (kind === 'damaged') paintCross(brush, box);
@@ -116,17 +118,19 @@ function paintMarks(brush: Brush, colour: Colour, scene: LogScene, log: NodeLog)
   for (const box of boxesOf(scene, log, chosen.index, chosen.index)) outline(brush, box);
 }
 
-/** Labels each term above its first visible entry. Where two labels would overlap, the later one is kept. */
+/** Labels the fold, and each term above its first visible entry. Where two labels would overlap, the later one is kept. */
 function paintTerms(brush: Brush, colour: Colour, scene: LogScene): void {
   const parts = scene.logs.nodes.flatMap((log) => partsOf(log, visibleRange(scene)));
-  const starts = new Map<number, number>();
+  const starts = new Map<string, number>();
+  const { fold } = scene.window;
+  if (fold) starts.set(`… ${count(fold.last + 1 - fold.first)} entries`, xOfEntry(fold.first, scene));
   for (const { term, first } of parts.sort((a, b) => a.first - b.first))
-    if (term !== 0 && !starts.has(term)) starts.set(term, xOfEntry(first, scene));
+    if (term !== 0 && !starts.has(`term ${term}`)) starts.set(`term ${term}`, xOfEntry(first, scene));
   brush.fillStyle = colour('--dim');
-  let limit = Number.POSITIVE_INFINITY;
-  for (const [term, x] of [...starts].reverse()) {
-    if (x + brush.measureText(`term ${term} `).width > limit) continue;
-    brush.fillText(`term ${term}`, x, RULER_PX / 2);
+  let limit = scene.rulerWidth;
+  for (const [label, x] of [...starts].sort((a, b) => b[1] - a[1])) {
+    if (x + brush.measureText(`${label} `).width > limit) continue;
+    brush.fillText(label, x, RULER_PX / 2);
     limit = x;
   }
 }

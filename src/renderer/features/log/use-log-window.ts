@@ -1,8 +1,10 @@
 // Holds the strip's visible range and selected entry. The range follows the end of the log unless an entry is selected.
 import { useEffect, useRef, useState } from 'react';
-import { useTape, useView } from '../../store/panel-context.tsx';
+import { useInterface, useTape, useView } from '../../store/panel-context.tsx';
+import { latestResult } from '../results/latest-result.ts';
 import {
   type CellGrid,
+  foldedAfter,
   followScale,
   followWindow,
   type LogWindow,
@@ -37,19 +39,33 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
   const focus = useLogFocus(logs) ?? cutIndex;
   const isOutOfSight =
     focus !== null && (focus < end.from || (focus !== cutIndex && focus < end.from + STEP_CELLS));
-  const around = isOutOfSight ? windowAround(focus, grid) : end;
+  const boundary = useTermBoundary(logs);
+  const folded = boundary === undefined || focus !== null ? end : foldedAfter(boundary, end, grid);
+  const around = isOutOfSight ? windowAround(focus, grid) : folded;
   const followed = { ...around, from: Math.max(0, around.from) };
   const window = isThere ? stay : followed;
   const choose = (next: Chosen) => {
     const index = Math.min(ends.lastIndex, Math.max(1, next.index));
     setChosen({ ...next, index });
-    setStay(window.entriesPerCell > 1 ? windowAround(index, grid) : revealing(window, index, grid));
+    setStay(
+      window.entriesPerCell > 1 || window.fold ? windowAround(index, grid) : revealing(window, index, grid),
+    );
   };
   const follow = () => {
     setChosen(null);
     setStay(null);
   };
   return { window, ends, chosen, choose, follow };
+}
+
+/** Returns the first index of the term that the shown result's failover began, until every log has compacted it. */
+function useTermBoundary({ nodes }: Logs): number | undefined {
+  const dismissedKey = useInterface((state) => state.dismissedResult);
+  const term = useView((view) => {
+    const result = latestResult(view);
+    return result?.key === dismissedKey ? undefined : result?.gap?.toTerm;
+  });
+  return nodes.flatMap(({ runs }) => runs.slice(1)).find((run) => run.term === term)?.first;
 }
 
 /** So long before and after a log is cut back, that place is shown. */

@@ -2,6 +2,10 @@
 // Which entries are in sight, whatever the width, the speed and the length of the log.
 import { expect, test } from 'vitest';
 import {
+  cellOf,
+  columnOf,
+  entryAt,
+  foldedAfter,
   followScale,
   followWindow,
   gridFor,
@@ -42,4 +46,16 @@ test('a chosen entry comes into sight by the shortest way', () => {
   expect(revealing(window, 110, grid).from).toBe(100);
   expect(revealing(window, 99, grid).from).toBe(99);
   expect(revealing(window, 130, grid).from).toBe(101);
+});
+
+test.each([1, 20])('a term boundary and the end stay in view at %i entries per cell', (scale) => {
+  for (let last = 263; last < 2000; last += 7) {
+    const window = foldedAfter(263, followWindow(last, scale, grid), grid);
+    for (const index of [262, 263, (263 + last) >> 1, last]) {
+      const column = Math.floor(columnOf(index, window));
+      expect(column).toBeGreaterThanOrEqual(0);
+      expect(column).toBeLessThan(grid.columns);
+      expect(entryAt(column, window)).toBe(cellOf(index, window).first);
+    }
+  }
 });

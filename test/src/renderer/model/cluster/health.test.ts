@@ -228,3 +228,17 @@ test('a fault of another program lasts until it is over, and one that never is w
   const inForce = [5, 10, 29, 30].map((at) => faultsInForce(marks, at).map(({ text }) => text));
   expect(inForce).toEqual([[], ['cut'], ['cut'], []]);
 });
+
+test.each([
+  ['has not heard from the leader', 0, {}, 'Degraded: n3 is rejoining'],
+  ['has not replied to a new leader', 1, { matchIndex: 0 }, 'Degraded: n3 is rejoining'],
+  ['lacks entries that it missed', 1, { lagEntries: 90, lagMs: 900 }, 'Degraded: n3 is rejoining'],
+  ['lacks only entries in flight', 1, { lagEntries: 2, lagMs: 20 }, 'Healthy'],
+])('health with a restarted node that %s', (_, leaderId, progress, words) => {
+  const view = viewAfter(
+    { type: 'process', process: processOf(3, { restarts: 1 }) },
+    statusItem(3, { raft: { leaderId }, uptimeMs: 400 }),
+    statusItem(1, { raft: { role: 'leader', progress: [progressOf(2), progressOf(3, progress)] } }),
+  );
+  expect(healthOf(view).words).toBe(words);
+});

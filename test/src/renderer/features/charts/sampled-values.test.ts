@@ -1,0 +1,30 @@
+// @vitest-environment node
+// The values that the charts draw for given node statuses.
+import { expect, test } from 'vitest';
+import type { ClusterItem } from '../../../../../src/analysis/model/cluster-view.ts';
+import { RateSampler } from '../../../../../src/analysis/reducer/rate-sampler.ts';
+import { type ChartRow, chartRows } from '../../../../../src/renderer/features/charts/chart-data.ts';
+import { progressOf, START, statusItem, viewAfter } from '../../sample-view.ts';
+
+function rowAfter(...items: ClusterItem[]): ChartRow | undefined {
+  const sampler = new RateSampler();
+  const samples = [START, START + 500].flatMap((at) => sampler.sample(viewAfter(...items), at) ?? []);
+  return chartRows(samples, START).at(-1);
+}
+
+test('a hung fsync is drawn with its duration so far, and an idle disk is not drawn', () => {
+  const row = rowAfter(
+    statusItem(2, { disk: { syncInFlightMs: 8000 } }),
+    statusItem(3, { disk: { syncP99Ms: 0 } }),
+  );
+  expect([row?.sync1, row?.sync2, row?.sync3]).toEqual([1.9, 8000, undefined]);
+});
+
+test.each([0, 20])('entries that await an fsync count as lag with matchIndex %i', (matchIndex) => {
+  const progress = [progressOf(3, { matchIndex, lagEntries: 120 - matchIndex })];
+  const row = rowAfter(
+    statusItem(1, { raft: { role: 'leader', progress } }),
+    statusItem(3, { disk: { syncedIndex: 20 } }),
+  );
+  expect(row?.lag3).toBe(100);
+});
