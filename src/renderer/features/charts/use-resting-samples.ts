@@ -3,7 +3,7 @@ import { useRef } from 'react';
 import type { ClusterView, RateSample } from '../../../analysis/model/cluster-view.ts';
 import { useCluster } from '../../store/panel-context.tsx';
 
-/** The charts stop after this long without an operation, an event or a change of lag. */
+/** The charts stop after this long without an operation, an event or a change of lag or fsync time. */
 const QUIET_MS = 3000;
 
 export interface ShownSamples {
@@ -28,11 +28,11 @@ export function restingSamples(
 
 function isBusy(sample: RateSample, previous: RateSample | undefined): boolean {
   if (sample.writesPerSecond > 0 || sample.readsPerSecond > 0) return true;
-  return previous !== undefined && totalLag(sample) !== totalLag(previous);
+  return previous !== undefined && nodeValues(sample) !== nodeValues(previous);
 }
 
-function totalLag({ lag = [] }: RateSample): number {
-  return lag.reduce((sum, { entries }) => sum + entries, 0);
+function nodeValues({ lag = [], sync = [] }: RateSample): string {
+  return [...lag.map(({ entries }) => entries), ...sync.map(({ p99Ms }) => p99Ms)].join();
 }
 
 export function useRestingSamples(): ShownSamples {

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { ClusterItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import { RateSampler } from '../../../../../src/analysis/reducer/rate-sampler.ts';
 import { type ChartRow, chartRows } from '../../../../../src/renderer/features/charts/chart-data.ts';
+import { restingSamples } from '../../../../../src/renderer/features/charts/use-resting-samples.ts';
 import { progressOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 
 function rowAfter(...items: ClusterItem[]): ChartRow | undefined {
@@ -27,4 +28,12 @@ test.each([0, 20])('entries that await an fsync count as lag with matchIndex %i'
     statusItem(3, { disk: { syncedIndex: 20 } }),
   );
   expect(row?.lag3).toBe(100);
+});
+
+test('the charts of an idle cluster keep moving while an fsync hangs', () => {
+  const sampler = new RateSampler();
+  const samples = [0, 4000, 8000].flatMap(
+    (ms) => sampler.sample(viewAfter(statusItem(2, { disk: { syncInFlightMs: ms } })), START + ms) ?? [],
+  );
+  expect(restingSamples({ samples: [], isResting: false }, { samples, feed: [] }).isResting).toBe(false);
 });
