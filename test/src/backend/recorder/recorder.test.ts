@@ -142,7 +142,14 @@ it('a process that starts anew counts from zero and makes no negative rate', () 
 
 it('a follower that has not answered a new leader is as far behind as what it said last', () => {
   const dead = sampleStatus(3);
-  recorder.add({ type: 'status', status: { ...dead, raft: { ...dead.raft, lastIndex: 38_833 } } });
+  recorder.add({
+    type: 'status',
+    status: {
+      ...dead,
+      raft: { ...dead.raft, lastIndex: 38_833 },
+      disk: { ...dead.disk, syncedIndex: 38_833 },
+    },
+  });
   recorder.add({ type: 'process', process: sampleProcess(3, 'crashed') });
   const progress = [
     {
@@ -269,7 +276,14 @@ it('the lag of a restarting follower keeps growing until it reports a status', (
     return recorder.view().samples.at(-1)?.lag[0]?.entries;
   };
   const follower = sampleStatus(3);
-  recorder.add({ type: 'status', status: { ...follower, raft: { ...follower.raft, lastIndex: 100 } } });
+  recorder.add({
+    type: 'status',
+    status: {
+      ...follower,
+      raft: { ...follower.raft, lastIndex: 100 },
+      disk: { ...follower.disk, syncedIndex: 100 },
+    },
+  });
   recorder.add({ type: 'process', process: sampleProcess(3, 'crashed') });
   expect(lagAt(150)).toBe(50);
   recorder.add({ type: 'process', process: sampleProcess(3, 'starting', { pid: 555 }) });
