@@ -100,7 +100,7 @@ function placesBeside(arrow: ElectionArrow, width: number, scale: ElectionScale)
   if (message.delivery === 'lost' || message.delivery === 'inFlight')
     return [{ x: x2 + labelSize / 2, y: y2 }];
   const height = Math.abs(y2 - y1);
-  const margin = 3 + (labelSize / 2) * Math.min(3, (x2 - x1) / height);
+  const margin = 4 + labelSize * 0.6 * Math.min(3, (x2 - x1) / height);
   return Array.from({ length: Math.ceil(height / pitch) }).flatMap((_, gap) => {
     const { x, y } = between(
       { x: x1, y: y1 },

@@ -68,7 +68,7 @@ function constraintsOf(
   }));
   for (const { kind, at, until } of rounds) {
     events.push({ at, gap: 0 });
-    const gap = kind === 'failed' || kind === 'folded' ? GAP.failedRound : GAP.step;
+    const gap = kind === 'failed' || kind === 'folded' ? GAP.failedRound : 0;
     if (until !== null) events.push({ at: until, gap, after: at });
   }
   for (const message of messages) {

@@ -90,7 +90,7 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
       {
         kind: 'text',
         x: end + 4,
-        y: rowPx + fontSize / 2,
+        y: rowPx + fontSize * 0.8,
         text: 'now',
         colour: 'dim',
         size: scale.labelSize,
@@ -117,7 +117,7 @@ function scaleOf(input: ElectionInput, rowPx: number, left: number): ElectionSca
     yOf: (id) => inset + content.lanes.findIndex(({ nodeId }) => nodeId === id) * pitch,
     pitch,
     barHeight: hasWideBars ? Math.min(1.4 * fontSize, pitch / 2) : fontSize / 4,
-    labelSize: Math.min(fontSize * (hasWideBars ? 1 : 0.9), pitch),
+    labelSize: Math.min(fontSize * (hasWideBars ? 1 : 0.85), pitch),
     width,
     measure,
   };

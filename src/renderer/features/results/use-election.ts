@@ -1,18 +1,18 @@
 // Provides the election that the Overview shows, and follows its messages until it is settled.
-import { useMemo, useRef, useState } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import { currentElection, electionContext } from '../../../analysis/election/current-election.ts';
 import type { Election, ElectionContent } from '../../../analysis/election/election.ts';
 import { electionContent } from '../../../analysis/election/election-content.ts';
-import { type ClusterView, paceOf } from '../../../analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { useItems } from '../messages/use-messages.ts';
 
 /** Nodes report their messages and commit times within this time. */
 const REPORT_DELAY_MS = 1200;
-/** The time allowed for the first commit after a win, at normal speed. */
-const COMMIT_MS = 100;
 const OPEN = Number.POSITIVE_INFINITY;
+/** The position of the live view: after every report so far, with more to come. */
+const LIVE = Number.MAX_VALUE;
 
 export interface ElectionProgress {
   election: Election;
@@ -29,13 +29,15 @@ export function useElection(): Election | null {
 
 /** Once all reports of an election have arrived, later events do not change the returned object. */
 export function useElectionProgress(election: Election, showsAll: boolean): ElectionProgress {
-  const { tape } = usePanel();
-  const [mountedAt] = useState(() => tape.edges().to);
+  const { cluster } = usePanel();
+  // The live items are complete from this time on. A window that was hidden or busy skips some.
+  const [liveSince, setLiveSince] = useState(() => cluster.hostTime());
+  useEffect(() => cluster.onMissed(() => setLiveSince(cluster.hostTime())), [cluster]);
   const to = useReportsEnd(election);
   const isSettled = useCluster(({ view, pastAt }) => (pastAt ?? view?.at ?? 0) > to);
-  const now = useCluster(({ pastAt }) => (pastAt === null || isSettled ? OPEN : pastAt));
+  const now = useCluster(({ pastAt }) => (isSettled ? OPEN : (pastAt ?? LIVE)));
   // Reading the recording would compete with a live failover, whose items arrive anyway.
-  const neededAt = now === OPEN ? mountedAt : Math.ceil(now / REPORT_DELAY_MS) * REPORT_DELAY_MS;
+  const neededAt = now === LIVE ? liveSince : Math.ceil(now / REPORT_DELAY_MS) * REPORT_DELAY_MS;
   const items = useItems(
     election.range.from - REPORT_DELAY_MS,
     to,
@@ -45,28 +47,39 @@ export function useElectionProgress(election: Election, showsAll: boolean): Elec
   const ids = useView(({ nodes }) => nodes.map(({ process }) => process.nodeId).join(' '));
   const inputs = isSettled ? [to, spans === undefined] : [election, spans];
   // biome-ignore lint/correctness/useExhaustiveDependencies: `inputs` omits the changes after a settled election.
-  return useMemo(() => {
+  const progress = useMemo(() => {
     const nodeIds = ids.split(' ').map(Number);
     const content = electionContent(election, { items, spans: spans ?? [], nodeIds, now, showsAll });
     const isGrowing = !isSettled && !content.steps.some(({ kind }) => kind === 'firstCommit');
     return { election, content, isGrowing };
   }, [inputs[0], inputs[1], items, ids, now, showsAll]);
+  const shown = useRef(progress);
+  if (!awaitsReport(progress, shown.current)) shown.current = progress;
+  return shown.current;
 }
 
-/** Returns the time by which all messages of the election are reported. Step mode can delay the first commit without limit. */
+/** A repeated round is reported before its messages. Drawing it without them would flicker several times a second. */
+function awaitsReport({ election, content }: ElectionProgress, shown: ElectionProgress): boolean {
+  if (election.state.kind !== 'blocked' || shown.election.state.kind !== 'blocked') return false;
+  const laterMs = election.range.from - shown.election.range.from;
+  return content.messages.length === 0 && laterMs > 0 && laterMs < REPORT_DELAY_MS;
+}
+
+/** Returns the time by which all messages of the election are reported. Step mode or a slow disk delays the first commit. */
 function useReportsEnd(election: Election): number {
-  const { originAt, endedAt } = election;
-  const pace = useView((view) => paceOf(view) ?? 1);
-  const pendingAt = useView((view) => (view.step && isCommitPending(view, election) ? view.at : null));
+  const { originAt, endedAt, range } = election;
+  const pendingAt = useView((view) => (isCommitPending(view, election) ? view.at : null));
   const pending = useRef({ originAt, at: 0 });
   if (pendingAt !== null || pending.current.originAt !== originAt)
     pending.current = { originAt, at: pendingAt ?? 0 };
   if (endedAt === null || pendingAt !== null) return OPEN;
-  return Math.max(endedAt + COMMIT_MS * pace, pending.current.at) + REPORT_DELAY_MS;
+  return Math.max(range.to ?? endedAt, pending.current.at) + REPORT_DELAY_MS;
 }
 
 function isCommitPending({ nodes }: ClusterView, { state }: Election): boolean {
   if (state.kind !== 'won') return false;
-  const status = nodes.find(({ process }) => process.nodeId === state.leaderId)?.status;
+  const status = nodes.find(
+    ({ process }) => process.nodeId === state.leaderId && process.state === 'running',
+  )?.status;
   return status?.raft.role === 'leader' && status.raft.commitIndex < (state.firstIndex ?? 0);
 }
