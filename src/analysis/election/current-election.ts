@@ -14,6 +14,8 @@ import { stepsOf } from './election-steps.ts';
 
 /** The messages of more campaigns are not legible in one drawing. */
 const CAMPAIGNS_MAX = 20;
+/** The first commit is searched for at most this long after the win, unless a client measured the failover. */
+const COMMIT_MS_MAX = 60_000;
 
 /** The part of a view on which an election depends. It changes much less often than the view. */
 export interface ElectionContext extends Pick<Election, 'majority' | 'polledIds'> {
@@ -34,8 +36,7 @@ export function electionContext(view: Pick<ClusterView, 'nodes' | 'faultResult'>
   const candidates = idsOf(
     ({ process, status }) => process.state === 'running' && status?.raft.role === 'candidate',
   );
-  const terms =
-    faultResult?.observations.flatMap((each) => (each.kind === 'leaderElected' ? each.term : [])) ?? [];
+  const terms = faultResult?.elections.map(({ term }) => term) ?? [];
   return {
     leader: leader ? { leaderId: leader.nodeId, term: leader.raft.currentTerm } : null,
     isContested:
@@ -101,6 +102,9 @@ function electionOf(episode: Episode, episodes: readonly Episode[], context: Ele
   const starts = [...steps, ...facts.campaigns.slice(0, 1)].map(({ at }) => at);
   const originAt = starts.length > 0 ? Math.min(...starts) : from;
   const endedAt = win && Math.max(win.at, facts.failover?.firstAcknowledgedAt ?? 0);
+  // No event marks the first commit. It takes about as long as the votes did, at any pace and in step mode.
+  const commitMs = win ? Math.min(COMMIT_MS_MAX, 3 * (win.at - (path[0] ?? win).at)) : 0;
+  const drawnTo = win && Math.max(endedAt ?? 0, win.at + commitMs);
   const drawn = (win ? [...campaigns, ...path, win] : path).map(({ at }) => at);
   if (facts.end?.how === 'handedOver' && !isTruncated) drawn.push(originAt);
   return {
@@ -118,7 +122,7 @@ function electionOf(episode: Episode, episodes: readonly Episode[], context: Ele
     campaigns,
     isTruncated,
     path,
-    range: drawn.length > 0 ? { from: Math.min(...drawn), to: endedAt } : { from: originAt, to: originAt },
+    range: drawn.length > 0 ? { from: Math.min(...drawn), to: drawnTo } : { from: originAt, to: originAt },
   };
 }
 
@@ -138,7 +142,7 @@ function undecidedState(
 }
 
 function occasionOf(
-  { before, cause, from, to }: Episode,
+  { before, after, cause, from, to }: Episode,
   episodes: readonly Episode[],
 ): Election['occasion'] {
   const exits = cause?.items.filter((item) => item.source === 'process' && item.process.exit !== null) ?? [];
@@ -150,7 +154,7 @@ function occasionOf(
   const hasFailure = starts.some(({ items }) =>
     items.some((item) => isFailure(item) && item.at <= (to ?? item.at)),
   );
-  return starts.length > 0 && !hasFailure ? 'launch' : null;
+  return (starts.length > 0 || after?.term === 1) && !hasFailure ? 'launch' : null;
 }
 
 function isFailure(item: FeedItem): boolean {
