@@ -5,7 +5,7 @@ import type { ClusterView, FeedItem, NodeView } from '../model/cluster-view.ts';
 import { latestClaimant } from '../model/leader.ts';
 import { votingSides } from '../model/membership.ts';
 import { type Obstacle, quorumState } from '../model/quorum.ts';
-import { type Campaign, electionFacts, winsIn } from '../timeline/election-facts.ts';
+import { type Campaign, type ElectionFacts, electionFacts, winsIn } from '../timeline/election-facts.ts';
 import type { Leadership } from '../timeline/episode-draft.ts';
 import type { Episode } from '../timeline/episodes.ts';
 import type { Election, ElectionState } from './election.ts';
@@ -109,7 +109,7 @@ function electionOf(episode: Episode, episodes: readonly Episode[], context: Ele
   if (facts.end?.how === 'handedOver' && !isTruncated) drawn.push(originAt);
   return {
     episode,
-    state: win ? { kind: 'won', ...win } : undecidedState(path, all, occasion, context),
+    state: win ? { kind: 'won', ...win } : undecidedState(path, facts, occasion, context),
     term: after?.term ?? (path[0] ?? all.at(-1))?.term ?? (before?.term ?? 0) + 1,
     majority,
     polledIds: context.polledIds,
@@ -128,15 +128,16 @@ function electionOf(episode: Episode, episodes: readonly Episode[], context: Ele
 
 function undecidedState(
   path: readonly Campaign[],
-  all: readonly Campaign[],
+  { campaigns, candidates }: ElectionFacts,
   occasion: Election['occasion'],
   { obstacle, downIds }: ElectionContext,
 ): ElectionState {
   const best = path.findLast(({ candidate }) => candidate === path[0]?.candidate);
   // A planned start ends by itself, and a disk that rejects entries may still store a vote.
   const mayPass =
-    (occasion !== null || obstacle?.kind === 'disks') && !all.some(({ isRepeated }) => isRepeated);
-  if (obstacle === null || mayPass) return { kind: best ? 'campaigning' : 'waiting' };
+    (occasion !== null || obstacle?.kind === 'disks') && !campaigns.some(({ isRepeated }) => isRepeated);
+  const hasCandidate = candidates.some((id) => !downIds.includes(id));
+  if (obstacle === null || mayPass) return { kind: hasCandidate ? 'campaigning' : 'waiting' };
   const votes = best ? supportersOf([best]).filter((id) => !downIds.includes(id)).length : 0;
   return { kind: 'blocked', obstacle, votes };
 }

@@ -1,6 +1,7 @@
 // Combines an election with the recorded roles and messages into the content of its drawing.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { TimedItem } from '../model/recording-line.ts';
+import { CLOCK_MS } from '../timeline/entry-timings.ts';
 import { wasCut } from '../timeline/link-faults.ts';
 import { beginOf, messagesIn, type TapeMessage } from '../timeline/messages.ts';
 import type { OutlineSpan } from '../timeline/outline.ts';
@@ -16,7 +17,7 @@ interface Recorded {
   items: readonly TimedItem[];
   spans: readonly OutlineSpan[];
   nodeIds: readonly NodeId[];
-  /** The position of a replay. */
+  /** The position of a replay, or any later time while reports may still arrive. */
   now?: number | undefined;
   /** Whether to include more than the election's path. */
   showsAll?: boolean;
@@ -24,17 +25,20 @@ interface Recorded {
 
 export function electionContent(election: Election, recorded: Recorded): ElectionContent {
   const { items, spans, nodeIds, showsAll, now = Number.POSITIVE_INFINITY } = recorded;
-  const { episode, state } = election;
+  const { episode, state, range } = election;
   const committedAt = state.kind === 'won' ? firstCommitAt(items, state, now) : null;
-  const endAt = committedAt ?? (state.kind === 'won' && state.firstIndex === undefined ? state.at : now);
+  const awaitsCommit = state.kind !== 'won' || (state.firstIndex !== undefined && committedAt === null);
+  const isOver = state.kind === 'won' && !(awaitsCommit && Number.isFinite(now));
+  const endAt =
+    state.kind !== 'won' ? now : (committedAt ?? Math.min(now, awaitsCommit ? (range.to ?? now) : state.at));
   const lanes = [...new Set([...episode.nodes, ...nodeIds])]
     .sort((a, b) => a - b)
     .map((nodeId) => ({ nodeId, spans: laneOf(election, nodeId, spans, endAt) }));
   const known = messagesIn(items, episode.linkTroubles).flatMap(
     (message) => withLoss(message, election, lanes) ?? [],
   );
-  const all = pairedMessages(election, known, endAt, now);
-  const messages = showsAll ? all : messagesOnPath(election, all, endAt);
+  const all = pairedMessages(election, known, { endAt, now, isOver });
+  const messages = showsAll ? all : messagesOnPath(election, all, awaitsCommit ? now : endAt);
   const [steps, rounds] = [[...election.steps], [...election.rounds]];
   if (state.kind === 'won') {
     if (committedAt !== null) steps.push({ kind: 'firstCommit', nodeId: state.leaderId, at: committedAt });
@@ -44,7 +48,7 @@ export function electionContent(election: Election, recorded: Recorded): Electio
         kind: 'AppendEntries',
         index: state.firstIndex ?? 0,
         at: state.at,
-        until: committedAt ?? beginOf(last),
+        until: isOver ? (committedAt ?? beginOf(last)) : null,
       });
   }
   return { lanes, messages, steps, rounds, missing: missingIn(election, messages) };
@@ -100,7 +104,15 @@ function laneOf(election: Election, nodeId: NodeId, all: readonly OutlineSpan[],
     // The exit may be reported only after the election.
     spans = spans.map((span) => (span === next ? { ...span, at: loss.at } : span));
   }
-  spans = spans.filter(({ at }) => at <= endAt).sort((a, b) => a.at - b.at);
+  spans = spans
+    .filter(({ at }) => at <= endAt)
+    // A node reports its new role just before the campaign from which the steps count.
+    .map((span) =>
+      /candidate/i.test(span.role) && span.at < originAt && originAt - span.at < CLOCK_MS
+        ? { ...span, at: originAt }
+        : span,
+    )
+    .sort((a, b) => a.at - b.at);
   spans = spans.slice(
     Math.max(
       0,

@@ -9,8 +9,7 @@ const VOTING = ['PreVote', 'RequestVote', 'TimeoutNow'];
 export function pairedMessages(
   election: Election,
   recorded: readonly TapeMessage[],
-  endAt: number,
-  now: number,
+  { endAt, now, isOver }: { endAt: number; now: number; isOver: boolean },
 ): ElectionMessage[] {
   const { state, term, range, campaigns } = election;
   const firstIndex = (state.kind === 'won' && state.firstIndex) || 0;
@@ -22,7 +21,7 @@ export function pairedMessages(
         ? each.term === term && Number(each.body.prevLogIndex) < firstIndex
         : VOTING.includes(each.type),
     )
-    .map((each) => messageAt(each, election, now));
+    .map((each) => messageAt(each, now, isOver));
   const unanswered = new Set(requests.filter(({ lost }) => !lost));
   const replies = sent.flatMap((each) => {
     const possible = [...unanswered].filter((request) => mayAnswer(each, request));
@@ -34,7 +33,7 @@ export function pairedMessages(
     // The reply proves that the request arrived before it, whatever the clocks show.
     request.delivery = 'delivered';
     request.receivedAt ??= Math.max(beginOf(request), beginOf(each));
-    const message = messageAt(each, election, now);
+    const message = messageAt(each, now, isOver);
     message.sentAt = Math.max(request.receivedAt, beginOf(each));
     message.receivedAt &&= Math.max(message.sentAt, message.receivedAt);
     const isAccepted = (each.body.voteGranted ?? each.body.success) === true;
@@ -46,13 +45,13 @@ export function pairedMessages(
   return [...requests, ...replies].sort((a, b) => beginOf(a) - beginOf(b));
 }
 
-function messageAt(recorded: TapeMessage, { state }: Election, now: number): ElectionMessage {
+function messageAt(recorded: TapeMessage, now: number, isOver: boolean): ElectionMessage {
   const { receivedAt, lost } = recorded;
   const message = { ...recorded, recorded, reply: null };
   if (receivedAt !== null && receivedAt > now)
     return { ...message, receivedAt: null, lost: false, delivery: 'inFlight' };
   if (lost || receivedAt !== null) return { ...message, delivery: lost ? 'lost' : 'delivered' };
-  return { ...message, delivery: state.kind === 'won' ? 'unknown' : 'inFlight' };
+  return { ...message, delivery: isOver ? 'unknown' : 'inFlight' };
 }
 
 function mayAnswer(reply: TapeMessage, request: TapeMessage): boolean {
@@ -85,8 +84,17 @@ export function messagesOnPath(
   all: readonly ElectionMessage[],
   endAt: number,
 ): ElectionMessage[] {
+  // A late grant of an earlier pre-vote counts for the current one.
+  const lateGrants = all.filter(
+    (each) =>
+      each.reply?.isAccepted &&
+      each.term === term &&
+      each.to === path[0]?.candidate &&
+      endOf(each) >= path[0].at,
+  );
   const own = all.filter((each) => {
     const request = each.reply?.request ?? each;
+    if (lateGrants.some(({ reply }) => reply?.request === request)) return true;
     if (request.type === 'TimeoutNow' || path.some((campaign) => isRequestOf(campaign, request))) return true;
     return (
       state.kind === 'won' &&

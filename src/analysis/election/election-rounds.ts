@@ -32,7 +32,11 @@ export function winningCampaigns(
   const granted = preVotes.findLast(
     (_, position) => supportersOf(preVotes.slice(position), vote.at).length >= majority,
   );
-  return [granted ?? preVotes.slice(-2)[0], vote].filter((each) => each !== undefined);
+  // A voter that seems to answer twice has answered the previous pre-vote first.
+  const voters = granted?.answers.filter((each) => each.granted).map(({ voter }) => voter) ?? [];
+  const previous =
+    granted && new Set(voters).size < voters.length ? preVotes[preVotes.indexOf(granted) - 1] : undefined;
+  return [previous ?? granted ?? preVotes.slice(-2)[0], vote].filter((each) => each !== undefined);
 }
 
 /** Returns the current campaigns of the candidates with the most votes, the best first. */

@@ -10,11 +10,11 @@ import type {
 } from '../../../analysis/election/election.ts';
 import type { Obstacle } from '../../../analysis/model/quorum.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { spanWords } from '../../model/text/episodes.ts';
+import { spanWords, troubleWords } from '../../model/text/episodes.ts';
 import { count, duration, listed } from '../../model/text/format.ts';
 
 const OCCASIONS = { launch: 'at launch', timing: 'after a change of timing' };
-const FAILURES = { splitVote: 'split vote', noWinner: 'no winner', preVoteFailed: 'pre-vote failed' };
+const FAILURES = { splitVote: 'split vote', noWinner: 'no winner', preVoteFailed: 'pre-vote repeated' };
 const MISSING = { none: '', some: 'Some messages are missing', all: 'No messages available' };
 const REJECTIONS: Partial<Record<Reason['code'], string>> = {
   logBehind: 'no: log is behind',
@@ -28,7 +28,7 @@ const REJECTIONS: Partial<Record<Reason['code'], string>> = {
 
 /** `content` is null until the messages have been read. */
 export function electionTitle(election: Election, content: ElectionContent | null, now: number): string {
-  const { state, term, occasion, isEarlier, majority, path, steps } = election;
+  const { state, term, occasion, isEarlier, majority, path, steps, episode } = election;
   const subject = occasion === null ? `for term ${count(term)}` : OCCASIONS[occasion];
   if (state.kind === 'won') {
     const age = now - state.at < 1000 ? 'just now' : `${duration(now - state.at)} ago`;
@@ -48,7 +48,9 @@ export function electionTitle(election: Election, content: ElectionContent | nul
   if (state.kind === 'campaigning' || occasion !== null || loss === undefined || loss.kind === 'transfer')
     return `Election ${subject}, in progress`;
   const isDown = ['killed', 'crashed', 'stopped'].includes(loss.kind);
-  return `${isDown ? `${nodeName(loss.nodeId)} went down` : stepLabel(loss)}; the followers’ timers are running`;
+  const fault = loss.kind === 'fault' && episode.cause ? troubleWords(episode.cause) : null;
+  const event = isDown ? 'went down' : fault;
+  return `${event ? `${nodeName(loss.nodeId)} ${event}` : stepLabel(loss)}; the followers’ timers are running`;
 }
 
 function obstacleText(obstacle: Obstacle, { polledIds }: Election): string {

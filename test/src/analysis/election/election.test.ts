@@ -5,7 +5,11 @@ import { firstCommitAt } from '../../../../src/analysis/election/election-steps.
 import type { FeedItem } from '../../../../src/analysis/model/cluster-view.ts';
 import { trimFeed } from '../../../../src/analysis/reducer/trim-feed.ts';
 import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
-import { electionCaptions, electionTitle, messageLabel } from '../../../../src/renderer/features/results/election-text.ts';
+import {
+  electionCaptions,
+  electionTitle,
+  messageLabel,
+} from '../../../../src/renderer/features/results/election-text.ts';
 import { START } from '../../renderer/sample-view.ts';
 import { recordedFeed } from '../recorded-feed.ts';
 import { splitVote } from '../split-vote.ts';
@@ -18,28 +22,51 @@ const vote = (ms: number, voter: number, preVote: boolean, granted = true) =>
   item(ms, voter, { type: 'voteCast', term: 5, candidate: 2, preVote, granted });
 const won = (ms: number) =>
   item(ms, 2, { type: 'leaderElected', term: 5, leaderId: 2, votes: [2, 3], firstIndex: 40 });
-const electionIn = (feed, context = {}) => currentElection(episodesOf(feed), { ...electionContext({ nodes: [] }), majority: 2, ...context });
-const contentOf = (election, recorded = {}) => electionContent(election, { items: [], spans: [], nodeIds: [1, 2, 3], ...recorded });
-const captionsOf = (election, row = 'rounds') => electionCaptions(election, contentOf(election), START)[row].filter(({ label }) => label).map(({ label, value }) => `${label} ${value}`.trim());
-const report = (nodeId, event) => ({ item: { type: 'event', event: { nodeId, event: { type: 'messages', messages: [], dropped: 0, ...event } } } });
-const preVotes = (length) => Array.from({ length }, (_, round) => campaign(round * 100, true, 'electionTimeout'));
+const electionIn = (feed, context = {}) =>
+  currentElection(episodesOf(feed), { ...electionContext({ nodes: [] }), majority: 2, ...context });
+const contentOf = (election, recorded = {}) =>
+  electionContent(election, { items: [], spans: [], nodeIds: [1, 2, 3], ...recorded });
+const captionsOf = (election, row = 'rounds') =>
+  electionCaptions(election, contentOf(election), START)
+    [row].filter(({ label }) => label)
+    .map(({ label, value }) => `${label} ${value}`.trim());
+const report = (nodeId, event) => ({
+  item: { type: 'event', event: { nodeId, event: { type: 'messages', messages: [], dropped: 0, ...event } } },
+});
+const preVotes = (length) =>
+  Array.from({ length }, (_, round) => campaign(round * 100, true, 'electionTimeout'));
 
 describe('the rounds of an election', () => {
   it('name a split vote', () => {
-    expect(captionsOf(electionIn(splitVote()))).toEqual(['term 1: split vote', 'PreVote', 'RequestVote term 2']);
+    expect(captionsOf(electionIn(splitVote()))).toEqual([
+      'term 1: split vote',
+      'PreVote',
+      'RequestVote term 2',
+    ]);
   });
 
   it('fold several split votes', () => {
-    const splits = [2, 3, 4].flatMap((term) => [1, 3].map((id) => item(term * 100 + id, id, { type: 'electionStarted', term, preVote: false })));
-    expect(captionsOf(electionIn([...splits, campaign(500, false, 'voteRoundTimeout'), won(510)]))).toEqual(['3 split votes', 'RequestVote term 5']);
+    const splits = [2, 3, 4].flatMap((term) =>
+      [1, 3].map((id) => item(term * 100 + id, id, { type: 'electionStarted', term, preVote: false })),
+    );
+    expect(captionsOf(electionIn([...splits, campaign(500, false, 'voteRoundTimeout'), won(510)]))).toEqual([
+      '3 split votes',
+      'RequestVote term 5',
+    ]);
   });
 
   it('ignore the pre-vote of an isolated node', () => {
     const isolated = { ...campaign(5, true, 'electionTimeout'), nodeId: 1 };
-    expect(captionsOf(electionIn([campaign(0, false, 'preVoteWon'), isolated, won(9)]))).toEqual(['RequestVote term 5']);
+    expect(captionsOf(electionIn([campaign(0, false, 'preVoteWon'), isolated, won(9)]))).toEqual([
+      'RequestVote term 5',
+    ]);
   });
 
-  it.each([['arrived late', [vote(50, 3, true)]], ['is not reported yet', []]])('do not call a repeated pre-vote failed if its grant %s', (_, grants) => {
+  it.each([
+    ['arrived late', [vote(50, 3, true)]],
+    ['is not reported yet', []],
+    ['was cast after the repetition', [vote(100.2, 3, true), vote(100.4, 3, true)]],
+  ])('do not call a repeated pre-vote failed if its grant %s', (_, grants) => {
     const { rounds } = electionIn([...preVotes(2), ...grants, campaign(101, false, 'preVoteWon'), won(120)]);
     expect(rounds).toMatchObject([{ kind: 'PreVote', at: START }, { kind: 'RequestVote' }]);
   });
@@ -50,7 +77,9 @@ describe('an election that cannot be won', () => {
 
   it('gives the reason and folds its attempts', () => {
     const election = electionIn(preVotes(15), context);
-    expect(electionTitle(election, null, START)).toBe('n2 has 1 of the 2 votes that it needs: n1 and n3 are not running');
+    expect(electionTitle(election, null, START)).toBe(
+      'n2 has 1 of the 2 votes that it needs: n1 and n3 are not running',
+    );
     expect(captionsOf(election)).toEqual(['14 attempts', 'PreVote']);
   });
 
@@ -64,7 +93,9 @@ describe('an election that cannot be won', () => {
 describe('the content of an election', () => {
   const message = (ms, type, from, to, body = {}) => [
     report(from, { messages: [{ at: START + ms, direction: 'sent', peer: to, type, term: 5, body }] }),
-    report(to, { messages: [{ at: START + ms + 1, direction: 'received', peer: from, type, term: 5, body }] }),
+    report(to, {
+      messages: [{ at: START + ms + 1, direction: 'received', peer: from, type, term: 5, body }],
+    }),
   ];
   const started = campaign(0, false, 'preVoteWon');
   const election = electionIn([started, won(9)]);
@@ -72,7 +103,13 @@ describe('the content of an election', () => {
   const grant = (ms, from = 3) => message(ms, 'RequestVoteResponse', from, 2, { voteGranted: true });
 
   it('includes rivals and surplus votes only among all messages', () => {
-    const items = [request, grant(4), message(4, 'PreVote', 5, 2), message(4, 'RequestVote', 2, 4), grant(6, 4)].flat();
+    const items = [
+      request,
+      grant(4),
+      message(4, 'PreVote', 5, 2),
+      message(4, 'RequestVote', 2, 4),
+      grant(6, 4),
+    ].flat();
     expect(contentOf(election, { items }).messages.map(messageLabel)).toEqual(['', 'vote']);
     expect(contentOf(election, { items, showsAll: true }).messages).toHaveLength(5);
   });
@@ -83,13 +120,19 @@ describe('the content of an election', () => {
   });
 
   it('shows a vote in flight during a replay', () => {
-    const { messages } = contentOf(electionIn([started]), { items: [...request, ...grant(4)], now: START + 4.5 });
+    const { messages } = contentOf(electionIn([started]), {
+      items: [...request, ...grant(4)],
+      now: START + 4.5,
+    });
     expect(messages.map(messageLabel)).toEqual(['', 'vote, in flight']);
   });
 
   it('gives an unreachable leader of an attached cluster an unknown role', () => {
     const followed = item(-9000, 2, { type: 'leaderChanged', term: 4, leaderId: 1 });
-    const spans = [{ nodeId: 1, at: START - 9000, role: 'leader' }, { nodeId: 1, at: START + 900, role: 'dead' }];
+    const spans = [
+      { nodeId: 1, at: START - 9000, role: 'leader' },
+      { nodeId: 1, at: START + 900, role: 'dead' },
+    ];
     const [lane] = contentOf(electionIn([followed, won(9)], { polledIds: [1, 2, 3] }), { spans }).lanes;
     expect(lane.spans.findLast(({ at }) => at <= START + 9).role).toBe('unknown');
   });
@@ -97,17 +140,26 @@ describe('the content of an election', () => {
 
 describe('the steps of an election', () => {
   it('count from the signal, although the exit is reported after the first campaign', () => {
-    expect(captionsOf(electionIn(recordedFeed('leader-killed')), 'steps')).toEqual(['n3 killed 0 ms', 'Connection closed 132 ms', 'n1 elected with 2 votes 409 ms']);
+    expect(captionsOf(electionIn(recordedFeed('leader-killed')), 'steps')).toEqual([
+      'n3 killed 0 ms',
+      'Connection closed 132 ms',
+      'n1 elected with 2 votes 409 ms',
+    ]);
   });
 
   it('start with the winner’s first timeout', () => {
     const rival = { ...campaign(-50, true, 'electionTimeout'), nodeId: 1 };
-    expect(electionIn([rival, ...preVotes(2), won(110)]).steps[0]).toEqual({ kind: 'timedOut', nodeId: 2, at: START });
+    expect(electionIn([rival, ...preVotes(2), won(110)]).steps[0]).toEqual({
+      kind: 'timedOut',
+      nodeId: 2,
+      at: START,
+    });
   });
 
   it('take the first commit from the new leader and from the first entry of its term', () => {
     const { state } = electionIn([won(12)]);
-    const commit = (nodeId, first, last, ms) => report(nodeId, { entries: { committed: [[first, last, START + ms]] } });
+    const commit = (nodeId, first, last, ms) =>
+      report(nodeId, { entries: { committed: [[first, last, START + ms]] } });
     const others = [commit(3, 38, 40, 19), commit(2, 41, 45, 22)];
     expect(firstCommitAt(others, state, START + 99)).toBeNull();
     expect(firstCommitAt([...others, commit(2, 38, 40, 17)], state, START + 99)).toBe(START + 17);
