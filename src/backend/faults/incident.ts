@@ -7,6 +7,7 @@ import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
 import type { InjectedPlaces, NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { assess } from '../../analysis/model/assessment.ts';
 import {
   type ClusterItem,
   type ClusterView,
@@ -164,13 +165,16 @@ export class Incident {
   }
 
   /** Ends the faults that are over, and the incident once every node has recovered. */
-  update(view: View, now: number): void {
+  update(view: ClusterView, now: number): void {
     const leader = leaderOf(view)?.status;
     if (leader) this.#watchLag(leader, view, now);
     for (const [nodeId, recovery] of this.#recoveries) {
       const node = nodeIn(view, nodeId);
+      const isRejoining = assess(view).problems.some(
+        (each) => each.kind === 'rejoining' && each.nodeId === nodeId,
+      );
       if (node === undefined) this.#recoveries.delete(nodeId);
-      else if (leader) this.#watchRecovery(node, recovery, { leader, now });
+      else if (leader && !isRejoining) this.#watchRecovery(node, recovery, { leader, now });
     }
     for (const tracked of this.#faults) {
       const { fault } = tracked;

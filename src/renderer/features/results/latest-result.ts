@@ -35,13 +35,6 @@ export function latestResult(view: ClusterView): Result | null {
   return progressOf(view) ?? incidentOf(view) ?? partitionOf(view) ?? failoverOf(view);
 }
 
-/** Returns the term of the first election after the incident's last fault, or else of its last election. */
-export function incidentTerm({ faultResult }: Pick<ClusterView, 'faultResult'>): number | undefined {
-  const wins = faultResult?.elections ?? [];
-  const faultAt = faultResult?.faults.at(-1)?.at ?? 0;
-  return (wins.find(({ at }) => at >= faultAt) ?? wins.at(-1))?.term;
-}
-
 /** Describes Kill leader until its kill has opened an incident. */
 function progressOf({ experiment, faultResult }: ClusterView): Result | null {
   if (experiment === null || experiment.stage === 'done' || experiment.stage === 'stopped') return null;

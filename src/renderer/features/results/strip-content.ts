@@ -95,7 +95,9 @@ function lossHeadline({ writes }: NonNullable<Assessment['loss']>): string {
 }
 
 function toneOf({ kind, verdict }: Result, view: ClusterView): StripContent['tone'] {
-  const isImpaired = assess(view).problems.some((problem) => !['lag', 'starting'].includes(problem.kind));
+  const isImpaired = assess(view).problems.some(
+    (problem) => !['lag', 'rejoining', 'starting'].includes(problem.kind),
+  );
   if (kind !== 'fault') return isImpaired ? 'warn' : 'plain';
   const hasOutage = verdict?.availability?.kind === 'unavailable' || outagesOf(view).at(-1)?.to === null;
   return isImpaired || hasOutage || view.faultResult?.endedAt === null ? 'warn' : 'good';
