@@ -117,8 +117,11 @@ function ownFaults({ items, own }: FaultDraft): Episode['faults'] {
 
 /** Who led before the first item, if one of the items tells it. */
 function firstLeadership(items: readonly FeedItem[]): Leadership | null {
+  // A follower can report its vote and its new leader before the winner's reports arrive.
   const elected = items.flatMap((item) =>
-    item.source === 'node' && item.event.type === 'roleChanged' && item.event.to === 'leader'
+    item.source === 'node' &&
+    ((item.event.type === 'roleChanged' && item.event.to === 'leader') ||
+      (item.event.type === 'voteCast' && item.event.granted))
       ? [item.event.term]
       : [],
   );
