@@ -40,7 +40,7 @@ export function arrowOf(message: ElectionMessage, scale: ElectionScale): Electio
     inFlight: { x: scale.end, y: start.y + (y - start.y) * IN_FLIGHT_SHARE },
     // A lost message ends before the next lane. Those to different receivers fan out.
     lost: {
-      x: start.x + labelSize * (1 + Math.abs(lanes) * 0.7),
+      x: start.x + labelSize * (2.4 + Math.abs(lanes) * 0.9),
       y: yOf(message.from) + (Math.sign(lanes) * pitch) / 2,
     },
   }[delivery];

@@ -67,9 +67,10 @@ function constraintsOf(
     after: steps[position - 1]?.at ?? at,
   }));
   for (const { kind, at, until } of rounds) {
-    events.push({ at, gap: 0 });
-    const gap = kind === 'failed' || kind === 'folded' ? GAP.failedRound : 0;
-    if (until !== null) events.push({ at: until, gap, after: at });
+    events.push({ at, gap: GAP.step, after: Math.min(at, steps[0]?.at ?? at) });
+    // The room comes before the end of a failed round, because a rival may start the next one slightly earlier.
+    if (until !== null && (kind === 'failed' || kind === 'folded'))
+      events.push({ at: until - (until - at) / 10, gap: GAP.failedRound, after: at });
   }
   for (const message of messages) {
     const { reply, delivery } = message;

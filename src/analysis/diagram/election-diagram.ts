@@ -111,7 +111,8 @@ function scaleOf(input: ElectionInput, rowPx: number, left: number): ElectionSca
   const { content, width, height, fontSize, isGrowing, measure } = input;
   const inset = rowPx + fontSize * 0.9;
   const pitch = Math.max(1, height - 2 * inset) / Math.max(1, content.lanes.length - 1);
-  const hasWideBars = pitch >= 2.2 * fontSize;
+  // With more nodes, most arrows cross other lanes and need more space between them.
+  const hasWideBars = pitch >= (content.lanes.length > 3 ? 3 : 2.2) * fontSize;
   return {
     ...electionAxis(content, isGrowing, left, width - fontSize * (isGrowing ? 3 : 1)),
     yOf: (id) => inset + content.lanes.findIndex(({ nodeId }) => nodeId === id) * pitch,
