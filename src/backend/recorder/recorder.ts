@@ -176,9 +176,10 @@ export class Recorder {
     this.#dropped = 0;
     this.#view = reduceBatch(this.#view, batch);
     const hasNews = this.#frameDelayMs < ROUTINE_MS;
-    for (const listener of [...this.#listeners]) listener(batch);
     if (this.#held !== null) this.#held.resets.push(...batch.items.filter(({ type }) => type === 'cluster'));
     else for (const listener of [...this.#windows]) listener(hasNews ? batch : withLastStatuses(batch));
+    // A subscriber may flush again, so the windows come first. A window reloads its view if a batch is out of order.
+    for (const listener of [...this.#listeners]) listener(batch);
   }
 
   close(): void {
