@@ -131,6 +131,11 @@ const PARTS = [
     files: ['test/src/window/truth.slow.test.ts'],
     volume: 85,
   }),
+  tests('election', {
+    what: "the election's drawing under random faults and late reports, compared with the recorded events",
+    files: ['test/src/election/drawing.slow.test.ts'],
+    volume: 30,
+  }),
   tests('recordings', {
     what: 'simulated runs, which must be deterministic and write recordings that pass the checker',
     files: [
