@@ -77,6 +77,8 @@ function constraintsOf(
     const at = beginOf(message);
     const after = reply ? endOf(reply.request) : rounds.findLast((round) => round.at <= at)?.at;
     events.push({ at, gap: reply ? GAP.reply : GAP.send, after });
+    // A request can be stamped slightly before the first round.
+    if (after === undefined) events.push({ at, gap: GAP.step, after: Math.min(at, steps[0]?.at ?? at) });
     if (delivery === 'delivered') events.push({ at: endOf(message), gap: 1, after: at });
   }
   // The axis of a growing election also covers the changes of role since its last message.

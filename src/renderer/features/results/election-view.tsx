@@ -15,7 +15,7 @@ export function ElectionView() {
   const { showsAll, replayedTerm } = useChoice();
   const plays = useTape((state) => state.plays);
   useEffect(() => {
-    if (plays) return () => useChoice.setState({ replayedTerm: 0 });
+    if (!plays) useChoice.setState({ replayedTerm: 0 });
   }, [plays]);
   // A replay starts shortly before its election, when the latest election is still the previous one.
   if (plays && election?.state.kind === 'won' && election.term < replayedTerm)
