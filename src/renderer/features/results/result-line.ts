@@ -67,8 +67,13 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
   if (leader === null) return 'There is no leader.';
   const name = nodeName(leader.process.nodeId);
   if (fault?.kind === 'partition') return `${name} leads the majority.`;
-  if (result.elections.at(-1)?.winner === leader.process.nodeId)
-    return `${name} ${formerLeader(result) === undefined ? 'was elected' : 'took over'}.`;
+  if (result.elections.at(-1)?.winner === leader.process.nodeId) {
+    const former = formerLeader(result);
+    if (former === undefined) return `${name} was elected.`;
+    // Without a name, the node of the preceding sentence would seem to be the former leader.
+    const isImplied = hasOneCause && (fault?.nodeId ?? former) === former;
+    return `${name} took over${isImplied ? '' : ` from ${nodeName(former)}`}.`;
+  }
   const isBehind = fault !== undefined && nodesWith(result, 'lagging').includes(fault.nodeId);
   return isBehind ? `${nodeName(fault.nodeId)} fell behind.` : `${name} is still the leader.`;
 }

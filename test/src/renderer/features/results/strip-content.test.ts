@@ -134,6 +134,11 @@ const n1As = (role: string) => statusItem(1, { raft: { role, leaderId: 0 } });
 test.each([
   ['Leader n2 was killed. There is no new leader yet.', false, [n1As('follower'), lasting([KILL])]],
   ['Leader n2 was killed. n1 is asking for votes.', false, [n1As('preCandidate'), lasting([KILL])]],
+  [
+    'n3 was killed. n1 took over from n2.',
+    true,
+    [lasting([{ ...KILL, endedAt: START }, seen('kill', 3)], { observations: [WON] })],
+  ],
   ['Leader n2 was killed. n1 took over.', true, [lasting([KILL], { observations: [WON] })]],
   [
     'n1 took over from n2. n2 is rejoining.',
