@@ -58,22 +58,27 @@ export function currentElection(episodes: readonly Episode[], context: ElectionC
     .filter(({ after }) => after !== null)
     .sort((a, b) => (a.after?.term ?? 0) - (b.after?.term ?? 0))
     .at(-1);
-  const episode = undecidedEpisode(episodes, context, won?.after?.term ?? 0) ?? won;
+  const episode = undecidedEpisode(episodes, context, won?.after ?? null) ?? won;
   return episode === undefined ? null : electionOf(episode, episodes, context);
 }
 
 function undecidedEpisode(
   episodes: readonly Episode[],
-  { leader, isContested, obstacle }: ElectionContext,
-  wonTerm: number,
+  { leader, isContested, obstacle, downIds }: ElectionContext,
+  winner: Leadership | null,
 ): Episode | undefined {
   const open = episodes.filter(({ to }) => to === null);
   const election = open.findLast(
     ({ kind, isLost, before }) =>
       kind === 'election' && (isContested || (isLost && (leader?.term ?? 0) <= (before?.term ?? 0))),
   );
-  if (election || !isContested || leader === null || leader.term < wonTerm || obstacle?.kind === 'down')
-    return election;
+  if (election || !isContested) return election;
+  if (winner !== null && downIds.includes(winner.leaderId) && (leader?.term ?? 0) <= winner.term) {
+    // Until a follower notices, the leader's outage is the only episode.
+    const outage = open.findLast(({ kind, nodes }) => kind === 'outage' && nodes.includes(winner.leaderId));
+    if (outage) return { ...outage, before: winner, cause: outage };
+  }
+  if (leader === null || leader.term < (winner?.term ?? 0) || obstacle?.kind === 'down') return undefined;
   // Until a partitioned leader steps down or is replaced, the campaigns belong to the episode of the fault.
   const fault = open.findLast(({ faults }) => faults.some(({ links }) => links.length > 0));
   return fault && { ...fault, before: leader, cause: fault };

@@ -139,6 +139,19 @@ describe('the content of an election', () => {
 });
 
 describe('the steps of an election', () => {
+  it('begin with the death of the leader, before any node has noticed it', () => {
+    const exit = recordedFeed('leader-killed').find(({ process }) => process?.state === 'crashed');
+    const elected = item(exit.at - START - 9000, 3, {
+      type: 'leaderElected',
+      term: 5,
+      leaderId: 3,
+      votes: [2, 3],
+    });
+    expect(electionTitle(electionIn([elected, exit], { downIds: [3] }), null, exit.at)).toBe(
+      'n3 went down; the followers’ timers are running',
+    );
+  });
+
   it('count from the signal, although the exit is reported after the first campaign', () => {
     expect(captionsOf(electionIn(recordedFeed('leader-killed')), 'steps')).toEqual([
       'n3 killed 0 ms',
