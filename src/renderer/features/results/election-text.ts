@@ -38,10 +38,12 @@ export function electionTitle(election: Election, content: ElectionContent | nul
       : `Election ${subject}, ${age}`;
   }
   if (state.kind === 'blocked') {
+    // Nodes that this app cannot reach may still reach each other.
+    const verdict = election.polledIds.length > 0 ? 'No leader is known' : 'No leader can be elected';
     const tally =
       path[0] && state.votes < majority
         ? `${nodeName(path[0].candidate)} has ${state.votes} of the ${majority} votes that it needs`
-        : 'No leader can be elected';
+        : verdict;
     return `${tally}: ${obstacleText(state.obstacle, election)}`;
   }
   const [loss] = steps;
@@ -50,7 +52,9 @@ export function electionTitle(election: Election, content: ElectionContent | nul
   const isDown = ['killed', 'crashed', 'stopped'].includes(loss.kind);
   const fault = loss.kind === 'fault' && episode.cause ? troubleWords(episode.cause) : null;
   const event = isDown ? 'went down' : fault;
-  return `${event ? `${nodeName(loss.nodeId)} ${event}` : stepLabel(loss)}; the followers’ timers are running`;
+  const hasFollower = content?.lanes.some(({ spans }) => spans.at(-1)?.role === 'follower');
+  const outlook = hasFollower ? 'the followers’ timers are running' : 'there is no new leader yet';
+  return `${event ? `${nodeName(loss.nodeId)} ${event}` : stepLabel(loss)}; ${outlook}`;
 }
 
 function obstacleText(obstacle: Obstacle, { polledIds }: Election): string {
@@ -73,9 +77,11 @@ export function electionCaptions(
   now: number,
   showsAll = false,
 ): { steps: Caption[]; rounds: Caption[] } {
+  // If the win is the first known event, the election's duration was not measured.
+  const originText = content.steps[0]?.kind === 'elected' ? '' : '0 ms';
   const steps = content.steps.map((step) => ({
     label: stepLabel(step),
-    value: step.at > originAt ? spanWords(step.at - originAt) : '0 ms',
+    value: step.at > originAt ? spanWords(step.at - originAt) : originText,
     nodeId: step.nodeId,
     at: step.at,
   }));

@@ -83,10 +83,26 @@ describe('an election that cannot be won', () => {
     expect(captionsOf(election)).toEqual(['14 attempts', 'PreVote']);
   });
 
+  it('does not rule out a leader among the unreachable nodes of an attached cluster', () => {
+    const election = { ...electionIn(preVotes(3), { ...context, polledIds: [1, 2, 3] }), path: [] };
+    expect(electionTitle(election, null, START)).toBe('No leader is known: n1 and n3 cannot be reached');
+  });
+
   it('reads only the latest round, and gives no count after the event log was trimmed', () => {
     const election = electionIn(trimFeed(preVotes(1001), 1000), context);
     expect(election.range).toEqual({ from: START + 100_000, to: null });
     expect(captionsOf(election)).toEqual(['Many attempts', 'PreVote']);
+  });
+});
+
+describe('an election without a campaign', () => {
+  it.each([
+    ['follower', 'n3 went down; the followers’ timers are running'],
+    ['starting', 'n3 went down; there is no new leader yet'],
+  ])('mentions timers only if a follower runs: %s', (role, title) => {
+    const election = { ...electionIn(recordedFeed('leader-killed')), state: { kind: 'waiting' } };
+    const spans = [1, 2].map((nodeId) => ({ nodeId, at: election.originAt, role }));
+    expect(electionTitle(election, contentOf(election, { spans }), START)).toBe(title);
   });
 });
 
@@ -158,6 +174,10 @@ describe('the steps of an election', () => {
       'Connection closed 132 ms',
       'n1 elected with 2 votes 409 ms',
     ]);
+  });
+
+  it('give no duration if only the win was observed', () => {
+    expect(captionsOf(electionIn([won(9)]), 'steps')).toEqual(['n2 elected with 2 votes']);
   });
 
   it('start with the winner’s first timeout', () => {
