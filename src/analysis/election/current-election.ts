@@ -171,6 +171,10 @@ function isFailure(item: FeedItem): boolean {
   return state === 'paused' || !(exitedForTiming(item.process) || (state === 'stopped' && exit === null));
 }
 
+function isTimingExit(item: FeedItem): boolean {
+  return item.source === 'process' && item.process.state === 'crashed' && exitedForTiming(item.process);
+}
+
 function hasLaterFault(
   { after, cause }: Episode,
   wonAt: number,
@@ -182,6 +186,6 @@ function hasLaterFault(
     (each) =>
       each !== cause &&
       ((each.kind === 'fault' && each.from > wonAt) ||
-        each.items.some((item) => item.at > wonAt && isFailure(item))),
+        each.items.some((item) => item.at > wonAt && (isFailure(item) || isTimingExit(item)))),
   );
 }

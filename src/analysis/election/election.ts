@@ -24,7 +24,7 @@ export interface Election {
   polledIds: readonly NodeId[];
   /** The cause, if it was not the loss of a leader. */
   occasion: 'launch' | 'timing' | null;
-  /** Whether a fault has occurred since the election was won. */
+  /** Whether a fault or a change of timing has occurred since the election was won. */
   isEarlier: boolean;
   /** The time from which the steps count. */
   originAt: number;

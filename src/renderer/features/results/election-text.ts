@@ -52,7 +52,7 @@ export function electionTitle(election: Election, content: ElectionContent | nul
   const isDown = ['killed', 'crashed', 'stopped'].includes(loss.kind);
   const fault = loss.kind === 'fault' && episode.cause ? troubleWords(episode.cause) : null;
   const event = isDown ? 'went down' : fault;
-  const hasFollower = content?.lanes.some(({ spans }) => spans.at(-1)?.role === 'follower');
+  const hasFollower = content?.lanes.some(({ spans }) => spans.at(-1)?.role === 'follower') ?? true;
   const outlook = hasFollower ? 'the followers’ timers are running' : 'there is no new leader yet';
   return `${event ? `${nodeName(loss.nodeId)} ${event}` : stepLabel(loss)}; ${outlook}`;
 }

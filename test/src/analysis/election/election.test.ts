@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { TIMING_RESTART } from '../../../../engine/protocol/control/process-view.ts';
 import { currentElection, electionContext } from '../../../../src/analysis/election/current-election.ts';
 import { electionContent } from '../../../../src/analysis/election/election-content.ts';
 import { firstCommitAt } from '../../../../src/analysis/election/election-steps.ts';
@@ -103,6 +104,15 @@ describe('an election without a campaign', () => {
     const election = { ...electionIn(recordedFeed('leader-killed')), state: { kind: 'waiting' } };
     const spans = [1, 2].map((nodeId) => ({ nodeId, at: election.originAt, role }));
     expect(electionTitle(election, contentOf(election, { spans }), START)).toBe(title);
+  });
+});
+
+describe('a won election', () => {
+  it('is an earlier one once the nodes restart for a change of timing', () => {
+    const process = { nodeId: 2, state: 'crashed', exit: { reason: `killed ${TIMING_RESTART}` } };
+    const exit = { id: 5000, at: START + 5000, source: 'process', nodeId: 2, process };
+    expect(electionIn([won(9)]).isEarlier).toBe(false);
+    expect(electionIn([won(9), exit]).isEarlier).toBe(true);
   });
 });
 
