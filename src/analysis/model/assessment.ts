@@ -139,7 +139,7 @@ function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
       const entries = entriesBehind(view, progress) ?? progress.lagEntries;
       if (entries > 0) found.push({ nodeId, kind: 'lag', entries });
     }
-    if (found.length === 0 && !isExplained && leader && progress && isRejoining(node, leader, progress))
+    if (found.length === 0 && !isExplained && leader && progress && isRejoining(view, node, leader, progress))
       found.push({ nodeId, kind: 'rejoining' });
     // A stale Quorumlab leader steps down by itself.
     if (
@@ -155,10 +155,26 @@ function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
 }
 
 /** Whether a restarted follower has yet to hear from the leader, or to acknowledge the entries that it missed. */
-function isRejoining({ process, status }: NodeView, leader: NodeStatus, progress: FollowerProgress): boolean {
+function isRejoining(
+  { feed }: ClusterView,
+  { process, status }: NodeView,
+  leader: NodeStatus,
+  progress: FollowerProgress,
+): boolean {
   const uptimeMs = status?.process.uptimeMs ?? 0;
   if (process.restarts === 0 || uptimeMs > REJOINING_MS_MAX * (process.pace ?? 1)) return false;
-  return status?.raft.leaderId !== leader.nodeId || progress.matchIndex === 0 || progress.lagMs > uptimeMs;
+  if (status === null || progress.lagMs > uptimeMs) return true;
+  if (status.raft.leaderId === leader.nodeId && progress.matchIndex > 0) return false;
+  // A node that has known an earlier leader since its start is only changing leaders.
+  return !feed.some(
+    (item) =>
+      item.source === 'node' &&
+      item.nodeId === process.nodeId &&
+      item.at > status.at - uptimeMs &&
+      (item.event.type === 'leaderChanged' || item.event.type === 'roleChanged') &&
+      item.event.leaderId !== 0 &&
+      item.event.term < leader.raft.currentTerm,
+  );
 }
 
 /** Omits the nodes that are being added or have left the cluster. */

@@ -242,3 +242,17 @@ test.each([
   );
   expect(healthOf(view).words).toBe(words);
 });
+
+test.each([
+  ['before', 500, 'Degraded: n3 is rejoining'],
+  ['after', 300, 'Healthy'],
+])('health after a failover, if a node followed the old leader %s its restart', (_, agoMs, words) => {
+  const view = viewAfter(
+    { type: 'process', process: processOf(3, { restarts: 1 }) },
+    statusItem(3, { raft: { leaderId: 0 }, uptimeMs: 400 }),
+    statusItem(1, { raft: { role: 'leader', progress: [progressOf(2), progressOf(3, { matchIndex: 0 })] } }),
+  );
+  const event = { type: 'leaderChanged', leaderId: 2, term: 1 };
+  const feed = [{ id: 1, source: 'node', nodeId: 3, at: view.nodes[2].status.at - agoMs, event }];
+  expect(healthOf({ ...view, feed }).words).toBe(words);
+});
