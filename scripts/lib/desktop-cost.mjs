@@ -23,7 +23,7 @@ const FRAMES_MS = 4000;
 export const STARTUP = 'Launch to a leader on screen, ms';
 /** The settings of the demo load, without its groups and its shared connection. */
 const EVEN_LOAD = 'load 100 --clients 8 --bytes 32 --writes 100';
-const KILLS = 3;
+const KILLS = 11;
 const KINDS = ['nodes', 'renderer', 'main', 'GPU', 'total'];
 
 /** @param {number[]} values */
