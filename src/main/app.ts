@@ -40,7 +40,7 @@ import { rememberPlace } from './window-state.ts';
 
 extendSearchPath(process.env);
 
-const STORAGE_FLUSH_MS = 250;
+const STORAGE_FLUSH_MS = 1000;
 
 const files = programFiles(import.meta.dirname);
 const ephemeral = process.argv.includes('--ephemeral');

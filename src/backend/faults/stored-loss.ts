@@ -44,7 +44,7 @@ export class LossStore {
     const last = this.#last;
     if (this.#isClosed || text === last?.text) return;
     const isProgress =
-      text && last?.text && last.dataLoss === view.dataLoss && assess(view).phase === 'working';
+      text && last?.text && last.dataLoss === view.dataLoss && assess(view).phase !== 'blocked';
     if (isProgress && now - last.at < COMMIT_INTERVAL_MS) return;
     this.#marker.write(text);
     this.#last = { text, dataLoss: view.dataLoss, at: now };

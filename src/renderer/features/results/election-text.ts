@@ -31,7 +31,7 @@ export function electionTitle(election: Election, content: ElectionContent | nul
   const { state, term, occasion, isEarlier, majority, path, steps, episode } = election;
   const subject = occasion === null ? `for term ${count(term)}` : OCCASIONS[occasion];
   if (state.kind === 'won') {
-    const age = now - state.at < 1000 ? 'just now' : `${duration(now - state.at)} ago`;
+    const age = ageText(now - state.at);
     if (isEarlier) return `Earlier election ${subject}, ${age}`;
     return content?.missing === 'all' && path.length === 0
       ? `${nodeName(state.leaderId)} became leader of term ${count(term)}, ${age}`
@@ -55,6 +55,13 @@ export function electionTitle(election: Election, content: ElectionContent | nul
   const hasFollower = content?.lanes.some(({ spans }) => spans.at(-1)?.role === 'follower') ?? true;
   const outlook = hasFollower ? 'the followers’ timers are running' : 'there is no new leader yet';
   return `${event ? `${nodeName(loss.nodeId)} ${event}` : stepLabel(loss)}; ${outlook}`;
+}
+
+/** Rounds down to 10 s and later to minutes, so that an idle window is not redrawn every second. */
+function ageText(ageMs: number): string {
+  if (ageMs < 10_000) return 'just now';
+  if (ageMs < 60_000) return `${duration(ageMs - (ageMs % 10_000))} ago`;
+  return `${count(Math.floor(ageMs / 60_000))} min ago`;
 }
 
 function obstacleText(obstacle: Obstacle, { polledIds }: Election): string {
