@@ -118,7 +118,7 @@ function scaleOf(input: ElectionInput, rowPx: number, left: number): ElectionSca
     yOf: (id) => inset + content.lanes.findIndex(({ nodeId }) => nodeId === id) * pitch,
     pitch,
     barHeight: hasWideBars ? Math.min(1.4 * fontSize, pitch / 2) : fontSize / 4,
-    labelSize: Math.min(fontSize * (hasWideBars ? 1 : 0.85), pitch),
+    labelSize: Math.min(fontSize * (hasWideBars ? 1 : 0.92), pitch),
     width,
     measure,
   };

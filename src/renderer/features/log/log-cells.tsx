@@ -13,19 +13,22 @@ import { type Chosen, paintLog, RULER_PX } from './paint-log.ts';
 import { type LogView, useLogWindow } from './use-log-window.ts';
 import { type ShownLogs, useHasLogs, useLogs } from './use-logs.ts';
 
-/** Nothing for nodes that tell nothing about their logs. */
-export function LogCells() {
-  return useHasLogs() ? <LogsOfNodes /> : null;
+/** The height of the ruler, and of the padding and border in log.css. */
+const FRAME_PX = RULER_PX + 8;
+
+/** Renders nothing if the nodes do not report their logs. The rows grow towards a strip of `fillHeight` pixels. */
+export function LogCells({ fillHeight = 0 }: { fillHeight?: number }) {
+  return useHasLogs() ? <LogsOfNodes fillHeight={fillHeight} /> : null;
 }
 
-function LogsOfNodes() {
+function LogsOfNodes({ fillHeight }: { fillHeight: number }) {
   const logs = useLogs();
   const colours = useMemo(() => termColours(logs), [logs]);
   const { ref, size } = useSize<HTMLDivElement>();
   const grid = useMemo(() => gridFor(size.width), [size.width]);
   const view = useLogWindow(logs, grid);
   const [isOpen, setOpen] = useState(false);
-  const rowHeight = rowHeightOf(logs.nodeIds.length);
+  const rowHeight = rowHeightOf(logs.nodeIds.length, fillHeight);
   const namedEvery = Math.ceil(10 / rowHeight);
   const height = RULER_PX + logs.nodeIds.length * rowHeight + 2;
   const head = useSize<HTMLDivElement>();
@@ -121,8 +124,13 @@ function Captions({ logs }: { logs: ShownLogs }) {
 }
 
 /** Returns the row height in pixels. Rows shrink with the number of nodes, so that the election keeps its space. */
-function rowHeightOf(nodes: number): number {
-  return nodes <= 3 ? 16 : Math.max(3, Math.min(11, Math.floor(70 / nodes)));
+function rowHeightOf(nodes: number, fillHeight = 0): number {
+  const heightMin = nodes <= 3 ? 16 : Math.max(3, Math.min(11, Math.floor(77 / nodes)));
+  return Math.max(heightMin, Math.min(40, Math.floor((fillHeight - FRAME_PX) / nodes)));
+}
+
+export function logStripHeight(nodes: number): number {
+  return FRAME_PX + nodes * rowHeightOf(nodes);
 }
 
 function rowText({ nodes }: Logs, nodeId: number): string {

@@ -13,7 +13,7 @@ import { Stage } from './stage.tsx';
 import { TabPanel } from './tab-panel.tsx';
 
 /** Two rows of cards below the result keep their buttons at this height. */
-const STAGE_HEIGHT_MIN = 314;
+const STAGE_HEIGHT_MIN = 280;
 const SMALL_STAGE_HEIGHT_MIN = 220;
 
 export function Board() {
@@ -21,19 +21,20 @@ export function Board() {
   const isThirdParty = useIsThirdParty();
   const isFull = useLayout() === 'full';
   const isPresenting = useInterface((state) => state.isPresenting);
-  // Present zooms the page, so the stage needs a larger share to keep its full cards.
-  const clusterRows = isPresenting ? (['present-rows', '37%'] as const) : (['rows', '46%'] as const);
   const [name, height] = isSandbox
     ? ['sandbox-rows', '42%']
     : isThirdParty
-      ? ['lab-rows', '30%']
-      : clusterRows;
+      ? ['lab-rows', '34%']
+      : [isPresenting ? 'present-rows' : 'rows', '46%'];
   const hasTabs = !useHiddenParts().includes('logs');
   const key = hasTabs ? name : 'stage-only';
   return (
     <div translate="no" className="flex h-full flex-col">
       <Group key={key} orientation="vertical" className="min-h-0 flex-1" {...rememberedLayout(key)}>
-        <Panel id="topology-panel" minSize={isFull ? STAGE_HEIGHT_MIN : SMALL_STAGE_HEIGHT_MIN}>
+        <Panel
+          id="topology-panel"
+          minSize={isFull && !isPresenting ? STAGE_HEIGHT_MIN : SMALL_STAGE_HEIGHT_MIN}
+        >
           <DrawingGuard>
             <Stage />
           </DrawingGuard>

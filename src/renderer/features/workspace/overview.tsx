@@ -2,14 +2,19 @@
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
+import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { useSize } from '../../components/use-size.ts';
 import { showComparison } from '../../store/interface-store.ts';
-import { useInterface, useIsSandbox, useMode, usePanel } from '../../store/panel-context.tsx';
-import { LogCells } from '../log/log-cells.tsx';
+import { useInterface, useIsSandbox, useMode, usePanel, useView } from '../../store/panel-context.tsx';
+import { LogCells, logStripHeight } from '../log/log-cells.tsx';
 
 const CompareView = deferred('CompareView');
 const ElectionActions = deferred('ElectionActions');
 const ElectionView = deferred('ElectionView');
 const LargeLogs = deferred('LargeLogs');
+
+/** The height that a readable election needs for its title and captions, and for each lane. */
+const [ELECTION_TEXT_PX, ELECTION_LANE_PX] = [62, 26];
 
 function useContent(): 'logs' | 'comparison' | 'election' {
   const isComparing = useInterface((state) => state.isComparing);
@@ -21,16 +26,34 @@ function useContent(): 'logs' | 'comparison' | 'election' {
 export function Overview() {
   const content = useContent();
   if (content === 'comparison') return <CompareView />;
+  if (content === 'election') return <ElectionAndLog />;
   return (
     <div className="overview">
-      {content === 'election' ? (
+      <LargeLogs />
+    </div>
+  );
+}
+
+/** In Present, or if both do not fit, shows only the election, or only the log if a lesson asks for it. */
+function ElectionAndLog() {
+  const { ref, size } = useSize<HTMLDivElement>();
+  const nodeCount = useView(({ nodes }) => nodes.length);
+  const isPresenting = useInterface((state) => state.isPresenting);
+  const prefersLog = useOpenLesson()?.show?.view === 'log';
+  const spareHeight = size.height - ELECTION_TEXT_PX - nodeCount * ELECTION_LANE_PX;
+  const showsBoth = !isPresenting && spareHeight >= logStripHeight(nodeCount);
+  return (
+    <div ref={ref} className="overview">
+      {showsBoth || !prefersLog ? (
         <div className="overview-election">
           <DrawingGuard>
             <ElectionView />
           </DrawingGuard>
         </div>
       ) : null}
-      <DrawingGuard isBar>{content === 'logs' ? <LargeLogs /> : <LogCells />}</DrawingGuard>
+      <DrawingGuard isBar>
+        {showsBoth || prefersLog ? <LogCells fillHeight={showsBoth ? 0 : size.height} /> : null}
+      </DrawingGuard>
     </div>
   );
 }
