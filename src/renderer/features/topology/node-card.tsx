@@ -5,7 +5,6 @@ import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { MenuArea } from '../../components/menu.tsx';
 import {
   type CardSize,
-  type Density,
   LABELED_STEP_CARD_WIDTH_MIN,
   type Point,
 } from '../../model/cluster/topology-layout.ts';
@@ -40,7 +39,6 @@ export interface NodeCardProps {
 const RING_CARD_WIDTH_MIN = 120;
 /** Longer values need a smaller font and the room of their label. */
 const STATE_CHARS_MAX = 20;
-const METRIC_COUNTS: Record<Density, number> = { full: 3, compact: 2, small: 2, tiny: 1 };
 
 export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: NodeCardProps) {
   const { ui } = usePanel();
@@ -54,13 +52,12 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
   const isWide = card.width >= LABELED_STEP_CARD_WIDTH_MIN;
   const term = status?.raft.currentTerm ?? null;
   const lastTerm = term ?? node.lastWords?.raft.currentTerm ?? null;
-  const isFull = card.density === 'full';
   const { applied } = content;
   const sharesRow = applied !== null && (card.density === 'tiny' || !(isQuiet || card.hasStateRow));
   const isLong = applied !== null && applied.text.length > STATE_CHARS_MAX;
   const body = (
     <>
-      <Body node={node} content={content} density={card.density} isNarrow={sharesRow && !isWide} />
+      <Body node={node} content={content} card={card} isNarrow={sharesRow && !isWide} />
       {applied === null ? null : (
         <p
           className="node-state"
@@ -100,6 +97,7 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
         data-narrow={card.width < RING_CARD_WIDTH_MIN}
         data-quiet={isQuiet}
         data-density={card.density}
+        data-roomy={card.isRoomy}
         data-membership={content.membership ?? 'voter'}
         style={{
           width: card.width,
@@ -120,7 +118,7 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
             aria-label={`Inspect ${name}`}
             onClick={select}
           >
-            {isFull ? fittingName(process.nodeId) : briefName(process.nodeId)}
+            {card.metricCount > 2 ? fittingName(process.nodeId) : briefName(process.nodeId)}
           </button>
           <span className="node-role">{word}</span>
           {lastTerm === null ? null : (
@@ -144,12 +142,11 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
   );
 }
 
-interface BodyProps extends Pick<NodeCardProps, 'node' | 'content'> {
-  density: Density;
+interface BodyProps extends Pick<NodeCardProps, 'node' | 'content' | 'card'> {
   isNarrow: boolean;
 }
 
-function Body({ node, content, density, isNarrow }: BodyProps) {
+function Body({ node, content, card: { density, metricCount }, isNarrow }: BodyProps) {
   const { catchUp, metrics, stepMetrics, stateMetrics } = content;
   const { state, exit } = node.process;
   if (state === 'unreachable' && exit !== null) {
@@ -169,7 +166,7 @@ function Body({ node, content, density, isNarrow }: BodyProps) {
   }
   const [commit, lag] = metrics;
   const liveMetrics = density === 'tiny' ? [lag] : metrics;
-  const shown = (stepMetrics ?? stateMetrics ?? liveMetrics).slice(0, METRIC_COUNTS[density]);
+  const shown = (stepMetrics ?? stateMetrics ?? liveMetrics).slice(0, metricCount);
   // A long commit index leaves no room for the full label of the vote.
   const isTight = isNarrow || density === 'tiny' || (density !== 'full' && commit.value.length > 3);
   return (

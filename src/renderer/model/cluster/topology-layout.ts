@@ -39,11 +39,14 @@ export interface PlacedLink {
   isOnMainSide: boolean;
 }
 
-/** `full` has three metrics, `compact` and `small` have two, and `tiny` has one, beside its main button and its menu. */
-export type Density = 'full' | 'compact' | 'small' | 'tiny';
+/** `full` and `small` have their metrics above their buttons. `wide` and `tiny` have both in one row. */
+type Density = 'full' | 'wide' | 'small' | 'tiny';
 
 export interface CardSize extends Size {
   density: Density;
+  metricCount: number;
+  /** The card has more space inside and around it. */
+  isRoomy?: true;
   hasStateRow?: true;
 }
 
@@ -61,13 +64,14 @@ export interface TopologyLayout {
   columns: readonly Column[];
 }
 
-const FULL: CardSize = { density: 'full', width: 236, height: 118 };
-const COMPACT: CardSize = { density: 'compact', width: 188, height: 96 };
-const SMALL: CardSize = { density: 'small', width: 156, height: 76 };
-const TINY: CardSize = { density: 'tiny', width: 156, height: 42 };
+const FULL: CardSize = { density: 'full', width: 236, height: 118, metricCount: 3, isRoomy: true };
+const WIDE: CardSize = { density: 'wide', width: 324, height: 62, metricCount: 3 };
+const WIDE_BRIEF: CardSize = { ...WIDE, width: 252, metricCount: 2 };
+const SMALL: CardSize = { density: 'small', width: 156, height: 76, metricCount: 2 };
+const TINY: CardSize = { density: 'tiny', width: 156, height: 42, metricCount: 1 };
 /** In step mode, a card has five buttons. Narrower cards than these show icons in place of their labels. */
-const STEP_LARGE: CardSize = { density: 'compact', width: 248, height: 94 };
-const STEP_SMALL: CardSize = { density: 'small', width: 212, height: 76 };
+const STEP_LARGE: CardSize = { ...SMALL, width: 248, height: 94, isRoomy: true };
+const STEP_SMALL: CardSize = { ...SMALL, width: 212 };
 export const LABELED_STEP_CARD_WIDTH_MIN = STEP_SMALL.width;
 
 /** A stage that is narrower than this, as on a phone, has no room for three tiny cards in a row. */
@@ -82,10 +86,13 @@ const CLEARANCE = 4;
 /** The minimum distance between neighboring cards. */
 const GAPS: Record<Density, Size> = {
   full: { width: 70, height: 40 },
-  compact: { width: 44, height: 40 },
+  wide: { width: 70, height: 16 },
   small: { width: 8, height: 20 },
   tiny: { width: 6, height: 10 },
 };
+const gapAround = (card: CardSize): Size => GAPS[card.isRoomy ? 'full' : card.density];
+/** A pair of wide cards is offset by at least this much, which lengthens its link and leaves room for the clients. */
+const PAIR_OFFSET = 96;
 /** The maximum ratio of a ring's width to its height. A flatter triangle looks like a line. */
 const STRETCH_MAX = 2.6;
 
@@ -93,9 +100,10 @@ type Arrangement = (ids: readonly NodeId[], region: Box, card: CardSize) => Plac
 
 const PREFERENCES: readonly (readonly [CardSize, Arrangement])[] = [
   [FULL, inRing],
-  [COMPACT, inRing],
+  [WIDE, inRing],
+  [WIDE_BRIEF, inRing],
   [SMALL, inRing],
-  [COMPACT, inRows],
+  [WIDE_BRIEF, inRows],
   [SMALL, inRows],
   [TINY, inRing],
 ];
@@ -166,11 +174,18 @@ function layoutSides(
   card: CardSize,
   inset: number,
 ): TopologyLayout | null {
-  const isRoomy = card.density === 'full' || card.density === 'compact';
+  const { isRoomy } = card;
+  const isWide = card.density === 'wide';
   const wall = isRoomy ? 64 : 34;
   const padding = isRoomy ? 22 : 7;
-  const gap = GAPS[card.density].width;
-  const needed = sides.map(({ length }) => Math.ceil(length / 2) * (card.width + gap) - gap + 2 * padding);
+  const gap = gapAround(card).width;
+  const needed = sides.map(
+    ({ length }) =>
+      Math.ceil(length / 2) * (card.width + gap) -
+      gap +
+      2 * padding +
+      (isWide && length === 2 ? PAIR_OFFSET : 0),
+  );
   const available = area.width - inset - 2 * MARGIN - wall * (sides.length - 1);
   const scale = available / needed.reduce((sum, width) => sum + width);
   if (scale < 1) return null;
@@ -183,7 +198,7 @@ function layoutSides(
       x: left + width / 2,
       y: (area.height + SIDE_HEADING_HEIGHT) / 2,
       width: width - 2 * padding,
-      height: area.height - SIDE_HEADING_HEIGHT - 2 * (isRoomy ? 22 : 13),
+      height: area.height - SIDE_HEADING_HEIGHT - 2 * (isRoomy ? 22 : isWide ? 7 : 13),
     };
     const arrangements = ids.length === 2 ? [inRows] : [inRing, inRows];
     const arrange = arrangements.find((each) => fits(ids, region, card, each));
@@ -233,7 +248,8 @@ function inNarrowRing(ids: readonly NodeId[], region: Box, card: CardSize): Plac
 
 /** Places the nodes from left to right, alternating between an upper and a lower row. */
 function inRows(ids: readonly NodeId[], region: Box, card: CardSize): PlacedNode[] {
-  const xs = normalize(ids.map((_, position) => (ids.length % 2 === 0 ? position >> 1 : position)));
+  const isOffset = ids.length % 2 === 1 || (ids.length === 2 && card.density === 'wide');
+  const xs = normalize(ids.map((_, position) => (isOffset ? position : position >> 1)));
   const ys = normalize(ids.map((_, position) => position % 2));
   const reach = reachIn(region, card);
   const reachY = Math.min(reach.y, 1.4 * card.height + 20);
@@ -256,7 +272,7 @@ function normalize(values: readonly number[]): number[] {
 }
 
 function fits(ids: readonly NodeId[], region: Box, card: CardSize, arrange: Arrangement): boolean {
-  const gap = GAPS[card.density];
+  const gap = gapAround(card);
   if (region.height < (ids.length > 1 ? 2 * card.height + gap.height : card.height)) return false;
   const nodes = arrange(ids, region, card);
   return pairsOf(nodes).every(([left, right]) => {

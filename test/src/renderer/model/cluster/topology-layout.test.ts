@@ -45,6 +45,18 @@ test('three nodes form a triangle with full cards and long links', () => {
     expect(Math.hypot(end.x - start.x, end.y - start.y)).toBeGreaterThan(250);
 });
 
+test.each([
+  [930, 195, 3],
+  [700, 180, 2],
+])('a stage of %i × %i has wide cards with %i metrics, also in a partition', (width, height, metricCount) => {
+  for (const sides of [[], [[1], [2, 3]]]) {
+    const { card, links } = layoutTopology([1, 2, 3], { width, height }, sides);
+    expect(card).toMatchObject({ density: 'wide', metricCount });
+    for (const { start, end } of links.map(({ path }) => path))
+      expect(Math.hypot(end.x - start.x, end.y - start.y)).toBeGreaterThan(sides.length === 0 ? 60 : 24);
+  }
+});
+
 test('cards keep their buttons, stay on the stage and on their side, and never overlap', () => {
   property(layouts, ({ layout, sides, width, height }) => {
     expect(layout.card.density).not.toBe('tiny');
