@@ -79,17 +79,17 @@ test('the first screen', async ({ window }) => {
     }
   });
 
-  await test.step('Present enlarges the stage and keeps the logs, the charts, Lessons and the prompt', async () => {
+  await test.step('Present enlarges the stage and keeps the election, the charts, the menu and the prompt', async () => {
     // The cards can become compact to leave room for the election, so the test measures a button on one.
     const kill = panel.button(`Kill n${nodeId}`);
     const normal = await box(kill);
     await panel.button('Present').click();
     await expect.poll(async () => (await box(kill)).width).toBeGreaterThan(normal.width * 1.15);
     await expect(window.locator('.topology')).toContainText('Leader');
-    for (const id of ['election-sequence', 'log', 'chart-throughput', 'chart-lag', 'events', 'console-input'])
+    for (const id of ['election-sequence', 'chart-throughput', 'chart-lag', 'events', 'console-input'])
       await expectOnScreen(window.getByTestId(id));
     await expect(window.getByTestId('timeline')).toHaveCount(0);
-    await expectOnScreen(panel.button('Lessons'));
+    await expectOnScreen(panel.button('More actions'));
     expect(await panel.barriers()).toEqual([]);
     await panel.button('Exit presentation').click();
     await expect(window.getByTestId('timeline')).toBeVisible();

@@ -109,10 +109,12 @@ test('the marker keys skip the kinds that are switched off', async () => {
   fireEvent.click(screen.getByRole('button', { name: 'Pause playback' }));
   await act(settled);
   const position = timeline.getAttribute('aria-valuenow');
+  fireEvent.click(screen.getByLabelText('Markers'));
   fireEvent.click(screen.getByRole('button', { name: 'Processes', pressed: true }));
   act(() => timeline.focus());
   await press(',');
   expect(timeline.getAttribute('aria-valuenow')).toBe(position);
+  fireEvent.click(screen.getByLabelText('Markers'));
   fireEvent.click(screen.getByRole('button', { name: 'Processes', pressed: false }));
   await press(',');
   expect(Number(timeline.getAttribute('aria-valuenow'))).toBeLessThan(Number(position));

@@ -1,11 +1,12 @@
 // The load switch of the top bar, and the button that opens the load settings.
 import { Switch } from 'radix-ui';
 import { Hint } from '../../components/hint.tsx';
-import { useActions, useMode, useRefusal, useView } from '../../store/panel-context.tsx';
+import { useActions, useInterface, useMode, useRefusal, useView } from '../../store/panel-context.tsx';
 import { LoadPopover } from './load-popover.tsx';
 
 export function LoadControl() {
   const actions = useActions();
+  const isPresenting = useInterface((state) => state.isPresenting);
   const isOn = useView(({ workload }) => workload.running || workload.isDemo === true);
   const startHint =
     useMode().cluster !== 'lab'
@@ -29,7 +30,7 @@ export function LoadControl() {
           </Switch.Root>
         </span>
       </Hint>
-      <LoadPopover />
+      {isPresenting ? <span className="px-2 text-dim">Load</span> : <LoadPopover />}
     </div>
   );
 }

@@ -43,7 +43,9 @@ export function ResultStrip({ view }: { view: ClusterView }) {
           {figures.map(({ label, value, tone }) => (
             <div key={label}>
               <dt>{label}</dt>
-              <dd data-tone={tone}>{value}</dd>
+              <dd data-tone={tone} className="data-[tone=bad]:text-bad data-[tone=good]:text-good">
+                {value}
+              </dd>
             </div>
           ))}
         </dl>

@@ -44,12 +44,12 @@ type Brush = CanvasRenderingContext2D;
 export function paintStrips(brush: Brush, scene: Scene): void {
   const { places, nodes } = scene;
   const isCompact = places.rowsEnd === places.height;
-  if (!isCompact) paintAxis(brush, scene);
+  if (places.marksEnd < places.height) paintAxis(brush, scene);
   let top = TOP_PX;
   let namesEnd = 0;
   for (const [nodeId, spans] of nodes) {
     brush.fillStyle = scene.colour('--dim');
-    brush.font = `500 ${Math.max(LEGIBLE_PITCH_PX, Math.min(10.5, places.pitch))}px ${CANVAS_FONT}`;
+    brush.font = `500 11px ${CANVAS_FONT}`;
     brush.textBaseline = 'middle';
     // Of many nodes, some have their names.
     if (top >= namesEnd) {
@@ -222,7 +222,7 @@ function paintGap(brush: Brush, scene: Scene, { from, to }: Outage): Room | null
   if (places.rowsEnd === places.height) return null;
   brush.fillRect(left, places.rowsEnd - 1, width, 2);
   const words = `unavailable for ${milliseconds((to ?? end) - from)}`;
-  brush.font = `600 10px ${CANVAS_FONT}`;
+  brush.font = `600 11px ${CANVAS_FONT}`;
   const right = left + width - 5;
   const room = { left: right - brush.measureText(words).width - 4, right };
   if (room.left < left || marks.some(({ x }) => room.left - 5 < x && x < right + 5)) return null;
@@ -233,7 +233,7 @@ function paintGap(brush: Brush, scene: Scene, { from, to }: Outage): Room | null
 /** `written`: where words stand already. */
 function paintMarks(brush: Brush, { places, marks, colour }: Scene, written: readonly Room[]): void {
   const middle = places.rowsEnd + 9;
-  brush.font = `10.5px ${CANVAS_FONT}`;
+  brush.font = `11px ${CANVAS_FONT}`;
   const taken = [...written, ...marks.map(({ x }) => ({ left: x - 4, right: x + 4 }))];
   const isFree = (left: number, right: number) =>
     right < places.width - 2 && taken.every((other) => other.right <= left || right <= other.left);
@@ -296,7 +296,7 @@ function paintAxis(brush: Brush, { places, edges, colour }: Scene): void {
   const shift = origin ?? 0;
   const shifted = { from: edges.from - shift, to: edges.to - shift };
   const { stepMs, ticks } = ticksOf(shifted, Math.max(1, places.width / TICK_PX));
-  brush.font = `10px ${CANVAS_FONT}`;
+  brush.font = `11px ${CANVAS_FONT}`;
   brush.textBaseline = 'middle';
   for (const at of ticks) {
     const x = xOf(at, shifted, places.width);

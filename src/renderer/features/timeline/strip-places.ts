@@ -29,12 +29,28 @@ export const LEGIBLE_PITCH_PX = 10;
 /** The space above the first row. */
 export const TOP_PX = 3;
 
-/** A compact timeline has neither markers nor an axis. It grows only to keep the names of up to seven nodes legible. */
-export function placesFor(nodes: number, width: number, isCompact = false): Places {
-  if (isCompact) {
-    const rows = Math.min(COMPACT_ROWS_PX.max, Math.max(COMPACT_ROWS_PX.min, nodes * LEGIBLE_PITCH_PX));
+const INLINE_ROWS_PX = 30;
+
+/** `full` has its own controls and an axis. `row` keeps its height in a replay. `inline` fits beside the prompt. */
+export type TimelineForm = 'full' | 'row' | 'inline';
+
+/** A `row` grows only to keep the names of up to seven nodes legible. In a replay, its spare height holds the markers. */
+export function placesFor(nodes: number, width: number, form: TimelineForm = 'full', isLive = false): Places {
+  if (form !== 'full') {
+    const legible = nodes * LEGIBLE_PITCH_PX;
+    const rows =
+      form === 'inline'
+        ? INLINE_ROWS_PX
+        : Math.min(COMPACT_ROWS_PX.max, Math.max(COMPACT_ROWS_PX.min, legible));
+    const marks = isLive || rows - legible < MARKS_PX ? 0 : MARKS_PX;
     const height = rows + 2 * TOP_PX;
-    return { width, pitch: rows / Math.max(1, nodes), rowsEnd: height, marksEnd: height, height };
+    return {
+      width,
+      pitch: (rows - marks) / Math.max(1, nodes),
+      rowsEnd: height - marks,
+      marksEnd: height,
+      height,
+    };
   }
   const pitch = nodes <= 3 ? 14 : nodes <= 5 ? 11 : Math.min(LEGIBLE_PITCH_PX, ROWS_PX_MAX / nodes);
   const rowsEnd = TOP_PX + 1 + pitch * Math.max(1, nodes);

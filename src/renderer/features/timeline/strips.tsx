@@ -24,11 +24,20 @@ import {
   placesFor,
   shareAt,
   spansByNode,
+  type TimelineForm,
   xOf,
 } from './strip-places.ts';
 import { useEnd } from './use-end.ts';
 
-export function Strips({ marks, isCompact }: { marks: readonly OutlineMark[]; isCompact: boolean }) {
+export function Strips({
+  marks,
+  form,
+  isLive,
+}: {
+  marks: readonly OutlineMark[];
+  form: TimelineForm;
+  isLive: boolean;
+}) {
   const { tape } = usePanel();
   const outline = useTape((state) => state.outline);
   const range = useTape((state) => state.range);
@@ -43,8 +52,8 @@ export function Strips({ marks, isCompact }: { marks: readonly OutlineMark[]; is
     [byNode, edges, present],
   );
   const places = useMemo(
-    () => placesFor(nodes.size, size.width, isCompact),
-    [nodes.size, size.width, isCompact],
+    () => placesFor(nodes.size, size.width, form, isLive),
+    [nodes.size, size.width, form, isLive],
   );
   const placed = useMemo(() => placeMarks(marks, edges, places.width), [marks, edges, places.width]);
   const cuts = useMemo(() => cutSpansIn(outline?.marks ?? []), [outline]);
@@ -73,7 +82,7 @@ export function Strips({ marks, isCompact }: { marks: readonly OutlineMark[]; is
       {...pointer.handlers}
     >
       <canvas ref={canvas} style={{ width: places.width, height: places.height }} />
-      {places.width > 0 && !isCompact ? <Cursor edges={edges} now={end} places={places} /> : null}
+      {places.width > 0 && !isLive ? <Cursor edges={edges} now={end} places={places} /> : null}
       <PointerLine ownAt={pointer.at} edges={edges} xOf={(at) => xOf(at, edges, places.width)} />
       {pointer.mark === null ? null : <MarkTip {...pointer.mark} width={places.width} />}
     </div>

@@ -1,5 +1,6 @@
 // The playback controls of the timeline, and the switches for its markers.
-import { ChevronLeft, ChevronRight, History, Pause, Play, ZoomIn, ZoomOut } from 'lucide-react';
+import { ChevronLeft, ChevronRight, ListFilter, Pause, Play, ZoomIn, ZoomOut } from 'lucide-react';
+import { Popover } from 'radix-ui';
 import { MARK_KINDS } from '../../../analysis/timeline/outline.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { Hint } from '../../components/hint.tsx';
@@ -10,7 +11,7 @@ import { edgesOf, zoomed } from '../../model/playback/time-range.ts';
 import { useCluster, usePanel, useTape } from '../../store/panel-context.tsx';
 import { SPEEDS } from '../../store/tape-cursor.ts';
 import { togglePlay } from './timeline-keys.ts';
-import type { Marks } from './use-marks.ts';
+import { useMarks } from './use-marks.ts';
 
 /** A safety violation cannot be hidden. */
 const SWITCHED_KINDS = MARK_KINDS.filter((kind) => kind !== 'finding');
@@ -44,7 +45,8 @@ export function PlaybackState({ isCompact }: { isCompact: boolean }) {
   );
 }
 
-export function TimelineHead({ marks }: { marks: Marks }) {
+export function TimelineHead({ isBrief = false }: { isBrief?: boolean }) {
+  const marks = useMarks();
   const { tape } = usePanel();
   const step = (direction: 1 | -1) => tape.step(direction, marks.fits);
   const zoom = (factor: number) => {
@@ -55,7 +57,7 @@ export function TimelineHead({ marks }: { marks: Marks }) {
   };
   return (
     <div className="timeline-head">
-      <Moment />
+      {isBrief ? null : <Moment />}
       <div className="flex items-center gap-0.5">
         <IconButton
           name="Previous marker"
@@ -74,9 +76,20 @@ export function TimelineHead({ marks }: { marks: Marks }) {
         <IconButton name="Zoom out of the timeline" icon={<ZoomOut size={14} />} onClick={() => zoom(2)} />
       </div>
       <Failure className="truncate" />
-      <fieldset aria-label="Markers" className="ml-auto flex max-w-full shrink-0 flex-wrap gap-1 text-small">
-        <KindSwitches kinds={SWITCHED_KINDS} hidden={marks.hidden} onChange={marks.setHidden} />
-      </fieldset>
+      <Popover.Root>
+        <Popover.Trigger asChild>
+          <IconButton name="Markers" icon={<ListFilter size={14} />} />
+        </Popover.Trigger>
+        <Popover.Portal>
+          <Popover.Content
+            className="floating flex flex-col gap-1 p-2"
+            side="top"
+            aria-label="Kinds of markers"
+          >
+            <KindSwitches kinds={SWITCHED_KINDS} hidden={marks.hidden} onChange={marks.setHidden} />
+          </Popover.Content>
+        </Popover.Portal>
+      </Popover.Root>
     </div>
   );
 }
@@ -102,7 +115,6 @@ function Moment() {
   return (
     <div className="timeline-moment" data-testid="moment">
       {hasLive ? goLive : null}
-      <History size={14} className="shrink-0 text-accent" aria-hidden="true" />
       <span className="font-semibold text-accent">{past.clock}</span>
       <span className="max-w-56 min-w-20 truncate text-dim" title={past.when}>
         {past.when}

@@ -1,33 +1,50 @@
-// The timeline: the roles and terms of all nodes, and the cursor that all views follow. While live, it is one compact row.
+// The timeline: the roles and terms of all nodes, and the cursor that all views follow.
 import type { KeyboardEvent } from 'react';
 import { shortcutKey } from '../../components/keyboard.ts';
+import { useLayout } from '../../components/use-layout.ts';
 import { usePast } from '../../components/use-past.ts';
-import { usePanel, useTape } from '../../store/panel-context.tsx';
+import { useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 import { TIMELINE_ID } from './focus-timeline.ts';
 import { Legend } from './legend.tsx';
+import type { TimelineForm } from './strip-places.ts';
 import { Strips } from './strips.tsx';
 import { PlaybackState, TimelineHead } from './timeline-head.tsx';
 import { onTimelineKey } from './timeline-keys.ts';
 import { useMarks } from './use-marks.ts';
 
-export function Timeline({ aside }: { aside?: React.ReactNode }) {
+function useForm(): TimelineForm {
+  const { cluster } = useMode();
+  const isPresenting = useInterface((state) => state.isPresenting);
+  if (useLayout() !== 'full' || cluster === 'recording' || cluster === 'sandbox') return 'full';
+  return isPresenting ? 'inline' : 'row';
+}
+
+function useIsLive(): boolean {
+  return useTape(({ at, range }) => at === null && range.to === null);
+}
+
+function useKeys(): (event: KeyboardEvent<HTMLElement>) => void {
   const { tape } = usePanel();
   const marks = useMarks();
-  const isCompact = useTape(({ at, range }) => at === null && range.to === null);
-  const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
+  return (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
     const isSlider = event.target instanceof Element && event.target.getAttribute('role') === 'slider';
     const pressed = { key: shortcutKey(event), shiftKey: event.shiftKey };
     if (onTimelineKey(pressed, { tape, isSlider, fits: marks.fits })) event.preventDefault();
   };
+}
+
+export function Timeline({ aside }: { aside?: React.ReactNode }) {
+  const form = useForm();
+  const isLive = useIsLive();
+  const onKeyDown = useKeys();
+  if (form === 'inline' || (form === 'full' && isLive)) return null;
   return (
     <section translate="no" className="timeline" aria-label="Timeline" onKeyDown={onKeyDown}>
-      {isCompact ? null : <TimelineHead marks={marks} />}
+      {form === 'full' ? <TimelineHead /> : null}
       <div className="timeline-row">
-        <PlaybackState isCompact={isCompact} />
-        <Slider>
-          <Strips marks={marks.fitting} isCompact={isCompact} />
-        </Slider>
+        <PlaybackState isCompact={isLive} />
+        <Slider form={form} isLive={isLive} />
         <div className="timeline-aside">{aside}</div>
       </div>
       <Legend />
@@ -35,7 +52,23 @@ export function Timeline({ aside }: { aside?: React.ReactNode }) {
   );
 }
 
-function Slider({ children }: { children: React.ReactNode }) {
+/** The part of the timeline that shares the prompt's row, so that a replay moves nothing. */
+export function ReplayControls() {
+  const form = useForm();
+  const isLive = useIsLive();
+  const onKeyDown = useKeys();
+  if (form === 'full' || (form === 'row' && isLive)) return null;
+  return (
+    <section className="replay-controls" aria-label="Playback" onKeyDown={onKeyDown}>
+      {form === 'inline' && !isLive ? <Slider form={form} isLive={false} /> : null}
+      {isLive ? null : <TimelineHead isBrief={form === 'inline'} />}
+      {form === 'inline' ? <PlaybackState isCompact={isLive} /> : null}
+    </section>
+  );
+}
+
+function Slider({ form, isLive }: { form: TimelineForm; isLive: boolean }) {
+  const marks = useMarks();
   const { tape } = usePanel();
   const past = usePast();
   const at = useTape((state) => state.at);
@@ -52,7 +85,7 @@ function Slider({ children }: { children: React.ReactNode }) {
       id={TIMELINE_ID}
       data-testid="timeline"
     >
-      {children}
+      <Strips marks={marks.fitting} form={form} isLive={isLive} />
     </div>
   );
 }

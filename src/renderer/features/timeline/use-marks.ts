@@ -1,5 +1,6 @@
 // The markers of the timeline whose kinds are switched on.
-import { useMemo, useState } from 'react';
+import { useMemo } from 'react';
+import { create } from 'zustand';
 import type { MarkKind, OutlineMark } from '../../../analysis/timeline/outline.ts';
 import { useTape } from '../../store/panel-context.tsx';
 
@@ -11,9 +12,12 @@ export interface Marks {
   fits: (mark: OutlineMark) => boolean;
 }
 
+const useHiddenKinds = create<readonly MarkKind[]>(() => []);
+const setHidden: Marks['setHidden'] = (kinds) => useHiddenKinds.setState(kinds, true);
+
 export function useMarks(): Marks {
   const marks = useTape(({ outline }) => outline?.marks);
-  const [hidden, setHidden] = useState<readonly MarkKind[]>([]);
+  const hidden = useHiddenKinds();
   return useMemo(() => {
     const fits = ({ kind }: OutlineMark): boolean => !hidden.includes(kind);
     const fitting = (marks ?? []).filter(fits).sort((left, right) => left.at - right.at);

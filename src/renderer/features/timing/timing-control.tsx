@@ -45,7 +45,7 @@ export function TimingLabel() {
   const name = preset?.name === 'default' ? null : (preset?.label ?? 'Custom');
   if (name === null && pace === undefined) return null;
   return (
-    <span className="timing-label">
+    <span className="timing-label narrow:grid narrow:leading-3">
       {name}
       {name !== null && pace !== undefined ? ', ' : null}
       {pace === undefined ? null : <span data-testid="pace">{pace}× slower</span>}

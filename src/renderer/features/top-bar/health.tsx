@@ -44,7 +44,7 @@ export function HealthSummary() {
       </span>
       {past === null ? null : (
         // Hidden from screen readers, because it changes all the time.
-        <span className="flex shrink-0 text-accent" aria-hidden="true">
+        <span className="flex shrink-0 text-accent narrow:hidden" aria-hidden="true">
           <span className="max-w-40 truncate">{past.when}</span>:
         </span>
       )}

@@ -5,8 +5,10 @@ import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import { RESET, setupActions } from '../../model/actions/cluster-actions.ts';
 import type { Overlay, Theme } from '../../store/interface-store.ts';
 import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
+import { openWhatIf } from '../../store/what-if-store.ts';
 import { useActionMenu } from '../actions/use-action-menu.tsx';
 import { useRecordingsMenu } from '../recordings/use-recordings-menu.ts';
+import { useCanOpenWhatIf } from '../what-if/what-if-button.tsx';
 
 const THEMES: readonly (readonly [Theme, string])[] = [
   ['system', 'System'],
@@ -15,15 +17,22 @@ const THEMES: readonly (readonly [Theme, string])[] = [
 ];
 
 export function MoreMenu() {
-  const { ui } = usePanel();
+  const panel = usePanel();
+  const { ui } = panel;
+  const isPresenting = useInterface((state) => state.isPresenting);
+  const canOpenWhatIf = useCanOpenWhatIf();
   const theme = useInterface((state) => state.theme);
   const { cluster, host } = useMode();
   const canAttach = cluster !== 'recording' && cluster !== 'lab' && host !== 'page';
+  const hasLessons = cluster === 'own' || cluster === 'sandbox';
   const setup = useActionMenu(setupActions);
   const reset = useActionMenu(() => [RESET]);
   const recordings = useRecordingsMenu();
   const open = (overlay: Overlay) => () => ui.setState({ overlay });
   const entries: (MenuEntry | false)[] = [
+    isPresenting && hasLessons && { kind: 'item', label: 'Lessons', onSelect: open('lessons') },
+    isPresenting &&
+      canOpenWhatIf && { kind: 'item', label: 'What if?', onSelect: () => void openWhatIf(panel) },
     ...setup,
     recordings,
     canAttach && { kind: 'item', label: 'Attach to a cluster…', onSelect: open('attach') },

@@ -43,9 +43,9 @@ export function TopBar() {
   return (
     <header
       translate="no"
-      className="top-bar flex h-12 shrink-0 items-center gap-4 narrow:gap-3 border-b border-line bg-surface px-3"
+      className={`top-bar flex ${isPresenting ? 'min-h-10' : isFull ? 'min-h-12' : ''} shrink-0 flex-wrap items-center gap-x-4 narrow:gap-x-3 border-b border-line bg-surface px-3`}
     >
-      <div className="flex min-w-0 flex-1 items-center gap-4 narrow:gap-3">
+      <div className="flex min-w-0 has-[>[data-level]]:min-w-min flex-1 items-center gap-4 narrow:gap-3">
         <Mark />
         {test !== null ? (
           <TestSummary title={test.title} outcome={test.outcome} />
@@ -62,14 +62,16 @@ export function TopBar() {
         {isPresenting ? null : <CopyLink />}
         {time !== 'past' && !isPresenting && !hasLesson ? <SaveAsPage /> : null}
         {cluster === 'lab' ? <HoldControl /> : cluster === 'own' ? <TimingControl /> : <TimingLabel />}
-        <WhatIfButton />
-        {cluster === 'own' || cluster === 'sandbox' ? (
+        {isPresenting ? null : <WhatIfButton />}
+        {!isPresenting && (cluster === 'own' || cluster === 'sandbox') ? (
           <Button onClick={() => ui.setState({ overlay: 'lessons' })}>Lessons</Button>
         ) : null}
         {hasNodes && (isFull || isPresenting) ? (
-          <Button onClick={togglePresenting}>{isPresenting ? 'Exit presentation' : 'Present'}</Button>
+          <Button onClick={togglePresenting} aria-label={isPresenting ? 'Exit presentation' : undefined}>
+            {isPresenting ? 'Exit' : 'Present'}
+          </Button>
         ) : null}
-        {isPresenting ? null : <MoreMenu />}
+        <MoreMenu />
       </div>
     </header>
   );
@@ -95,7 +97,10 @@ function Mark() {
       {version === undefined ? null : <span className="whitespace-nowrap text-dim">etcd {version}</span>}
       {isPage ? null : isSandbox ? (
         <span className="chip" data-tone="info">
-          {isSimulated ? 'Sandbox · simulated time, network and disks' : 'Sandbox'}
+          <span>
+            {isSimulated ? 'Sandbox · simulated' : 'Sandbox'}
+            {isSimulated ? <span className="narrow:sr-only"> time, network and disks</span> : null}
+          </span>
         </span>
       ) : isTemporary && cluster === 'own' ? (
         <Hint text="The data of this cluster is deleted when Quorumlab exits">

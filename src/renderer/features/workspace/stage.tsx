@@ -3,9 +3,11 @@
 import { deferred } from '../../components/deferred.tsx';
 import { useIsThirdParty } from '../../store/findings.ts';
 import type { StageView } from '../../store/interface-store.ts';
-import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
+import { useInterface, useMode, usePanel, useView } from '../../store/panel-context.tsx';
+import { ResultStrip } from '../results/result-strip.tsx';
 import { PastHead } from '../topology/past-head.tsx';
 import { Topology } from '../topology/topology.tsx';
+import { useStageView } from '../topology/use-stage-view.ts';
 
 const CallTable = deferred('CallTable');
 const MessagesPanel = deferred('MessagesPanel');
@@ -16,12 +18,30 @@ const VIEWS: readonly { id: StageView; label: string }[] = [
   { id: 'table', label: 'Table' },
 ];
 
+/** In Present, the result spans both columns, because its sentence needs their width. */
+export function useHasWideHead(): boolean {
+  const isPresenting = useInterface((state) => state.isPresenting);
+  const isStepping = useView(({ step }) => step !== undefined);
+  return useMode().cluster === 'own' && isPresenting && !isStepping;
+}
+
+export function WideHead() {
+  const view = useStageView();
+  const isPast = useMode().time === 'past';
+  return (
+    <section translate="no" className="topology-head wide-head" aria-label="Latest result">
+      {isPast ? <PastHead /> : <ResultStrip view={view} />}
+    </section>
+  );
+}
+
 export function Stage() {
   const { ui } = usePanel();
   const isThirdParty = useIsThirdParty();
   const isRecording = useMode().cluster === 'recording';
   const shown = useInterface((state) => state.stageView);
-  if (!isThirdParty) return <Topology />;
+  const hasWideHead = useHasWideHead();
+  if (!isThirdParty) return <Topology hasHead={!hasWideHead} />;
   return (
     <div className="flex h-full flex-col">
       <div className="stage-bar" data-tall={isRecording}>

@@ -19,6 +19,7 @@ import { Board } from './board.tsx';
 import { ConnectionNotice } from './connection-states.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
 import { RightColumn } from './right-column.tsx';
+import { useHasWideHead, WideHead } from './stage.tsx';
 import { useAutomaticTab } from './use-automatic-tab.ts';
 
 const MessagesPanel = deferred('MessagesPanel');
@@ -26,14 +27,13 @@ const MessagesPanel = deferred('MessagesPanel');
 export function Workspace() {
   const isPresenting = useInterface((state) => state.isPresenting);
   const hasNodes = useTape(({ recording }) => recording === null || recording.all.spans.length > 0);
-  const { cluster, time } = useMode();
+  const { time } = useMode();
   const layout = useLayout();
+  const hasWideHead = useHasWideHead();
   const hidden = useHiddenParts();
   useLayoutEffect(() => {
     document.documentElement.dataset.layout = layout;
   }, [layout]);
-  // A live sandbox has Undo and Redo in place of the timeline.
-  const hasTimeline = time === 'past' || (cluster !== 'sandbox' && layout === 'full' && !isPresenting);
   useReplayFocus(time === 'past');
   useAutomaticTab();
   if (!hasNodes) return <ClientHistory />;
@@ -51,6 +51,11 @@ export function Workspace() {
       <SimulationNotice />
       <LinkProgress />
       <ConnectionNotice />
+      {hasWideHead ? (
+        <DrawingGuard isBar>
+          <WideHead />
+        </DrawingGuard>
+      ) : null}
       <main className="min-h-0 flex-1">
         {layout === 'stacked' ? (
           <>
@@ -70,8 +75,8 @@ export function Workspace() {
             <Separator className="handle" aria-label="Width of the right column" />
             <Panel
               id="inspector-panel"
-              defaultSize={isPresenting ? '28%' : '26%'}
-              minSize={isPresenting || layout === 'compact' ? 300 : 320}
+              defaultSize={isPresenting ? '27%' : '26%'}
+              minSize={isPresenting ? 260 : layout === 'compact' ? 300 : 320}
               maxSize={640}
             >
               <DrawingGuard>
@@ -81,11 +86,9 @@ export function Workspace() {
           </Group>
         )}
       </main>
-      {hasTimeline ? (
-        <DrawingGuard isBar>
-          <Timeline aside={<JudgementBadge />} />
-        </DrawingGuard>
-      ) : null}
+      <DrawingGuard isBar>
+        <Timeline aside={<JudgementBadge />} />
+      </DrawingGuard>
     </div>
   );
 }
