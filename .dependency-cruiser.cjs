@@ -145,7 +145,7 @@ const ORDERS = {
   ],
   'src/harness': [['simulator'], ['chaos', 'bench']],
   'src/backend': [
-    ['backend.ts', 'app-paths.ts', 'read-lines.ts'],
+    ['backend.ts', 'app-paths.ts', 'read-lines.ts', 'state-marker.ts'],
     ['faults', 'disk'],
     ['cluster', 'web'],
     ['clients', 'console'],

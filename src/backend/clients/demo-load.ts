@@ -1,9 +1,11 @@
 // The light load that keeps the charts moving. It runs only while it is switched on, a window is visible and no lesson
 // is open. Its state is stored in the cluster's directory, so it resumes at the next launch.
 // It sends its writes in groups to save CPU time, and evenly around faults, because outages are measured between writes.
+
 import type { Client } from '../../../engine/client/client-api.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
+import type { StateMarker } from '../state-marker.ts';
 import { Workload, type WorkloadOptions } from './workload.ts';
 import { deleteKeys } from './write-checker.ts';
 
@@ -25,12 +27,6 @@ const RECOVERY_MS = 2000;
 
 /** `cleaning`: the load is off, but its keys may still exist. */
 type State = 'on' | 'cleaning' | 'off';
-
-/** Stores the state between launches. Null means that nothing is stored. Neither method throws. */
-export interface StateMarker {
-  read(): string | null;
-  write(text: string | null): void;
-}
 
 export interface DemoLoadOptions extends WorkloadOptions {
   marker: StateMarker;

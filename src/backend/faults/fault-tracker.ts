@@ -6,7 +6,7 @@ import { withCourse } from '../../analysis/model/incident-course.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { quorumState } from '../../analysis/model/quorum.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
-import type { StateMarker } from '../clients/demo-load.ts';
+import type { StateMarker } from '../state-marker.ts';
 import { CommitMark, lacks } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
 import { LossStore } from './stored-loss.ts';

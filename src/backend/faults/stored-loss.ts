@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { assess, isUndisturbed } from '../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import type { StateMarker } from '../clients/demo-load.ts';
+import type { StateMarker } from '../state-marker.ts';
 
 /** While a faulty cluster keeps committing, its latest entry is stored at this interval. */
 const COMMIT_INTERVAL_MS = 1000;

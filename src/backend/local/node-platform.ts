@@ -4,9 +4,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tcpDial } from '../../../engine/client/tcp-dial.ts';
 import { renameWithRetry } from '../../../engine/node/disk/retry-busy.ts';
-import type { StateMarker } from '../clients/demo-load.ts';
 import { lessonFiles } from '../lessons/lesson-files.ts';
 import { recordingDirectory } from '../recorder/recording-directory.ts';
+import type { StateMarker } from '../state-marker.ts';
 import type { BackendPlatform } from './platform.ts';
 
 export function nodePlatform(clusterDir: string, lessonsDir: string): BackendPlatform {

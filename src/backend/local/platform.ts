@@ -2,9 +2,9 @@
 
 import type { Dial } from '../../../engine/client/dial.ts';
 import { type ClientStream, streamDial } from '../../../engine/client/stream-dial.ts';
-import type { StateMarker } from '../clients/demo-load.ts';
 import type { LessonSource } from '../lessons/lesson-catalog.ts';
 import { memoryRecordingStorage, type RecordingStorage } from '../recorder/recording-storage.ts';
+import type { StateMarker } from '../state-marker.ts';
 
 export interface BackendPlatform {
   /** Connects the backend's clients to the nodes. */
