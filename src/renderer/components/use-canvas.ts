@@ -1,8 +1,9 @@
 // A canvas that is painted anew with each render, in CSS pixels and in the colours of the theme.
-import { useEffect, useMemo, useRef } from 'react';
+import { useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
 import type { Size } from '../model/cluster/topology-layout.ts';
 import { useForcedColors } from './media-queries.ts';
 import { useTheme } from './theme.ts';
+import { subscribeToResize } from './use-layout.ts';
 
 /** The font of all texts on canvases. */
 export const CANVAS_FONT = '"Inter Variable", "Segoe UI", system-ui, sans-serif';
@@ -14,6 +15,8 @@ export function useCanvas({ width, height }: Size, paint: Paint) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const theme = useTheme();
   const isForced = useForcedColors();
+  // In Present, resizing the window changes the zoom, and may leave the size in CSS pixels as it is.
+  useSyncExternalStore(subscribeToResize, () => window.innerWidth * window.innerHeight);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the colours are the theme's.
   const colour = useMemo(() => {
     const known = new Map<string, string>();

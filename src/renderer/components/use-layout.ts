@@ -13,7 +13,7 @@ const IS_EMBEDDED = new URLSearchParams(location.hash.slice(1)).has('embed');
 
 export function useLayout(): Layout {
   const isPage = useMode().host === 'page';
-  return useSyncExternalStore(subscribe, () => (isPage ? pageLayout() : 'full'));
+  return useSyncExternalStore(subscribeToResize, () => (isPage ? pageLayout() : 'full'));
 }
 
 function pageLayout(): Layout {
@@ -21,7 +21,7 @@ function pageLayout(): Layout {
   return IS_EMBEDDED || matchMedia(SMALL).matches ? 'compact' : 'full';
 }
 
-function subscribe(onChange: () => void): () => void {
+export function subscribeToResize(onChange: () => void): () => void {
   window.addEventListener('resize', onChange);
   return () => window.removeEventListener('resize', onChange);
 }

@@ -37,6 +37,8 @@ export const EventsPanel = memo(function EventsPanel() {
   useEffect(showLatest, [clusterId]);
   const feed = frozen ?? live;
   const rows = useRows(feed, { hidden, search, unfolded });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: new rows must be observed too.
+  useEffect(() => markCutRows(scroller.current), [rows]);
   const missed = (live.at(-1)?.id ?? 0) - (feed.at(-1)?.id ?? 0);
   return (
     <div className="@container relative flex h-full flex-col bg-surface">
@@ -76,7 +78,7 @@ export const EventsPanel = memo(function EventsPanel() {
           label="Events"
           onScroll={({ currentTarget }) => setFrozen(currentTarget.scrollTop > 0 ? feed : null)}
         >
-          <ol>
+          <ol data-scrolled={frozen !== null}>
             {rows
               .slice(0, limit)
               .map((row) =>
@@ -126,6 +128,17 @@ function useRows(feed: readonly FeedItem[], { hidden, search, unfolded }: RowFil
       ),
     [feed, hidden, search, unfolded, past, broken],
   );
+}
+
+/** Sets `data-cut` on the rows that do not fit in `root` entirely. Returns a function that stops observing them. */
+function markCutRows(root: HTMLElement | null): (() => void) | undefined {
+  if (root === null || typeof IntersectionObserver === 'undefined') return;
+  const threshold = 0.95;
+  const mark = ({ target, intersectionRatio }: IntersectionObserverEntry): boolean =>
+    target.toggleAttribute('data-cut', intersectionRatio < threshold);
+  const observer = new IntersectionObserver((entries) => entries.forEach(mark), { root, threshold });
+  for (const row of root.querySelectorAll('li')) observer.observe(row);
+  return () => observer.disconnect();
 }
 
 function toggled(ids: ReadonlySet<number>, id: number): ReadonlySet<number> {
