@@ -109,7 +109,7 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
 
 function scaleOf(input: ElectionInput, rowPx: number, left: number): ElectionScale {
   const { content, width, height, fontSize, isGrowing, measure } = input;
-  const inset = rowPx + fontSize * 0.9;
+  const inset = rowPx + fontSize * (content.lanes.length > 3 ? 0.6 : 0.9);
   const pitch = Math.max(1, height - 2 * inset) / Math.max(1, content.lanes.length - 1);
   // With more nodes, most arrows cross other lanes and need more space between them.
   const hasWideBars = pitch >= (content.lanes.length > 3 ? 3 : 2.2) * fontSize;
@@ -117,7 +117,7 @@ function scaleOf(input: ElectionInput, rowPx: number, left: number): ElectionSca
     ...electionAxis(content, isGrowing, left, width - fontSize * (isGrowing ? 3 : 1)),
     yOf: (id) => inset + content.lanes.findIndex(({ nodeId }) => nodeId === id) * pitch,
     pitch,
-    barHeight: hasWideBars ? Math.min(1.4 * fontSize, pitch / 2) : fontSize / 4,
+    barHeight: hasWideBars ? Math.min(1.4 * fontSize, pitch / 2) : fontSize / 6,
     labelSize: Math.min(fontSize * (hasWideBars ? 1 : 0.92), pitch),
     width,
     measure,
@@ -127,7 +127,12 @@ function scaleOf(input: ElectionInput, rowPx: number, left: number): ElectionSca
 /** Draws each role as a bar with its name. A thin bar, and the dashed line of a node without a role, start after the name. */
 function laneShapes(spans: readonly LaneSpan[], y: number, scale: ElectionScale): Shape[] {
   const { xOf, barHeight, labelSize: size } = scale;
-  const changes = spans.filter(({ role }, position) => role !== spans[position - 1]?.role);
+  const changes = spans
+    .filter(
+      ({ at }, position) =>
+        position === 0 || xOf(spans[position + 1]?.at ?? Number.POSITIVE_INFINITY) - xOf(at) > 1,
+    )
+    .filter(({ role }, position, visible) => role !== visible[position - 1]?.role);
   return changes.flatMap(({ role, at }, position): Shape[] => {
     const left = xOf(position === 0 ? 0 : at);
     const right = xOf(changes[position + 1]?.at ?? Number.POSITIVE_INFINITY) - 1;

@@ -4,37 +4,38 @@ import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { useLayout } from '../../components/use-layout.ts';
 import { useHiddenParts } from '../../components/use-open-lesson.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
-import { useInterface, useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
+import { useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
 import { ConsolePrompt } from '../console/console-prompt.tsx';
 import { MoveControls } from '../step/move-controls.tsx';
-import { PlaybackState } from '../timeline/timeline-head.tsx';
+import { ReplayControls } from '../timeline/timeline.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
-import { Stage } from './stage.tsx';
+import { Stage, useHasWideHead } from './stage.tsx';
 import { TabPanel } from './tab-panel.tsx';
 
-/** Two rows of cards below the result keep their buttons at this height. */
-const STAGE_HEIGHT_MIN = 280;
+/** Two rows of cards keep their buttons at these heights, which exclude the head of the stage. */
+const CARDS_HEIGHT_MIN = { wide: 217, narrow: 243 };
+const HEAD_HEIGHT = 64;
 const SMALL_STAGE_HEIGHT_MIN = 220;
 
 export function Board() {
   const isSandbox = useIsSandbox();
   const isThirdParty = useIsThirdParty();
   const isFull = useLayout() === 'full';
-  const isPresenting = useInterface((state) => state.isPresenting);
+  const hasWideHead = useHasWideHead();
+  const cards = useView(({ nodes, step }) => (nodes.length > 3 || step ? 'narrow' : 'wide'));
+  const stageHeightMin = CARDS_HEIGHT_MIN[cards] + (hasWideHead ? 0 : HEAD_HEIGHT);
+  const clusterRows = hasWideHead ? (['present-rows', '50%'] as const) : (['rows', '46%'] as const);
   const [name, height] = isSandbox
     ? ['sandbox-rows', '42%']
     : isThirdParty
       ? ['lab-rows', '34%']
-      : [isPresenting ? 'present-rows' : 'rows', '46%'];
+      : clusterRows;
   const hasTabs = !useHiddenParts().includes('logs');
   const key = hasTabs ? name : 'stage-only';
   return (
     <div translate="no" className="flex h-full flex-col">
       <Group key={key} orientation="vertical" className="min-h-0 flex-1" {...rememberedLayout(key)}>
-        <Panel
-          id="topology-panel"
-          minSize={isFull && !isPresenting ? STAGE_HEIGHT_MIN : SMALL_STAGE_HEIGHT_MIN}
-        >
+        <Panel id="topology-panel" minSize={isFull ? stageHeightMin : SMALL_STAGE_HEIGHT_MIN}>
           <DrawingGuard>
             <Stage />
           </DrawingGuard>
@@ -57,18 +58,13 @@ export function Board() {
 function PromptBar() {
   const moves = useView(({ step }) => step?.moves);
   const isSandbox = useIsSandbox();
-  const isPresenting = useInterface((state) => state.isPresenting);
   const hasLive = useTape((state) => state.hasLive);
-  const { cluster, time } = useMode();
+  const { cluster } = useMode();
   return (
     <div className="prompt-bar" data-testid="prompt-bar" data-sandbox={isSandbox}>
       {cluster !== 'recording' && moves !== undefined ? <MoveControls moves={moves} /> : null}
       <div className="prompt-field">{hasLive ? <ConsolePrompt /> : null}</div>
-      {isPresenting && !isSandbox && time !== 'past' ? (
-        <div className="flex h-9 px-2">
-          <PlaybackState isCompact />
-        </div>
-      ) : null}
+      <ReplayControls />
     </div>
   );
 }
