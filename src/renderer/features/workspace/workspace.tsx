@@ -27,7 +27,7 @@ const MessagesPanel = deferred('MessagesPanel');
 export function Workspace() {
   const isPresenting = useInterface((state) => state.isPresenting);
   const hasNodes = useTape(({ recording }) => recording === null || recording.all.spans.length > 0);
-  const { time } = useMode();
+  const { cluster, time } = useMode();
   const layout = useLayout();
   const hasWideHead = useHasWideHead();
   const hidden = useHiddenParts();
@@ -75,8 +75,10 @@ export function Workspace() {
             <Separator className="handle" aria-label="Width of the right column" />
             <Panel
               id="inspector-panel"
-              defaultSize={isPresenting ? '27%' : '26%'}
-              minSize={isPresenting ? 260 : layout === 'compact' ? 300 : 320}
+              defaultSize="26%"
+              minSize={
+                isPresenting && cluster !== 'sandbox' ? 260 : isPresenting || layout === 'compact' ? 300 : 320
+              }
               maxSize={640}
             >
               <DrawingGuard>
