@@ -4,6 +4,7 @@ import { act, fireEvent, screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { App } from '../../../../../src/renderer/app.tsx';
 import { moveCommand } from '../../../../../src/renderer/features/attach/move-command.ts';
+import { setElementHeight } from '../../element-height.ts';
 import { settled } from '../../hand-turned-host.ts';
 import { INFO, MemoryBridge } from '../../memory-bridge.ts';
 import { openPanel } from '../../open-panel.tsx';
@@ -99,6 +100,7 @@ it('a member that follows somebody else is marked, and one out of reach says why
 });
 
 it('the card of an entry says that its members keep to themselves what it holds', async () => {
+  setElementHeight(300);
   const { bridge, host, tape } = await openAttached();
   bridge.answers['node:entries'] = () => {
     throw new Error('Members show their entries only to the program that has started them.');
