@@ -10,6 +10,7 @@ import type {
 import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { App } from '../../../../../src/renderer/app.tsx';
 import { motionStore } from '../../../../../src/renderer/store/motion-store.ts';
+import { setElementHeight } from '../../element-height.ts';
 import { notices, openPanel } from '../../open-panel.tsx';
 import { START } from '../../sample-view.ts';
 
@@ -157,6 +158,23 @@ test('opens the view of a step, and stays visible beside the inspector', async (
   await act(async () => happen(lesson({ show: { at: START + 1, view: 'members' } })));
   expect(ui.getState()).toMatchObject({ selectedNode: 1, tab: 'overview' });
 });
+
+test.each([
+  { height: 300, isPresenting: false, view: 'stage', parts: ['overview-election', 'log'] },
+  { height: 170, isPresenting: false, view: 'stage', parts: ['overview-election'] },
+  { height: 170, isPresenting: false, view: 'log', parts: ['log'] },
+  { height: 300, isPresenting: true, view: 'stage', parts: ['overview-election'] },
+  { height: 300, isPresenting: true, view: 'log', parts: ['log'] },
+])(
+  'an Overview of $height px shows $parts for $view (Present: $isPresenting)',
+  async ({ height, isPresenting, view, parts }) => {
+    setElementHeight(height);
+    const { ui, happen } = await openPanel(<App />);
+    act(() => ui.setState({ isPresenting }));
+    await act(async () => happen(lesson({ show: { at: START, view } })));
+    expect([...document.querySelectorAll('.overview > *')].map(({ className }) => className)).toEqual(parts);
+  },
+);
 
 test('says at the end how much was foreseen, and what was not as expected', async () => {
   const { happen } = await openPanel(<App />);
