@@ -198,7 +198,7 @@ function paintTerm(
   { left, top, width, height }: Box,
 ): void {
   if (height < 9) return;
-  brush.font = `600 ${height < 12 ? 8.5 : 9.5}px ${CANVAS_FONT}`;
+  brush.font = `600 ${height < 12 ? 8.5 : 11}px ${CANVAS_FONT}`;
   const words = width > 52 ? `term ${term}` : String(term);
   if (brush.measureText(words).width + 8 > width) return;
   const middle = left + 5 + brush.measureText(words).width / 2;

@@ -7,7 +7,7 @@ import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { focusInPage } from '../../components/host-page.ts';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
-import { useHiddenParts } from '../../components/use-open-lesson.ts';
+import { useHiddenParts, useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useInterface, useIsSimulated, useMode, useTape } from '../../store/panel-context.tsx';
 import { OpeningOffer } from '../lessons/opening-offer.tsx';
 import { LinkProgress } from '../links/link-progress.tsx';
@@ -30,6 +30,7 @@ export function Workspace() {
   const { cluster, time } = useMode();
   const layout = useLayout();
   const hasWideHead = useHasWideHead();
+  const hasProse = useOpenLesson() !== null || cluster === 'sandbox';
   const hidden = useHiddenParts();
   useLayoutEffect(() => {
     document.documentElement.dataset.layout = layout;
@@ -76,9 +77,7 @@ export function Workspace() {
             <Panel
               id="inspector-panel"
               defaultSize="26%"
-              minSize={
-                isPresenting && cluster !== 'sandbox' ? 260 : isPresenting || layout === 'compact' ? 300 : 320
-              }
+              minSize={isPresenting && !hasProse ? 260 : isPresenting || layout === 'compact' ? 300 : 320}
               maxSize={640}
             >
               <DrawingGuard>
