@@ -7,6 +7,7 @@ import type { Bridge } from '../shared/contract.ts';
 import { App } from './app.tsx';
 import { excludePortalsFromTranslation } from './components/prose.tsx';
 import { playPageTape } from './features/recordings/play-page-tape.ts';
+import { replaceLegacyZoom } from './features/workspace/legacy-zoom.ts';
 import { setClockOrigin } from './model/text/format.ts';
 import { createActions } from './store/actions.ts';
 import { createActivityStore } from './store/activity-store.ts';
@@ -39,6 +40,7 @@ if (
 }
 
 excludePortalsFromTranslation();
+replaceLegacyZoom(root);
 const reactRoot = createRoot(root);
 const pageTape = findPageTape();
 const host = pageTape?.bridge ?? resolveBridge();
