@@ -66,7 +66,7 @@ export interface TopologyLayout {
 
 const FULL: CardSize = { density: 'full', width: 236, height: 118, metricCount: 3, isRoomy: true };
 const WIDE: CardSize = { density: 'wide', width: 324, height: 62, metricCount: 3 };
-const WIDE_BRIEF: CardSize = { ...WIDE, width: 252, metricCount: 2 };
+const WIDE_BRIEF: CardSize = { ...WIDE, width: 260, metricCount: 2 };
 const SMALL: CardSize = { density: 'small', width: 156, height: 76, metricCount: 2 };
 const TINY: CardSize = { density: 'tiny', width: 156, height: 42, metricCount: 1 };
 /** In step mode, a card has five buttons. Narrower cards than these show icons in place of their labels. */
@@ -86,7 +86,7 @@ const CLEARANCE = 4;
 /** The minimum distance between neighboring cards. */
 const GAPS: Record<Density, Size> = {
   full: { width: 70, height: 40 },
-  wide: { width: 70, height: 16 },
+  wide: { width: 60, height: 16 },
   small: { width: 8, height: 20 },
   tiny: { width: 6, height: 10 },
 };
@@ -145,11 +145,13 @@ export function layoutTopology(
     const layout = layoutSides(sides, area, card, inset);
     if (layout !== null) return layout;
   }
+  // In step mode, buttons and held messages need the room below the cards.
+  const bottom = kind === 'live' ? CLEARANCE : MARGIN;
   const region = {
     x: (area.width + inset) / 2,
-    y: area.height / 2,
+    y: (area.height + MARGIN - bottom) / 2,
     width: area.width - inset - 2 * MARGIN,
-    height: area.height - 2 * MARGIN,
+    height: area.height - MARGIN - bottom,
   };
   const [card, arrange] =
     preferences.find(([size, each]) => fits(ids, region, size, each)) ?? narrowCards(ids.length, region);
