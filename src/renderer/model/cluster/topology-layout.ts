@@ -65,7 +65,7 @@ export interface TopologyLayout {
 }
 
 const FULL: CardSize = { density: 'full', width: 236, height: 118, metricCount: 3, isRoomy: true };
-const WIDE: CardSize = { density: 'wide', width: 324, height: 62, metricCount: 3 };
+const WIDE: CardSize = { density: 'wide', width: 330, height: 62, metricCount: 3 };
 const WIDE_BRIEF: CardSize = { ...WIDE, width: 260, metricCount: 2 };
 const SMALL: CardSize = { density: 'small', width: 156, height: 76, metricCount: 2 };
 const TINY: CardSize = { density: 'tiny', width: 156, height: 42, metricCount: 1 };
@@ -178,8 +178,10 @@ function layoutSides(
 ): TopologyLayout | null {
   const { isRoomy } = card;
   const isWide = card.density === 'wide';
-  const wall = isRoomy ? 64 : 34;
+  const wall = isRoomy ? 64 : 24;
   const padding = isRoomy ? 22 : 7;
+  const top = SIDE_HEADING_HEIGHT + (isRoomy ? 22 : 15);
+  const bottom = isRoomy ? 22 : isWide ? 8 : 11;
   const gap = gapAround(card).width;
   const needed = sides.map(
     ({ length }) =>
@@ -198,9 +200,9 @@ function layoutSides(
     const width = (needed[position] ?? 0) * scale;
     const region = {
       x: left + width / 2,
-      y: (area.height + SIDE_HEADING_HEIGHT) / 2,
+      y: (area.height + top - bottom) / 2,
       width: width - 2 * padding,
-      height: area.height - SIDE_HEADING_HEIGHT - 2 * (isRoomy ? 22 : isWide ? 7 : 13),
+      height: area.height - top - bottom,
     };
     const arrangements = ids.length === 2 ? [inRows] : [inRing, inRows];
     const arrange = arrangements.find((each) => fits(ids, region, card, each));

@@ -47,7 +47,7 @@ test('three nodes form a triangle with full cards and long links', () => {
 
 test.each([
   [930, 195, 3],
-  [730, 180, 2],
+  [740, 195, 2],
 ])('a stage of %i × %i has wide cards with %i metrics, also in a partition', (width, height, metricCount) => {
   for (const sides of [[], [[1], [2, 3]]]) {
     const { card, links } = layoutTopology([1, 2, 3], { width, height }, sides);
