@@ -80,11 +80,10 @@ test('the first screen', async ({ window }) => {
   });
 
   await test.step('Present enlarges the stage and keeps the election, the charts, the menu and the prompt', async () => {
-    // The cards can become compact to leave room for the election, so the test measures a button on one.
-    const kill = panel.button(`Kill n${nodeId}`);
-    const normal = await box(kill);
+    const name = panel.node(nodeId).locator('.node-name');
+    const normal = await box(name);
     await panel.button('Present').click();
-    await expect.poll(async () => (await box(kill)).width).toBeGreaterThan(normal.width * 1.15);
+    await expect.poll(async () => (await box(name)).width).toBeGreaterThan(normal.width * 1.15);
     await expect(window.locator('.topology')).toContainText('Leader');
     for (const id of ['election-sequence', 'chart-throughput', 'chart-lag', 'events', 'console-input'])
       await expectOnScreen(window.getByTestId(id));
