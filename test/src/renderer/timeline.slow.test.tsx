@@ -6,8 +6,8 @@ import type { ClusterItem } from '../../../src/analysis/model/cluster-view.ts';
 import { TapeWriter } from '../../../src/analysis/recording/writer.ts';
 import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
 import { App } from '../../../src/renderer/app.tsx';
+import { JudgementBadge } from '../../../src/renderer/features/timeline/judgement-badge.tsx';
 import { Timeline } from '../../../src/renderer/features/timeline/timeline.tsx';
-import { JudgementBadge } from '../../../src/renderer/features/top-bar/judgement-badge.tsx';
 import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
 import { TopBar } from '../../../src/renderer/features/top-bar/top-bar.tsx';
 import { Board } from '../../../src/renderer/features/workspace/board.tsx';
@@ -136,6 +136,15 @@ test('a broken promise opens the tape where it was broken, and stays in sight', 
   expect(role()).toBe('leader');
   expect(notices).toContain('Safety violation: n1 and n2 lead term 3.');
   expect(alarm()).toBeTruthy();
+});
+
+test('a safety violation can be replayed in Present', async () => {
+  const { happen, role } = await afterADeath();
+  fireEvent.click(screen.getByRole('button', { name: 'Present' }));
+  happen(VERDICT);
+  fireEvent.click(alarm());
+  await act(settled);
+  expect(role()).toBe('leader');
 });
 
 test('a promise that breaks while the past is shown is told at once', async () => {

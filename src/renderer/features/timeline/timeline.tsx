@@ -3,8 +3,9 @@ import type { KeyboardEvent } from 'react';
 import { shortcutKey } from '../../components/keyboard.ts';
 import { useLayout } from '../../components/use-layout.ts';
 import { usePast } from '../../components/use-past.ts';
-import { useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
+import { useCluster, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 import { TIMELINE_ID } from './focus-timeline.ts';
+import { JudgementBadge } from './judgement-badge.tsx';
 import { Legend } from './legend.tsx';
 import type { TimelineForm } from './strip-places.ts';
 import { Strips } from './strips.tsx';
@@ -57,10 +58,12 @@ export function ReplayControls() {
   const form = useForm();
   const isLive = useIsLive();
   const onKeyDown = useKeys();
+  const hasViolation = useCluster(({ broken }) => broken !== null);
   if (form === 'full' || (form === 'row' && isLive)) return null;
   return (
     <section className="replay-controls" aria-label="Playback" onKeyDown={onKeyDown}>
       {form === 'inline' && !isLive ? <Slider form={form} isLive={false} /> : null}
+      {isLive && hasViolation ? <JudgementBadge /> : null}
       {isLive ? null : <TimelineHead isBrief={form === 'inline'} />}
       {form === 'inline' ? <PlaybackState isCompact={isLive} /> : null}
     </section>

@@ -18,10 +18,10 @@ import { FaultControls } from '../actions/fault-controls.tsx';
 import { SaveAsPage } from '../links/save-as-page.tsx';
 import { LoadControl } from '../load/load-control.tsx';
 import { HoldControl } from '../step/lab-controls.tsx';
+import { JudgementBadge } from '../timeline/judgement-badge.tsx';
 import { TimingControl, TimingLabel } from '../timing/timing-control.tsx';
 import { WhatIfButton } from '../what-if/what-if-button.tsx';
 import { HealthSummary } from './health.tsx';
-import { JudgementBadge } from './judgement-badge.tsx';
 import { MoreMenu } from './more-menu.tsx';
 import { TestSummary } from './test-summary.tsx';
 

@@ -12,8 +12,8 @@ import { useInterface, useIsSimulated, useMode, useTape } from '../../store/pane
 import { OpeningOffer } from '../lessons/opening-offer.tsx';
 import { LinkProgress } from '../links/link-progress.tsx';
 import { focusTimeline } from '../timeline/focus-timeline.ts';
+import { JudgementBadge } from '../timeline/judgement-badge.tsx';
 import { Timeline } from '../timeline/timeline.tsx';
-import { JudgementBadge } from '../top-bar/judgement-badge.tsx';
 import { TopBar } from '../top-bar/top-bar.tsx';
 import { Board } from './board.tsx';
 import { ConnectionNotice } from './connection-states.tsx';
