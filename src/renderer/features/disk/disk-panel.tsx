@@ -7,6 +7,7 @@ import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useLayout } from '../../components/use-layout.ts';
+import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
@@ -47,20 +48,24 @@ function ClusterDisks() {
   const [selection, setSelection] = useState<DiskSelection>(request ?? { nodeId: null, anchor: NEWEST });
   const isStacked = useLayout() === 'stacked';
   const isSandbox = useIsSandbox();
+  // In Present, a lesson needs the whole column, so only the user's selection opens the details.
+  const hasLesson = useOpenLesson() !== null;
+  const opensDetails = !useInterface(({ isPresenting }) => isPresenting && hasLesson);
   // Opening the tab replaces neither another selection nor the sandbox's controls.
   const [isInspecting, setInspecting] = useState(() => {
     const { why, selectedNode, shownWrite } = ui.getState();
-    return !isSandbox && why === null && selectedNode === null && shownWrite === null;
+    return opensDetails && !isSandbox && why === null && selectedNode === null && shownWrite === null;
   });
-  const select = useCallback((next: DiskSelection): void => {
+  const select = (next: DiskSelection): void => {
     setSelection(next);
     setInspecting(true);
-  }, []);
+  };
   useEffect(() => {
     if (request === null) return;
-    select(request);
+    setSelection(request);
+    setInspecting(opensDetails);
     ui.setState({ diskRequest: null });
-  }, [ui, request, select]);
+  }, [ui, request, opensDetails]);
   const { ref, size } = useSize<HTMLDivElement>();
   const limit = Math.max(RECORDS_MIN, Math.floor((size.width - ROW_MARGIN_PX) / RECORD_PX));
   const read = useCallback(
