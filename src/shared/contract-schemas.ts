@@ -7,7 +7,7 @@ import { DEFAULT_RULES, EDITABLE_RULES, SWITCHES } from '../../engine/protocol/c
 import { commandSchema, nodeId } from './console/command-schema.ts';
 import type { CallArgument, CallChannel } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
-import { KEPT_WORK_MAX, LINK_CHARACTERS_MAX } from './link-format.ts';
+import { choiceSchema, KEPT_WORK_MAX, LINK_CHARACTERS_MAX } from './link-format.ts';
 import { SEARCH_SEED_MAX } from './what-if/report.ts';
 
 /** Milliseconds since 1970. */
@@ -121,7 +121,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
     z.strictObject({ name: z.string().regex(/^[a-z0-9-]{1,60}$/), ...lessonOptions }),
     z.strictObject({ text: z.string(), ...lessonOptions }),
   ]),
-  'lesson:next': z.strictObject({ choice: z.int().min(1).optional() }),
+  'lesson:next': z.strictObject({ choice: choiceSchema.optional() }),
   'lesson:back': nothing,
   'lesson:restart': nothing,
   'lesson:return': nothing,

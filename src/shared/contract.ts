@@ -8,6 +8,7 @@ import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
 import type { RecoveryReport } from '../../engine/protocol/control/recovery-report.ts';
 import type { ReplayProgress } from '../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
+import type { Choice } from '../analysis/model/choice.ts';
 import type { ClusterBatch, ClusterView } from '../analysis/model/cluster-view.ts';
 import type { ConsoleLine, ConsoleReceipt } from '../analysis/model/console-line.ts';
 import type { TapeChunk } from '../analysis/playback/trim-recording.ts';
@@ -252,7 +253,7 @@ export interface Calls {
   /** The reader's work on the open lesson, or null if there is none. It replaces kept work with the same `key`. */
   'lesson:work': [{ kept: readonly string[] } | undefined, { key: string; work: string } | null];
   /** Undoes the reader's own moves and continues. `choice` answers a question, counted from 1. */
-  'lesson:next': [{ choice?: number | undefined }, undefined];
+  'lesson:next': [{ choice?: Choice | undefined }, undefined];
   /** Returns a sandbox lesson and its sandbox to the previous stop. See `canGoBack` in LessonStop. */
   'lesson:back': [undefined, undefined];
   /** Starts the lesson again, also after its end. */

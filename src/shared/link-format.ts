@@ -38,6 +38,7 @@ export type LinkTarget = { work?: string | undefined } & (
 
 const content = z.tuple([z.int()], z.string());
 const savedMoves = z.array(z.string().transform(parseMove)).max(MOVES_MAX);
+export const choiceSchema = z.union([z.int().min(1), z.array(z.int().min(1)).min(1).readonly()]);
 /** A step of the lesson file, from 1. */
 const stepKey = z.string().regex(/^[1-9]\d{0,5}$/);
 const goalWork = z.object({
@@ -52,7 +53,7 @@ const lessonWork = z.object({
   version: z.string(),
   /** Keeps the work of two readers apart when one window opens both links. */
   id: z.int(),
-  answers: z.record(stepKey, z.object({ choice: z.int().min(1).nullable(), wasSkipped: z.boolean() })),
+  answers: z.record(stepKey, z.object({ choice: choiceSchema.nullable(), wasSkipped: z.boolean() })),
   goals: z.record(stepKey, goalWork),
   /** The moves in effect at the link's stop. */
   current: z.union([z.literal('solution'), savedMoves]),

@@ -1,6 +1,8 @@
 // The state of a lesson, as part of the ClusterView. Plain data.
+
 import type { HeldMessage, SandboxRule, StepOutcome } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Choice } from './choice.ts';
 import type { ConsoleReceipt } from './console-line.ts';
 
 /** The values of a step's `introduce`. */
@@ -65,10 +67,10 @@ export type LessonLine = { at: number } & (
       ask: string;
       options: readonly string[];
       /** Counted from 1; null: not yet. */
-      chosen: number | null;
+      chosen: Choice | null;
       /** The right one, and why, once the cluster has shown it. */
       answer: {
-        option: number;
+        option: Choice;
         because: string;
         /** The position of the line after which the answer was revealed. Absent in older recordings. */
         afterLine?: number;
@@ -112,14 +114,14 @@ export type LessonPrompt =
   | { kind: 'next'; text: string | null }
   /** Text after which no command runs. */
   | { kind: 'note'; text: string }
-  | { kind: 'question'; ask: string; options: readonly string[] }
+  | { kind: 'question'; ask: string; options: readonly string[]; multiple?: true }
   /** `chosen` and `correct` count from 1. */
   | {
       kind: 'answer';
       ask: string;
       options: readonly string[];
-      chosen: number | null;
-      correct: number;
+      chosen: Choice | null;
+      correct: Choice;
       because: string;
     }
   | ChallengePrompt
@@ -134,6 +136,8 @@ export interface ChallengePrompt {
   rule: SandboxRule | null;
   /** Set if the challenge has this edit of the rule instead of turning it off. */
   expression?: string;
+  /** The kinds of move that the reader may make. Absent if the goal allows all. */
+  allow?: readonly string[];
   /** The hints that have been revealed. */
   hints: readonly string[];
   hintsLeft: number;

@@ -44,6 +44,7 @@ export async function challengePrompt(
     goal: run.fill(challenge.goal),
     rule: challenge.rule,
     ...(expression !== undefined && { expression }),
+    ...(challenge.allow && { allow: challenge.allow }),
     hints,
     hintsLeft: challenge.hints.length - hints.length,
     moves: attempt.moves.map(({ line }) => line),

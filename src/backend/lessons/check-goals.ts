@@ -59,7 +59,7 @@ async function checkGoal(
   const { expect } = instruction;
   const warning = await trivialGoalWarning(run, expect);
   const [start, memory] = [moves.mark(), run.memory];
-  moves.limit({ floor: start.position, areRulesLocked: true });
+  moves.limit({ floor: start.position, areRulesLocked: true, allow: instruction.challenge.allow });
   try {
     await replayMoves(work.moves, moves, () => run.observe());
     const attempt = { start, moves: moves.madeSince(start.position) };

@@ -1,6 +1,7 @@
 // Takes a reader through a lesson on real nodes, and restores the cluster afterwards.
 
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Choice } from '../../analysis/model/choice.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import type { LessonStall, LessonView } from '../../analysis/model/lesson-view.ts';
@@ -110,7 +111,7 @@ export class ClusterLesson {
     return stop?.number === 0 && waitsFor !== null;
   }
 
-  next(choice: number | undefined): void {
+  next(choice: Choice | undefined): void {
     if (!this.#transcript.accept(choice)) return;
     this.#transcript.leaveStop();
     this.#goOn?.resolve();

@@ -2,6 +2,7 @@
 
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Choice } from '../../analysis/model/choice.ts';
 import type { LessonView } from '../../analysis/model/lesson-view.ts';
 import type { CallArgument, CallResult, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
@@ -193,7 +194,7 @@ export class LessonRunner {
     await this.#begin(started, null);
   }
 
-  async next(choice: number | undefined): Promise<void> {
+  async next(choice: Choice | undefined): Promise<void> {
     await this.#run?.next(choice);
   }
 

@@ -1,5 +1,6 @@
 // Everything that a lesson has said, asked and done so far, for its reader. It is part of the ClusterView, and so of the tape.
 
+import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import {
   BEFORE_FIRST_STOP,
   type LessonLine,
@@ -99,12 +100,14 @@ export class LessonTranscript {
   }
 
   /** Returns whether the reader can continue with `choice`, and records an answer. Throws if there is no such option. */
-  accept(choice: number | undefined): boolean {
+  accept(choice: Choice | undefined): boolean {
     const prompt = this.#view.stop?.prompt;
     if (prompt?.kind !== 'question') return this.#view.waitsFor !== null;
     if (choice === undefined) return false;
-    if (choice > prompt.options.length)
-      throw new Error(`There is no option ${choice}. Choose one from 1 to ${prompt.options.length}.`);
+    if (Array.isArray(choice) && !prompt.multiple) throw new Error('This question takes only one option.');
+    const unknown = optionsOf(choice).find((number) => number > prompt.options.length);
+    if (unknown !== undefined)
+      throw new Error(`There is no option ${unknown}. Choose one from 1 to ${prompt.options.length}.`);
     this.#openQuestions.delete(this.#view.step);
     this.changeQuestion({ chosen: choice });
     this.#record?.addAnswer(this.#view.step, choice);

@@ -1,5 +1,6 @@
 // Takes a reader through a sandbox lesson. Every stop is a checkpoint to which the sandbox can return.
 
+import type { Choice } from '../../analysis/model/choice.ts';
 import type {
   ChallengePrompt,
   LessonPrompt,
@@ -97,7 +98,7 @@ export class SandboxLesson {
     return this.#inTurn(() => (notice === null ? this.#begin() : this.#transcript.showNotice(notice)));
   }
 
-  next(choice: number | undefined): Promise<void> {
+  next(choice: Choice | undefined): Promise<void> {
     return this.#inTurn(async () => {
       if (!this.#transcript.accept(choice)) return;
       const current = this.#current;
@@ -377,8 +378,9 @@ export class SandboxLesson {
   }
 
   #limit(floor: number | null): void {
+    const open = this.#attempt?.solvedBy === null ? this.#attempt.instruction.challenge : null;
     if (!this.#closing.signal.aborted)
-      this.#moves.limit({ floor, areRulesLocked: this.#attempt?.solvedBy === null });
+      this.#moves.limit({ floor, areRulesLocked: open !== null, allow: open?.allow });
   }
 
   async #choose(stall: LessonStall): Promise<StallChoice> {

@@ -1,5 +1,6 @@
 // Records a reader's work on a lesson. Going back, restarting or reopening the lesson removes nothing from it, because the
 // window keeps the record and passes it to the next start.
+import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
@@ -12,7 +13,7 @@ function structureChecksum({ nodes, sandbox, steps }: Lesson): string {
   const content = steps.map(({ question, do: lines, challenge, expect }) => [
     [lines, expect],
     question && [question.options.length, question.answer],
-    challenge && [challenge.rule],
+    challenge && [challenge.rule, ...(challenge.allow?.toSorted() ?? [])],
   ]);
   return checksumOf(JSON.stringify([nodes, sandbox, content]));
 }
@@ -49,7 +50,7 @@ export function readWork(link: string, lesson: Lesson): LessonWork {
     );
   }
   for (const [step, { choice }] of Object.entries(work.answers))
-    if ((choice ?? 1) > (lesson.steps[Number(step) - 1]?.question?.options.length ?? 0))
+    if ((optionsOf(choice).at(-1) ?? 1) > (lesson.steps[Number(step) - 1]?.question?.options.length ?? 0))
       throw new Error(
         'The link has an answer that the lesson does not offer. Ask its sender for a new link.',
       );
@@ -90,7 +91,7 @@ export class WorkRecord {
   }
 
   /** A `choice` of null means that the lesson has continued without an answer. */
-  addAnswer(step: number, choice: number | null): void {
+  addAnswer(step: number, choice: Choice | null): void {
     const earlier = this.#answers[step];
     if (earlier?.choice == null)
       this.#answers[step] = { choice, wasSkipped: earlier !== undefined || choice === null };

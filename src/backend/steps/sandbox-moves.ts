@@ -8,6 +8,7 @@ import type {
   StepView,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { forbiddenMove } from '../../shared/console/allowed-moves.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';
@@ -70,6 +71,8 @@ export interface MoveLimits {
   /** Undo stops at this position. Null while the script itself makes the moves. */
   floor: number | null;
   areRulesLocked: boolean;
+  /** The kinds of move that the challenge allows. By default, it allows all. */
+  allow?: readonly string[] | undefined;
 }
 
 interface Move extends MadeMove {
@@ -256,6 +259,8 @@ export class SandboxMoves {
       throw new Error(`${AT_LIMIT} Undo a move, or run "sandbox reset" to start again.`);
     if (this.#limits?.areRulesLocked && COMMAND_TABLE[command.type].isLockedInChallenge)
       throw new Error(RULES_LOCKED);
+    const forbidden = forbiddenMove(command, this.#limits?.allow);
+    if (forbidden !== null) throw new Error(forbidden);
     const [before, previous] = [this.#currentView(), this.#schedule()];
     const result = execute(first ?? command, line);
     const { reply = null, outcomes = [] } = (await result.catch(() => null)) ?? {};

@@ -3,6 +3,7 @@
 import { basename } from 'node:path';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
+import { type Choice, choiceText, isCorrectChoice } from '../../analysis/model/choice.ts';
 import type { GoalResult } from '../../backend/lessons/goal-result.ts';
 import { lessonFiles } from '../../backend/lessons/lesson-files.ts';
 import { hasOtherTitle, readWork } from '../../backend/lessons/work-record.ts';
@@ -20,8 +21,8 @@ interface AnswerResult {
   step: number;
   ask: string;
   options: readonly string[];
-  chosen: number | null;
-  correct: number;
+  chosen: Choice | null;
+  correct: Choice;
   result: keyof typeof ANSWER_TEXT;
 }
 
@@ -99,7 +100,7 @@ function answerResults({ steps }: Lesson, work: LessonWork | null): AnswerResult
     if (question === null) return [];
     const { ask, options, answer: correct } = question;
     const { choice: chosen = null, wasSkipped = false } = work?.answers[index + 1] ?? {};
-    const result = chosen === null ? 'unanswered' : chosen === correct ? 'correct' : 'wrong';
+    const result = chosen === null ? 'unanswered' : isCorrectChoice(chosen, correct) ? 'correct' : 'wrong';
     return { step: index + 1, ask, options, chosen, correct, result: wasSkipped ? 'skipped' : result };
   });
 }
@@ -126,8 +127,8 @@ async function goalResults(
 function answerLines({ ask, options, chosen, correct, result }: AnswerResult): string[] {
   return [
     `Question: ${ask}`,
-    `${ANSWER_TEXT[result]}${chosen === null ? '' : `: ${options[chosen - 1]}`}`,
-    ...(result === 'wrong' ? [`Expected: ${options[correct - 1]}`] : []),
+    `${ANSWER_TEXT[result]}${chosen === null ? '' : `: ${choiceText(chosen, options)}`}`,
+    ...(result === 'wrong' ? [`Expected: ${choiceText(correct, options)}`] : []),
   ];
 }
 

@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { HeldMessage } from '../../../engine/protocol/control/stepping.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
+import { choiceText } from '../../analysis/model/choice.ts';
 import { tallyWords } from '../../analysis/model/lesson-text.ts';
 import type { ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
 import { excerptOf } from '../../analysis/playback/trim-recording.ts';
@@ -273,7 +274,7 @@ function eventText(event: LessonEvent): string {
     }
     case 'answered': {
       const { options, answer, because } = event.question;
-      return `${pc.cyan('!')} ${answer}  ${options[answer - 1]}. ${because}`;
+      return `${pc.cyan('!')} ${answer}  ${choiceText(answer, options)}. ${because}`;
     }
     case 'done': {
       const reply = repliedLines(event).map(({ text }) => `\n  ${event.ok ? text : pc.yellow(text)}`);

@@ -1,5 +1,7 @@
 // The actions that list, start and control lessons.
+
 import { createStore } from 'zustand';
+import type { Choice } from '../../analysis/model/choice.ts';
 import type { Bridge, CallArgument, CallChannel, CallResult } from '../../shared/contract.ts';
 import { saveFile } from './files.ts';
 import { readLessonFile } from './lesson-file.ts';
@@ -48,7 +50,7 @@ export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
     startLesson: (which: CallArgument<'lesson:start'>) =>
       track(ask('start the lesson', 'lesson:start', { ...which, kept: keptWork() })),
     /** Continues the lesson. `choice` answers a question, counted from 1. */
-    nextInLesson: (choice?: number) => ask('continue', 'lesson:next', { choice }),
+    nextInLesson: (choice?: Choice) => ask('continue', 'lesson:next', { choice }),
     backInLesson: () => ask('go back', 'lesson:back', undefined),
     restartLesson: () => ask('restart the lesson', 'lesson:restart', undefined),
     returnToLesson: () => ask('return to the lesson', 'lesson:return', undefined),

@@ -21,6 +21,8 @@ interface CommandTraits {
   lab?: true | string;
   /** A sandbox records the command, and can undo it and put it in a link. */
   isMove?: true;
+  /** The name of the move in a goal's `allow`, if it is not the type. A move that only reads is `read`. */
+  moveKind?: string;
   /** The command changes the rules or the starting state, so an unsolved challenge refuses it. */
   isLockedInChallenge?: true;
   /** The command goes to another position in the history, so it cannot be part of a challenge's solution. */
@@ -36,13 +38,14 @@ interface CommandTraits {
 }
 
 const OPEN_ONE = 'Run "sandbox" to open one.';
-const KEYS = { isClient: true, isMove: true, lab: LAB_LIMITS.keys } as const;
+const KEYS = { isClient: true, isMove: true, moveKind: 'write', lab: LAB_LIMITS.keys } as const;
 const QUERY = { isClient: true, readsOnly: true, isUndrafted: true } as const;
 const NETWORK = { isMove: true, lab: true } as const;
 const DISK = { isMove: true, needs: 'disks', lab: LAB_LIMITS.disks } as const;
 const MEMBERS = {
   readsReports: true,
   isMove: true,
+  moveKind: 'member',
   needs: 'members',
   needsTime: 'A membership change',
   lab: LAB_LIMITS.members,
@@ -82,7 +85,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   resume: { isMove: true, needsNode: 'paused', lab: true },
   restart: { isMove: true, endsProcess: true, needsNode: 'any', lab: true },
   stop: { isMove: true, endsProcess: true, needsNode: 'alive' },
-  stepDown: { isMove: true, needsNode: 'running' },
+  stepDown: { isMove: true, moveKind: 'step-down', needsNode: 'running' },
   campaign: { isMove: true, needsNode: 'running', needs: 'elections' },
   snapshot: { readsReports: true, isMove: true, needsNode: 'running', needs: 'snapshots' },
   killLeader: { needsTime: 'The failover test', lab: true },
@@ -91,12 +94,12 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   dismiss: { isUndrafted: true },
   wipe: { ...DISK, needsNode: 'any', needs: 'wipe' },
   corrupt: { ...DISK, readsReports: true, needsNode: 'any' },
-  powerCut: { ...DISK, endsProcess: true, needsNode: 'running' },
+  powerCut: { ...DISK, moveKind: 'power-cut', endsProcess: true, needsNode: 'running' },
   fault: { ...DISK, needsNode: 'running' },
-  faultClear: { isMove: true, needsNode: 'running', lab: true },
+  faultClear: { isMove: true, moveKind: 'fault', needsNode: 'running', lab: true },
   partition: NETWORK,
   link: NETWORK,
-  healLinks: NETWORK,
+  healLinks: { ...NETWORK, moveKind: 'heal' },
   heal: NETWORK,
   repair: { needs: 'disks', needsTime: 'Repair', lab: LAB_LIMITS.disks },
   reset: { isMove: true, isLockedInChallenge: true, isUndrafted: true, lab: LAB_LIMITS.reset },

@@ -13,6 +13,7 @@ import { NODES_MAX } from '../../analysis/model/membership.ts';
 import { damagesMajority, needsRepair, survivesRestart } from '../../analysis/model/quorum.ts';
 import { killLeaderRefusal, seriesOf, seriesRefusal } from '../failover-experiment.ts';
 import type { Mode } from '../mode.ts';
+import { forbiddenMove } from './allowed-moves.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { memberObstacle } from './member-obstacle.ts';
@@ -28,6 +29,8 @@ const CHANGE_RUNS = 'A membership change is in progress. Wait until it completes
 
 /** Returns the reason as a sentence, or null if nothing prevents the command. */
 export function stateObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView): string | null {
+  const forbidden = forbiddenMove(command, allowedMoves(view));
+  if (forbidden !== null) return forbidden;
   if (!('target' in command) || command.target === null) return clusterObstacle(command, mode, view);
   const node = findTarget(view, command.target);
   if (node === undefined) {
@@ -108,6 +111,12 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
 export function isInChallenge({ lesson }: Pick<ClusterView, 'lesson'>): boolean {
   const prompt = lesson?.stop?.prompt;
   return prompt?.kind === 'challenge' && prompt.solvedBy === null;
+}
+
+/** Returns the moves to which the unsolved challenge is limited, if it has a list. */
+export function allowedMoves({ lesson }: Pick<ClusterView, 'lesson'>): readonly string[] | undefined {
+  const prompt = lesson?.stop?.prompt;
+  return prompt?.kind === 'challenge' && prompt.solvedBy === null ? prompt.allow : undefined;
 }
 
 function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): string | null {

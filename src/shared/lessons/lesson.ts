@@ -1,7 +1,9 @@
 // A lesson as data. The window takes its reader through the steps, and `quorumlab rehearse` runs them as a test, both on a real
 // cluster.
+
 import type { SandboxKind, SandboxRule } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Choice } from '../../analysis/model/choice.ts';
 import type { LessonPart } from '../../analysis/model/lesson-view.ts';
 
 /** The values of `show`, besides the name of a node. */
@@ -63,6 +65,8 @@ export interface Challenge {
   goal: string;
   /** The rule that the challenge turns off. Afterwards, the reader's moves are repeated with it on. */
   rule: SandboxRule | null;
+  /** The kinds of move that the reader may make. Absent if the goal allows all. */
+  allow?: readonly string[];
   hints: readonly string[];
   /** Console lines. */
   solution: readonly string[];
@@ -71,7 +75,8 @@ export interface Challenge {
 export interface Question {
   ask: string;
   options: readonly string[];
-  /** The right one, counted from 1. */
-  answer: number;
+  /** The reader can choose several options. */
+  multiple?: true;
+  answer: Choice;
   because: string;
 }

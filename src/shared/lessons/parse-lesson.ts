@@ -5,7 +5,9 @@ import { isMap, isScalar, isSeq, type LineCounter, type Scalar, type YAMLMap } f
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
+import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import { LESSON_PARTS } from '../../analysis/model/lesson-view.ts';
+import { forbiddenMove, MOVE_KINDS } from '../console/allowed-moves.ts';
 import { COMMAND_TABLE } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { parseExpectation } from './expectation.ts';
@@ -42,8 +44,8 @@ export const LESSON_FIELDS = [
   'earlier-checksums',
   'steps',
 ];
-const QUESTION_FIELDS = ['options', 'answer', 'because'];
-const CHALLENGE_FIELDS = ['rule', 'hints', 'solution'];
+const QUESTION_FIELDS = ['options', 'multiple', 'answer', 'because'];
+const CHALLENGE_FIELDS = ['rule', 'allow', 'hints', 'solution'];
 export const STEP_FIELDS = [
   'show',
   'introduce',
@@ -177,6 +179,7 @@ class Reader {
     refuseKey(['do', 'ask'], 'cannot be part of a challenge. Move it to a step before the one with "goal"');
     const rule = SAFETY_RULES.find((known) => known === map.get('rule')) ?? null;
     if (rule === null) refuseKey(['rule'], `must be one of ${SAFETY_RULES.join(', ')}`);
+    const allow = map.has('allow') ? this.#allowedMoves(map) : undefined;
     const solution = this.#lines(map, 'solution').map(({ text, place }) => {
       const parsed = parseConsoleLine(sampleText(text));
       const traits = parsed.ok && parsed.command ? COMMAND_TABLE[parsed.command.type] : null;
@@ -185,11 +188,30 @@ class Reader {
           place,
           `a solution cannot use "${text}". It must consist of forward moves under fixed rules`,
         );
+      const forbidden = parsed.ok && parsed.command && forbiddenMove(parsed.command, allow);
+      if (forbidden) this.#refuse(place, `the solution cannot use "${text}". ${forbidden} Extend "allow"`);
       return this.#command(text, place);
     });
     if (solution.length === 0)
       this.#refuse(map, 'a challenge needs a "solution" with the commands that reach the goal');
-    return { goal, rule, hints: this.#texts(map, 'hints').map(({ text }) => text), solution };
+    return {
+      goal,
+      rule,
+      hints: this.#texts(map, 'hints').map(({ text }) => text),
+      solution,
+      ...(allow && { allow }),
+    };
+  }
+
+  #allowedMoves(map: YAMLMap): string[] {
+    const kinds = this.#lines(map, 'allow');
+    const unknown = kinds.find(({ text }) => !MOVE_KINDS.includes(text));
+    if (kinds.length === 0 || unknown !== undefined)
+      this.#refuse(
+        unknown?.place ?? map,
+        `"allow" must be a list such as [timeout, deliver], with some of ${MOVE_KINDS.join(', ')}`,
+      );
+    return kinds.map(({ text }) => text);
   }
 
   #view(map: YAMLMap): string | null {
@@ -213,17 +235,25 @@ class Reader {
     const options = this.#texts(map, 'options').map(({ text }) => text);
     if (options.length < 2)
       this.#refuse(map.get('options', true) ?? map, 'a question needs at least two "options"');
-    const answer = map.get('answer');
-    if (
-      typeof answer !== 'number' ||
-      !(answer >= 1 && answer <= options.length) ||
-      !Number.isInteger(answer)
-    ) {
+    const answer = this.#answer(map, options);
+    const multiple = this.#flag(map, 'multiple') || Array.isArray(answer);
+    const because =
+      this.#text(map, 'because') ??
+      this.#refuse(map, 'a question needs "because", which explains the answer');
+    return { ask, options, answer, because, ...(multiple && { multiple }) };
+  }
+
+  #answer(map: YAMLMap, options: readonly string[]): Choice {
+    const value = map.get('answer');
+    const given = isSeq(value) ? value.items.map((item) => isScalar(item) && item.value) : [value];
+    const numbers = given.filter((each): each is number => typeof each === 'number' && each - 1 in options);
+    const [answer] = numbers;
+    if (answer === undefined || numbers.length < given.length)
       this.#refuse(
         map.get('answer', true) ?? map,
-        `"answer" must be the number of the correct option, from 1 to ${options.length}`,
+        `"answer" must be the number of the correct option, from 1 to ${options.length}, or a list such as [1, 2]`,
       );
-    }
+    if (isSeq(value)) return optionsOf(numbers);
     const namesake = options.findIndex((option) => option !== '' && Number(option) === answer) + 1;
     if (
       namesake > 0 &&
@@ -233,10 +263,7 @@ class Reader {
       this.#warn(
         `line ${this.#at(map.get('answer', true)).line}: "answer: ${answer}" selects option ${answer}, which is "${printable(options[answer - 1] ?? '')}". To select "${printable(options[namesake - 1] ?? '')}", write "answer: ${namesake}". To confirm either choice, add a comment such as "answer: ${namesake} # by position"`,
       );
-    const because =
-      this.#text(map, 'because') ??
-      this.#refuse(map, 'a question needs "because", which explains the answer');
-    return { ask, options, answer: answer as number, because };
+    return answer;
   }
 
   #command(text: string, place: Place): string {

@@ -178,8 +178,9 @@ export class LessonRun {
     if (instruction?.type === 'say')
       return { kind: isAboutNext(script, position) ? 'next' : 'note', text: this.fill(instruction.text) };
     if (this.#asked !== null) {
-      const { ask, options, answer: correct, because } = this.#asked.question;
-      if (instruction?.type === 'ask') return { kind: 'question', ask, options };
+      const { ask, options, multiple, answer: correct, because } = this.#asked.question;
+      if (instruction?.type === 'ask')
+        return { kind: 'question', ask, options, ...(multiple && { multiple }) };
       if (instruction?.type === 'answer')
         return { kind: 'answer', ask, options, chosen: null, correct, because: this.fill(because) };
     }

@@ -2,6 +2,7 @@
 
 import { ArrowRight, History } from 'lucide-react';
 import { useState } from 'react';
+import { choiceText, isCorrectChoice } from '../../../analysis/model/choice.ts';
 import { tallyWords } from '../../../analysis/model/lesson-text.ts';
 import type { LessonView } from '../../../analysis/model/lesson-view.ts';
 import type { LessonBrief } from '../../../shared/contract.ts';
@@ -24,7 +25,7 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
     );
   }
   const questions = lines.filter((line) => line.kind === 'question');
-  const wrong = questions.filter(({ chosen, answer }) => chosen !== answer?.option);
+  const wrong = questions.filter(({ chosen, answer }) => !isCorrectChoice(chosen, answer?.option));
   const skipped = questions.filter(({ chosen }) => chosen === null).length;
   // The first command after a question shows its answer.
   const replay = (askedAt: number) =>
@@ -48,7 +49,8 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
               <Prose className="my-1">{question.ask}</Prose>
               {question.answer === null ? null : (
                 <Prose className="lesson-because mb-1">
-                  <strong>{question.options[question.answer.option - 1]}.</strong> {question.answer.because}
+                  <strong>{choiceText(question.answer.option, question.options)}.</strong>{' '}
+                  {question.answer.because}
                 </Prose>
               )}
               {isSandbox ? null : (

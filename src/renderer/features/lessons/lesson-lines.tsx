@@ -1,6 +1,7 @@
 // The lines of a lesson: texts, questions, commands and checked expectations.
 
 import { Check, SkipForward, TriangleAlert, X } from 'lucide-react';
+import { type Choice, choiceText, isCorrectChoice, optionsOf } from '../../../analysis/model/choice.ts';
 import type { LessonLine } from '../../../analysis/model/cluster-view.ts';
 import { parseExpectation } from '../../../shared/lessons/expectation.ts';
 import { Prose } from '../../components/prose.tsx';
@@ -28,9 +29,9 @@ export function Explanations({ lines, position }: { lines: readonly LessonLine[]
   );
 }
 
-function verdictOf({ chosen, options }: QuestionLine, correct: number): string {
-  if (chosen === correct) return 'Correct.';
-  return `${chosen === null ? '' : 'Not quite. '}The answer is "${options[correct - 1]}".`;
+function verdictOf({ chosen, options }: QuestionLine, correct: Choice): string {
+  if (isCorrectChoice(chosen, correct)) return 'Correct.';
+  return `${chosen === null ? '' : 'Not quite. '}The answer is "${choiceText(correct, options)}".`;
 }
 
 /** `isTimed` adds the time after which an expectation held. */
@@ -85,17 +86,21 @@ export function Line({ line, isTimed }: { line: LessonLine; isTimed: boolean }) 
 interface QuestionProps {
   ask: string;
   options: readonly string[];
-  /** `chosen` and `correct` count from 1. */
-  chosen: number | null;
-  correct?: number | undefined;
+  chosen: Choice | null;
+  correct?: Choice | undefined;
   /** Without it, the options are disabled. */
   onChoose?: ((choice: number) => void) | undefined;
 }
 
 export function Question({ ask, options, chosen, correct, onChoose }: QuestionProps) {
   const hasKeys = useInterface(({ isPresenting }) => isPresenting) && onChoose !== undefined;
+  const isChosen = (number: number): boolean => optionsOf(chosen).includes(number);
   const verdict = (number: number) =>
-    number === correct ? 'right' : correct !== undefined && number === chosen ? 'wrong' : undefined;
+    optionsOf(correct).includes(number)
+      ? 'right'
+      : correct !== undefined && isChosen(number)
+        ? 'wrong'
+        : undefined;
   return (
     <fieldset className="lesson-question">
       <Prose as="legend">{ask}</Prose>
@@ -106,7 +111,7 @@ export function Question({ ask, options, chosen, correct, onChoose }: QuestionPr
           type="button"
           className="lesson-option"
           disabled={onChoose === undefined}
-          aria-pressed={position + 1 === chosen}
+          aria-pressed={isChosen(position + 1)}
           data-verdict={verdict(position + 1)}
           onClick={() => onChoose?.(position + 1)}
         >

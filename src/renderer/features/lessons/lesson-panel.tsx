@@ -253,7 +253,7 @@ function ForwardButtons({ lesson, steps }: { lesson: LessonView; steps: Steps })
     }
   }
   return (
-    <Forward disabled={!isPast && lesson.waitsFor !== 'next'} onClick={next}>
+    <Forward disabled={!isPast && !steps.canSubmit && lesson.waitsFor !== 'next'} onClick={next}>
       Continue <ArrowRight size={14} />
     </Forward>
   );

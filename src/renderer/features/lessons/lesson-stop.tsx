@@ -1,5 +1,6 @@
 // The text of one stop: what happened, and then the prediction or the next action.
 
+import { choiceText, isCorrectChoice } from '../../../analysis/model/choice.ts';
 import type { LessonPrompt, LessonView } from '../../../analysis/model/lesson-view.ts';
 import { Prose } from '../../components/prose.tsx';
 import { comparedStates } from '../../model/text/sandbox-rules.ts';
@@ -64,7 +65,7 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
       );
     case 'question':
       return (
-        <Part label="Predict">
+        <Part label={prompt.multiple ? 'Choose all that apply, then Continue' : 'Predict'}>
           <Question
             ask={prompt.ask}
             options={prompt.options}
@@ -86,18 +87,18 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
 
 function Answer({ prompt }: { prompt: Extract<LessonPrompt, { kind: 'answer' }> }) {
   const { ask, options, chosen, correct, because } = prompt;
-  const isCorrect = chosen === correct;
+  const isCorrect = isCorrectChoice(chosen, correct);
   const label = chosen === null ? 'The answer' : isCorrect ? 'Correct' : 'Not quite';
   return (
     <Part label={label} tone={chosen === null ? undefined : isCorrect ? 'good' : 'bad'}>
       <Prose className="lesson-aside">{ask}</Prose>
       {chosen === null || isCorrect ? null : (
         <Prose className="lesson-option" data-verdict="wrong">
-          <small>You chose</small> {options[chosen - 1]}
+          <small>You chose</small> {choiceText(chosen, options)}
         </Prose>
       )}
       <Prose className="lesson-option" data-verdict="right">
-        {isCorrect ? null : <small>The answer is</small>} {options[correct - 1]}
+        {isCorrect ? null : <small>The answer is</small>} {choiceText(correct, options)}
       </Prose>
       <Prose>{because}</Prose>
     </Part>

@@ -1,5 +1,7 @@
 // Moves through a lesson with buttons and keys. In a sandbox, Back undoes moves; on real nodes, it replays the recording.
+
 import { useEffect, useRef, useState } from 'react';
+import { type Choice, optionsOf } from '../../../analysis/model/choice.ts';
 import { BEFORE_FIRST_STOP, type LessonStop, type LessonView } from '../../../analysis/model/lesson-view.ts';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-store.ts';
 import { useActions, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
@@ -11,9 +13,11 @@ export interface Steps {
   stop: LessonStop;
   /** Whether the lesson's commands are running, or their motion has not ended. */
   isRunning: boolean;
-  /** The option that the reader chose at `stop`, from 1. */
-  choice: number | null;
+  /** What the reader has chosen at `stop`. */
+  choice: Choice | null;
   canAnswer: boolean;
+  /** Whether `next` submits the selected options of a question with several answers. */
+  canSubmit: boolean;
   canGoBack: boolean;
   back: () => void;
   next: () => void;
@@ -28,12 +32,19 @@ export function useSteps(lesson: LessonView): Steps {
   const isPlaying = useIsMotionPlaying();
   const { stop, isRunning } = useShownStop(lesson.stop ?? BEFORE_FIRST_STOP, isPlaying);
   const replay = useReplay(lesson, isPast);
-  const [chosen, setChosen] = useState<{ number: number; choice: number } | null>(null);
+  const [chosen, setChosen] = useState<{ number: number; choice: Choice } | null>(null);
+  const isMultiple = stop.prompt.kind === 'question' && stop.prompt.multiple === true;
+  const choice =
+    chosen?.number === stop.number && (isRunning || isPlaying || isMultiple) ? chosen.choice : null;
+  const selected = optionsOf(choice);
+  const canAnswer =
+    lesson.waitsFor === 'answer' && !isPast && !isRunning && !isPlaying && stop.ownMoves === 0;
   const steps: Steps = {
     stop,
     isRunning,
-    choice: chosen?.number === stop.number && (isRunning || isPlaying) ? chosen.choice : null,
-    canAnswer: lesson.waitsFor === 'answer' && !isPast && !isRunning && !isPlaying && stop.ownMoves === 0,
+    choice,
+    canAnswer,
+    canSubmit: canAnswer && isMultiple && selected.length > 0,
     canGoBack: isSandbox ? lesson.stop?.canGoBack === true : replay.canGoBack,
     back: () => {
       if (!steps.canGoBack) return;
@@ -47,11 +58,15 @@ export function useSteps(lesson: LessonView): Steps {
       pause();
       skipMotion();
       if (stop.ownMoves > 0) void actions.returnToLesson();
+      else if (steps.canSubmit) void actions.nextInLesson(selected);
       else if (!isPlaying && lesson.waitsFor === 'next') void actions.nextInLesson();
     },
-    answer: (choice) => {
-      setChosen({ number: stop.number, choice });
-      void actions.nextInLesson(choice);
+    answer: (option) => {
+      const toggled = selected.includes(option)
+        ? selected.filter((each) => each !== option)
+        : [...selected, option];
+      setChosen({ number: stop.number, choice: isMultiple ? toggled : option });
+      if (!isMultiple) void actions.nextInLesson(option);
     },
   };
   useKeys(steps);

@@ -1,8 +1,14 @@
 // The reads and writes of step mode, as the nodes' cards send them and the client's card shows them.
+
 import type { ClientRequest, StepView } from '../../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { forbiddenKind } from '../../../shared/console/allowed-moves.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { parseConsoleLine } from '../../../shared/console/grammar.ts';
+import { refusalOf } from '../../../shared/console/refusal.ts';
+import { allowedMoves } from '../../../shared/console/state-obstacle.ts';
+import type { Mode } from '../../../shared/mode.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 
 export type RequestKind = 'write' | 'read' | 'retry';
@@ -24,6 +30,19 @@ function operationOf(line: string) {
   return command?.type === 'operations' && command.operations.length === 1
     ? command.operations[0]
     : undefined;
+}
+
+/** Returns why each step button of a node is disabled. They all need what a timeout needs, but a goal can allow only some. */
+export function stepObstacles(
+  nodeId: NodeId,
+  mode: Mode,
+  view: ClusterView,
+): Record<RequestKind | 'timeout', string | undefined> {
+  const timeout: ConsoleCommand = { type: 'timeout', target: { kind: 'node', nodeId } };
+  const shared = refusalOf(timeout, mode, { ...view, lesson: null })?.reason;
+  const of = (kind: string): string | undefined =>
+    shared ?? forbiddenKind(kind, allowedMoves(view)) ?? undefined;
+  return { write: of('write'), read: of('read'), retry: of('retry'), timeout: of('timeout') };
 }
 
 /** Returns the console line of a card's button. A write uses a number above those of the recent writes. */

@@ -14,7 +14,7 @@ import {
 } from '../../model/cluster/topology-layout.ts';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
 import { type Fate, motionStore } from '../../store/motion-store.ts';
-import { useActions, useMode } from '../../store/panel-context.tsx';
+import { useActions, useRefusal } from '../../store/panel-context.tsx';
 import { useSkipOnInput } from '../motion/use-skip-on-input.ts';
 import { angleOf, type Lane, labelParts, placeHeld, plainParts } from './held-places.ts';
 import { signColour } from './sign.ts';
@@ -73,7 +73,7 @@ interface HeldLabelProps {
 
 function HeldLabel({ lane, message, motion, durationMs, delay }: HeldLabelProps) {
   const { perform } = useActions();
-  const disabled = useMode().time === 'past';
+  const refusal = useRefusal({ type: 'deliver', messages: { id: message.id } });
   const isReduced = useReducedMotion();
   const element = useRef<HTMLButtonElement>(null);
   const isOldest = lane.messages[0] === message;
@@ -107,8 +107,8 @@ function HeldLabel({ lane, message, motion, durationMs, delay }: HeldLabelProps)
       data-queued={!isOldest}
       data-motion={motion}
       aria-label={`${text}: deliver ${messageTitle(message)}`}
-      title={`Deliver ${messageTitle(message)}\n${messageFields(message).join(', ')}`}
-      disabled={disabled || !isOldest}
+      title={refusal?.reason ?? `Deliver ${messageTitle(message)}\n${messageFields(message).join(', ')}`}
+      disabled={refusal !== null || !isOldest}
       style={{ transform: at(lane.box), ['--sign' as string]: color }}
       onClick={() => perform({ type: 'deliver', messages: { id: message.id } })}
     >

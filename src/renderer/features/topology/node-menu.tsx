@@ -1,6 +1,7 @@
 // The menus of a node's card. In step mode, they begin with the node's client requests and its timer.
 import { Repeat } from 'lucide-react';
 import { useMemo } from 'react';
+import { useShallow } from 'zustand/react/shallow';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import type { MenuEntry } from '../../components/menu.tsx';
 import { type ActionList, target } from '../../model/actions/action.ts';
@@ -9,7 +10,7 @@ import { nodeActions } from '../../model/actions/node-actions.ts';
 import { isDown } from '../../model/text/appearance.ts';
 import { useActions, useCluster, useMode, useRefusal, useView } from '../../store/panel-context.tsx';
 import { useActionMenu } from '../actions/use-action-menu.tsx';
-import type { RequestKind } from '../step/node-requests.ts';
+import { type RequestKind, stepObstacles } from '../step/node-requests.ts';
 import { type StepAction, stepActionsOf } from './node-step-buttons.tsx';
 
 interface NodeMenu {
@@ -21,7 +22,8 @@ interface NodeMenu {
 export function useNodeMenu(node: NodeView, send: (kind: RequestKind) => void): NodeMenu {
   const { nodeId } = node.process;
   const { perform } = useActions();
-  const { cluster } = useMode();
+  const mode = useMode();
+  const { cluster } = mode;
   const platform = useCluster(({ info }) => info?.platform);
   const lists = useMemo((): Record<'all' | 'disk', ActionList> => {
     const own = ({ nodes }: ClusterView) => nodes.filter(({ process }) => process.nodeId === nodeId);
@@ -35,24 +37,22 @@ export function useNodeMenu(node: NodeView, send: (kind: RequestKind) => void): 
   const refusal = useRefusal({ type: 'timeout', target: target(nodeId) });
   const hasSteps =
     useView(({ step }) => step !== undefined) && !isDown(node) && refusal?.code !== 'UNSUPPORTED';
+  const obstacles = useView(useShallow((view) => stepObstacles(nodeId, mode, view)));
   const isLeader = node.status?.raft.role === 'leader';
   return useMemo(() => {
     if (!hasSteps) return { entries, diskEntries, stepActions: [] };
-    const obstacle = refusal?.reason;
     const timeOut = () => void perform({ type: 'timeout', target: target(nodeId) });
-    const stepActions = stepActionsOf({ nodeId, isLeader, send, timeOut }).map((each) => ({
-      ...each,
-      obstacle,
-    }));
+    const stepActions = stepActionsOf({ nodeId, isLeader, send, timeOut, obstacles });
     const retry = {
       label: 'Retry the last write here',
       icon: <Repeat size={14} />,
+      obstacle: obstacles.retry,
       run: () => send('retry'),
     };
     const steps = [...stepActions, ...(cluster === 'sandbox' ? [retry] : [])].map(
-      ({ label, icon, run }) =>
-        ({ kind: 'item', label, icon, obstacle, disabled: refusal !== null, onSelect: run }) as const,
+      ({ label, icon, obstacle, run }) =>
+        ({ kind: 'item', label, icon, obstacle, disabled: obstacle !== undefined, onSelect: run }) as const,
     );
     return { entries: [...steps, ...entries], diskEntries, stepActions };
-  }, [entries, diskEntries, hasSteps, refusal, perform, nodeId, isLeader, send, cluster]);
+  }, [entries, diskEntries, hasSteps, obstacles, perform, nodeId, isLeader, send, cluster]);
 }

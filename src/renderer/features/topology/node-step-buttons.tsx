@@ -21,9 +21,16 @@ interface StepActionsOptions {
   isLeader: boolean;
   send: (kind: RequestKind) => void;
   timeOut: () => void;
+  obstacles: Record<RequestKind | 'timeout', string | undefined>;
 }
 
-export function stepActionsOf({ nodeId, isLeader, send, timeOut }: StepActionsOptions): StepAction[] {
+export function stepActionsOf({
+  nodeId,
+  isLeader,
+  send,
+  timeOut,
+  obstacles,
+}: StepActionsOptions): StepAction[] {
   const name = nodeName(nodeId);
   return [
     {
@@ -32,6 +39,7 @@ export function stepActionsOf({ nodeId, isLeader, send, timeOut }: StepActionsOp
       description: `A client asks ${name} to set the key x to a new number.`,
       icon: <Pencil size={13} />,
       isPrimary: isLeader,
+      obstacle: obstacles.write,
       run: () => send('write'),
     },
     {
@@ -39,6 +47,7 @@ export function stepActionsOf({ nodeId, isLeader, send, timeOut }: StepActionsOp
       name: `Read from ${name}`,
       description: `A client asks ${name} for the value of the key x.`,
       icon: <Eye size={13} />,
+      obstacle: obstacles.read,
       run: () => send('read'),
     },
     {
@@ -46,6 +55,7 @@ export function stepActionsOf({ nodeId, isLeader, send, timeOut }: StepActionsOp
       name: `Time out ${name}`,
       description: isLeader ? 'The leader sends heartbeats.' : 'The node starts an election.',
       icon: <Timer size={13} />,
+      obstacle: obstacles.timeout,
       run: timeOut,
     },
   ];
