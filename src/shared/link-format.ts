@@ -106,10 +106,12 @@ export function encodeSandbox({ kind, nodes, moves }: SandboxLink): string {
 }
 
 export function encodeWork(work: LessonWork): string {
-  // Every array is a list of moves.
+  // Every array except a choice is a list of moves.
   return encode(
     1,
-    JSON.stringify(work, (_, value: unknown) => (Array.isArray(value) ? value.map(formatMove) : value)),
+    JSON.stringify(work, (key, value: unknown) =>
+      Array.isArray(value) && key !== 'choice' ? value.map(formatMove) : value,
+    ),
   );
 }
 
