@@ -3,6 +3,7 @@
 import type { Timer } from '../../../engine/client/timer.ts';
 import { decisionText } from '../../../engine/protocol/control/decision-text.ts';
 import {
+  type EditableRule,
   hasSwitch,
   type RuleEdits,
   SAFETY_RULES,
@@ -15,6 +16,7 @@ import {
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { BypassedRules } from '../../cluster/local/cluster-host.ts';
 import { editWarnings } from '../../sandbox/rule-language/compile-rule.ts';
+import { RULE_DEFINITIONS } from '../../sandbox/rule-language/editable-rules.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
 import type { Recorder } from '../recorder/recorder.ts';
@@ -347,7 +349,10 @@ export class StepMode {
     if (!isOn || expression !== undefined) this.#changedRules.add(rule);
     if (expression !== undefined) {
       const warnings = editWarnings({ [rule]: expression }).map((warning) => `. ${warning.slice(0, -1)}`);
-      return this.#noted(`The rule ${rule} is now ${JSON.stringify(expression)}${warnings.join('')}`);
+      const { prompt } = RULE_DEFINITIONS[rule as EditableRule];
+      return this.#noted(
+        `The rule ${rule} is edited. ${prompt} ${JSON.stringify(expression)}${warnings.join('')}`,
+      );
     }
     return this.#noted(`The rule ${rule} is ${isOn ? 'on' : 'off'}${discarded}`);
   }

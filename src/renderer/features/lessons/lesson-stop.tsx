@@ -28,9 +28,11 @@ export function StopContent({ lesson, steps }: { lesson: LessonView; steps: Step
   }
   const isStart = number <= 1;
   const isResult = prompt.kind === 'challenge' && prompt.solvedBy !== null;
+  const hasMoved = prompt.kind === 'challenge' && !isResult && prompt.moves.length > 0;
+  const label = isStart && !isResult ? 'The situation' : 'What happened';
   const description =
     happened === null ? null : (
-      <Part label={isStart && !isResult ? 'The situation' : 'What happened'}>
+      <Part label={hasMoved ? 'At the start' : label}>
         <Prose>{happened}</Prose>
       </Part>
     );
