@@ -151,7 +151,7 @@ export function advanceCommit(core: Core): void {
   const reached =
     core.disk.unsyncedBytes > UNSYNCED_BYTES_MAX ? Math.min(onMajority, log.stableIndex) : onMajority;
   if (reached <= core.volatile.commitIndex) return;
-  if (!core.options.safetyRules.mayCommit(log, reached, core.persistent.currentTerm)) return;
+  if (!core.options.safetyRules.mayCommit(log, reached, core.persistent.currentTerm, log.commitIndex)) return;
   let bytes = 0;
   for (let index = core.volatile.commitIndex + 1; index <= reached; index++) {
     const entry = log.entryAt(index);

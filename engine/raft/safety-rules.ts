@@ -97,7 +97,7 @@ function isQuorum(count: number, clusterSize: number, _isElection: boolean): boo
  * Figure 2, leaders, last rule (§5.4.2): a leader commits the highest index that a majority stores only if that entry
  * is from its own term. An older entry can still be overwritten (Figure 8), so it commits only with a newer one. [C3]
  */
-function mayCommit(log: LogTerms, majorityIndex: number, currentTerm: number): boolean {
+function mayCommit(log: LogTerms, majorityIndex: number, currentTerm: number, _commitIndex: number): boolean {
   return log.termAt(majorityIndex) === currentTerm;
 }
 

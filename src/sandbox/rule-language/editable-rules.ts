@@ -75,8 +75,9 @@ export const RULE_DEFINITIONS: Readonly<Record<EditableRule, RuleDefinition>> = 
   },
   'current-term-commit': {
     prompt: 'A leader commits entry N, which a majority stores, if:',
-    parameters: ['N', 'currentTerm'],
+    parameters: ['N', 'currentTerm', 'commitIndex'],
     readsLog: true,
+    note: 'N is the highest index that a majority stores. The rule runs only if N > commitIndex.',
     paper: 'termAt(N) == currentTerm',
     mistakes: [
       { label: 'A majority is enough', expression: 'true' },

@@ -110,7 +110,7 @@ it("has the paper's version of each rule, and mistakes that compile", () => {
       expect(edited.mustTruncate(log, first > 1, 0, second)).toBe(first > 1);
       expect(edited.followerCommitIndex(log, first, 0, second)).toBe(Math.min(first, second));
       for (const name of ['logMatches', 'isCandidateUpToDate', 'mayCommit'] as const)
-        expect(edited[name](log, first, second)).toBe(RAFT_SAFETY_RULES[name](log, first, second));
+        expect(edited[name](log, first, second, 0)).toBe(RAFT_SAFETY_RULES[name](log, first, second, 0));
     },
     RUNS,
   );
@@ -162,7 +162,7 @@ it.each([
 ])('rejects invalid rule %#', (source, problem) => {
   const message = findRuleError(RULE, source)?.message;
   expect(message).toContain(problem);
-  expect(message).toContain('Inputs: N, currentTerm, myLastIndex, myLastTerm, termAt(i).');
+  expect(message).toContain('Inputs: N, currentTerm, commitIndex, myLastIndex, myLastTerm, termAt(i).');
 });
 
 it.each(['null', 'nil', 'None'])('reads %s as no vote', (none) => {
