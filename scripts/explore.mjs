@@ -122,8 +122,8 @@ const PARTS = [
     volume: 10,
   }),
   tests('search', {
-    what: 'the counterexample search on wrong and safe rules, with each schedule replayed in a sandbox',
-    files: ['test/src/sandbox/search.slow.test.ts'],
+    what: 'the counterexample search on wrong, safe and generated rules, with each schedule replayed in a sandbox',
+    files: ['test/src/sandbox/search.slow.test.ts', 'test/src/backend/what-if/verdicts.slow.test.ts'],
     volume: 10,
   }),
   tests('window', {

@@ -46,8 +46,7 @@ export async function confirmFinding(
   const { nodes } = finding;
   const setup = setupLines(request);
   const lines = [...setup.map(({ line }) => line), ...finding.lines];
-  const link = linkOf(nodes, lines);
-  const { moves, end, failure } = await replay(nodes, link);
+  const { moves, end, failure } = await replay(nodes, lines);
   const reason =
     failure ??
     (finding.verdict === 'unsafe'
@@ -56,7 +55,7 @@ export async function confirmFinding(
   if (reason !== null) throw new UnconfirmedError(reason);
   const paperLines = [...setup.map(({ paperLine }) => paperLine), ...finding.lines];
   const divergence = await findDivergence(nodes, moves, paperLines);
-  return { nodes, lines, setupMoves: setup.length, link, divergence, end };
+  return { nodes, lines, setupMoves: setup.length, link: linkOf(nodes, moves), divergence, end };
 }
 
 /** Returns the moves that set the rules, each with its counterpart for the paper's safety rules. */
@@ -75,14 +74,14 @@ function setupLines(request: SearchRequest): { line: string; paperLine: string }
   return [...extensions, ...changed];
 }
 
-function linkOf(nodes: number, lines: readonly string[]): string {
-  return encodeSandbox({ kind: 'paper', nodes, moves: lines.map((line) => ({ line, ok: true })) });
+function linkOf(nodes: number, moves: readonly MadeMove[]): string {
+  return encodeSandbox({ kind: 'paper', nodes, moves });
 }
 
-/** Stops at the first move that fails. */
+/** Stops at the first move that is impossible. A client request that a node fails is a move like any other. */
 async function replay(
   nodes: number,
-  link: string,
+  lines: readonly string[],
 ): Promise<{ moves: readonly MadeMove[]; end: ClusterView; failure: string | null }> {
   const sandbox = await createMemoryBackend({
     nodes,
@@ -95,10 +94,13 @@ async function replay(
   });
   try {
     await sandbox.started;
-    const failure = await sandbox.call('sandbox:load', { link }).then(
-      () => null,
-      ({ message }: Error) => message,
-    );
+    let failure: string | null = null;
+    for (const [index, line] of lines.entries()) {
+      const reply = await sandbox.call('console:execute', { line, confirmed: true });
+      if (sandbox.madeMoves().length > index) continue;
+      failure = `Move ${index + 1}, "${line}", cannot be replayed: ${reply.lines.map(({ text }) => text).join(' ')}`;
+      break;
+    }
     return { moves: sandbox.madeMoves(), end: await sandbox.call('cluster:view', undefined), failure };
   } finally {
     await sandbox.close();
@@ -143,7 +145,7 @@ async function findDivergence(
   paperLines: readonly string[],
 ): Promise<Divergence | null> {
   // The moves after the first difference may be impossible, so this replay can fail.
-  const paper = await replay(nodes, linkOf(nodes, paperLines));
+  const paper = await replay(nodes, paperLines);
   for (const [index, paperMove] of paper.moves.entries()) {
     const move = moves[index];
     const difference = move && compareMove(move, paperMove);
@@ -152,7 +154,7 @@ async function findDivergence(
       move: index + 1,
       outcome: difference.outcome?.off ?? null,
       paperOutcome: difference.outcome?.on ?? null,
-      paperLink: encodeSandbox({ kind: 'paper', nodes, moves: paper.moves.slice(0, index + 1) }),
+      paperLink: linkOf(nodes, paper.moves.slice(0, index + 1)),
     };
   }
   return null;

@@ -10,7 +10,7 @@ import { counted } from '../../shared/console/counted.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { ruleLine } from '../../shared/console/step-grammar.ts';
 import { draftSandboxLesson } from '../../shared/lessons/draft-sandbox-lesson.ts';
-import { counterexampleFragment } from '../../shared/link-format.ts';
+import { counterexampleFragment, decodeSandbox } from '../../shared/link-format.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import {
   type Counterexample,
@@ -71,10 +71,10 @@ function changeOf(rule: SafetyRule, expression: string | undefined): WhatIfReque
 
 async function writeLesson(
   path: string,
-  { lines, headline, detail, steps }: Counterexample,
+  { link, headline, detail, steps }: Counterexample,
   end: ClusterView,
 ): Promise<void> {
-  const moves = lines.map((line) => ({ line, ok: true }));
+  const { moves } = decodeSandbox(link);
   try {
     await writeFile(path, draftSandboxLesson(moves, end, 'paper', { title: headline, about: detail, steps }));
   } catch (error) {

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import { confirmFinding } from '../../../../src/backend/what-if/confirm-finding.ts';
 import type { StuckFinding, UnsafeFinding } from '../../../../src/sandbox/search/types.ts';
+import { decodeSandbox } from '../../../../src/shared/link-format.ts';
 import { searchRequestOf } from '../../../../src/shared/what-if/report.ts';
 import { openSandbox } from '../steps/sandbox.ts';
 
@@ -42,6 +43,22 @@ test('a confirmed finding names the first differing move, and its link plays fro
   await host.call('sandbox:load', { link, position: setupMoves });
   expect((await view()).step).toMatchObject({ edits: request.edits, violations: [], moves: { count: 1 } });
   expect(await run('redo 6')).toContain('oneLeaderATerm');
+});
+
+test('a failed client request is a move of the link', async () => {
+  const finding = { ...TWO_LEADERS, lines: ['at n1 set x 1', ...TWO_LEADERS.lines] };
+  const { link } = await confirmFinding({ ...PAPER, edits: { 'one-vote': 'true' } }, finding);
+  expect(decodeSandbox(link).moves[1]).toEqual({ line: 'at n1 set x 1', ok: false });
+  const { host, view } = await openSandbox();
+  await host.call('sandbox:load', { link });
+  expect((await view()).step?.violations.map(({ rule }) => rule)).toContain('oneLeaderATerm');
+});
+
+test("a commit rule reads the leader's commitIndex", async () => {
+  const { run, view } = await openSandbox();
+  await run('rule current-term-commit = "commitIndex < 2", timeout n1, settle');
+  for (const value of [1, 2, 3]) await run(`at n1 set x ${value}, settle`);
+  expect((await view()).nodes[0]?.status?.raft).toMatchObject({ lastIndex: 3, commitIndex: 2 });
 });
 
 test('a rule that never commits is confirmed as stuck', async () => {
