@@ -149,6 +149,10 @@ export interface ChallengePrompt {
   objection?: string | null;
   /** The solution was played before the reader had solved the challenge. */
   isAssisted?: true;
+  /** The challenge is open again, but the work has earlier moves that solved it. */
+  wasSolved?: true;
+  /** The lesson has no solution to play, and `lesson:solve` continues without one. */
+  isSkippable?: true;
   /** While it is null, `waitsFor` is null too, and `lesson:next` has no effect. */
   solvedBy: 'reader' | 'solution' | null;
 }

@@ -45,6 +45,7 @@ export async function challengePrompt(
     rule: challenge.rule,
     ...(expression !== undefined && { expression }),
     ...(challenge.allow && { allow: challenge.allow }),
+    ...(challenge.solution.length === 0 && { isSkippable: true }),
     hints,
     hintsLeft: challenge.hints.length - hints.length,
     moves: attempt.moves.map(({ line }) => line),

@@ -17,7 +17,13 @@ import {
   type RunMemory,
   type StallChoice,
 } from '../../shared/lessons/run-lesson.ts';
-import { type Instruction, isStop, type Script, scriptOf } from '../../shared/lessons/script.ts';
+import {
+  challengeEnd,
+  type Instruction,
+  isStop,
+  type Script,
+  scriptOf,
+} from '../../shared/lessons/script.ts';
 import type { LessonWork } from '../../shared/link-format.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import { replayMoves } from '../steps/replay-link.ts';
@@ -170,9 +176,17 @@ export class SandboxLesson {
     });
   }
 
+  /** Plays the solution. Without one, it skips the challenge and records nothing. */
   solve(cause: 'shown' | 'skipped' = 'shown'): Promise<void> {
     return this.#inTurn(() => {
       const { attempt, position } = this.#openChallenge();
+      if (attempt.instruction.challenge.solution.length === 0) {
+        this.#attempt = null;
+        return this.#leave({
+          mark: attempt.start,
+          position: challengeEnd(this.#script, attempt.instruction.step),
+        });
+      }
       this.#record.addSolution(attempt.instruction.step, cause);
       return this.#drive(async () => {
         await this.#playSolution(attempt);
@@ -233,7 +247,7 @@ export class SandboxLesson {
     });
   }
 
-  #leave({ mark, position }: Checkpoint): Promise<void> {
+  #leave({ mark, position }: Pick<Checkpoint, 'mark' | 'position'>): Promise<void> {
     return this.#drive(async () => {
       await this.#moves.restore(mark);
       await this.#advance(position + 1);
@@ -306,13 +320,15 @@ export class SandboxLesson {
 
   async #playSolution({ start, instruction: { step, challenge, expect } }: Attempt): Promise<void> {
     await this.#moves.restore(start);
-    await this.#run.perform({ step, type: 'act', lines: challenge.solution, expect });
+    if (challenge.solution.length > 0)
+      await this.#run.perform({ step, type: 'act', lines: challenge.solution, expect });
   }
 
   async #challengePrompt(attempt: Attempt): Promise<ChallengePrompt> {
     const { step } = attempt.instruction;
     const prompt = await challengePrompt(attempt, this.#run, this.#hints.get(step) ?? 0);
-    return this.#record.isAssisted(step) ? { ...prompt, isAssisted: true } : prompt;
+    if (this.#record.isAssisted(step)) return { ...prompt, isAssisted: true };
+    return attempt.solvedBy === null && this.#record.isSolved(step) ? { ...prompt, wasSolved: true } : prompt;
   }
 
   /** Shows how far the reader has left the script, or ends a challenge whose goal is reached. */
@@ -330,8 +346,7 @@ export class SandboxLesson {
     const isSolved = isReached && objection === null;
     if (objection !== null) this.#record.reject(attempt.instruction.step, moves);
     this.#record.addMoves(attempt.instruction.step, moves, isSolved);
-    if (!isSolved)
-      return this.#update({ ...stop, prompt: { ...prompt, objection }, happened: null, details: [] });
+    if (!isSolved) return this.#update({ ...stop, prompt: { ...prompt, objection }, details: [] });
     this.#attempt = { ...attempt, solvedBy: 'reader' };
     await this.#drive(() => {
       this.#forgetState();

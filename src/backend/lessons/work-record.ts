@@ -9,10 +9,10 @@ import { checksumOf, decodeWork, type GoalWork, type LessonWork } from '../../sh
 export const UNTOUCHED_GOAL: GoalWork = { moves: [], isSolved: false, hints: 0, solution: 'unseen' };
 
 /** Identifies a lesson by its commands, checks and answers, so that its wording can change. Links store the result. */
-function structureChecksum({ nodes, sandbox, steps }: Lesson): string {
+function structureChecksum({ nodes, sandbox, steps }: Lesson, hasAnswers = true): string {
   const content = steps.map(({ question, do: lines, challenge, expect }) => [
     [lines, expect],
-    question && [question.options.length, question.answer],
+    question && [question.options.length, hasAnswers ? question.answer : null],
     challenge && [challenge.rule, ...(challenge.allow?.toSorted() ?? [])],
   ]);
   return checksumOf(JSON.stringify([nodes, sandbox, content]));
@@ -30,9 +30,9 @@ function textChecksum({ title, nodes, sandbox, steps }: Lesson): string {
 
 function belongsTo({ version }: LessonWork, lesson: Lesson): boolean {
   const [checksum = ''] = version.split('.');
-  return [structureChecksum(lesson), textChecksum(lesson), ...(lesson.earlierChecksums ?? [])].includes(
-    checksum,
-  );
+  // A page without solutions has the checksum without answers.
+  const current = [structureChecksum(lesson), structureChecksum(lesson, false), textChecksum(lesson)];
+  return [...current, ...(lesson.earlierChecksums ?? [])].includes(checksum);
 }
 
 /** Short quizzes can have the same structure, so work also has a checksum of its lesson's title. */
@@ -128,6 +128,10 @@ export class WorkRecord {
   /** Returns whether the solution was played before the reader had solved the challenge. */
   isAssisted(step: number): boolean {
     return ['shown', 'skipped'].includes(this.#goals[step]?.solution ?? '');
+  }
+
+  isSolved(step: number): boolean {
+    return this.#goals[step]?.isSolved === true;
   }
 
   /** Returns whether the reader has added nothing to `work`. */

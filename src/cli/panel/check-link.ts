@@ -97,7 +97,7 @@ function workIn(link: string, name: string, lesson: Lesson): LessonWork | null {
 
 function answerResults({ steps }: Lesson, work: LessonWork | null): AnswerResult[] {
   return steps.flatMap(({ question }, index) => {
-    if (question === null) return [];
+    if (question === null || question.answer === null) return [];
     const { ask, options, answer: correct } = question;
     const { choice: chosen = null, wasSkipped = false } = work?.answers[index + 1] ?? {};
     const result = chosen === null ? 'unanswered' : isCorrectChoice(chosen, correct) ? 'correct' : 'wrong';

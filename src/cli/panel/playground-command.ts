@@ -14,6 +14,7 @@ export function addPlayground(program: Command): void {
       ...files,
       file,
     ])
+    .option('--no-solutions', 'omit the solutions, answers and explanations of the added lessons')
     .addHelpText(
       'after',
       `
@@ -28,8 +29,10 @@ Exit codes:
   0  the page was written
   2  a lesson is invalid, or the page could not be written`,
     )
-    .action(async ({ out, lesson = [] }: { out: string; lesson?: string[] }) => {
-      const { writePlayground } = await import('./playground.ts');
-      await writePlayground({ out, lessonFiles: lesson, lessonsDir, rendererDir });
-    });
+    .action(
+      async ({ out, lesson = [], solutions }: { out: string; lesson?: string[]; solutions: boolean }) => {
+        const { writePlayground } = await import('./playground.ts');
+        await writePlayground({ out, lessonFiles: lesson, solutions, lessonsDir, rendererDir });
+      },
+    );
 }

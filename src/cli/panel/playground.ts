@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { readText } from '../../backend/read-lines.ts';
 import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
+import { removeSolutions } from '../../shared/lessons/remove-solutions.ts';
 import { type PlaygroundLesson, playgroundPage } from '../../shared/playground-page.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { remark } from '../common/terminal.ts';
@@ -13,20 +14,24 @@ import { isSameFile, writeOutput } from '../recordings/write-output.ts';
 interface PlaygroundFlags {
   out: string;
   lessonFiles: readonly string[];
+  /** Whether the added lessons keep their solutions. */
+  solutions: boolean;
   lessonsDir: string;
   rendererDir: string;
 }
 
 /** Throws a UsageError for an invalid lesson, before anything is written. */
 export async function writePlayground(flags: PlaygroundFlags): Promise<void> {
-  const { out, lessonsDir, rendererDir } = flags;
+  const { out, lessonsDir, rendererDir, solutions } = flags;
+  if (!solutions && flags.lessonFiles.length === 0)
+    throw new UsageError('--no-solutions applies only to your own lessons. Add one with --lesson.');
   const lessons: PlaygroundLesson[] = [];
   for (const name of await lessonNames(lessonsDir))
     lessons.push({ name, text: await readLesson(lessonsDir, name) });
   for (const file of flags.lessonFiles) {
     if (await isSameFile(file, out))
       throw new UsageError(`cannot write ${out}: it is a lesson file. Choose another output file.`);
-    const lesson = await readAddedLesson(file);
+    const lesson = await readAddedLesson(file, solutions);
     if (lessons.some(({ name }) => name === lesson.name))
       throw new UsageError(`${file}: the page already has a lesson named "${lesson.name}". Rename the file.`);
     lessons.push(lesson);
@@ -34,14 +39,17 @@ export async function writePlayground(flags: PlaygroundFlags): Promise<void> {
   const page = await playgroundPage((name) => readFile(join(rendererDir, name), 'utf8'), { lessons });
   await writeOutput('', out, page);
   remark(`${out}, ${Math.ceil(Buffer.byteLength(page) / 1024)} KiB, ${lessons.length} lessons`);
+  if (!solutions) remark('Warning: hints and later steps remain in the page and can reveal an answer.');
 }
 
-async function readAddedLesson(file: string): Promise<PlaygroundLesson> {
-  const text = await readText(createReadStream(file), 'document').catch((error: Error) => {
+async function readAddedLesson(file: string, solutions: boolean): Promise<PlaygroundLesson> {
+  let text = await readText(createReadStream(file), 'document').catch((error: Error) => {
     throw new UsageError(`cannot read ${file}: ${error.message}`);
   });
   try {
-    parseLesson(text, (warning) => remark(`${file}: ${warning}`));
+    const warn = (warning: string): void => remark(`${file}: ${warning}`);
+    const lesson = parseLesson(text, warn);
+    if (!solutions) text = removeSolutions(lesson, warn);
   } catch (error) {
     throw error instanceof LessonError ? new UsageError(`${file}: ${error.message}`) : error;
   }

@@ -161,10 +161,13 @@ async function load(name: string, flags: RehearseFlags, onWarning?: () => void):
     );
   });
   try {
-    return parseLesson(text, (warning) => {
+    const lesson = parseLesson(text, (warning) => {
       printWarning(name, warning, flags);
       onWarning?.();
     });
+    if (lesson.solutions === false)
+      throw new UsageError(`${name}: this copy has no solutions. Use the complete lesson file.`);
+    return lesson;
   } catch (error) {
     if (error instanceof LessonError) throw new UsageError(`${name}, ${error.message}`);
     throw error;

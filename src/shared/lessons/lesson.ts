@@ -37,6 +37,8 @@ export interface Lesson {
   isolated?: true;
   /** The checksums of earlier versions whose work links this lesson accepts. */
   earlierChecksums?: readonly string[];
+  /** The file omits the solutions, the answers and their explanations. */
+  solutions?: false;
   steps: readonly Step[];
 }
 
@@ -68,7 +70,7 @@ export interface Challenge {
   /** The kinds of move that the reader may make. Absent if the goal allows all. */
   allow?: readonly string[];
   hints: readonly string[];
-  /** Console lines. */
+  /** Console lines. Empty in a lesson without solutions. */
   solution: readonly string[];
 }
 
@@ -77,6 +79,7 @@ export interface Question {
   options: readonly string[];
   /** The reader can choose several options. */
   multiple?: true;
-  answer: Choice;
+  /** Null in a lesson without solutions, where `because` is empty. */
+  answer: Choice | null;
   because: string;
 }

@@ -42,6 +42,7 @@ export const LESSON_FIELDS = [
   'sandbox',
   'isolated',
   'earlier-checksums',
+  'solutions',
   'steps',
 ];
 const QUESTION_FIELDS = ['options', 'multiple', 'answer', 'because'];
@@ -81,6 +82,7 @@ class Reader {
   readonly #warn: Warn;
   #isSandbox = false;
   #isIsolated = false;
+  #hasSolutions = true;
   /** The targets that earlier commands have stopped. */
   readonly #stopped = new Set<string>();
 
@@ -100,6 +102,7 @@ class Reader {
       this.#refuse(map.get('sandbox', true), '"sandbox" must be paper, true or false');
     this.#isSandbox = sandbox !== false;
     this.#isIsolated = this.#flag(map, 'isolated') && !this.#isSandbox;
+    this.#hasSolutions = !map.has('solutions') || this.#flag(map, 'solutions');
     const timing = ['pace', 'timeouts'].find((field) => map.has(field));
     if (this.#isSandbox && timing !== undefined)
       this.#refuse(
@@ -116,6 +119,7 @@ class Reader {
       loses: this.#flag(map, 'loses'),
       sandbox,
       ...(this.#isIsolated && { isolated: true }),
+      ...(!this.#hasSolutions && { solutions: false }),
       ...(map.has('earlier-checksums') && {
         earlierChecksums: this.#texts(map, 'earlier-checksums').map(({ text }) => text),
       }),
@@ -135,6 +139,12 @@ class Reader {
 
   #step(item: unknown): Step {
     const map = this.#map(item, 'a step', STEP_FIELDS);
+    const secret = ['answer', 'because', 'solution'].find((field) => map.has(field));
+    if (!this.#hasSolutions && secret !== undefined)
+      this.#refuse(
+        map,
+        `"solutions: false" does not hide "${secret}". Use "playground --no-solutions" instead`,
+      );
     const say = this.#text(map, 'say');
     const question = this.#question(map);
     const does = this.#lines(map, 'do').map(({ text, place }) => this.#command(text, place));
@@ -192,7 +202,7 @@ class Reader {
       if (forbidden) this.#refuse(place, `the solution cannot use "${text}". ${forbidden} Extend "allow"`);
       return this.#command(text, place);
     });
-    if (solution.length === 0)
+    if (solution.length === 0 && this.#hasSolutions)
       this.#refuse(map, 'a challenge needs a "solution" with the commands that reach the goal');
     return {
       goal,
@@ -235,11 +245,11 @@ class Reader {
     const options = this.#texts(map, 'options').map(({ text }) => text);
     if (options.length < 2)
       this.#refuse(map.get('options', true) ?? map, 'a question needs at least two "options"');
-    const answer = this.#answer(map, options);
+    const answer = this.#hasSolutions ? this.#answer(map, options) : null;
     const multiple = this.#flag(map, 'multiple') || Array.isArray(answer);
     const because =
       this.#text(map, 'because') ??
-      this.#refuse(map, 'a question needs "because", which explains the answer');
+      (answer === null ? '' : this.#refuse(map, 'a question needs "because", which explains the answer'));
     return { ask, options, answer, because, ...(multiple && { multiple }) };
   }
 

@@ -140,6 +140,7 @@ export class LessonRun {
         return this.#act(instruction.lines, instruction.expect, step);
       case 'challenge':
         await this.announce(instruction);
+        if (instruction.challenge.solution.length === 0) break;
         return this.#act(instruction.challenge.solution, instruction.expect, step);
     }
     return true;
@@ -182,7 +183,9 @@ export class LessonRun {
       if (instruction?.type === 'ask')
         return { kind: 'question', ask, options, ...(multiple && { multiple }) };
       if (instruction?.type === 'answer')
-        return { kind: 'answer', ask, options, chosen: null, correct, because: this.fill(because) };
+        return correct === null
+          ? { kind: 'note', text: `This page does not show the answer to "${ask}"` }
+          : { kind: 'answer', ask, options, chosen: null, correct, because: this.fill(because) };
     }
     return { kind: 'next', text: null };
   }
@@ -324,9 +327,13 @@ export class LessonRun {
 
   async #answer(): Promise<void> {
     const open = this.#asked;
-    if (open === null) return;
+    if (open === null || open.question.answer === null) return;
     // The options stay as they were asked.
-    const question = { ...open.question, because: this.fill(open.question.because) };
+    const question = {
+      ...open.question,
+      answer: open.question.answer,
+      because: this.fill(open.question.because),
+    };
     await this.#tell({ step: open.step, type: 'answered', question });
   }
 

@@ -29,7 +29,7 @@ export type LessonEvent = { step: number } & (
   | { type: 'said'; text: string }
   | { type: 'asked'; question: Question }
   /** The same question with its reasons, filled in from what has happened since. */
-  | { type: 'answered'; question: Question }
+  | { type: 'answered'; question: Question & { answer: NonNullable<Question['answer']> } }
   /** `at`: when the command began. */
   | ({ type: 'done'; at: number; line: string } & LineReply)
   /** `at`: when it was decided. `written`: as in the file, where `outcome.text` has its names filled in. */

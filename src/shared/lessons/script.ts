@@ -106,6 +106,11 @@ export function challengeEdit({ steps }: Pick<Lesson, 'steps'>, step: number): {
   return expression === undefined ? {} : { expression };
 }
 
+/** Returns the position of the last stop that belongs to the challenge in `step`. */
+export function challengeEnd(script: Script, step: number): number {
+  return script.findLastIndex((each) => each.step === step && ['solved', 'compare'].includes(each.type));
+}
+
 /** The number of stops in a script or in its beginning. A challenge is one stop, whether it is solved or not. */
 export function countStops(script: Script): number {
   return script.filter((instruction) => isStop(instruction) && instruction.type !== 'solved').length;

@@ -1,13 +1,15 @@
 // A challenge: its goal, the hints that were requested, and its success.
 
-import { Lightbulb, Play, RotateCcw } from 'lucide-react';
-import { type ReactNode, useEffect, useRef } from 'react';
+import { Lightbulb, Play, RotateCcw, SkipForward } from 'lucide-react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import type { ChallengePrompt } from '../../../analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
+import { Confirm, type Confirmation } from '../../components/confirm.tsx';
 import { scrollInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
 import { comparedStates, RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { useActions, useMode } from '../../store/panel-context.tsx';
+import { ChangedRule } from './changed-rule.tsx';
 import { Part } from './lesson-part.tsx';
 
 /** `description` is the lesson's text about the start of the challenge or, once it is solved, about the result. */
@@ -20,7 +22,7 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
       The solution was played earlier, so a handed-in link does not count this goal.
     </Prose>
   );
-  const { changed, restored } = comparedStates(expression);
+  const { restored } = comparedStates(expression);
   const newestHint = useRef<HTMLLIElement>(null);
   useEffect(() => {
     if (hints.length > 0) scrollInPage(newestHint.current);
@@ -51,30 +53,26 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
     <>
       <Part label="Your goal">
         <Prose className="lesson-lead">{goal}</Prose>
-        {rule === null ? null : (
-          <Prose className="lesson-aside">
-            The rule "{RULE_TEXTS[rule].label}" ({RULE_TEXTS[rule].source}) is {changed}
-            {expression === undefined ? (
-              '.'
-            ) : (
-              <>
-                :{' '}
-                <code translate="no" className="[font-variant-ligatures:none]">
-                  {expression}
-                </code>
-              </>
-            )}
-          </Prose>
-        )}
+        <ChangedRule prompt={prompt} />
         {assistance}
+        {prompt.wasSolved && !objection ? (
+          <Prose className="lesson-aside">You reached this goal earlier, and those moves are kept.</Prose>
+        ) : null}
         {objection ? <Prose className="text-warn">These moves do not count. {objection}</Prose> : null}
         <fieldset className="flex flex-wrap gap-1.5" disabled={time === 'past'}>
           <Button disabled={hintsLeft === 0} onClick={() => void actions.revealHint()}>
             <Lightbulb size={13} /> Hint
           </Button>
-          <Button title="Play a solution from the start" onClick={() => void actions.playSolution()}>
-            <Play size={13} /> Show me
-          </Button>
+          {prompt.isSkippable ? (
+            <Button
+              title="Back returns to this goal, and it still counts"
+              onClick={() => void actions.playSolution()}
+            >
+              <SkipForward size={13} /> Skip for now
+            </Button>
+          ) : (
+            <ShowMe prompt={prompt} />
+          )}
           <Button
             title="Undo all of your moves"
             disabled={moves.length === 0}
@@ -97,6 +95,31 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
         </Part>
       )}
       {description}
+    </>
+  );
+}
+
+/** Asks first if playing the solution would forfeit the goal. */
+function ShowMe({ prompt: { isAssisted, wasSolved } }: { prompt: ChallengePrompt }): ReactNode {
+  const actions = useActions();
+  const [isAsking, setAsking] = useState(false);
+  const play = (): void => void actions.playSolution();
+  const confirmation: Confirmation = {
+    title: 'Show the solution?',
+    description:
+      'If you hand in your work, this goal will not count, even if you reach it yourself afterward.',
+    confirm: 'Show the solution',
+    onConfirm: play,
+  };
+  return (
+    <>
+      <Button
+        title="Play a solution from the start"
+        onClick={isAssisted || wasSolved ? play : () => setAsking(true)}
+      >
+        <Play size={13} /> Show me
+      </Button>
+      {isAsking ? <Confirm confirmation={confirmation} onClose={() => setAsking(false)} /> : null}
     </>
   );
 }

@@ -25,7 +25,10 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
     );
   }
   const questions = lines.filter((line) => line.kind === 'question');
-  const wrong = questions.filter(({ chosen, answer }) => !isCorrectChoice(chosen, answer?.option));
+  const wrong = questions.filter(
+    ({ chosen, answer }) => answer !== null && !isCorrectChoice(chosen, answer.option),
+  );
+  const hasAnswers = questions.some(({ answer }) => answer !== null);
   const skipped = questions.filter(({ chosen }) => chosen === null).length;
   // The first command after a question shows its answer.
   const replay = (askedAt: number) =>
@@ -33,7 +36,7 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
   return (
     <>
       <Part label="Lesson complete" tone="good">
-        {questions.length === 0 ? null : (
+        {!hasAnswers ? null : (
           <Prose className="lesson-lead">
             {questions.length - wrong.length} of {questions.length} correct
             {skipped === 0 ? '' : `, ${skipped} not answered`}.

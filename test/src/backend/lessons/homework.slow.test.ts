@@ -1,0 +1,78 @@
+// A lesson without its solutions: writing it, taking it, and grading the work against the complete file.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
+import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
+import { removeSolutions } from '../../../../src/shared/lessons/remove-solutions.ts';
+import { runHere } from '../../../integration/cluster/run-here.ts';
+import { openSandbox } from '../steps/sandbox.ts';
+
+const LESSON = `title: Homework # secret
+sandbox: paper
+earlier-checksums: [secret]
+steps:
+  - goal: Elect two leaders.
+    rule: one-vote
+    solution: [timeout n3, timeout n2, settle]
+    expect: &secret [violates oneLeaderATerm]
+  - do: logs 1 | 1 | 1
+  - goal: Elect n1.
+    solution: [timeout n1, settle]
+    expect: n1 leads
+  - ask: Which?
+    options: [1.50, 007, null]
+    answer: [1, 3]
+    because: secret
+`;
+const handout = (text = LESSON): string => removeSolutions(parseLesson(text), () => {});
+
+test('the handout keeps the question and nothing that solves the lesson', () => {
+  expect(handout()).not.toMatch(/secret|timeout|settle|answer/);
+  expect(parseLesson(handout()).steps[3]?.question).toMatchObject({
+    options: ['1.50', '007', 'null'],
+    multiple: true,
+  });
+});
+
+test.each(['say: Next', 'expect: a leader'])('a check after a goal needs a reset, not "%s"', (step) => {
+  expect(() => handout(LESSON.replace(/do: logs.*/, step))).toThrow(
+    /goal in line 5.*"sandbox reset" or "logs"/,
+  );
+});
+
+test.each([
+  [['lesson:solve'], 'notAttempted'],
+  [
+    ['lesson:solve', 'lesson:back', 'timeout n3', 'timeout n2', 'settle', 'lesson:next', 'lesson:next'],
+    'reached',
+  ],
+])('after %j, the complete lesson grades the first goal as %s', async (actions, result) => {
+  const { host: own } = await openSandbox(4);
+  const host = createSwitchableHost({ own, attach: () => Promise.reject(new Error('unused')) });
+  onTestFinished(() => host.close());
+  await host.call('lesson:start', { text: handout() });
+  for (const line of [
+    'lesson:next',
+    ...actions,
+    'timeout n1',
+    'deliver n1 n2',
+    'deliver n2 n1',
+    'lesson:next',
+  ]) {
+    if (line.startsWith('lesson:')) await host.call(line, line === 'lesson:next' ? {} : undefined);
+    else await host.call('console:execute', { line });
+  }
+  await host.call('lesson:next', { choice: [1, 3] });
+  const saved = await host.call('lesson:work', { kept: [] });
+  const directory = mkdtempSync(join(tmpdir(), 'homework-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'week.yaml');
+  writeFileSync(file, LESSON.replace(' # secret', ''));
+  const { stdout } = await runHere(['lesson', file, '--json', '--link', `#lesson=week&work=${saved?.work}`]);
+  expect(JSON.parse(stdout)).toMatchObject({
+    answers: [{ result: 'correct' }],
+    goals: [{ result, solution: 'unseen' }, { result: 'reached' }],
+  });
+});
