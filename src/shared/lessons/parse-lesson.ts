@@ -12,6 +12,7 @@ import { COMMAND_TABLE } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { parseExpectation } from './expectation.ts';
 import { type Challenge, type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
+import { CHALLENGE_FIELDS, LESSON_FIELDS, QUESTION_FIELDS, STEP_FIELDS } from './lesson-fields.ts';
 import { LessonError, parseYaml } from './lesson-yaml.ts';
 import { NAMES, sampleText, unknownName } from './texts.ts';
 import { vacuousChecks } from './vacuous-checks.ts';
@@ -32,33 +33,6 @@ const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/;
 const NODES_MAX = 7;
 const SANDBOX_NODES_MIN = 3;
 export const TIMEOUT_MS: readonly [min: number, max: number] = [100, 1000];
-export const LESSON_FIELDS = [
-  'title',
-  'about',
-  'nodes',
-  'pace',
-  'timeouts',
-  'loses',
-  'sandbox',
-  'isolated',
-  'earlier-checksums',
-  'solutions',
-  'steps',
-];
-const QUESTION_FIELDS = ['options', 'multiple', 'answer', 'because'];
-const CHALLENGE_FIELDS = ['rule', 'allow', 'hints', 'solution'];
-export const STEP_FIELDS = [
-  'show',
-  'introduce',
-  'say',
-  'ask',
-  ...QUESTION_FIELDS,
-  'do',
-  'goal',
-  ...CHALLENGE_FIELDS,
-  'expect',
-  'happened',
-];
 
 /** Receives a message about text that is valid but probably not what the author meant. It starts with the line. */
 type Warn = (message: string) => void;

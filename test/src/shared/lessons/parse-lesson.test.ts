@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { NAMED_DISK_FAULTS } from '../../../../engine/protocol/control/faults.ts';
 import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
 import { EXPECTATIONS, parseExpectation } from '../../../../src/shared/lessons/expectation.ts';
-import { LESSON_FIELDS, parseLesson, STEP_FIELDS } from '../../../../src/shared/lessons/parse-lesson.ts';
+import { LESSON_FIELDS, STEP_FIELDS } from '../../../../src/shared/lessons/lesson-fields.ts';
+import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { NAMES } from '../../../../src/shared/lessons/texts.ts';
 import { documentedLessons } from './documented-lessons.ts';
 

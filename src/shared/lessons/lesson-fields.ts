@@ -1,0 +1,28 @@
+// The keys of a lesson file.
+export const LESSON_FIELDS = [
+  'title',
+  'about',
+  'nodes',
+  'pace',
+  'timeouts',
+  'loses',
+  'sandbox',
+  'isolated',
+  'earlier-checksums',
+  'solutions',
+  'steps',
+];
+export const QUESTION_FIELDS = ['options', 'multiple', 'answer', 'because'];
+export const CHALLENGE_FIELDS = ['rule', 'allow', 'hints', 'solution'];
+export const STEP_FIELDS = [
+  'show',
+  'introduce',
+  'say',
+  'ask',
+  ...QUESTION_FIELDS,
+  'do',
+  'goal',
+  ...CHALLENGE_FIELDS,
+  'expect',
+  'happened',
+];
