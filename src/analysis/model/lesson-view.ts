@@ -5,8 +5,10 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Choice } from './choice.ts';
 import type { ConsoleReceipt } from './console-line.ts';
 
+/** The parts that `details` includes. */
+export const DETAIL_PARTS = ['controls', 'messages', 'votes', 'indexes', 'progress', 'fsync'] as const;
 /** The values of a step's `introduce`. */
-export const LESSON_PARTS = ['nodes', 'roles', 'logs', 'terms', 'details'] as const;
+export const LESSON_PARTS = ['nodes', 'roles', 'logs', 'terms', 'details', ...DETAIL_PARTS] as const;
 export type LessonPart = (typeof LESSON_PARTS)[number];
 
 /** A lesson as its reader sees it: everything so far, and what it waits for. */

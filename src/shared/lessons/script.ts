@@ -1,5 +1,5 @@
 // Expands the steps of a lesson into a flat list of instructions, which fixes the points at which a reader stops.
-import { LESSON_PARTS, type LessonPart } from '../../analysis/model/lesson-view.ts';
+import { DETAIL_PARTS, LESSON_PARTS, type LessonPart } from '../../analysis/model/lesson-view.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { ruleLine } from '../console/step-grammar.ts';
 import type { Challenge, Lesson, Question } from './lesson.ts';
@@ -119,9 +119,12 @@ export function countStops(script: Script): number {
 /** Returns the parts that are introduced after `position` or never. A lesson without `introduce` hides nothing. */
 export function hiddenAt(script: Script, position: number): { hidden?: LessonPart[] } {
   if (!script.some(({ type }) => type === 'introduce')) return {};
-  const shown = script
-    .slice(0, position + 1)
-    .flatMap((each) => (each.type === 'introduce' ? each.parts : []));
+  const shown = script.flatMap((each, at) => {
+    if (each.type !== 'introduce') return [];
+    const isInitial = each.step === 1 && each.parts.includes('controls');
+    return isInitial || at <= position ? each.parts : [];
+  });
+  if (shown.includes('details')) shown.push(...DETAIL_PARTS);
   return { hidden: LESSON_PARTS.filter((part) => !shown.includes(part)) };
 }
 
