@@ -156,7 +156,7 @@ export class WorkRecord {
     for (const [step, { hints, solution, moves, isSolved }] of Object.entries(goals)) {
       this.addHints(Number(step), hints);
       this.addSolution(Number(step), solution);
-      this.addMoves(Number(step), moves, isSolved);
+      if (isSolved || moves.length > 0) this.addMoves(Number(step), moves, isSolved);
     }
   }
 
