@@ -4,6 +4,7 @@ sandbox: paper
 earlier-checksums: ["1a89146c"]
 steps:
   - show: log
+    introduce: [nodes, roles, terms, controls, messages, logs, indexes, progress]
     say: n1 is elected and replicates one entry. It appends a second entry, but those messages are lost.
     do: [timeout n1, settle, at n1 set x 1, settle, at n1 set x 2, drop all]
     expect: [n1 leads, n1 has log 1 1, n2 n3 have log 1, n1 has commit index 1]

@@ -4,6 +4,7 @@ sandbox: paper
 earlier-checksums: ["43cada5c"]
 steps:
   - show: log
+    introduce: [nodes, roles, terms, controls, messages, logs, indexes, votes]
     say: n1 is elected and commits a write with n2. The message to n3 is lost.
     do: [timeout n1, settle, at n1 set x 1, deliver n1 n2, deliver n2 n1, drop all]
     expect: [n1 n2 have log 1, n3 has an empty log, n1 has commit index 1, nothing pending]

@@ -5,6 +5,7 @@ nodes: 5
 earlier-checksums: ["a5ead8d6"]
 steps:
   - show: log
+    introduce: [nodes, roles, terms, controls, messages, logs, indexes, votes, progress]
     say: All nodes store an entry of term 1, and n1 is elected in term 2.
     do: [timeout n2, settle, at n2 set x 1, settle, timeout n1, settle]
     expect: [n1 leads, n1 has term 2, n1 n2 n3 n4 n5 have log 1]

@@ -4,6 +4,7 @@ sandbox: paper
 earlier-checksums: ["069ea5c5"]
 steps:
   - show: stage
+    introduce: [nodes, roles, terms, controls, messages, votes]
     expect: [n1 follows, n2 follows, n3 follows, n1 n2 n3 have term 0]
     happened: >-
       All three nodes are followers in term 0. Terms number Raft's elections, and each term has at most one leader. In

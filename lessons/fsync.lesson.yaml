@@ -4,6 +4,7 @@ sandbox: paper
 earlier-checksums: ["83a0a790"]
 steps:
   - show: log
+    introduce: [nodes, roles, terms, controls, messages, logs, indexes, fsync]
     say: n1 is elected and commits a write on all three nodes.
     do: [timeout n1, settle, at n1 set x 1, settle]
     expect: [n1 n2 n3 have log 1, n1 has commit index 1, nothing pending]

@@ -4,6 +4,7 @@ sandbox: paper
 earlier-checksums: ["3d66473a"]
 steps:
   - show: log
+    introduce: [nodes, roles, terms, controls, messages, logs, indexes]
     say: n1 is elected.
     do: [timeout n1, settle]
     expect: [n1 leads, n1 has term 1, n1 n2 n3 have an empty log]
@@ -25,6 +26,7 @@ steps:
     because: >-
       A leader learns what a follower stores only from its replies. It records that index as the follower's matchIndex
       (Figure 2).
+    introduce: progress
     do: deliver n1 n2
     expect: [
       n1 n2 have log 1, n3 has an empty log, n1 has commit index 0, pending, n2 sends AppendEntriesResponse to n1

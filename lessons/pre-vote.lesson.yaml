@@ -4,6 +4,7 @@ sandbox: paper
 earlier-checksums: ["b4b538ee"]
 steps:
   - show: stage
+    introduce: [nodes, roles, terms, controls, messages, votes]
     say: n1 is elected. Then n3 is partitioned from the other nodes, and its election timer expires twice.
     do: [timeout n1, settle, partition n3, timeout n3, settle, timeout n3, settle]
     expect: [n1 leads, n1 n2 have term 1, n3 campaigns, n3 has term 3]

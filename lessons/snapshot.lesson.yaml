@@ -4,6 +4,7 @@ sandbox: paper
 earlier-checksums: ["ad0fdbad"]
 steps:
   - show: stage
+    introduce: [nodes, roles, terms, controls, messages, logs, indexes]
     do: [timeout n1, settle, set x 3, settle, kill n3]
     expect: [n1 leads, n1 n2 n3 have log 1, n3 is dead]
     happened: n1 leads term 1. All three nodes stored entry 1, and then n3 crashed.

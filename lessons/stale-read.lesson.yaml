@@ -4,6 +4,7 @@ sandbox: paper
 earlier-checksums: ["cf8a74ca"]
 steps:
   - show: stage
+    introduce: [nodes, roles, terms, controls, messages, logs, indexes]
     say: n1 is elected and sets x to "old".
     do: [timeout n1, settle, at n1 set x old, settle]
     expect: [n1 leads, n1 has commit index 1, n1 stores x = old, nothing pending]

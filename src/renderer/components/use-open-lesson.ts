@@ -1,7 +1,7 @@
 // Returns the lesson that has the right column, and what it withholds from its reader.
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { LessonPart } from '../../analysis/model/lesson-view.ts';
-import { useCluster, usePanel, useView } from '../store/panel-context.tsx';
+import { useCluster, useInterface, usePanel, useView } from '../store/panel-context.tsx';
 
 /** A past view may contain a lesson that has been closed since, for which this returns null. */
 export function useOpenLesson(): ClusterView['lesson'] {
@@ -20,9 +20,10 @@ const NOTHING: readonly LessonPart[] = [];
 
 /** Returns the parts that the lesson has not introduced yet. A reader who makes moves sees everything. */
 export function useHiddenParts(): readonly LessonPart[] {
+  const showsEverything = useInterface((state) => state.showsEverything);
   return useView(({ lesson }) => {
     const stop = lesson?.stop;
-    return stop === undefined || stop.ownMoves > 0 || stop.prompt.kind === 'challenge'
+    return showsEverything || stop === undefined || stop.ownMoves > 0 || stop.prompt.kind === 'challenge'
       ? NOTHING
       : (stop.hidden ?? NOTHING);
   });

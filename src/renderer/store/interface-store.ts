@@ -115,6 +115,8 @@ export interface InterfaceState {
   isPresenting: boolean;
   /** When the running lesson waited for its reader. They stay while an earlier moment of it is shown. */
   lessonStops: readonly number[];
+  /** The reader has asked for the parts that the lesson has not introduced. */
+  showsEverything: boolean;
   consoleEntries: readonly ConsoleEntry[];
   /** The receipt of the console write whose waterfall is in the inspector. */
   shownWrite: ConsoleReply['receipt'];
@@ -167,6 +169,7 @@ export function createInterfaceStore(): InterfaceStore {
     fileWork: null,
     isPresenting: false,
     lessonStops: [],
+    showsEverything: false,
     consoleEntries: [],
     shownWrite: null,
     consoleLines: recall('console-history', linesIn, []),

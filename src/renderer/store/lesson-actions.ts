@@ -5,7 +5,7 @@ import type { Choice } from '../../analysis/model/choice.ts';
 import type { Bridge, CallArgument, CallChannel, CallResult } from '../../shared/contract.ts';
 import { saveFile } from './files.ts';
 import { readLessonFile } from './lesson-file.ts';
-import { keepWork, keptWork } from './lesson-progress.ts';
+import { keepWork, keptWork, tabLesson } from './lesson-progress.ts';
 import type { Notify } from './notify.ts';
 
 /** Resolves to true if the call succeeded. Otherwise it shows a notice that names `what`. */
@@ -40,9 +40,11 @@ export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
     createLink: () => bridge.call('link:create', undefined),
     loadSandbox: (link: string, position?: number) => track(bridge.call('sandbox:load', { link, position })),
     replayProgress: () => bridge.call('sandbox:progress', undefined),
-    loadLesson: (name: string, step: number | undefined, work: string | undefined, isReload = false) =>
-      track(bridge.call('lesson:start', { name, step, work, kept: keptWork(), isReload, replace: true })),
-    /** The connection notice reports a backend that does not respond. */
+    loadLesson: (name: string, step: number | undefined, work: string | undefined, isReload = false) => {
+      const kept = keptWork(isReload ? tabLesson()?.work : undefined);
+      return track(bridge.call('lesson:start', { name, step, work, kept, isReload, replace: true }));
+    },
+    /** Resolves to the stored work. The connection notice reports a backend that does not respond. */
     keepWork: () => bridge.call('lesson:work', { kept: keptWork() }).then(keepWork, () => undefined),
     lessonTexts: () => bridge.call('lesson:texts', undefined),
     lessons: () => bridge.call('lesson:list', undefined),

@@ -43,18 +43,38 @@ function records(): readonly Kept[] {
   return useUnsavedWork.getState().records ?? recall(WORK, parse, []);
 }
 
-/** Returns the encoded work on all lessons, newest first. */
-export function keptWork(): string[] {
-  return records()
-    .slice(0, KEPT_WORK_MAX)
-    .map(([, work]) => work);
+/** Returns the encoded work on all lessons, newest first. `preferred` precedes it. */
+export function keptWork(preferred?: string): string[] {
+  const stored = records().map(([, work]) => work);
+  return (preferred === undefined ? stored : [preferred, ...stored]).slice(0, KEPT_WORK_MAX);
 }
 
-/** With null, it only finds out whether storage works. */
-export function keepWork(latest: { key: string; work: string } | null): void {
+/** The lesson that is open in this tab. Its work has the tab's own stop and moves, which other tabs overwrite in storage. */
+interface TabLesson {
+  name: string;
+  step: number | undefined;
+  work: string | undefined;
+}
+
+export function tabLesson(): TabLesson | undefined {
+  return history.state?.lesson;
+}
+
+/** Uses the tab's history entry, which survives a reload and is not inherited by another link. */
+export function rememberTabLesson(lesson: TabLesson | undefined): void {
+  try {
+    history.replaceState({ lesson }, '');
+  } catch {
+    // Browsers limit the rate of these calls. The next change of the lesson tries again.
+  }
+}
+
+/** Returns the work. With null, it only finds out whether storage works. */
+export function keepWork(latest: { key: string; work: string } | null): string | undefined {
   const others = records().filter(([key]) => key !== latest?.key);
   const all = latest ? [[latest.key, latest.work] as const, ...others] : others;
   useUnsavedWork.setState({ records: remember(WORK, all.slice(0, KEPT_WORK_MAX)) ? null : all });
+  return latest?.work;
 }
 
 export function eraseProgress(): void {

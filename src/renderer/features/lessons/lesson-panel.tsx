@@ -8,7 +8,7 @@ import { focusInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { SimulatedNote } from '../../components/simulated-note.tsx';
-import { rememberLesson, useUnsavedWork } from '../../store/lesson-progress.ts';
+import { rememberLesson, rememberTabLesson, useUnsavedWork } from '../../store/lesson-progress.ts';
 import { useIsMotionPlaying } from '../../store/motion-store.ts';
 import {
   useActions,
@@ -21,6 +21,7 @@ import {
 } from '../../store/panel-context.tsx';
 import { pause } from '../step/play.ts';
 import { MessageList, StepPanel } from '../step/step-panel.tsx';
+import { ChallengeOffer } from './challenge-offer.tsx';
 import { NextLessonButton } from './lesson-ending.tsx';
 import { Line } from './lesson-lines.tsx';
 import { StallNotice } from './lesson-stall.tsx';
@@ -49,9 +50,7 @@ function Column({ lesson }: { lesson: LessonView }) {
   useEffect(() => {
     if (isComplete) rememberLesson(name ?? title);
   }, [isComplete, name, title]);
-  const actions = useActions();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: every change of the work changes `lesson`
-  useEffect(() => void actions.keepWork(), [actions, lesson]);
+  useKeptWork(lesson);
   return (
     <aside
       ref={column}
@@ -66,7 +65,9 @@ function Column({ lesson }: { lesson: LessonView }) {
       <ScrollRegion label="Current step" className="lesson-step selectable">
         <div aria-live="polite" className="lesson-parts" data-testid="lesson-step">
           <StopContent lesson={lesson} steps={steps} />
+          {isComplete && !isRunning && name !== undefined ? <ChallengeOffer name={name} /> : null}
         </div>
+        {stop.hidden?.length && prompt.kind !== 'challenge' && !isExploring ? <ShowEverything /> : null}
         {isChallenge || isExploring ? null : <ScriptMessages />}
       </ScrollRegion>
       {isChallenge || isExploring ? (
@@ -87,6 +88,34 @@ function Column({ lesson }: { lesson: LessonView }) {
   );
 }
 
+/** Stores the work after every change, and the lesson to which a reload returns. */
+function useKeptWork(lesson: LessonView): void {
+  const actions = useActions();
+  const isSandbox = useMode().cluster === 'sandbox';
+  useEffect(() => {
+    let isCurrent = true;
+    void actions.keepWork().then((work) => {
+      // Work includes its stop, and a real-time lesson starts again.
+      const step = isSandbox && work === undefined ? lesson.stop?.number || undefined : undefined;
+      if (isCurrent && lesson.name !== undefined) rememberTabLesson({ name: lesson.name, step, work });
+    });
+    return () => {
+      isCurrent = false;
+    };
+  }, [actions, lesson, isSandbox]);
+  useEffect(() => () => rememberTabLesson(undefined), []);
+}
+
+function ShowEverything() {
+  const { ui } = usePanel();
+  const isOn = useInterface(({ showsEverything }) => showsEverything);
+  return (
+    <Button size="small" className="mt-4" onClick={() => ui.setState({ showsEverything: !isOn })}>
+      {isOn ? 'Show less' : 'Show everything'}
+    </Button>
+  );
+}
+
 /** Scrolls a new stop to its start, and moves the focus to it unless the reader is using another control. */
 function useFocusOnStop(stopKey: string): RefObject<HTMLElement | null> {
   const column = useRef<HTMLElement>(null);
@@ -98,7 +127,7 @@ function useFocusOnStop(stopKey: string): RefObject<HTMLElement | null> {
     step.scrollTop = 0;
     // On a phone, the whole workspace scrolls. Below the top bar, both the stage and the text are visible.
     const workspace = step.closest('.workspace');
-    if (workspace !== null) workspace.scrollTop = workspace.querySelector('.top-bar')?.clientHeight ?? 0;
+    if (workspace !== null) workspace.scrollTop = workspace.querySelector('main')?.offsetTop ?? 0;
     // A dialog releases the focus only after it has closed.
     const timer = setTimeout(() => {
       const focused = document.activeElement;

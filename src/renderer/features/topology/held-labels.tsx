@@ -88,7 +88,7 @@ function HeldLabel({ lane, message, motion, durationMs, delay }: HeldLabelProps)
     });
     return () => animation?.cancel();
   }, [motion, isReduced]);
-  const { words, entries, later } = useHiddenParts().includes('details')
+  const { words, entries, later } = useHiddenParts().includes('messages')
     ? plainParts(message)
     : labelParts(message, isOldest ? lane.messages.length - 1 : 0, lane.isBrief);
   const hasQueueIcon = lane.isBrief && later !== '';

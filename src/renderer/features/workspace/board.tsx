@@ -30,7 +30,9 @@ export function Board() {
     : isThirdParty
       ? ['lab-rows', '34%']
       : clusterRows;
-  const hasTabs = !useHiddenParts().includes('logs');
+  const hidden = useHiddenParts();
+  // `controls` shows the tabs even without the logs, whereas `details` does not.
+  const hasTabs = !hidden.includes('logs') || (hidden.includes('details') && !hidden.includes('controls'));
   const key = hasTabs ? name : 'stage-only';
   return (
     <div translate="no" className="flex h-full flex-col">
