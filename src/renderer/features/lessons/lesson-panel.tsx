@@ -95,8 +95,9 @@ function useKeptWork(lesson: LessonView): void {
   useEffect(() => {
     let isCurrent = true;
     void actions.keepWork().then((work) => {
-      // Work includes its stop, and a real-time lesson starts again.
-      const step = isSandbox && work === undefined ? lesson.stop?.number || undefined : undefined;
+      // Unfinished work resumes at its own stop, and a real-time lesson starts again.
+      const needsStep = isSandbox && (work === undefined || lesson.ended?.held === true);
+      const step = needsStep ? lesson.stop?.number || undefined : undefined;
       if (isCurrent && lesson.name !== undefined) rememberTabLesson({ name: lesson.name, step, work });
     });
     return () => {

@@ -39,7 +39,8 @@ function reloadTarget(fragment: string): LinkTarget | null {
   const linked = new URLSearchParams(fragment);
   if (lesson === undefined || (linked.get('lesson') === lesson.name && linked.has('work')))
     return parseFragment(fragment);
-  return { kind: 'lesson', name: lesson.name, step: lesson.step, work: undefined };
+  const { name, step, work } = lesson;
+  return { kind: 'lesson', name, step, work: step === undefined ? undefined : work };
 }
 
 async function open({ actions }: Panel, target: LinkTarget, isReload: boolean): Promise<void> {

@@ -1,0 +1,44 @@
+// A student follows the course in the playground, with reloads and a second tab.
+import { execFile } from 'node:child_process';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, test } from '@playwright/test';
+
+const CLI = resolve(import.meta.dirname, '../../../out/main/cli.js');
+
+test('a lesson leads to its challenge, and a reload restores the moves of its own tab', async ({
+  page,
+  context,
+}, info) => {
+  const file = info.outputPath('playground.html');
+  await promisify(execFile)(process.execPath, [CLI, 'playground', '--out', file]);
+  const button = (name: string) => page.getByRole('button', { name, exact: true });
+  const tabWork = () => page.evaluate('history.state?.lesson?.work');
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.goto(`${pathToFileURL(file)}#lesson=first-election&step=10`);
+  await expect(page.getByTestId('lesson')).toHaveAttribute('data-stop', '10');
+  await expect(page.getByRole('tab', { name: 'Console' })).toBeVisible();
+  await expect(page.getByTestId('log')).toBeHidden();
+  await button('Show everything').click();
+  await expect(page.getByTestId('log')).toBeVisible();
+
+  await button('Continue').click();
+  await page.waitForFunction('history.state?.lesson?.step === 11');
+  await page.reload();
+  await button('Start the challenge').click();
+  await expect(button('Show me')).toBeVisible();
+  const other = await context.newPage();
+  await other.goto(`${pathToFileURL(file)}#lesson=challenge-one-vote`);
+  const hint = other.getByRole('button', { name: /^Hint/ });
+  await expect(hint).toBeVisible();
+
+  const before = await tabWork();
+  await page.getByTestId('console-input').fill('timeout n3');
+  await page.keyboard.press('Enter');
+  await expect.poll(tabWork).not.toBe(before);
+  await hint.click();
+  await other.waitForFunction('history.state?.lesson?.work');
+  await page.reload();
+  await expect(page.getByTestId('node-3')).toHaveAttribute('data-role', 'candidate');
+});
