@@ -14,7 +14,7 @@ export function ChangedRule({ prompt: { rule, expression } }: { prompt: Challeng
     return <Prose className="lesson-aside">{`The rule "${label}" (${source}) is off.`}</Prose>;
   const { prompt, paper } = RULE_DEFINITIONS[rule];
   return (
-    <div className="lesson-aside" data-testid="edited-rule">
+    <div data-testid="edited-rule">
       <Prose className="lesson-aside">{prompt}</Prose>
       <Version name="In this cluster" code={expression} />
       <Version name={`In the paper (${source})`} code={paper} />

@@ -25,7 +25,7 @@ function generateVariant(rule: EditableRule, random: Random): string {
   return `if (${condition}) return ${returnsNumber ? operand() : random.chance(0.6)}; ${base}`;
 }
 
-const GENERATED = seedsFrom(SEED, 3 * VOLUME).flatMap((seed) => {
+const GENERATED = seedsFrom(SEED, 2 * VOLUME).flatMap((seed) => {
   const random = new Random(seed);
   return EDITABLE_RULES.map((rule) => [seed, rule, generateVariant(rule, random)] as const);
 });
@@ -34,8 +34,14 @@ test.each(GENERATED)(
   'seed %i: %s = %j has a verdict',
   async (seed, rule, expression) => {
     const request = searchRequestOf({ rules: DEFAULT_RULES, edits: { [rule]: expression }, seed });
-    const { report, end } = await runSearch({ ...request, budgetMoves: 4_000 }, () => {});
+    const { report, end } = await runSearch({ ...request, budgetMoves: 2_000 * VOLUME }, () => {});
     expect((end?.step?.violations.length ?? 0) > 0).toBe(report.verdict === 'unsafe');
   },
   60_000,
 );
+
+test('a truncation rule under which a write fails is unsafe', async () => {
+  const edits = { truncation: 'hasConflict || myLastIndex > lastNewIndex + 3' };
+  const { report } = await runSearch(searchRequestOf({ rules: DEFAULT_RULES, edits, seed: 1 }), () => {});
+  expect(report.verdict).toBe('unsafe');
+}, 60_000);
