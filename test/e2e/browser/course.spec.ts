@@ -24,7 +24,7 @@ test('a lesson leads to its challenge, and a reload restores the moves of its ow
   await expect(page.getByTestId('log')).toBeVisible();
 
   await button('Continue').click();
-  await page.waitForFunction('history.state?.lesson?.step === 11');
+  await expect.poll(() => page.evaluate('history.state?.lesson?.step')).toBe(11);
   await page.reload();
   await button('Start the challenge').click();
   await expect(button('Show me')).toBeVisible();
@@ -38,7 +38,7 @@ test('a lesson leads to its challenge, and a reload restores the moves of its ow
   await page.keyboard.press('Enter');
   await expect.poll(tabWork).not.toBe(before);
   await hint.click();
-  await other.waitForFunction('history.state?.lesson?.work');
+  await expect.poll(() => other.evaluate('history.state?.lesson?.work')).toBeDefined();
   await page.reload();
   await expect(page.getByTestId('node-3')).toHaveAttribute('data-role', 'candidate');
 });

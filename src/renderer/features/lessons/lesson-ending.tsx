@@ -13,9 +13,11 @@ import { Part } from './lesson-part.tsx';
 import { useLessons } from './use-lessons.ts';
 
 export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView }) {
-  const { tape } = usePanel();
+  const { tape, actions } = usePanel();
   const isSandbox = useMode().cluster === 'sandbox';
-  const following = useFollowingLesson(name);
+  const { lessons } = useLessons();
+  const following = followingLesson(lessons, name);
+  const challenge = lessons.find(({ follows, refusal }) => follows && follows === name && refusal === null);
   if (ended === null) return null;
   if (!ended.held && !ended.hasSkips) {
     return (
@@ -65,6 +67,14 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
           );
         })}
       </Part>
+      {challenge === undefined ? null : (
+        <Part label="Try it yourself">
+          <Prose className="lesson-lead">{challenge.title}</Prose>
+          <Button onClick={() => void actions.startLesson({ name: challenge.name })}>
+            Start the challenge
+          </Button>
+        </Part>
+      )}
       {following === undefined ? null : (
         <Part label="Next in the course">
           <Prose className="lesson-lead">{following.title}</Prose>
@@ -78,7 +88,7 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
 /** Starts the next lesson of the course, or opens the list if there is none. */
 export function NextLessonButton({ name }: { name: string | undefined }) {
   const { ui, actions } = usePanel();
-  const following = useFollowingLesson(name);
+  const following = followingLesson(useLessons().lessons, name);
   const [isStarting, setStarting] = useState(false);
   const open = async () => {
     if (following === undefined) return ui.setState({ overlay: 'lessons' });
@@ -95,8 +105,7 @@ export function NextLessonButton({ name }: { name: string | undefined }) {
 }
 
 /** Follows the path. A reader who has left it for a folded lesson continues with that topic. */
-function useFollowingLesson(name: string | undefined): LessonBrief | undefined {
-  const { lessons } = useLessons();
+function followingLesson(lessons: readonly LessonBrief[], name: string | undefined): LessonBrief | undefined {
   const taught = lessons.find((lesson) => lesson.name === name)?.follows ?? name;
   const [current, ...later] = lessons.slice(lessons.findIndex((lesson) => lesson.name === taught));
   const topic = current?.isOnPath ? undefined : current?.section;

@@ -21,7 +21,6 @@ import {
 } from '../../store/panel-context.tsx';
 import { pause } from '../step/play.ts';
 import { MessageList, StepPanel } from '../step/step-panel.tsx';
-import { ChallengeOffer } from './challenge-offer.tsx';
 import { NextLessonButton } from './lesson-ending.tsx';
 import { Line } from './lesson-lines.tsx';
 import { StallNotice } from './lesson-stall.tsx';
@@ -65,7 +64,6 @@ function Column({ lesson }: { lesson: LessonView }) {
       <ScrollRegion label="Current step" className="lesson-step selectable">
         <div aria-live="polite" className="lesson-parts" data-testid="lesson-step">
           <StopContent lesson={lesson} steps={steps} />
-          {isComplete && !isRunning && name !== undefined ? <ChallengeOffer name={name} /> : null}
         </div>
         {stop.hidden?.length && prompt.kind !== 'challenge' && !isExploring ? <ShowEverything /> : null}
         {isChallenge || isExploring ? null : <ScriptMessages />}
