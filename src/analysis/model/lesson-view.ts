@@ -40,6 +40,8 @@ export interface LessonView {
     tally?: LessonTally | undefined;
     /** Set if the lesson reached its end only because the reader skipped something. */
     hasSkips?: true;
+    /** The number of goals that the reader has skipped and can still reach. Absent if there are none. */
+    skippedGoals?: number;
   } | null;
 }
 

@@ -283,11 +283,21 @@ export class SandboxLesson {
       if (!isStop(instruction)) continue;
       const stop = this.#run.stopAt(this.#script, position);
       this.#transcript.stopAt({ ...stop, prompt: prompt ?? stop.prompt }, this.#stops.length > 0);
-      if (instruction.type === 'end') this.#transcript.end({ held: true, why: null });
+      if (instruction.type === 'end') this.#end();
       const checkpoint = this.#checkpoint(position);
       this.#stops.push(checkpoint);
       return this.#waitAt(checkpoint);
     }
+  }
+
+  #end(): void {
+    const skippedGoals = this.#script.filter(
+      (each) =>
+        each.type === 'challenge' &&
+        each.challenge.solution.length === 0 &&
+        !this.#record.isSolved(each.step),
+    ).length;
+    this.#transcript.end({ held: true, why: null, ...(skippedGoals > 0 && { skippedGoals }) });
   }
 
   /** Resolves to the prompt of a stop that belongs to a challenge. */

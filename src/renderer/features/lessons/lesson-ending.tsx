@@ -26,6 +26,7 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
       </Part>
     );
   }
+  const { skippedGoals } = ended;
   const questions = lines.filter((line) => line.kind === 'question');
   const wrong = questions.filter(
     ({ chosen, answer }) => answer !== null && !isCorrectChoice(chosen, answer.option),
@@ -37,7 +38,13 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
     tape.goTo(lines.find(({ kind, at }) => kind === 'did' && at > askedAt)?.at ?? askedAt);
   return (
     <>
-      <Part label="Lesson complete" tone="good">
+      <Part {...(skippedGoals ? { label: 'End of the lesson' } : { label: 'Lesson complete', tone: 'good' })}>
+        {skippedGoals ? (
+          <Prose className="text-warn">
+            You skipped {skippedGoals === 1 ? '1 goal' : `${skippedGoals} goals`}. Use Back to return without
+            a penalty.
+          </Prose>
+        ) : null}
         {!hasAnswers ? null : (
           <Prose className="lesson-lead">
             {questions.length - wrong.length} of {questions.length} correct

@@ -65,6 +65,13 @@ test.each([
     else await host.call('console:execute', { line });
   }
   await host.call('lesson:next', { choice: [1, 3] });
+  await host.call('lesson:next', {});
+  const { lesson } = await host.call('cluster:view', undefined);
+  expect(lesson?.ended).toEqual({
+    held: true,
+    why: null,
+    skippedGoals: result === 'reached' ? undefined : 1,
+  });
   const saved = await host.call('lesson:work', { kept: [] });
   const directory = mkdtempSync(join(tmpdir(), 'homework-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
