@@ -45,7 +45,7 @@ function Column({ lesson }: { lesson: LessonView }) {
     `${stop.number} ${prompt.kind} ${isRunning} ${isChallenge} ${isExploring} ${stall?.kind}`,
   );
   useStepView(lesson);
-  const isComplete = ended?.held === true || ended?.hasSkips === true;
+  const isComplete = (ended?.held === true || ended?.hasSkips === true) && !ended.skippedGoals;
   useEffect(() => {
     if (isComplete) rememberLesson(name ?? title);
   }, [isComplete, name, title]);
