@@ -90,7 +90,7 @@ export function hearLeader(core: Core, message: { from: NodeId }): boolean {
       leaderId: message.from,
       term: core.persistent.currentTerm,
     };
-    becomeFollower(core, core.persistent.currentTerm, message.from, { cause, rule: 'E4' });
+    becomeFollower(core, message.from, { cause, rule: 'E4' });
   }
   core.election.elapsedTicks = 0;
   return true;

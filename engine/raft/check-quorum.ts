@@ -15,5 +15,5 @@ export function checkQuorum(core: Core): void {
   if (voteResult(core.configuration, (id) => core.isActive(id)) === 'won') return;
   const active = [core.id, ...core.leader.progress.keys()].filter((id) => core.isActive(id));
   core.emit({ type: 'quorumLost', term: core.persistent.currentTerm, active, rule: 'E8' });
-  becomeFollower(core, core.persistent.currentTerm, 0, { cause: { code: 'quorumLost' }, rule: 'E8' });
+  becomeFollower(core, 0, { cause: { code: 'quorumLost' }, rule: 'E8' });
 }

@@ -3,8 +3,8 @@
 // further, answers it nothing and does not vote for it. A leader that keeps a majority goes on without the node. One that does not
 // steps down [E8], and those who agree elect another. [L12]
 import type { Core } from './core.ts';
-import { becomeFollower, clearVote } from './roles.ts';
-import type { AppendEntries, Message, NodeId } from './types.ts';
+import { adoptTerm, becomeFollower } from './roles.ts';
+import type { AppendEntries, Message, NodeId, TransitionReason } from './types.ts';
 
 /** Fences this node: it serves no writes or linearizable reads until a different leader is elected. */
 export function divergeFrom(core: Core, leader: NodeId): void {
@@ -15,7 +15,7 @@ export function divergeFrom(core: Core, leader: NodeId): void {
     return;
   }
   core.divergence.leaderId = leader;
-  followNobody(core, core.persistent.currentTerm);
+  becomeFollower(core, 0, divergedFrom(leader));
 }
 
 /** Follower: compares an AppendEntries with the committed entries. Returns true if the message must be dropped. */
@@ -36,20 +36,18 @@ function contradictsCommitted(
 }
 
 /** Handles a message on a fenced node. Returns true if the message needs no further processing. */
-export function stepDiverged(core: Core, { type, from, term }: Message): boolean {
+export function stepDiverged(core: Core, message: Message): boolean {
+  const { type, from, term } = message;
   if (from !== core.divergence.leaderId) return false;
   if (type === 'PreVote' || type === 'RequestVote') return true;
   if (type !== 'AppendEntries' && type !== 'Heartbeat' && type !== 'InstallSnapshot') return false;
   if (term < core.persistent.currentTerm) return false;
   // While it leads, an election would come to nothing.
-  followNobody(core, term);
+  if (term > core.persistent.currentTerm) adoptTerm(core, message, 0, divergedFrom(from));
+  else becomeFollower(core, 0, divergedFrom(from));
   return true;
 }
 
-function followNobody(core: Core, term: number): void {
-  if (term > core.persistent.currentTerm) clearVote(core);
-  becomeFollower(core, term, 0, {
-    cause: { code: 'diverged', leaderId: core.divergence.leaderId },
-    rule: 'L12',
-  });
+function divergedFrom(leaderId: NodeId): TransitionReason {
+  return { cause: { code: 'diverged', leaderId }, rule: 'L12' };
 }

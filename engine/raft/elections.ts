@@ -134,7 +134,7 @@ function countVotes(core: Core): void {
     if (core.preVoteRetry.isActive) return;
     if (core.role === 'candidate' && !core.options.extensions.earlyConcession) return;
     const rule = core.role === 'preCandidate' ? 'E6' : 'E4';
-    becomeFollower(core, core.persistent.currentTerm, 0, { cause: { code: 'rejectedByMajority' }, rule });
+    becomeFollower(core, 0, { cause: { code: 'rejectedByMajority' }, rule });
   } else if (result === 'won' && core.role === 'preCandidate') {
     startElection(core, false, { cause: { code: 'preVoteWon' }, rule: 'E6' });
   } else if (result === 'won') {

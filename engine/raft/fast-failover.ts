@@ -16,7 +16,7 @@ export function leaderConnectionLost(core: Core): void {
   const place = Math.max(0, survivors.indexOf(core.id));
   const lost = core.leaderId;
   const why: TransitionReason = { cause: { code: 'leaderConnectionClosed', leaderId: lost }, rule: 'E9' };
-  becomeFollower(core, core.persistent.currentTerm, 0, why);
+  becomeFollower(core, 0, why);
   // A promise to the leader holds even when the connection is gone. [R6]
   const promisedTicks = Math.max(0, core.lease.promisedUntilTick - core.tickCount);
   core.election.timeoutTicks = promisedTicks + place * core.options.leaderLostStaggerTicks;

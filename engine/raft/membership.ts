@@ -253,14 +253,14 @@ function resign(core: Core): void {
   // Tells all that C_new is committed: others that were removed by it then do not campaign.
   sendHeartbeats(core);
   if (successor !== 0) core.send({ type: 'TimeoutNow', to: successor });
-  becomeFollower(core, core.persistent.currentTerm, 0, { cause: { code: 'removalCommitted' }, rule: 'M6' });
+  becomeFollower(core, 0, { cause: { code: 'removalCommitted' }, rule: 'M6' });
 }
 
 /** Records whether peers report that this node's removal is committed. If so, the node stops leading and campaigning. [M7] */
 export function setReportedRemoved(core: Core, isRemoved: boolean): void {
   core.membership.isReportedRemoved = isRemoved;
   if (!isRemoved || core.role === 'follower') return;
-  becomeFollower(core, core.persistent.currentTerm, 0, {
+  becomeFollower(core, 0, {
     cause: { code: 'removalCommitted' },
     rule: 'M7',
   });

@@ -61,7 +61,7 @@ function yieldTo(core: Core, message: PreVote): void {
   if (core.role !== 'preCandidate') return;
   const isLevel = message.lastLogIndex === core.log.lastIndex && message.lastLogTerm === core.log.lastTerm;
   if (isLevel && core.id < message.from) return;
-  becomeFollower(core, core.persistent.currentTerm, 0, {
+  becomeFollower(core, 0, {
     cause: { code: 'yielded', to: message.from },
     rule: 'E12',
   });

@@ -3,31 +3,41 @@
 import type { Core } from './core.ts';
 import { failReads } from './reads.ts';
 import { LeaderState } from './state/figure-2.ts';
-import type { NodeId, Role, TransitionReason } from './types.ts';
+import type { Message, NodeId, Role, TransitionReason } from './types.ts';
 
-/** Becomes a follower in the current or a later term. `leaderId` is 0 if unknown. [E1] */
-export function becomeFollower(core: Core, term: number, leaderId: NodeId, why: TransitionReason): void {
-  if (term < core.persistent.currentTerm)
-    core.violate(`term would go back from ${core.persistent.currentTerm} to ${term}`);
-  // If this leader was handing over, a later term means that the successor has campaigned.
-  endTransfer(core, term > core.persistent.currentTerm);
-  if (term > core.persistent.currentTerm) {
-    core.persistent.currentTerm = term;
+/**
+ * Applies the term of a message. A later term clears the vote and makes this node a follower of `leaderId`. The rule for
+ * the vote is consulted for every term, because a sandbox can edit it. [E1] [E3]
+ */
+export function adoptTerm(
+  core: Core,
+  { term, type }: Message,
+  leaderId: NodeId,
+  why: TransitionReason,
+): void {
+  if (core.options.safetyRules.clearsVote(term, core.persistent.currentTerm, type)) {
+    core.persistent.votedFor = 0;
     core.disk.hardStateDirty = true;
-    // The old leader's answer will not come; whether it took the entries, only the log tells.
-    core.forwarding.pending = null;
   }
+  if (term <= core.persistent.currentTerm) return;
+  // If this leader was handing over, a later term means that the successor has campaigned.
+  endTransfer(core, true);
+  core.persistent.currentTerm = term;
+  core.disk.hardStateDirty = true;
+  // The old leader will not reply. Only the log shows whether it accepted the forwarded entries.
+  core.forwarding.pending = null;
+  becomeFollower(core, leaderId, why);
+}
+
+/** Becomes a follower in the current term. `leaderId` is 0 if unknown. */
+export function becomeFollower(core: Core, leaderId: NodeId, why: TransitionReason): void {
+  const term = core.persistent.currentTerm;
+  endTransfer(core, false);
   const wasFollowing = core.role === 'follower';
   leaveRole(core);
   core.resetElectionTimer();
   changeRole(core, 'follower', leaderId, why);
   if (wasFollowing && leaderId !== 0) core.emit({ type: 'leaderChanged', term, leaderId, rule: 'E4' });
-}
-
-/** Call this before adopting a later term. [E3] */
-export function clearVote(core: Core): void {
-  core.persistent.votedFor = 0;
-  core.disk.hardStateDirty = true;
 }
 
 /** Becomes a pre-candidate without changing the term or vote. [E6] */

@@ -19,10 +19,10 @@ import {
   handleInstallSnapshotResponse,
 } from './replication.ts';
 import { handleRequestVote } from './request-vote.ts';
-import { becomeFollower, clearVote } from './roles.ts';
+import { adoptTerm } from './roles.ts';
 import { handleInstallSnapshot } from './snapshots.ts';
 import { continueTransfer, handleTimeoutNow } from './transfer.ts';
-import type { Message, Reason } from './types.ts';
+import type { Message } from './types.ts';
 
 /** Terms have 48 bits on the wire and on disk. A peer with a term this high is faulty, and must not raise ours to it. */
 const TERM_MAX = 2 ** 47;
@@ -37,11 +37,12 @@ export function step(core: Core, message: Message): void {
   if (stepDiverged(core, message)) return;
   // A promise also forbids votes in the current term, which the checks of later terms below do not see. [R6]
   if (isElectionOf(message) && isPromised(core, message.from)) return;
+  // Step 1 of both AppendEntries and RequestVote in Figure 2.
   if (!core.options.safetyRules.acceptsTerm(message.term, core.persistent.currentTerm, message.type)) {
     dispatchStale(core, message);
     return;
   }
-  if (adoptTerm(core, message)) dispatch(core, message);
+  if (admit(core, message)) dispatch(core, message);
 }
 
 /** An ordinary election, not one that the leader itself asked for to hand over. [E10] */
@@ -69,20 +70,16 @@ function dispatchStale(core: Core, message: Message): void {
   }
 }
 
-/** Adopts a later term as a follower, unless a pre-vote only names it. Returns false to drop the message. [E1] [E3] */
-function adoptTerm(core: Core, message: Message): boolean {
+/** Adopts the term of a message, unless a pre-vote only names it. Returns false to drop the message. [E1] */
+function admit(core: Core, message: Message): boolean {
   if (message.type === 'PreVote') return true;
   if (message.type === 'PreVoteResponse' && message.voteGranted) return true;
-  const { currentTerm } = core.persistent;
-  const isLater = message.term > currentTerm;
+  const { type, term, from } = message;
+  const isLater = term > core.persistent.currentTerm;
   if (isLater && isElectionOf(message) && core.options.extensions.checkQuorum && hasLiveLeader(core))
     return false;
-  if (core.options.safetyRules.clearsVote(message.term, currentTerm, message.type)) clearVote(core);
-  if (!isLater) return true;
-  const leaderSpeaks =
-    message.type === 'AppendEntries' || message.type === 'Heartbeat' || message.type === 'InstallSnapshot';
-  const cause: Reason = { code: 'laterTerm', term: message.term, from: message.from };
-  becomeFollower(core, message.term, leaderSpeaks ? message.from : 0, { cause, rule: 'E1' });
+  const isFromLeader = type === 'AppendEntries' || type === 'Heartbeat' || type === 'InstallSnapshot';
+  adoptTerm(core, message, isFromLeader ? from : 0, { cause: { code: 'laterTerm', term, from }, rule: 'E1' });
   return true;
 }
 

@@ -18,7 +18,7 @@ export function transferLeadership(core: Core, target: NodeId): TransferRefusal 
   if (target === core.id) return 'alreadyLeader';
   const successor = target === 0 ? bestSuccessor(core) : target;
   if (successor === 0) {
-    becomeFollower(core, core.persistent.currentTerm, 0, {
+    becomeFollower(core, 0, {
       cause: { code: 'noSuccessor' },
       rule: 'E10',
     });
