@@ -87,8 +87,10 @@ export function claimFolder(
   const missing =
     configuration === null ? founders.filter((id) => !peers.some((peer) => peer.id === id)) : [];
   if (strangers.length === 0 && missing.length === 0) return;
+  const fitsLocal = founders.length > 1 && Math.max(...founders) === founders.length;
+  const local = fitsLocal ? `, or repeat --local ${founders.length} if the cluster was started with it` : '';
   throw new Error(
-    `${dataDir} belongs to a cluster whose initial members are ${names(founders)}. List those in --peers, and add other nodes with "quorumlab member add". If the membership changed while this node was down, list the current members and add --join. For a new cluster, choose another data directory`,
+    `${dataDir} belongs to a cluster whose initial members are ${names(founders)}. List those in --peers${local}. Add other nodes with "quorumlab member add". If the membership changed while this node was down, list the current members and add --join. For a new cluster, choose another data directory, and give every node the same --local or --peers`,
   );
 }
 

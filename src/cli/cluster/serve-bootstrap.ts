@@ -87,6 +87,6 @@ function recoveredClusterError({ dataDir, clusterId }: NodeConfig): UsageError {
 
 function existingClusterError({ dataDir }: NodeConfig, peer: NodeId): UsageError {
   return new UsageError(
-    `${dataDir} is empty, but n${peer} belongs to an existing cluster. If this node is a member that lost its data, add --was-member and list all members in --peers, so that it catches up before it votes. If this node is new to the cluster, add --join`,
+    `${dataDir} is empty, but n${peer} belongs to an existing cluster. If this node is a member that lost its data, add --was-member and list all members with --peers or --local, so that it catches up before it votes. If this node is new to the cluster, add --join. To form a new cluster, give every node an empty data directory and the same --local or --peers`,
   );
 }

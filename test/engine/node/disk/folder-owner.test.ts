@@ -60,7 +60,9 @@ test('who has missed changes of the members comes back with --join, and never al
   expect(() => claimFolder(markersOf(dataDir), config([1, 4, 5]), null)).toThrow(
     'list the current members and add --join',
   );
-  expect(() => claimFolder(markersOf(dataDir), config([1]), null)).toThrow('List those in --peers');
+  expect(() => claimFolder(markersOf(dataDir), config([1]), null)).toThrow(
+    'List those in --peers, or repeat --local 3',
+  );
   claimFolder(markersOf(dataDir), config([1, 4, 5], { join: true }), null);
   // The log knows them: the list only says where they are.
   claimFolder(markersOf(dataDir), config([1]), members(1, 4, 5));
