@@ -6,7 +6,7 @@ import { COMMAND_HELP, signatureOf } from './commands.ts';
 import { DIALECT_HELP, findAnyCommand } from './dialects.ts';
 import { unknownCommand } from './unknown-command.ts';
 
-const GROUPS: Record<CommandHelp['group'], string> = {
+export const GROUPS: Record<CommandHelp['group'], string> = {
   keys: 'Keys',
   cluster: 'Cluster',
   nodes: 'Nodes',

@@ -1,8 +1,12 @@
-// Generates docs/reference/modes.md from the command table, and fails if it is stale. `npm run docs:cli` updates it.
+// Generates modes.md and the commands of console.md from the command table, and fails if they are stale.
+// `npm run docs:cli` updates them.
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { NAMED_DISK_FAULTS } from '../../../../engine/protocol/control/faults.ts';
 import type { CommandHelp } from '../../../../src/shared/console/command.ts';
-import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
+import { COMMAND_HELP, signatureOf } from '../../../../src/shared/console/commands.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
+import { GROUPS } from '../../../../src/shared/console/help.ts';
 import { modeRefusalOf } from '../../../../src/shared/console/refusal.ts';
 import { hasDiskFiles, type Mode, modeOf } from '../../../../src/shared/mode.ts';
 
@@ -57,6 +61,48 @@ ${rows.join('\n')}
 | Files in the Disk tab | ${cellsWhere(hasDiskFiles)} |
 `;
 }
+
+/** A shorter example adds little to the syntax, so only `help` shows it. */
+const EXAMPLE_WORDS_MIN = 4;
+const GENERATED_PART = /(?<=<!-- Generated .*-->\n)[\s\S]*(?=<!-- End -->)/;
+
+function codeList(texts: readonly string[]): string {
+  return texts.map((text) => `\`${text}\``).join(', ');
+}
+
+function commandItem(help: CommandHelp): string {
+  const aliases = help.aliases.length > 0 ? ` (also ${codeList(help.aliases)})` : '';
+  const examples = help.examples.filter((line) => line.split(' ').length >= EXAMPLE_WORDS_MIN);
+  const exampleLines = examples.map((line) => `<br>\`${line}\``).join('\n  ');
+  return `- \`${signatureOf(help)}\`${aliases}: ${help.summary}\n  ${exampleLines}`.trimEnd();
+}
+
+function commandReference(): string {
+  const groups = Object.entries(GROUPS).map(([group, title]) => {
+    const items = COMMAND_HELP.filter((help) => help.group === group).map(commandItem);
+    return `### ${title}\n\n${items.join('\n')}`;
+  });
+  const faults = Object.entries(NAMED_DISK_FAULTS).map(
+    ([name, { label, hint }]) => `- \`${name}\`: ${label} (${hint})`,
+  );
+  return `
+${groups.join('\n\n')}
+
+### Disk faults
+
+\`fault\` accepts these names:
+
+${faults.join('\n')}
+
+`;
+}
+
+test('the list of console commands is up to date (npm run docs:cli)', async () => {
+  const path = '../../../../docs/reference/console.md';
+  const page = readFileSync(new URL(path, import.meta.url), 'utf8');
+  expect(page).toMatch(GENERATED_PART);
+  await expect(page.replace(GENERATED_PART, commandReference)).toMatchFileSnapshot(path);
+});
 
 test('the table of modes is up to date (npm run docs:cli)', async () => {
   await expect(modeReference()).toMatchFileSnapshot('../../../../docs/reference/modes.md');

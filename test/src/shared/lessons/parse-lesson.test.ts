@@ -1,8 +1,6 @@
 // Lessons that come along, those of the documentation, and files that make no sense.
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { NAMED_DISK_FAULTS } from '../../../../engine/protocol/control/faults.ts';
-import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
 import { EXPECTATIONS, parseExpectation } from '../../../../src/shared/lessons/expectation.ts';
 import { LESSON_FIELDS, STEP_FIELDS } from '../../../../src/shared/lessons/lesson-fields.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
@@ -35,19 +33,6 @@ describe('the documentation', () => {
       expect(page).toContain(`| \`${example}\` |`);
       expect(parseExpectation(example)).toMatchObject({ text: example });
     }
-  });
-
-  it('lists every command but those for keys, and every disk fault', () => {
-    const inTable = (text: string) => text.replaceAll('|', '\\|');
-    const known = COMMAND_HELP.filter(
-      ({ group, name }) => group !== 'keys' && !['reset', 'help', 'hold'].includes(name),
-    );
-    for (const { examples, summary } of known) {
-      const written = examples.map((example) => `\`${inTable(example)}\``).join(', ');
-      expect(page).toContain(`| ${written} | ${inTable(summary)} |`);
-    }
-    for (const [name, { label, hint }] of Object.entries(NAMED_DISK_FAULTS))
-      expect(page).toContain(`| \`${name}\` | ${label}: ${hint} |`);
   });
 
   it('lists every name and every member, and so does the schema', () => {
