@@ -1,4 +1,4 @@
-// `npm run shots [-- FOLDER [NAME]]`: records the README's images, `failover`, `disk` and `what-if`, in both themes.
+// `npm run shots [-- FOLDER [NAME...]]`: records the manual's pictures, or only the named ones.
 // Runs under a virtual display where there is none.
 /// <reference lib="dom" />
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -10,17 +10,28 @@ import { animatedPng } from './lib/animated-png.mjs';
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { runInForeground } from './lib/processes.mjs';
+import { START_STEPS } from './lib/start-steps.mjs';
 import { runMain, step } from './lib/terminal.mjs';
 
 const LIMIT_MS = 60_000;
 const SIZE = { width: 1440, height: 900 };
-const FRAME_MS = 200;
 const MOTION_FRAME_MS = 80;
 const READING_MS = 2000;
 const EDITED_RULE = 'lastLogIndex >= myLastIndex';
 const LAST_FRAME_MS = 2500;
 /** The charts fill up before the recording starts. */
 const WARM_UP_MS = 12_000;
+/** The regions that docs/guides/window.md names, with the position of each label as a fraction of its region. */
+const REGIONS = [
+  { label: 'Top bar', selector: 'role=banner', x: 0.27, y: 0.5 },
+  { label: 'Result', selector: '.topology-head', x: 0.75, y: 0.5 },
+  { label: 'Stage', selector: '[aria-label="Topology"]', x: 0.1, y: 0.3 },
+  { label: 'Panel', selector: '#tabs-panel', x: 0.5, y: 0.055 },
+  { label: 'Chart', selector: 'data-testid=chart-throughput', x: 0.65, y: 0.25 },
+  { label: 'Chart', selector: 'data-testid=chart-lag', x: 0.65, y: 0.25 },
+  { label: 'Events or detail', selector: 'data-testid=events', x: 0.5, y: 0.85 },
+  { label: 'Timeline', selector: 'section.timeline', x: 0.17, y: 0.5 },
+];
 
 /** @typedef {import('@playwright/test').Page} Page */
 
@@ -67,41 +78,43 @@ async function filmWhatIf(page) {
   return shots;
 }
 
-/** Kills the leader, waits while the election is drawn, and restarts the node. @param {Page} page */
-async function filmFailover(page) {
-  /** @type {Shot[]} */
-  const shots = [];
-  const record = (/** @type {number} */ durationMs) => {
-    const end = Date.now() + durationMs;
-    return recordUntil(page, shots, FRAME_MS, () => Date.now() >= end);
-  };
-  const click = async (/** @type {RegExp} */ name) => {
-    await page.getByRole('button', { name }).first().click();
-    await page.mouse.move(SIZE.width / 4, 2);
-  };
-  await page.getByTestId('health').and(page.locator('[data-level="good"]')).waitFor({ timeout: LIMIT_MS });
-  await page.waitForTimeout(WARM_UP_MS);
-  await record(600);
-  await click(/^Kill leader/);
-  await record(10_000);
-  await click(/^Restart n/);
-  await record(4500);
-  return shots;
+/** Takes a screenshot with a label on each region. @param {Page} page */
+async function labelledScreenshot(page) {
+  for (const region of REGIONS) {
+    await page
+      .locator(region.selector)
+      .first()
+      .evaluate((element, { label, x, y }) => {
+        const { left, top, width, height } = element.getBoundingClientRect();
+        const tag = document.body.appendChild(document.createElement('div'));
+        tag.className = 'region-label';
+        tag.textContent = label;
+        tag.style.cssText = `position: fixed; z-index: 999; left: ${left + x * width}px; top: ${top + y * height}px;
+        translate: -50% -50%; padding: 6px 14px; border-radius: 6px; white-space: nowrap;
+        font-size: 22px; font-weight: 600; line-height: 1; color: white; background: black`;
+      }, region);
+  }
+  const png = await page.screenshot();
+  await page.locator('.region-label').evaluateAll((tags) => {
+    for (const tag of tags) tag.remove();
+  });
+  return png;
 }
 
-/** Corrupts a follower's record, and takes one picture of it in the Disk tab. @param {Page} page */
-async function filmDisk(page) {
-  const submit = async (/** @type {string} */ line) => {
-    await page.getByTestId('console-input').fill(line);
-    await page.keyboard.press('Enter');
+/** @typedef {(name: string, png: Buffer) => Promise<void>} Save */
+
+/** Follows the start page and takes its pictures. @param {Page} page @param {Save} save */
+async function recordStart(page, save) {
+  const takePicture = async (/** @type {string} */ name) => {
+    await page.mouse.move(SIZE.width / 4, 2);
+    if (name === 'replay')
+      await page.waitForFunction(() => document.querySelector('[data-role="candidate"]'), null, {
+        timeout: LIMIT_MS,
+      });
+    else await page.waitForTimeout(name === 'window' ? WARM_UP_MS : 2 * READING_MS);
+    await save(name, await (name === 'window' ? labelledScreenshot(page) : page.screenshot()));
   };
-  await page.getByTestId('health').and(page.locator('[data-level="good"]')).waitFor({ timeout: LIMIT_MS });
-  await page.waitForTimeout(WARM_UP_MS);
-  await submit('corrupt follower');
-  await page.getByTestId('flipped-bit').waitFor();
-  await page.mouse.move(SIZE.width / 4, 2);
-  await page.waitForTimeout(READING_MS);
-  return [{ png: await page.screenshot(), durationMs: LAST_FRAME_MS }];
+  for (const follow of Object.values(START_STEPS)) await follow(page, takePicture);
 }
 
 /** Stores each frame as its difference from the previous one. @param {Page} page @param {Shot[]} shots */
@@ -151,13 +164,30 @@ async function changesIn(png) {
   return { png: btoa(text), x: left, y: top };
 }
 
-const wanted = process.argv[3];
-const films = Object.entries({ failover: filmFailover, disk: filmDisk, 'what-if': filmWhatIf }).filter(
-  ([name]) => name === (wanted ?? name),
-);
+/**
+ * One launch of the app, and the pictures that it records.
+ * @typedef {{ names: string[], colorScheme: 'dark' | 'light', record: (page: Page, save: Save) => Promise<void> }} Scene
+ */
 
-/** @param {string} file @param {(page: Page) => Promise<Shot[]>} film @param {string} dataDir @param {'dark' | 'light'} colorScheme */
-async function takeShots(file, film, dataDir, colorScheme) {
+/** @param {Scene['colorScheme']} colorScheme @returns {Scene} */
+function whatIfScene(colorScheme) {
+  const name = `what-if-${colorScheme}`;
+  return {
+    names: [name],
+    colorScheme,
+    record: async (page, save) => save(name, await encode(page, await filmWhatIf(page))),
+  };
+}
+
+/** @type {Scene[]} */
+const SCENES = [
+  { names: ['window', 'failover', 'replay', 'disk', 'quorum'], colorScheme: 'light', record: recordStart },
+  whatIfScene('dark'),
+  whatIfScene('light'),
+];
+
+/** @param {Scene} scene @param {string} dataDir @param {Save} save */
+async function takeShots({ colorScheme, record }, dataDir, save) {
   const runtime = await resolveElectronRuntime();
   const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
   const inherited = /** @type {Record<string, string>} */ (process.env);
@@ -175,14 +205,18 @@ async function takeShots(file, film, dataDir, colorScheme) {
     await window.getByTestId('health').waitFor({ timeout: LIMIT_MS });
     // A clicked button passes the focus on, and its outline would distract.
     await window.addStyleTag({ content: '* { outline: none !important }' });
-    await writeFile(file, await encode(window, await film(window)));
+    await record(window, save);
   } finally {
     await app.close();
   }
 }
 
 runMain(async () => {
-  if (films.length === 0) throw new Error(`Unknown image "${wanted}". Use failover, disk or what-if.`);
+  const known = SCENES.flatMap(({ names }) => names);
+  const wanted = process.argv.length > 3 ? process.argv.slice(3) : known;
+  const unknown = wanted.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new Error(`Unknown picture "${unknown}". Use one of: ${known.join(', ')}.`);
   if (process.platform === 'linux' && !process.env.DISPLAY && !process.env.WAYLAND_DISPLAY) {
     const again = [process.execPath, ...process.argv.slice(1)];
     return await runInForeground('xvfb-run', ['-a', '-s', '-screen 0 1600x1000x24', ...again], {
@@ -193,14 +227,17 @@ runMain(async () => {
   const folder = resolve(process.argv[2] ?? inProject('docs', 'images'));
   const dataDir = await mkdtemp(join(tmpdir(), 'quorumlab-shots-'));
   await mkdir(folder, { recursive: true });
+  /** @type {Save} */
+  const save = async (name, png) => {
+    if (wanted.includes(name)) await writeFile(join(folder, `${name}.png`), png);
+  };
   try {
-    for (const theme of /** @type {const} */ (['dark', 'light'])) {
-      for (const [name, film] of films) {
-        const file = join(folder, `${name}-${theme}.png`);
-        await step(`recording ${file}`, () =>
-          takeShots(file, film, join(dataDir, `${name}-${theme}`), theme),
-        );
-      }
+    for (const [position, scene] of SCENES.entries()) {
+      const names = scene.names.filter((name) => wanted.includes(name));
+      if (names.length === 0) continue;
+      await step(`recording ${names.join(', ')}`, () =>
+        takeShots(scene, join(dataDir, String(position)), save),
+      );
     }
   } finally {
     await rm(dataDir, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });

@@ -1,0 +1,83 @@
+// The steps of docs/start.md. test/e2e/start.spec.ts checks them, and scripts/shots.mjs records their pictures.
+import { expect as baseExpect } from '@playwright/test';
+
+const expect = baseExpect.configure({ timeout: 60_000 });
+const NO_LOSS = /Acknowledged writes lost\s*0 of [1-9]/;
+
+/** @typedef {import('@playwright/test').Page} Page */
+/** @typedef {(name: string) => Promise<void>} OnPicture Called when the window shows the subject of a picture. */
+
+/** @param {Page} page @param {string | RegExp} name */
+function choose(page, name) {
+  return page.getByRole('button', { name, exact: true }).first().click();
+}
+
+/** @param {Page} page @param {string} line @param {string} reply */
+async function submit(page, line, reply) {
+  await page.getByTestId('console-input').fill(line);
+  await page.getByTestId('console-input').press('Enter');
+  await expect(page.getByTestId('console-reply')).toContainText(reply);
+}
+
+/** @param {Page} page */
+function expectHealthy(page) {
+  return expect(page.getByTestId('health')).toHaveText('Healthy');
+}
+
+/** The steps by their headings. @type {Record<string, (page: Page, onPicture: OnPicture) => Promise<void>>} */
+export const START_STEPS = {
+  async 'Start the app'(page) {
+    await expectHealthy(page);
+    await expect(page.getByTestId('operations')).toHaveText(/^[1-9]/);
+  },
+
+  async 'Set a key'(page, onPicture) {
+    await submit(page, 'set color blue', 'OK');
+    await onPicture('window');
+  },
+
+  async 'Kill the leader'(page, onPicture) {
+    await choose(page, 'Kill leader');
+    await expect(page.getByTestId('experiment')).toContainText(/Writes unavailable for\s*[\d.,]+ m?s/);
+    await expect(page.getByTestId('experiment')).toContainText(NO_LOSS);
+    await expect(page.getByTestId('election-sequence')).toContainText(/n\d elected/);
+    await submit(page, 'get color', '"blue"');
+    await onPicture('failover');
+  },
+
+  async 'Watch it slowly'(page, onPicture) {
+    await choose(page, 'Replay slowly');
+    await expect(page.getByRole('button', { name: /^Speed: / })).toBeVisible();
+    await onPicture('replay');
+    await page.keyboard.press('Escape');
+    await expect(page.getByTestId('timeline')).toHaveAttribute('aria-valuetext', 'Live');
+    await choose(page, /^Next step: Restart/);
+    await expect(page.getByTestId('experiment')).toContainText('has caught up');
+    await expectHealthy(page);
+  },
+
+  async 'Corrupt a record'(page, onPicture) {
+    const follower = page.locator('[data-testid^="node-"][data-role="follower"]').first();
+    await follower.getByRole('button', { name: /^Disk fault/ }).click();
+    await page.getByRole('menuitem', { name: /^Corrupt record/ }).click();
+    await expect(page.getByTestId('record-bytes')).toContainText('The checksum does not match');
+    await expect(page.getByTestId('flipped-bit')).toBeVisible();
+    await onPicture('disk');
+    await choose(page, /^Next step: Restart/);
+    await expect(page.getByTestId('recovery-steps')).toContainText('The log is repaired');
+    await expectHealthy(page);
+  },
+
+  async 'Lose the quorum'(page, onPicture) {
+    await choose(page, 'Kill n1');
+    await expect(page.getByTestId('node-1')).toHaveAttribute('data-state', 'crashed');
+    await choose(page, 'Kill n2');
+    await expect(page.getByTestId('health')).toContainText('No quorum');
+    await expect(page.getByTestId('election-sequence')).toContainText('n1 and n2 are not running');
+    await onPicture('quorum');
+    await choose(page, 'Heal all');
+    await expectHealthy(page);
+    await expect(page.getByTestId('experiment')).toContainText(NO_LOSS);
+    await submit(page, 'set color green', 'OK');
+  },
+};
