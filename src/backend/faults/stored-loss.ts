@@ -42,9 +42,10 @@ export class LossStore {
   update(view: ClusterView, entry: StoredLoss['committed'], now: number): void {
     const text = textOf(view, entry);
     const last = this.#last;
+    // The interval starts with the fault, so that no write blocks the app's clients while they measure a failover.
+    if (last?.text === null && text === null) last.at = now;
     if (this.#isClosed || text === last?.text) return;
-    const isProgress =
-      text && last?.text && last.dataLoss === view.dataLoss && assess(view).phase !== 'blocked';
+    const isProgress = text && last && last.dataLoss === view.dataLoss && assess(view).phase !== 'blocked';
     if (isProgress && now - last.at < COMMIT_INTERVAL_MS) return;
     this.#marker.write(text);
     this.#last = { text, dataLoss: view.dataLoss, at: now };
