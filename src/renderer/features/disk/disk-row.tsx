@@ -140,12 +140,16 @@ function RecordCell({ record, selectedId, onSelect }: RecordCellProps) {
   );
 }
 
-/** Gives the size of a batch that continues beyond the page. */
+/** Gives the size of a batch that continues beyond the page. Entries after damage cannot be counted. */
 function BatchSize({ batch }: { batch: DiskBatch }) {
   const shown = batch.records.filter(({ kind }) => kind === 'entry').length;
   return shown === 0 || shown >= batch.entries ? null : (
     <span className="disk-batch-size">
-      batch<b>of {count(batch.entries)}</b>
+      batch
+      <b>
+        of {count(batch.entries)}
+        {batch.damage === null ? '' : '+'}
+      </b>
     </span>
   );
 }
