@@ -89,8 +89,13 @@ export function claimFolder(
   if (strangers.length === 0 && missing.length === 0) return;
   const fitsLocal = founders.length > 1 && Math.max(...founders) === founders.length;
   const local = fitsLocal ? `, or repeat --local ${founders.length} if the cluster was started with it` : '';
+  const rejoin = `List those in --peers${local}. Add other nodes with "quorumlab member add". If the membership changed while this node was down, list the current members and add --join`;
+  const startOver =
+    'For a new cluster, choose another data directory, and give every node the same --local or --peers';
+  // A cluster of one is often the result of a forgotten --local.
+  const ways = founders.length === 1 ? [startOver, rejoin] : [rejoin, startOver];
   throw new Error(
-    `${dataDir} belongs to a cluster whose initial members are ${names(founders)}. List those in --peers${local}. Add other nodes with "quorumlab member add". If the membership changed while this node was down, list the current members and add --join. For a new cluster, choose another data directory, and give every node the same --local or --peers`,
+    `${dataDir} belongs to a cluster whose initial members are ${names(founders)}. ${ways.join('. ')}`,
   );
 }
 
