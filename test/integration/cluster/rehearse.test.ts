@@ -22,7 +22,7 @@ const linesOf = (stdout: string) =>
     .split('\n')
     .map((line) => JSON.parse(line) as Line);
 
-/** `npm test -- slow` only reads them, and takes one lesson that comes along. */
+/** `npm test -- slow` only parses these lessons, and runs one built-in lesson. */
 const examples = VOLUME === 1 ? [] : documentedLessons;
 
 let folder: string;
