@@ -8,6 +8,7 @@ import { defineConfig, type UserConfig } from 'electron-vite';
 import { build } from 'esbuild';
 import type { Plugin } from 'vite';
 import { bundleLibrary } from './scripts/lib/library-build.mjs';
+import { LICENSES_FILE, licenseText, styleSheetImports } from './scripts/lib/licenses.mjs';
 import { programBundle } from './scripts/lib/program-bundle.mjs';
 
 const root = import.meta.dirname;
@@ -33,8 +34,24 @@ function executableCli(): Plugin {
 }
 
 /** The client and the test cluster have their own bundles, which use real timers even if a test fakes them. */
-function library(): Plugin {
-  return { name: 'quorumlab:library', writeBundle: ({ dir = '' }) => bundleLibrary(dir) };
+function library(sources: Set<string>): Plugin {
+  return {
+    name: 'quorumlab:library',
+    async writeBundle({ dir = '' }) {
+      for (const path of await bundleLibrary(dir)) sources.add(path);
+    },
+  };
+}
+
+/** Writes the licenses of the build's own modules and of `sources`, which the preceding plugins fill. */
+function licenses(sources = new Set<string>()): Plugin {
+  return {
+    name: 'quorumlab:licenses',
+    writeBundle({ dir = '' }, bundle) {
+      const modules = Object.values(bundle).flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
+      writeFileSync(join(dir, LICENSES_FILE), licenseText([...modules, ...sources]));
+    },
+  };
 }
 
 /** A saved page cannot load chunks, so it inlines a copy of the window's script that contains them. */
@@ -46,6 +63,8 @@ function pageScript(): Plugin {
       await build({
         entryPoints: entries.map(({ fileName }) => join(dir, fileName)),
         outfile: join(dir, 'page.js'),
+        // The playground and saved recordings are single files, so their script carries the licenses.
+        banner: { js: `/*!\n${readFileSync(join(dir, LICENSES_FILE), 'utf8').replaceAll('*/', '* /')}*/` },
         bundle: true,
         format: 'esm',
         minify: true,
@@ -56,19 +75,21 @@ function pageScript(): Plugin {
 }
 
 /** Writes the parts of the playground that the window lacks: the worker's script, and the recordings as text. */
-function playgroundParts(): Plugin {
+function playgroundParts(sources: Set<string>): Plugin {
   return {
     name: 'quorumlab:playground-parts',
     async writeBundle({ dir = '' }) {
-      const { outputFiles } = await build({
+      const { outputFiles, metafile } = await build({
         entryPoints: [resolve(root, 'src/worker/main.ts')],
         write: false,
+        metafile: true,
         bundle: true,
         format: 'iife',
         banner: { js: '"use strict";' },
         minify: true,
         logLevel: 'error',
       });
+      for (const path of Object.keys(metafile.inputs)) sources.add(path);
       const source = resolve(root, 'src/renderer/public/recordings');
       const recordings = Object.fromEntries(
         readdirSync(source).map((file) => [file, readFileSync(join(source, file), 'base64')]),
@@ -81,12 +102,17 @@ function playgroundParts(): Plugin {
   };
 }
 
+// The bundled files that are outside Vite's module graph.
+const mainSources = new Set<string>();
+const rendererSources = new Set(styleSheetImports(resolve(root, 'src/renderer')));
+
 const main: UserConfig['main'] = {
   plugins: [
     executableCli(),
-    library(),
-    programBundle(resolve(root, 'src/main/app.ts'), 'app.cjs'),
-    programBundle(resolve(root, 'engine/node/main.ts'), 'engine-node.cjs'),
+    library(mainSources),
+    programBundle(resolve(root, 'src/main/app.ts'), 'app.cjs', mainSources),
+    programBundle(resolve(root, 'engine/node/main.ts'), 'engine-node.cjs', mainSources),
+    licenses(mainSources),
   ],
   build: {
     // The oldest host: Node.js 20.19 runs the browser host, and Electron 33 brings nearly the same.
@@ -110,6 +136,7 @@ const main: UserConfig['main'] = {
 };
 
 const preload: UserConfig['preload'] = {
+  plugins: [licenses()],
   build: {
     target: 'node20.19',
     externalizeDeps: false,
@@ -124,7 +151,13 @@ const preload: UserConfig['preload'] = {
 
 const renderer: UserConfig['renderer'] = {
   root: resolve(root, 'src/renderer'),
-  plugins: [react(), tailwindcss(), pageScript(), playgroundParts()],
+  plugins: [
+    react(),
+    tailwindcss(),
+    playgroundParts(rendererSources),
+    licenses(rendererSources),
+    pageScript(),
+  ],
   server: { host: '127.0.0.1' },
   build: {
     target: 'chrome130',

@@ -9,7 +9,7 @@ import { pipeline } from 'node:stream/promises';
 import { pathToFileURL } from 'node:url';
 import { resolveElectronRuntime } from './electron-runtime.mjs';
 import { proxyEnvironment } from './lib/electron-download.mjs';
-import { isNpmRuntime } from './lib/electron-from-npm.mjs';
+import { LICENSES_FILE } from './lib/licenses.mjs';
 import { withLock } from './lib/lock.mjs';
 import { signAdHoc } from './lib/mac-signature.mjs';
 import { cacheRoot, inProject } from './lib/paths.mjs';
@@ -84,8 +84,8 @@ async function buildFolder(work) {
     .replace(/^v/, '')
     .trim();
   const app = await stageApp(join(work, 'app'));
-  // Its Electron is past its end of life: nobody shall take it for a release.
-  const name = isNpmRuntime(runtime.distPath) ? `${app.name}-test-build` : app.name;
+  // A fallback runtime is not the pinned official Electron, so the package must not look like a release.
+  const name = runtime.isFallback ? `${app.name}-test-build` : app.name;
   // Packager would fetch its own. It does on a Mac, where the archive would lose its links.
   const isPacked = process.platform !== 'darwin';
   if (isPacked) {
@@ -113,9 +113,13 @@ async function buildFolder(work) {
   });
   // Packager leaves it to its owner alone, and so would the installed app be.
   await chmod(folder, 0o755);
-  // The Debian package quotes it; Electron's own archive has one, the substitute has not.
+  // LICENSE becomes the Debian package's copyright file. The runtime may have its own under that name.
   const license = join(folder, 'LICENSE');
-  if (!existsSync(license)) await cp(inProject('LICENSE'), license);
+  if (existsSync(license)) await cp(license, join(folder, 'licenses', 'electron.txt'));
+  await cp(inProject('LICENSE'), license);
+  for (const part of ['main', 'preload', 'renderer']) {
+    await cp(inProject('out', part, LICENSES_FILE), join(folder, 'licenses', `${part}.txt`));
+  }
   if (process.platform === 'linux') {
     await cp(inProject('scripts', 'desktop', 'README.txt'), join(folder, 'README.txt'));
   }

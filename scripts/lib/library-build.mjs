@@ -31,7 +31,7 @@ function sharedClient(extension) {
   };
 }
 
-/** Writes the bundles next to the node executable. @param {string} outdir */
+/** Writes the bundles next to the node executable, and returns the paths of their sources. @param {string} outdir */
 export async function bundleLibrary(outdir) {
   // This module also loads before the dependencies are installed.
   const { build } = await import('esbuild');
@@ -43,6 +43,7 @@ export async function bundleLibrary(outdir) {
       outdir,
       outExtension: { '.js': extension },
       bundle: true,
+      metafile: true,
       platform: 'node',
       target: 'node20.19',
       inject: ['engine/client/real-timers.ts'],
@@ -50,7 +51,7 @@ export async function bundleLibrary(outdir) {
       logLevel: 'error',
     }),
   );
-  await Promise.all(bundles);
+  return (await Promise.all(bundles)).flatMap(({ metafile }) => Object.keys(metafile.inputs));
 }
 
 /** Marks the declarations in out/client as CommonJS, and adds ES module declarations that export the same types. */

@@ -22,9 +22,10 @@ function lazyBuiltins() {
  * Returns a plugin that adds the bundle and its source map to the output of a build.
  * @param {string} entry the program's source file
  * @param {string} fileName
+ * @param {Set<string>} sources receives the paths of the bundled files
  * @returns {import('vite').Plugin}
  */
-export function programBundle(entry, fileName) {
+export function programBundle(entry, fileName, sources) {
   return {
     name: `quorumlab:${fileName}`,
     async buildStart() {
@@ -63,9 +64,10 @@ export function programBundle(entry, fileName) {
       for (const file of /** @type {import('vite').Rolldown.RolldownOutput} */ (result).output) {
         const source = file.type === 'chunk' ? file.code : file.source;
         this.emitFile({ type: 'asset', fileName: file.fileName, source });
+        if (file.type !== 'chunk') continue;
+        for (const id of file.moduleIds) sources.add(id);
         // For `npm run dev`.
-        if (file.type === 'chunk')
-          for (const id of file.moduleIds) if (!id.startsWith('\0')) this.addWatchFile(id);
+        for (const id of file.moduleIds) if (!id.startsWith('\0')) this.addWatchFile(id);
       }
     },
   };

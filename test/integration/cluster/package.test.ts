@@ -17,6 +17,10 @@ import { eventually } from './harness.ts';
 const run = promisify(execFile);
 let project: string;
 
+function installedLicenses(part: string): Promise<string> {
+  return readFile(join(project, 'node_modules', 'quorumlab', 'out', part, 'LICENSES.txt'), 'utf8');
+}
+
 beforeAll(async () => {
   await ensureBuild();
   project = await mkdtemp(join(tmpdir(), 'quorumlab-consumer-'));
@@ -58,9 +62,33 @@ test('a recording that comes along is judged by its name', async () => {
     expect((await run(bin, [...command, 'failover'], { cwd: project })).stdout).toMatch(/^ok\n/);
 });
 
-test('the installed command writes the playground', async () => {
+test.each([
+  ['main', ['commander', 'sorted-btree', 'ws']],
+  // Only the worker imports sorted-btree, and only style sheets import Tailwind and the fonts.
+  [
+    'renderer',
+    [
+      'react',
+      'sorted-btree',
+      'tailwindcss',
+      '@fontsource-variable/inter',
+      '@fontsource-variable/jetbrains-mono',
+    ],
+  ],
+])('out/%s carries our license and those of its bundled packages', async (part, packages) => {
+  const licenses = await installedLicenses(part);
+  for (const directory of ['.', ...packages.map((name) => join('node_modules', name))]) {
+    const license = await readFile(join(directory, 'LICENSE'), 'utf8');
+    expect(licenses, directory).toContain(license.replaceAll('\r', '').trim());
+  }
+  expect(licenses).not.toContain('== vitest');
+});
+
+test('the installed command writes the playground, with its licenses', async () => {
   await run(join(project, 'node_modules', '.bin', 'quorumlab'), ['playground'], { cwd: project });
-  expect(await readFile(join(project, 'playground.html'), 'utf8')).toContain('{"name":"figure-8","text":');
+  const page = await readFile(join(project, 'playground.html'), 'utf8');
+  expect(page).toContain(await installedLicenses('renderer'));
+  expect(page).toContain('{"name":"figure-8","text":');
 });
 
 test('alone it opens the panel on a running cluster', async () => {
