@@ -18,6 +18,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import type { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
+import type { removeSolutions } from '../../src/shared/lessons/remove-solutions.ts';
 import { APP_ARCHIVE, appOf, fillApp, readApp, withApp } from './app-directory.ts';
 import {
   ARCHIVE_SUFFIX,
@@ -29,17 +31,25 @@ import {
   pack,
   unpack,
 } from './fixture-files.ts';
-import { gradeWorkLink, takeLesson, WORK_SUFFIX } from './lesson-work.ts';
+import {
+  EXAM_ATTEMPTS,
+  type ExamAttempt,
+  gradeWorkLink,
+  takeExam,
+  takeLesson,
+  WORK_SUFFIX,
+} from './lesson-work.ts';
 import {
   EDIT_ONLY_LINK_SCENARIOS,
   LINK_SCENARIOS,
   type LinkScenario,
   PAPER_LINK_SCENARIOS,
+  PARTITION_RESTART_LINK_SCENARIOS,
 } from './link-scenarios.ts';
 import { createLink, type ExpectedLink, openLink, transcribeLink } from './link-summary.ts';
 import { clockInThePast } from './past-clock.ts';
 import { ReleaseCluster, readContents } from './release-cluster.ts';
-import { backendOf } from './release-sandbox.ts';
+import { backendOf, importRelease } from './release-sandbox.ts';
 import { analysisOf, summarizeReplay } from './replay-summary.ts';
 import { SCENARIOS, type Scenario, Workload } from './scenarios.ts';
 import { STORAGE_FILE, storageOver, storeWork } from './stored-work.ts';
@@ -114,8 +124,9 @@ async function writeBackup(directory: string): Promise<unknown> {
   return restoreBackup(cli, entry, file, join(directory, 'restored'));
 }
 
+/** `source` is an absolute path, or the file name of a built-in lesson. */
 async function writeLesson(source: string, copy: string): Promise<unknown> {
-  copyFileSync(join(checkout, 'lessons', source), join(target, copy));
+  copyFileSync(resolve(checkout, 'lessons', source), join(target, copy));
   return runLesson(cli, join(target, copy));
 }
 
@@ -165,6 +176,22 @@ async function writeWorkLink(lesson: string): Promise<unknown> {
   const file = join(target, `sandbox-${lesson}.yaml`);
   const link = await takeLesson(lesson, file, await backendOf(checkout));
   writeFileSync(join(target, `work-${lesson}${WORK_SUFFIX}`), `${link}\n`);
+  return gradeWorkLink(cli, file, link);
+}
+
+async function writeExamWork(name: string, attempt: ExamAttempt, directory: string): Promise<unknown> {
+  const lessons = await importRelease<{
+    parseLesson: typeof parseLesson;
+    removeSolutions: typeof removeSolutions;
+  }>(checkout, 'src/shared/lessons/parse-lesson.ts', 'src/shared/lessons/remove-solutions.ts');
+  const file = join(target, 'sandbox-custom-exam.yaml');
+  const complete = readFileSync(file, 'utf8');
+  const text = attempt.hasSolutions
+    ? complete
+    : lessons.removeSolutions(lessons.parseLesson(complete), assert.fail);
+  writeFileSync(join(directory, 'exam.lesson.yaml'), text);
+  const link = await takeExam(attempt, await backendOf(checkout, directory));
+  writeFileSync(join(target, name + WORK_SUFFIX), `${link}\n`);
   return gradeWorkLink(cli, file, link);
 }
 
@@ -224,8 +251,19 @@ if (descendsFrom('c6bcb8ed')) {
   const scenarios = {
     ...(descendsFrom('03ac6e6d') ? PAPER_LINK_SCENARIOS : LINK_SCENARIOS),
     ...(descendsFrom('5dabc026') && EDIT_ONLY_LINK_SCENARIOS),
+    ...(descendsFrom('1c445716') && PARTITION_RESTART_LINK_SCENARIOS),
   };
   for (const [name, scenario] of Object.entries(scenarios)) {
     await generate(`link-${name}`, () => writeLink(`link-${name}`, scenario));
   }
+}
+if (descendsFrom('1c445716')) {
+  const exam = join(FIXTURES, '../exam.lesson.yaml');
+  await generate('sandbox-custom-exam', () => writeLesson(exam, 'sandbox-custom-exam.yaml'));
+  for (const [variant, attempt] of Object.entries(EXAM_ATTEMPTS)) {
+    const name = `work-custom-exam--${variant}`;
+    await generate(name, (directory) => writeExamWork(name, attempt, directory));
+  }
+  const restarts = join(FIXTURES, '../partition-restart.lesson.yaml');
+  await generate('partition-restart', () => writeLesson(restarts, 'partition-restart.yaml'));
 }

@@ -200,3 +200,17 @@ export const EDIT_ONLY_LINK_SCENARIOS: Record<string, LinkScenario> = {
     'exact mget a b, settle, exact del a b, deliver n1 n2, deliver n2 n1, get b, settle',
   ),
 };
+
+function restartInPartition(restarts: string): string[] {
+  return [
+    'timeout n2, settle, partition n1 | n2 n3, at n2 set x 1, settle',
+    `${restarts}, timeout n3, settle, at n3 set y 2, settle`,
+  ];
+}
+
+/** In these links, a restart ends the cuts of a node only if the partition named its side first. */
+export const PARTITION_RESTART_LINK_SCENARIOS: Record<string, LinkScenario> = {
+  'partition-restart-first-side': paper(3, ...restartInPartition('restart n1')),
+  'partition-kill-first-side': paper(3, ...restartInPartition('kill n1, restart n1')),
+  'partition-restart-other-side': paper(3, ...restartInPartition(`${N2_RESTARTS}, restart n3`)),
+};

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
 import { isStop, scriptOf } from '../../src/shared/lessons/script.ts';
 import { findFixtures } from './fixture-files.ts';
+import { CUSTOM_PREFIX } from './lesson-work.ts';
 
 /** The present form of the checks that relied on one entry per AppendEntries. */
 const REVISED_CHECKS: Record<string, Record<string, string>> = {
@@ -28,7 +29,8 @@ function stopsOf(path: string): { type: string; checks: string[] }[] {
 // The links of 46856717 had no steps.
 const published = findFixtures('.yaml')
   .filter(({ release, name }) => release !== '46856717' && name.startsWith('sandbox-'))
-  .map(({ release, name, path }) => ({ release, name: name.replace('sandbox-', ''), path }));
+  .map(({ release, name, path }) => ({ release, name: name.replace('sandbox-', ''), path }))
+  .filter(({ name }) => !name.startsWith(CUSTOM_PREFIX));
 
 test.each(published)('every step of $name in $release keeps its subject', ({ release, name, path }) => {
   const revise = (check: string) =>

@@ -24,14 +24,16 @@ export async function importRelease<Exports>(checkout: string, ...files: string[
   return Object.assign({}, ...modules);
 }
 
-/** Loads the backend and the built-in lessons from the sources of a release. */
-export async function backendOf(checkout: string): Promise<CreateBackend> {
+/** Loads the backend from the sources of a release, by default with its built-in lessons. */
+export async function backendOf(
+  checkout: string,
+  lessons = join(checkout, 'lessons'),
+): Promise<CreateBackend> {
   const release = await importRelease<{ createMemoryBackend: CreateBackend }>(
     checkout,
     'src/backend/memory-backend.ts',
   );
-  return (options) =>
-    release.createMemoryBackend({ ...options, lessons: lessonFiles(join(checkout, 'lessons')) });
+  return (options) => release.createMemoryBackend({ ...options, lessons: lessonFiles(lessons) });
 }
 
 /** Calls `use` with a new sandbox, and then closes the sandbox. */

@@ -1,14 +1,32 @@
 // A student's link from an earlier release keeps its grade, against the present built-in lesson and against the file of that release.
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { runHere } from '../integration/cluster/run-here.ts';
 import { FIXTURES, findFixtures, readExpected } from './fixture-files.ts';
-import { gradeWorkLink, WORK_SUFFIX } from './lesson-work.ts';
+import { CUSTOM_PREFIX, gradeWorkLink, WORK_SUFFIX } from './lesson-work.ts';
 
 test.each(findFixtures(WORK_SUFFIX))('$name of $release keeps its grade', async ({ release, name, path }) => {
   const link = readFileSync(path, 'utf8').trim();
-  const lesson = name.replace('work-', '');
-  for (const file of [`lessons/${lesson}.lesson.yaml`, join(FIXTURES, release, `sandbox-${lesson}.yaml`)])
+  // The name is work-LESSON or work-LESSON--VARIANT.
+  const lesson = name.replace(/^work-|--.*/g, '');
+  const builtIn = lesson.startsWith(CUSTOM_PREFIX) ? [] : [`lessons/${lesson}.lesson.yaml`];
+  for (const file of [...builtIn, join(FIXTURES, release, `sandbox-${lesson}.yaml`)])
     expect(await gradeWorkLink(runHere, file, link), file).toMatchObject(readExpected<object>(release, name));
 });
+
+test.each(findFixtures(`exam--handout${WORK_SUFFIX}`))(
+  '$name of $release is graded by an answer that the teacher changed later',
+  async ({ release, path }) => {
+    const directory = mkdtempSync(join(tmpdir(), 'quorumlab-release-work-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const file = join(directory, 'exam.lesson.yaml');
+    const original = readFileSync(join(FIXTURES, release, 'sandbox-custom-exam.yaml'), 'utf8');
+    writeFileSync(file, original.replace('answer: [3, 1]', 'answer: [1, 2]'));
+    const { answers } = await gradeWorkLink(runHere, file, readFileSync(path, 'utf8').trim());
+    expect(answers).toContainEqual(
+      expect.objectContaining({ chosen: [1, 3], correct: [1, 2], result: 'wrong' }),
+    );
+  },
+);
