@@ -11,14 +11,6 @@ const modules = inProject('node_modules');
 const TIME_LIMIT_MS = 900_000;
 
 const isCi = process.argv.includes('--ci');
-/** With their references, these are all projects of tsconfig.json except the tests. */
-const SOURCE_PROJECTS = [
-  'src/tsconfig.portable.json',
-  'src/tsconfig.node.json',
-  'src/preload',
-  'src/renderer',
-  'tsconfig.tools.json',
-];
 
 /** The slowest first. @type {{ name: string, tool: string, args: string[], isLocalOnly?: boolean }[]} */
 const CHECKS = [
@@ -31,7 +23,7 @@ const CHECKS = [
   {
     name: 'types',
     tool: `${modules}/typescript/bin/tsc`,
-    args: ['-b', ...(isCi ? SOURCE_PROJECTS : []), '--pretty', 'false'],
+    args: ['-b', '--pretty', 'false'],
   },
   {
     name: 'layers',
