@@ -49,7 +49,7 @@ export default defineConfig({
   timeout: 300_000,
   expect: { timeout: 30_000 },
   reporter: [
-    ['list'],
+    ['dot'],
     ['json', { outputFile: process.env.QUORUMLAB_E2E_REPORT ?? 'test-results/reports/e2e.json' }],
   ],
   projects: [

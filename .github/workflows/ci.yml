@@ -34,7 +34,7 @@ jobs:
       - name: Let Git use a checkout that another user owns
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-results-linux-${{ matrix.node }}
@@ -78,7 +78,7 @@ jobs:
         continue-on-error: true
         timeout-minutes: 15
         run: npx playwright test --project desktop --workers 1 test/e2e/main-job.quick.spec.ts
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: test-results-${{ matrix.os }}

@@ -34,7 +34,7 @@ jobs:
           apt-get update
           apt-get install --yes --no-install-recommends chromium etcd-client etcd-server golang-go python3-redis redis-server
       - run: npm run explore
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: test-results-explore-${{ matrix.node }}

@@ -48,9 +48,16 @@ function reportOf(suite) {
 
 /** @param {string} suite @param {string[]} projects @returns {Command} */
 function vitestCommand(suite, projects) {
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${reportOf(suite)}`];
+  const reporters = [
+    '--reporter=./scripts/lib/progress-reporter.mjs',
+    '--reporter=json',
+    `--outputFile.json=${reportOf(suite)}`,
+  ];
   const picked = projects.flatMap((project) => ['--project', project]);
-  return { command: process.execPath, args: [vitest, 'run', ...picked, ...reporters] };
+  return {
+    command: process.execPath,
+    args: [vitest, 'run', '--silent=passed-only', ...picked, ...reporters],
+  };
 }
 
 /** @param {string} project @param {number} timeLimitMs @param {NodeJS.ProcessEnv} env @returns {Command} */

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { findProgram } from '../../../scripts/lib/processes.mjs';
 import { exploreTest } from './explore-only.ts';
 
 const BUILD = `import { mkdirSync, writeFileSync } from 'node:fs';
@@ -15,6 +16,7 @@ export async function prepare() {
   writeFileSync('out/main/cli.js', '#!/usr/bin/env node\\nconsole.log("built")');
 }`;
 
+const hasGit = (await findProgram(['git'])) !== undefined;
 let root: string;
 let checkout: string;
 
@@ -36,6 +38,7 @@ beforeAll(async () => {
   await writeFile(join(checkout, 'scripts/lib/prepare.mjs'), BUILD);
   const { devDependencies, overrides, ...manifest } = JSON.parse(await readFile('package.json', 'utf8'));
   await writeFile(join(checkout, 'package.json'), JSON.stringify(manifest));
+  if (!hasGit) return;
   await run(checkout, 'git', 'init');
   await run(checkout, 'git', 'add', '.');
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
@@ -44,7 +47,8 @@ beforeAll(async () => {
 
 afterAll(() => rm(root, { recursive: true, force: true }));
 
-exploreTest('npm install from a git URL builds and installs the command', async () => {
+exploreTest('npm install from a git URL builds and installs the command', async ({ skip }) => {
+  skip(!hasGit, 'Git is not installed.');
   const project = join(root, 'project');
   await mkdir(project);
   await writeFile(join(project, 'package.json'), '{}');
@@ -52,7 +56,8 @@ exploreTest('npm install from a git URL builds and installs the command', async 
   expect((await run(project, join(project, 'node_modules/.bin/quorumlab'))).stdout).toBe('built\n');
 });
 
-exploreTest('npm install -g from a git URL fails and prints a command that works', async () => {
+exploreTest('npm install -g from a git URL fails and prints a command that works', async ({ skip }) => {
+  skip(!hasGit, 'Git is not installed.');
   const prefix = ['--prefix', join(root, 'prefix')];
   const { stderr } = await run(root, 'npm', 'install', '-g', `git+file://${checkout}`, ...prefix).catch(
     (error) => error,

@@ -59,14 +59,22 @@ test('each terminal names the new leader and a peer that returns', async () => {
   const { serve } = await serveFixture();
   const ids = [1, 2, 3];
   const nodes = await Promise.all(ids.map((id) => serve(id, ids, [])));
+  const report = () =>
+    JSON.stringify(
+      nodes.map(({ exit, stdout, stderr }) => ({ exit, stdout, stderr })),
+      null,
+      2,
+    );
   const leadersOf = (at) =>
     [...nodes[at].stdout.matchAll(/leader (?:n(\d)|of term)/g)].map(([, id]) => Number(id ?? at + 1));
-  await until(() => expect(new Set([0, 1, 2].map((at) => leadersOf(at).at(-1) ?? -at)).size).toBe(1));
+  await until(() =>
+    expect(new Set([0, 1, 2].map((at) => leadersOf(at).at(-1) ?? -at)).size, report()).toBe(1),
+  );
   const old = leadersOf(0).at(-1);
   nodes[old - 1].signal('SIGKILL');
   await nodes[old - 1].exited();
   const others = [0, 1, 2].filter((at) => at !== old - 1);
-  for (const at of others) await until(() => expect(leadersOf(at).at(-1)).not.toBe(old));
+  for (const at of others) await until(() => expect(leadersOf(at).at(-1), report()).not.toBe(old));
   await serve(old, ids, []);
   for (const at of others)
     await until(() => expect(nodes[at].stdout).toContain(`connected to n${old} again`));
