@@ -1,26 +1,36 @@
 // Finds an Electron runtime, or gets one. As a program it prints the path of the executable:
 //   node scripts/electron-runtime.mjs [--retry-download]
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { downloadFailedLately, downloadOfficialRuntime } from './lib/electron-download.mjs';
+import { downloadOfficialRuntime } from './lib/electron-download.mjs';
 import {
   announceFallback,
-  cachedNpmRuntime,
-  isNpmRuntime,
-  makeNpmRuntime,
-} from './lib/electron-from-npm.mjs';
-import { inProject } from './lib/paths.mjs';
-import { run } from './lib/processes.mjs';
-import { PlainError, runMain, say } from './lib/terminal.mjs';
+  cacheDirectoryOf,
+  holdsFallback,
+  installFallback,
+  isCached,
+} from './lib/electron-fallback.mjs';
+import { CONDA_FALLBACK } from './lib/electron-from-conda.mjs';
+import { NPM_FALLBACK } from './lib/electron-from-npm.mjs';
+import { cacheRoot, inProject } from './lib/paths.mjs';
+import { findProgram, run } from './lib/processes.mjs';
+import { asRoot, PlainError, runMain, say } from './lib/terminal.mjs';
 
 /**
  * @typedef {object} ElectronRuntime
  * @property {string} executable
  * @property {string} distPath the folder for ELECTRON_OVERRIDE_DIST_PATH
- * @property {'override' | 'package' | 'download' | 'npm'} source
+ * @property {'override' | 'package' | 'download' | 'conda' | 'npm'} source
+ * @property {boolean} isFallback
+ * @property {string[]} args the options that the runtime needs before the app's path
  */
 
+/** In order of preference. They exist only for Linux on x86-64. */
+const FALLBACKS =
+  process.platform === 'linux' && process.arch === 'x64' ? [CONDA_FALLBACK, NPM_FALLBACK] : [];
+const RETRY_AFTER_MS = 24 * 3_600_000;
 const PLATFORM_EXECUTABLES = new Map([
   ['darwin', 'Electron.app/Contents/MacOS/Electron'],
   ['win32', 'electron.exe'],
@@ -29,7 +39,14 @@ const executableName = PLATFORM_EXECUTABLES.get(process.platform) ?? 'electron';
 
 /** @param {string} distPath @param {ElectronRuntime['source']} source @returns {ElectronRuntime} */
 function runtimeIn(distPath, source) {
-  return { executable: join(distPath, executableName), distPath, source };
+  const fallback = fallbackIn(distPath);
+  const executable = join(distPath, executableName);
+  return { executable, distPath, source, isFallback: fallback !== undefined, args: fallback?.args ?? [] };
+}
+
+/** @param {string} distPath */
+function fallbackIn(distPath) {
+  return FALLBACKS.find((fallback) => holdsFallback(distPath, fallback));
 }
 
 /** @returns {ElectronRuntime | undefined} */
@@ -57,15 +74,16 @@ export function isFallbackAllowed() {
 }
 
 /**
- * In this order: ELECTRON_OVERRIDE_DIST_PATH, node_modules/electron, the official download, the npm registry.
- * A download that failed within the last day is not tried again while the cache holds another runtime.
+ * In this order: ELECTRON_OVERRIDE_DIST_PATH, node_modules/electron, the official download, conda-forge, npm.
+ * A source that failed within the last day is skipped while the cache holds another runtime.
  * @param {{ retryDownload?: boolean }} [options]
  * @returns {Promise<ElectronRuntime>}
  * @throws {PlainError} naming every way that was tried
  */
 export async function resolveElectronRuntime({ retryDownload = false } = {}) {
   const runtime = await findOrFetchRuntime(retryDownload);
-  if (isNpmRuntime(runtime.distPath)) announceFallback();
+  const fallback = fallbackIn(runtime.distPath);
+  if (fallback) announceFallback(fallback);
   return runtime;
 }
 
@@ -73,31 +91,36 @@ export async function resolveElectronRuntime({ retryDownload = false } = {}) {
 async function findOrFetchRuntime(retryDownload) {
   const found = overriddenRuntime() ?? packagedRuntime();
   if (found) return found;
-  const mayFallBack = isFallbackAllowed();
-  const cached = mayFallBack ? cachedNpmRuntime() : undefined;
-  if (cached && !retryDownload && (await downloadFailedLately())) return runtimeIn(cached, 'npm');
-
+  const fallbacks = isFallbackAllowed() ? FALLBACKS : [];
+  const maySkip = !retryDownload && fallbacks.some(isCached);
+  /** @type {string[]} */
   const reasons = [];
-  try {
-    await downloadOfficialRuntime();
-    const downloaded = packagedRuntime();
-    if (downloaded) return { ...downloaded, source: 'download' };
-  } catch (error) {
-    reasons.push(reasonOf(error));
-    say(`  ${reasons.at(-1)}`);
+  /** @param {ElectronRuntime['source']} source @param {() => Promise<void>} install */
+  async function attempt(source, install) {
+    const failureStamp = join(cacheRoot, `electron-${source}-failed.txt`);
+    const failure = await stat(failureStamp).catch(() => undefined);
+    if (maySkip && failure && Date.now() - failure.mtimeMs < RETRY_AFTER_MS) return;
+    try {
+      await install();
+    } catch (error) {
+      reasons.push(error instanceof Error ? error.message : String(error));
+      say(`  ${reasons.at(-1)}`);
+      // With an unwritable cache, the next start merely tries again.
+      await writeFile(failureStamp, `${reasons.at(-1)}\n`).catch(() => {});
+    }
   }
-  try {
-    if (mayFallBack) return runtimeIn(cached ?? (await makeNpmRuntime()), 'npm');
-    reasons.push('QUORUMLAB_ELECTRON_FALLBACK=off forbids the fallback runtime');
-  } catch (error) {
-    reasons.push(reasonOf(error));
-  }
-  throw new PlainError(`No Electron runtime: ${reasons.join('; ')}.`);
-}
 
-/** @param {unknown} error */
-function reasonOf(error) {
-  return error instanceof Error ? error.message : String(error);
+  await attempt('download', downloadOfficialRuntime);
+  const downloaded = packagedRuntime();
+  if (downloaded) return { ...downloaded, source: 'download' };
+  for (const fallback of fallbacks) {
+    const canFetch = fallback.program === undefined || (await findProgram([fallback.program]));
+    if (!isCached(fallback) && canFetch) await attempt(fallback.source, () => installFallback(fallback));
+    if (isCached(fallback)) return runtimeIn(cacheDirectoryOf(fallback), fallback.source);
+  }
+  if (!isFallbackAllowed()) reasons.push('QUORUMLAB_ELECTRON_FALLBACK=off forbids the fallback runtimes');
+  else if (fallbacks.length === 0) reasons.push('the fallback runtimes exist only for Linux on x86-64');
+  throw new PlainError(`No Electron runtime: ${reasons.join('; ')}.`);
 }
 
 /**
@@ -115,8 +138,8 @@ export async function missingLibraries(runtime) {
 }
 
 /**
- * What root must type before the runtime can start with its sandbox, or undefined. Ubuntu 23.10 and later deny user namespaces to
- * programs without a profile; Chromium then wants a helper that belongs to root, and ends at once without it.
+ * Returns why the runtime cannot start with its sandbox, and the remedy, or undefined if it can. Ubuntu 23.10 and later deny
+ * user namespaces to programs without a profile. Chromium then needs a setuid helper, and aborts without it.
  * @param {ElectronRuntime} runtime
  * @returns {Promise<string | undefined>}
  */
@@ -125,13 +148,20 @@ export async function missingSandbox({ executable, distPath }) {
   const env = { ...process.env };
   delete env.ELECTRON_RUN_AS_NODE;
   const { output } = await run(executable, ['--version'], { env, timeLimitMs: 5_000 });
-  if (!/FATAL.*sandbox/i.test(output)) return undefined;
-  const helper = join(distPath, 'chrome-sandbox');
-  return `chown root "${helper}" && chmod 4755 "${helper}"`;
+  const fatal = /FATAL.*/.exec(output)?.[0];
+  if (fatal === undefined) return undefined;
+  if (!/sandbox|zygote/i.test(fatal)) return `Electron aborted at its start (${fatal})`;
+  if (/\s/.test(distPath))
+    return `Chromium's sandbox helper cannot start from a path with a space. Copy "${distPath}" to a path without one, and set ELECTRON_OVERRIDE_DIST_PATH to the copy.`;
+  if (!/sandbox/i.test(fatal)) return `Chromium's sandbox failed to start (${fatal})`;
+  const helper = `'${join(distPath, 'chrome-sandbox').replaceAll("'", "'\\''")}'`;
+  return `this system blocks Chromium's sandbox. Run this once:\n  ${asRoot(`chown root ${helper}`, `chmod 4755 ${helper}`)}`;
 }
 
 if (process.argv[1] && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
   runMain(async () => {
+    if (!existsSync(inProject('node_modules', 'electron')))
+      await (await import('./lib/prepare.mjs')).ensureDependencies();
     const runtime = await resolveElectronRuntime({
       retryDownload: process.argv.includes('--retry-download'),
     });

@@ -193,7 +193,7 @@ async function takeShots({ colorScheme, record }, dataDir, save) {
   const inherited = /** @type {Record<string, string>} */ (process.env);
   const app = await electron.launch({
     executablePath: runtime.executable,
-    args: [...(isRoot ? ['--no-sandbox'] : []), projectRoot],
+    args: [...(isRoot ? ['--no-sandbox'] : []), ...runtime.args, projectRoot],
     env: { ...inherited, QUORUMLAB_DATA_DIR: dataDir },
   });
   try {

@@ -1,7 +1,7 @@
 // System packages of Debian and its kin: installs what a test suite needs when it may, else says what to type.
 import { existsSync } from 'node:fs';
 import { run } from './processes.mjs';
-import { PlainError, step } from './terminal.mjs';
+import { asRoot, PlainError, step } from './terminal.mjs';
 
 const INSTALL_LIMIT_MS = 300_000;
 /** A mirror may be slow or out of reach for a moment. */
@@ -39,7 +39,7 @@ export const BROWSER_PACKAGES = ['chromium | chromium-browser', 'fonts-liberatio
 
 /** @param {string[]} packages */
 export function installCommand(packages) {
-  return `apt-get update && apt-get satisfy -y --no-install-recommends '${packages.join(', ')}'`;
+  return asRoot('apt-get update', `apt-get satisfy -y --no-install-recommends '${packages.join(', ')}'`);
 }
 
 /** apt-get allows one at a time. @type {Promise<unknown>} */
@@ -56,7 +56,7 @@ export async function installDebianPackages(what, packages) {
       `${what} needs this system's equivalents of these Debian packages: ${packages.join(', ')}`,
     );
   if (process.getuid?.() !== 0)
-    throw new PlainError(`${what} needs system packages. As root: ${installCommand(packages)}`);
+    throw new PlainError(`${what} needs system packages. Run:\n  ${installCommand(packages)}`);
   const installation = lastInstallation.then(() =>
     step(`installing system packages for ${what} (apt-get)`, () => install(what, packages)),
   );
@@ -81,6 +81,6 @@ async function install(what, packages) {
     output = `${update.code === 0 ? '' : update.output}${result.output}`;
   }
   throw new PlainError(
-    `${output.trim().slice(-800)}\n${what} needs system packages that did not install: ${installCommand(packages)}`,
+    `${output.trim().slice(-800)}\n${what} needs system packages that did not install. Run:\n  ${installCommand(packages)}`,
   );
 }

@@ -88,7 +88,7 @@ async function withApp(root, env, measure) {
   const launchedAt = performance.now();
   const app = await electron.launch({
     executablePath: runtime.executable,
-    args: [...(process.getuid?.() === 0 ? ['--no-sandbox'] : []), root],
+    args: [...(process.getuid?.() === 0 ? ['--no-sandbox'] : []), ...runtime.args, root],
     env: { ...inherited, ...env, QUORUMLAB_PORTS: 'any' },
     timeout: LIMIT_MS,
   });

@@ -1,6 +1,6 @@
 // Electron's official download, given up as soon as it stands still: many networks do not reach its host.
 import { statSync } from 'node:fs';
-import { mkdir, mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { filesBelow } from './hashing.mjs';
@@ -12,17 +12,8 @@ const FIRST_BYTE_LIMIT_MS = 10_000;
 /** Once data has arrived, a pause can be a slow network or a virus scanner. */
 const PAUSE_LIMIT_MS = 60_000;
 const TOTAL_LIMIT_MS = 600_000;
-const RETRY_AFTER_MS = 24 * 3_600_000;
 const RETRY_DELAYS_MS = [1_000, 3_000, 9_000];
 const TEMPORARY_HTTP_ERROR = /Response code (408|429|5\d\d)\b/;
-
-const FAILURE_STAMP = 'electron-download-failed.txt';
-
-/** Whether the download failed within the last day: then a runtime from elsewhere is used without trying again. */
-export async function downloadFailedLately() {
-  const stamp = await stat(join(cacheRoot, FAILURE_STAMP)).catch(() => undefined);
-  return stamp !== undefined && Date.now() - stamp.mtimeMs < RETRY_AFTER_MS;
-}
 
 /** Returns the variables that make Electron's downloader use the proxy of the environment, or else that of npm. */
 export function proxyEnvironment({ env } = process) {
@@ -91,7 +82,6 @@ export async function downloadOfficialRuntime({
   cache = cacheRoot,
   retryDelaysMs = RETRY_DELAYS_MS,
 } = {}) {
-  const failureStamp = join(cache, FAILURE_STAMP);
   await mkdir(cache, { recursive: true });
   const temporary = await mkdtemp(join(cache, 'electron-download-'));
   try {
@@ -105,10 +95,6 @@ export async function downloadOfficialRuntime({
         await sleep(delayMs);
       }
     });
-    await rm(failureStamp, { force: true });
-  } catch (error) {
-    await writeFile(failureStamp, `${new Date().toISOString()}\n`);
-    throw error;
   } finally {
     await rm(temporary, { recursive: true, force: true, maxRetries: 5 });
   }

@@ -15,9 +15,9 @@ const LEADER_LIMIT_MS = 60_000;
  * @param {{ args?: string[], before?: string }} [options] `before` is code that the main process runs before the app
  */
 export async function launchPlainApp(root, env, { args = [], before = '' } = {}) {
-  const { executable } = await resolveElectronRuntime();
+  const runtime = await resolveElectronRuntime();
   const remote = inProject('scripts', 'lib', 'plain-app-remote.cjs');
-  const child = spawn(executable, ['--no-sandbox', '-r', remote, root, ...args], {
+  const child = spawn(runtime.executable, ['--no-sandbox', ...runtime.args, '-r', remote, root, ...args], {
     env: { ...process.env, QUORUMLAB_PORTS: 'any', ...env, QUORUMLAB_BEFORE_APP: before },
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });

@@ -95,12 +95,17 @@ export async function ensureDependencies() {
   });
 }
 
+/** Includes the programs' hash, because `npm run dev` and a failed build overwrite them. @param {string} inputs */
+function buildStamp(inputs) {
+  return `${inputs}\n${sha256OfTree([inProject('out', 'main'), inProject('out', 'preload')])}`;
+}
+
 /** @param {string} inputs hash of everything that goes into the build */
 function buildIsCurrent(inputs) {
   return (
     BUILD_OUTPUTS.every((path) => existsSync(inProject(path))) &&
     existsSync(BUILD_STAMP) &&
-    readFileSync(BUILD_STAMP, 'utf8') === inputs
+    readFileSync(BUILD_STAMP, 'utf8') === buildStamp(inputs)
   );
 }
 
@@ -129,7 +134,7 @@ export async function ensureBuild({ force = false } = {}) {
       const { code, output } = await run(process.execPath, [tool, 'build'], { cwd: projectRoot });
       if (code !== 0) throw new PlainError(`${output.trim()}\n\nThe build failed (exit code ${code}).`);
       await buildDeclarations();
-      await writeFile(BUILD_STAMP, inputs);
+      await writeFile(BUILD_STAMP, buildStamp(inputs));
     });
   });
 }

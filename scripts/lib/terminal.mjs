@@ -21,6 +21,11 @@ export function say(text) {
   process.stderr.write(`${text}\n`);
 }
 
+/** Joins commands into a line that runs each of them as root when it is pasted. @param {...string} commands */
+export function asRoot(...commands) {
+  return commands.map((command) => (process.getuid?.() === 0 ? command : `sudo ${command}`)).join(' && ');
+}
+
 /** @param {number} startedAtMs */
 export function elapsed(startedAtMs) {
   return `${((Date.now() - startedAtMs) / 1000).toFixed(1)} s`;

@@ -58,7 +58,10 @@ function notFound(): ProtocolResponse {
 /** Keeps every page from navigating, opening windows and embedding others. */
 export function guardWebContents(): void {
   app.on('web-contents-created', (_event, contents) => {
-    contents.on('will-navigate', (event) => event.preventDefault());
+    contents.on('will-navigate', (event) => {
+      // The development server reloads the page after an edit that it cannot apply in place.
+      if (developmentUrl === undefined || event.url !== contents.getURL()) event.preventDefault();
+    });
     contents.on('will-redirect', (event) => event.preventDefault());
     contents.on('will-attach-webview', (event) => event.preventDefault());
     contents.setWindowOpenHandler(() => ({ action: 'deny' }));

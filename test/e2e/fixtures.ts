@@ -57,13 +57,13 @@ async function launchDesktop(dataDir: string, options: LaunchOptions = {}): Prom
   const runtime = await resolveElectronRuntime();
   // Playwright asks the electron package for the executable, which honours this; so its own loader is used, and no
   // event of the app is missed.
-  if (runtime.source === 'npm') process.env.ELECTRON_OVERRIDE_DIST_PATH = runtime.distPath;
+  if (runtime.isFallback) process.env.ELECTRON_OVERRIDE_DIST_PATH = runtime.distPath;
   const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
   const app = await electron.launch({
     // Playwright turns the sandbox off by default. Users have it on, but it cannot run as root.
     chromiumSandbox: !isRoot && (await missingSandbox(runtime)) === undefined,
     // Without a GPU, Chromium would emulate one, which costs more than its software compositor.
-    args: ['--disable-gpu', projectRoot, ...(options.args ?? [])],
+    args: ['--disable-gpu', ...runtime.args, projectRoot, ...(options.args ?? [])],
     cwd: projectRoot,
     env: await environment(dataDir, options.env),
     timeout: START_LIMIT_MS,

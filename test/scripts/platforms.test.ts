@@ -76,7 +76,7 @@ test('the macOS app is signed ad hoc and verified, and a failure stops the packa
   await expect(signAdHoc(directory)).rejects.toThrow('codesign failed: unsealed contents');
 });
 
-test('a checkout with core.autocrlf=true keeps LF', () => {
+test.runIf(await findProgram(['git']))('a checkout with core.autocrlf=true keeps LF', () => {
   const cwd = temporaryDirectory();
   // In a Git hook, GIT_DIR and similar variables name the real repository.
   const env = { PATH: process.env.PATH };
@@ -107,6 +107,14 @@ test('a script whose work never completes fails', () => {
   const script = "(await import('./scripts/lib/terminal.mjs')).runMain(() => new Promise(() => {}))";
   const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script]);
   expect([status, String(stderr)]).toEqual([1, expect.stringContaining('before its work was finished')]);
+});
+
+test.each([
+  [1000, /^sudo apt-get update && sudo apt-get satisfy /],
+  [0, /^apt-get update && apt-get satisfy /],
+])('user %i can paste the printed apt-get command', (uid, command) => {
+  vi.spyOn(process, 'getuid').mockReturnValue(uid);
+  expect(installCommand(['xvfb'])).toMatch(command);
 });
 
 test('the printed apt-get command has the package names of both Debian 12 and Ubuntu 24.04', () => {

@@ -4,6 +4,8 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { downloadOfficialRuntime } from '../../scripts/lib/electron-download.mjs';
+import { CONDA_FALLBACK } from '../../scripts/lib/electron-from-conda.mjs';
+import { NPM_FALLBACK } from '../../scripts/lib/electron-from-npm.mjs';
 import { temporaryDirectory } from '../support/temporary-directory.ts';
 
 const NATIVE = { version: '1.0.0', optional: true, os: [process.platform], cpu: [process.arch] };
@@ -28,13 +30,10 @@ function checkout(files: Record<string, string> = {}) {
     'node_modules/electron/install.js': "console.error('TypeError: fetch failed'); process.exitCode = 1;",
     'npm-cli.js': "console.log('npm ran with', process.argv, process.env); process.exitCode = 1;",
     'preload.cjs': '',
-    'install.mjs': `import { ensureDependencies } from './scripts/lib/prepare.mjs';
-      import { runMain } from './scripts/lib/terminal.mjs';
-      runMain(ensureDependencies);`,
   };
   for (const [name, content] of Object.entries({ ...defaults, ...files })) {
     mkdirSync(dirname(join(cwd, name)), { recursive: true });
-    writeFileSync(join(cwd, name), content);
+    writeFileSync(join(cwd, name), content, { mode: 0o755 });
   }
   return cwd;
 }
@@ -55,7 +54,9 @@ test.each([
   const cwd = checkout({
     'preload.cjs': `Object.defineProperty(process.versions, 'node', { value: '${version}' });`,
   });
-  expect(runScript(cwd, 'install.mjs').stderr).toMatch(isUsable ? 'npm ran' : /^Quorumlab's .* 22\.12/);
+  expect(runScript(cwd, 'scripts/install.mjs').stderr).toMatch(
+    isUsable ? 'npm ran' : /^Quorumlab's .* 22\.12/,
+  );
 });
 
 test("the dependencies are installed again only if this system's native package is missing", () => {
@@ -63,23 +64,23 @@ test("the dependencies are installed again only if this system's native package 
     'node_modules/native/package.json': '{}',
     'npm-cli.js': "require('node:fs').writeFileSync('node_modules/native/package.json', '{}');",
   });
-  expect(runScript(cwd, 'install.mjs')).toMatchObject({ status: 0, stderr: '' });
+  expect(runScript(cwd, 'scripts/install.mjs')).toMatchObject({ status: 0, stderr: '' });
   rmSync(join(cwd, 'node_modules/native/package.json'));
-  expect(runScript(cwd, 'install.mjs')).toMatchObject({
+  expect(runScript(cwd, 'scripts/install.mjs')).toMatchObject({
     status: 0,
     stderr: expect.stringContaining('npm ci'),
   });
 });
 
 test('a native package that npm silently omits is named in the error', () => {
-  const { status, stderr } = runScript(checkout({ 'npm-cli.js': '' }), 'install.mjs');
+  const { status, stderr } = runScript(checkout({ 'npm-cli.js': '' }), 'scripts/install.mjs');
   expect(status).toBe(1);
   expect(stderr).toMatch(/did not install .*: node_modules\/native\. /);
 });
 
 test('the nested npm includes optional packages and inherits every setting except allow-scripts', () => {
   const settings = { npm_config_allow_scripts: 'tool', npm_config_offline: 'true' };
-  const { stderr } = runScript(checkout(), 'install.mjs', settings);
+  const { stderr } = runScript(checkout(), 'scripts/install.mjs', settings);
   expect(stderr).toContain('--include=optional');
   expect(stderr).toContain('npm_config_offline');
   expect(stderr).not.toContain('npm_config_allow_scripts');
@@ -103,19 +104,80 @@ test.each([
 });
 
 testOnLinuxX64('the fallback and its age are named before it is fetched', () => {
-  const [before, after] = runScript(checkout(), RESOLVER).stderr.split('fetching an Electron runtime');
+  const [before, after] = runScript(checkout(), RESOLVER).stderr.split('MB, once');
   expect(before).toMatch(FALLBACK_NOTICE);
   expect(after).toContain('npm ran');
 });
 
-testOnLinuxX64('a cached fallback is named, and is not used if it is forbidden', () => {
-  const hash = /EXECUTABLE_SHA256 = '(\w+)'/.exec(readFileSync('scripts/lib/electron-from-npm.mjs', 'utf8'));
+const CACHED_33 = {
+  'scripts/electron-default-app/package.json': '{}',
+  'scripts/electron-default-app/main.js': '',
+  'quorumlab/electron-33.2.1/electron': '',
+  'quorumlab/electron-33.2.1/quorumlab-runtime.txt': `${NPM_FALLBACK.executableSha256}\n{}\n`,
+};
+
+testOnLinuxX64(
+  'conda-forge is tried once micromamba exists, and a rejected archive is not fetched again',
+  () => {
+    const cwd = checkout({
+      ...CACHED_33,
+      'bin/micromamba': `#!/bin/sh\necho '"url": "unused"'\necho wrong > "\${CONDA_PKGS_DIRS%/*}/${CONDA_FALLBACK.archive.name}"`,
+    });
+    expect(runScript(cwd, RESOLVER).stderr).not.toContain('conda-forge');
+    const [first, second] = [1, 2].map(() => runScript(cwd, RESOLVER, { PATH: join(cwd, 'bin') }));
+    expect(first.stderr).toMatch(/\.conda is not the expected file \(sha256 [0-9a-f]{64}/);
+    expect(first.stdout).toContain('electron-33.2.1');
+    expect(second.stderr).toMatch(/^Using a fallback runtime: Electron 33/);
+  },
+);
+
+testOnLinuxX64('the newer cached fallback is used, with one notice for a script and its children', () => {
   const cwd = checkout({
-    'scripts/electron-default-app/package.json': '{}',
-    'scripts/electron-default-app/main.js': '',
-    'quorumlab/electron-33.2.1/electron': '',
-    'quorumlab/electron-33.2.1/quorumlab-runtime.txt': `${hash?.[1]}\n{}\n`,
+    ...CACHED_33,
+    'quorumlab/electron-41.1.0/electron': '',
+    'quorumlab/electron-41.1.0/quorumlab-runtime.txt': CONDA_FALLBACK.executableSha256,
+    'parent.mjs': `await (await import('./${RESOLVER}')).resolveElectronRuntime();
+      (await import('node:child_process')).spawnSync(process.execPath, ['${RESOLVER}'], { stdio: 'inherit' });`,
   });
+  const { stdout, stderr } = runScript(cwd, 'parent.mjs');
+  expect(stdout).toContain('electron-41.1.0');
+  expect(stderr.match(/Using a fallback runtime: Electron \d+/g)).toEqual([
+    'Using a fallback runtime: Electron 41',
+  ]);
+});
+
+test('npm run dev installs the dependencies before it looks for Electron', () => {
+  const { stderr } = runScript(checkout(), 'scripts/dev.mjs', { DISPLAY: 'unused' });
+  expect(stderr).toMatch(/^› installing dependencies/);
+});
+
+test('a build whose programs were overwritten is not current', () => {
+  const programs = [
+    'index.js',
+    'app.cjs',
+    'engine-node.js',
+    'engine-node.cjs',
+    'cli.js',
+    'search.js',
+    'client.cjs',
+  ];
+  const cwd = checkout({
+    ...Object.fromEntries(programs.map((name) => [`out/main/${name}`, ''])),
+    'node_modules/electron-vite/bin/electron-vite.js': '',
+    'node_modules/typescript/bin/tsc': `fs = require('node:fs');
+      fs.mkdirSync('out/client/engine/client', { recursive: true });
+      for (const name of ['client.d.mts', 'engine/client/public.d.ts']) fs.writeFileSync('out/client/' + name, '');`,
+    'scripts/lib/library-build.mjs': 'export function writeDeclarationEntries() {}',
+    'build.mjs': "await (await import('./scripts/lib/prepare.mjs')).ensureBuild();",
+  });
+  const builds = () => runScript(cwd, 'build.mjs').stderr.includes('✓ building');
+  expect([builds(), builds()]).toEqual([true, false]);
+  writeFileSync(join(cwd, 'out/main/engine-node.cjs'), 'an edit that was undone');
+  expect(builds()).toBe(true);
+});
+
+testOnLinuxX64('a cached fallback is named, and is not used if it is forbidden', () => {
+  const cwd = checkout(CACHED_33);
   expect(runScript(cwd, RESOLVER)).toMatchObject({
     stdout: `${join(cwd, 'quorumlab/electron-33.2.1/electron')}\n`,
     stderr: expect.stringMatching(FALLBACK_NOTICE),

@@ -5,7 +5,9 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isFallbackAllowed } from '../../../scripts/electron-runtime.mjs';
-import { cachedNpmRuntime } from '../../../scripts/lib/electron-from-npm.mjs';
+import { cacheDirectoryOf, isCached } from '../../../scripts/lib/electron-fallback.mjs';
+import { CONDA_FALLBACK } from '../../../scripts/lib/electron-from-conda.mjs';
+import { NPM_FALLBACK } from '../../../scripts/lib/electron-from-npm.mjs';
 import { writeCertificates } from '../../support/certificates.ts';
 import { freePort } from '../../support/free-ports.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -13,8 +15,8 @@ import { waitUntil } from '../../support/wait-until.ts';
 const ETCD = process.env.QUORUMLAB_ETCD_35 || 'etcd';
 const help = spawnSync(ETCD, ['--help'], { encoding: 'utf8' });
 const hasHttpUrls = `${help.stdout}${help.stderr}`.includes('--listen-client-http-urls');
-const electronDirectory =
-  process.env.ELECTRON_OVERRIDE_DIST_PATH || (isFallbackAllowed() ? cachedNpmRuntime() : undefined);
+const fallback = isFallbackAllowed() ? [CONDA_FALLBACK, NPM_FALLBACK].find(isCached) : undefined;
+const electronDirectory = process.env.ELECTRON_OVERRIDE_DIST_PATH || (fallback && cacheDirectoryOf(fallback));
 
 const directory = mkdtempSync(join(tmpdir(), 'quorumlab-etcd-'));
 const files = writeCertificates(directory);

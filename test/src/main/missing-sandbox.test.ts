@@ -21,5 +21,8 @@ test.runIf(process.platform === 'linux')('the sandbox is missing when Electron s
   };
   expect(await remedyAfter('v33.2.1')).toBeUndefined();
   const denied = '[1:FATAL:setuid_sandbox_host.cc(163)] The SUID sandbox helper binary was found, but';
-  expect(await remedyAfter(denied)).toContain('chmod 4755');
+  expect(await remedyAfter(denied)).toMatch(/\n {2}sudo chown root '.*' && sudo chmod 4755 '.*'$/);
+  expect(await remedyAfter('[FATAL:zygote_host_impl_linux.cc] Check failed')).toContain('failed to start');
+  const spaced = await missingSandbox({ executable, distPath: '/my files/electron' });
+  expect(spaced).toContain('a path with a space');
 });
