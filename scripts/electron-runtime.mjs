@@ -11,6 +11,7 @@ import {
   holdsFallback,
   installFallback,
   isCached,
+  RETRY_COMMAND,
 } from './lib/electron-fallback.mjs';
 import { CONDA_FALLBACK } from './lib/electron-from-conda.mjs';
 import { NPM_FALLBACK } from './lib/electron-from-npm.mjs';
@@ -30,7 +31,7 @@ import { asRoot, PlainError, runMain, say } from './lib/terminal.mjs';
 /** In order of preference. They exist only for Linux on x86-64. */
 const FALLBACKS =
   process.platform === 'linux' && process.arch === 'x64' ? [CONDA_FALLBACK, NPM_FALLBACK] : [];
-const RETRY_AFTER_MS = 24 * 3_600_000;
+const HOUR_MS = 3_600_000;
 const PLATFORM_EXECUTABLES = new Map([
   ['darwin', 'Electron.app/Contents/MacOS/Electron'],
   ['win32', 'electron.exe'],
@@ -75,7 +76,7 @@ export function isFallbackAllowed() {
 
 /**
  * In this order: ELECTRON_OVERRIDE_DIST_PATH, node_modules/electron, the official download, conda-forge, npm.
- * A source that failed within the last day is skipped while the cache holds another runtime.
+ * A source that failed is skipped for an hour, or for a day if the cache holds another runtime.
  * @param {{ retryDownload?: boolean }} [options]
  * @returns {Promise<ElectronRuntime>}
  * @throws {PlainError} naming every way that was tried
@@ -92,14 +93,15 @@ async function findOrFetchRuntime(retryDownload) {
   const found = overriddenRuntime() ?? packagedRuntime();
   if (found) return found;
   const fallbacks = isFallbackAllowed() ? FALLBACKS : [];
-  const maySkip = !retryDownload && fallbacks.some(isCached);
+  const retryAfterMs = (fallbacks.some(isCached) ? 24 : 1) * HOUR_MS;
   /** @type {string[]} */
   const reasons = [];
   /** @param {ElectronRuntime['source']} source @param {() => Promise<void>} install */
   async function attempt(source, install) {
     const failureStamp = join(cacheRoot, `electron-${source}-failed.txt`);
     const failure = await stat(failureStamp).catch(() => undefined);
-    if (maySkip && failure && Date.now() - failure.mtimeMs < RETRY_AFTER_MS) return;
+    if (!retryDownload && failure && Date.now() - failure.mtimeMs < retryAfterMs)
+      return void reasons.push(`at an earlier start, ${readFileSync(failureStamp, 'utf8').trim()}`);
     try {
       await install();
     } catch (error) {
@@ -120,7 +122,7 @@ async function findOrFetchRuntime(retryDownload) {
   }
   if (!isFallbackAllowed()) reasons.push('QUORUMLAB_ELECTRON_FALLBACK=off forbids the fallback runtimes');
   else if (fallbacks.length === 0) reasons.push('the fallback runtimes exist only for Linux on x86-64');
-  throw new PlainError(`No Electron runtime: ${reasons.join('; ')}.`);
+  throw new PlainError(`No Electron runtime: ${reasons.join('; ')}. To try again, run: ${RETRY_COMMAND}`);
 }
 
 /**

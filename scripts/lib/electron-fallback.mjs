@@ -21,6 +21,7 @@ import { PlainError, say, step, yellow } from './terminal.mjs';
  * @property {(archive: string, directory: string) => Promise<void>} unpack creates the runtime's directory
  */
 
+export const RETRY_COMMAND = 'node scripts/electron-runtime.mjs --retry-download';
 const STAMP = 'quorumlab-runtime.txt';
 const DOWNLOAD_LIMIT_MS = 600_000;
 
@@ -30,7 +31,7 @@ export function announceFallback({ description }) {
   process.env.QUORUMLAB_ELECTRON_ANNOUNCED = '1';
   say(
     yellow(`Using a fallback runtime: ${description}. It receives no security fixes.
-  To forbid it, set QUORUMLAB_ELECTRON_FALLBACK=off. To get the official runtime, run: node scripts/electron-runtime.mjs --retry-download`),
+  To forbid it, set QUORUMLAB_ELECTRON_FALLBACK=off. To get the official runtime, run: ${RETRY_COMMAND}`),
   );
 }
 

@@ -109,6 +109,14 @@ testOnLinuxX64('the fallback and its age are named before it is fetched', () => 
   expect(after).toContain('npm ran');
 });
 
+test('a start without any runtime reports the earlier failures instead of repeating them', () => {
+  const cwd = checkout();
+  runScript(cwd, RESOLVER);
+  expect(runScript(cwd, RESOLVER).stderr).toMatch(
+    /^No Electron runtime: at an earlier start, .*fetch failed/,
+  );
+});
+
 const CACHED_33 = {
   'scripts/electron-default-app/package.json': '{}',
   'scripts/electron-default-app/main.js': '',
