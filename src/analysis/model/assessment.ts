@@ -3,8 +3,8 @@ import { profileOf, reports } from '../../../engine/protocol/control/engine-prof
 import type { Alarm, FollowerProgress, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterView, NodeView } from './cluster-view.ts';
-import type { DataLoss, FaultResult } from './fault-result.ts';
+import { type ClusterView, type NodeView, paceOf } from './cluster-view.ts';
+import { type DataLoss, type FaultResult, outageMsMin } from './fault-result.ts';
 import { entriesBehind } from './lag.ts';
 import { leaderOf } from './leader.ts';
 import { followedLeader, membershipOf, membersOf } from './membership.ts';
@@ -78,6 +78,17 @@ export function assess(view: ClusterView): Assessment {
 export function isUndisturbed(view: ClusterView): boolean {
   const { phase, problems } = assess(view);
   return phase === 'working' && problems.length === 0;
+}
+
+/** Returns since when writes have waited under a leader that seems able to commit them, or null. */
+export function stalledSince(view: ClusterView): number | null {
+  const outage = view.outages?.at(-1);
+  if (outage?.to !== null || assess(view).phase !== 'working') return null;
+  // A new leader needs a moment for its first write.
+  const election = view.feed.findLast(
+    (item) => item.source === 'node' && item.event.type === 'leaderElected',
+  );
+  return view.at - (election?.at ?? 0) < outageMsMin(paceOf(view)) ? null : outage.from;
 }
 
 export function lossIn(incident: FaultResult | undefined): Assessment['loss'] {

@@ -6,6 +6,7 @@ import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
 import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
+import { messageDelayMs } from '../../../engine/protocol/control/pace.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ExitCause } from './exit-cause.ts';
 
@@ -23,7 +24,7 @@ export interface FaultResult extends IncidentCourse {
   faults: readonly InjectedFault[];
   /** Oldest first. Only the newest OBSERVATIONS_MAX are kept. */
   observations: readonly FaultObservation[];
-  /** An active disk fault has had no effect yet, because nothing has been written since it was injected. */
+  /** An active fault awaits a write, and the load sends none. */
   needsWrites: boolean;
   /** The corrupted entries that have not been repaired. The incident does not end while there is one. */
   damage: readonly DamagedEntry[];
@@ -66,8 +67,20 @@ export type FaultAction = { nodeId: NodeId } & (
   | { kind: 'partition'; groups: readonly (readonly NodeId[])[] }
 );
 
+/** The event that makes a fault take effect. `call` is the file-system call that a custom fault selects. */
+export type FaultTrigger = 'write' | 'snapshot' | 'restart' | 'powerCut' | 'message' | 'call';
+
+/** Returns the newest fault that can still be triggered. A flipped bit outlasts the fault that wrote it. */
+export function pendingFault(result: FaultResult | undefined): InjectedFault | undefined {
+  return result?.faults.findLast(
+    ({ awaits, endedAt, outlook }) => awaits && (awaits === 'restart' ? outlook !== 'covered' : endedAt === null),
+  );
+}
+
 export type InjectedFault = FaultAction & {
   at: number;
+  /** Set until the fault has been triggered, and kept if it ends before that. Absent in older recordings. */
+  awaits?: FaultTrigger;
   /** Whether the node was the leader when the fault was injected. */
   wasLeader: boolean;
   /** The byte with the flipped bit, or the start of the write that failed or was not synced, if it is known. */
@@ -116,7 +129,12 @@ export interface DamagedEntry {
 /** Writes have stalled if none is acknowledged for this long. Shorter waits are normal on a busy machine. */
 export const STALL_MS_MIN = 250;
 
-/** A period in which the app's clients attempted writes and the cluster could not commit. */
+/** Returns how long writes must wait without any acknowledgement to count as an outage, whatever the cause. */
+export function outageMsMin(pace: number | undefined): number {
+  return 1000 + 4 * messageDelayMs(pace);
+}
+
+/** A period in which the app's clients attempted writes and none was acknowledged. */
 export interface Outage {
   from: number;
   /** Null while the outage lasts. */
@@ -144,8 +162,11 @@ export interface FaultVerdict {
 export type WriteAvailability =
   /** No client wrote during the incident, or during its failovers. `leaderlessMs` is the total duration of those. */
   | { kind: 'noWrites'; leaderlessMs?: number }
-  /** Writes were acknowledged throughout. `longestMs` is the longest time that a write waited while none was acknowledged. */
-  | { kind: 'noGap'; longestMs: number }
+  /**
+   * Writes were acknowledged throughout. `longestMs` is the longest time that a write waited. `isSlow`: the waits were as
+   * long as outages, but they repeated and all succeeded.
+   */
+  | { kind: 'noGap'; longestMs: number; isSlow?: true }
   /** An outage began at `since`, after others of `earlierMs` in total. `isIdle`: no write was attempted in any. */
   | { kind: 'unavailable'; since: number; earlierMs?: number; isIdle?: true }
   /** Writes were unavailable `count` times, for `totalMs` in total. `isBound`: that includes a failover without writes. */

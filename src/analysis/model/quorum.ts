@@ -4,6 +4,7 @@ import { type DiskFault, diskFaultCost } from '../../../engine/protocol/control/
 import type { Alarm, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
+import { outageMsMin } from './fault-result.ts';
 import { leaderOf } from './leader.ts';
 import { isVoterUp, type VotingSide, votingSides } from './membership.ts';
 
@@ -71,7 +72,7 @@ function obstacleAmong(
   // A node that lost entries votes again once a leader has restored them. [E11] [E14]
   const lost = running.some(isLeader) ? [] : running.filter((node) => hasAlarm(node, 'refetching'));
   if (!worksWithout(...lost)) return { kind: 'lostEntries', nodeIds: lost.map(idOf) };
-  const blocked = running.filter(hasBlockedDisk);
+  const blocked = running.filter((node) => hasBlockedDisk(node, keepsUp(node, running)));
   if (!worksWithout(...lost, ...blocked)) return { kind: 'disks', nodeIds: blocked.map(idOf) };
   const diverged = running.filter((node) => hasAlarm(node, 'diverged'));
   return worksWithout(...lost, ...blocked, ...diverged)
@@ -171,10 +172,16 @@ function hasMajorityExcept(view: View, isExcluded: (node: NodeView) => boolean):
 }
 
 /** The fault counts as well as the alarm, which only the next write raises. */
-function hasBlockedDisk(node: NodeView): boolean {
+function hasBlockedDisk(node: NodeView, isKeepingUp = false): boolean {
   // A long delay also raises `diskHung`, but its writes complete.
   const isHung = hasAlarm(node, 'diskHung') && !node.disk.some(({ effect }) => effect.kind === 'delay');
-  return isHung || hasAlarm(node, 'noSpace') || node.disk.some(stopsEveryWrite);
+  // A follower raises `noSpace` a segment ahead, and stores entries until its current segment is full.
+  return isHung || (hasAlarm(node, 'noSpace') && !isKeepingUp) || node.disk.some(stopsEveryWrite);
+}
+
+function keepsUp(follower: NodeView, nodes: readonly NodeView[]): boolean {
+  const progress = leaderOf({ nodes })?.status?.raft.progress.find(({ id }) => id === idOf(follower));
+  return progress !== undefined && progress.lagMs < outageMsMin(follower.process.pace);
 }
 
 function stopsEveryWrite(fault: DiskFault): boolean {

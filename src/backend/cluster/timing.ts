@@ -9,7 +9,7 @@ import {
 import type { LinkEffect, LinkFault, NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
+import { messageDelayMs, PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
@@ -25,8 +25,6 @@ export interface Timing {
 
 export const USUAL_TIMING: Timing = { pace: 1, timeouts: {} };
 
-/** The delay of each message at pace 1, as between two cities. Multiplied by the pace. */
-const MESSAGE_MS = 20;
 /** An election and the write that waited for it take at most so many messages in a row. */
 const MESSAGES_MAX = 16;
 const DELAY_MS_MAX = 60_000;
@@ -68,7 +66,7 @@ export function withPace(
   const delays = others.map(
     (peer): LinkFault => ({
       ...{ id: `${PACE_FAULT}n${peer}`, peer, direction: 'outbound' },
-      effect: { kind: 'delay', delayMs: MESSAGE_MS * pace, jitterMs: 0 },
+      effect: { kind: 'delay', delayMs: messageDelayMs(pace), jitterMs: 0 },
     }),
   );
   return { ...faults, links: [...withoutPace(faults).links, ...delays] };
@@ -83,7 +81,7 @@ export function paced(effect: LinkEffect, { pace }: Timing): LinkEffect {
 
 /** How long to wait for an answer in a slowed cluster, if at pace 1 it is `deadlineMs`. */
 export function pacedDeadlineMs(deadlineMs: number, { pace }: Timing, messages = MESSAGES_MAX): number {
-  return pace === 1 ? deadlineMs : deadlineMs + messages * MESSAGE_MS * pace;
+  return deadlineMs + messages * messageDelayMs(pace);
 }
 
 /** Removes the delays that make the pace, because they are not shown as faults. */
@@ -108,7 +106,7 @@ export function eventWithoutPace(told: NodeEvent, view: () => ClusterView): Node
 export function timingWords({ pace, timeouts, election }: Timing): string {
   const own = Object.entries(timeouts).map(([id, ms]) => `the election timeout of n${id} is ${ms * pace} ms`);
   const speed =
-    pace === 1 ? 'in real time' : `${pace} times slower, with a message delay of ${MESSAGE_MS * pace} ms`;
+    pace === 1 ? 'in real time' : `${pace} times slower, with a message delay of ${messageDelayMs(pace)} ms`;
   return [
     `Restarting all nodes to run ${speed}`,
     ...(election ? [describeTiming(election)] : []),

@@ -1,5 +1,5 @@
 // Produces `faultResult`, `outages` and `dataLoss` of the cluster view. It follows each incident and reads the acknowledged
-// writes back after each change. It never writes to the cluster, and it runs no timer unless a read-back is due.
+// writes back after each change. It never writes to the cluster, and it runs no timer unless writes or a read-back are pending.
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { DataLoss, FaultAction, FaultResult, WriteLoss } from '../../analysis/model/fault-result.ts';
 import { withCourse } from '../../analysis/model/incident-course.ts';
@@ -10,6 +10,7 @@ import type { StateMarker } from '../state-marker.ts';
 import { CommitMark, lacks } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
 import { LossStore } from './stored-loss.ts';
+import { WaitTimer } from './wait-timer.ts';
 import type { AcknowledgedWrite, EntryReader, LossCheck, LossCount } from './write-ledger.ts';
 import { type WriteStage, WriteStalls } from './write-stalls.ts';
 
@@ -42,6 +43,8 @@ interface Current {
   worst: LossCount;
   /** The revision that `loss` describes. */
   checkedRevision: number;
+  /** The last revision with a new fault or without a leader. A count from before it may no longer hold. */
+  riskRevision: number;
   /** The revision in which the last read-back failed, or null if it succeeded. */
   failedRevision: number | null;
   checking: Promise<void> | null;
@@ -54,6 +57,11 @@ export class FaultTracker {
   readonly #store: LossStore;
   #ledger: LossCheck;
   #stalls = new WriteStalls();
+  readonly #waitTimer = new WaitTimer({
+    now: () => this.#options.now(),
+    onTick: () => this.#watchWrites(),
+    onSuspension: (period) => this.#stalls.exclude(period),
+  });
   #commits = new CommitMark();
   /** Null while no incident is being followed. */
   #current: Current | null = null;
@@ -73,9 +81,17 @@ export class FaultTracker {
   }
 
   /** Call this when one of the app's clients sends a write, and when the write ends. */
-  attempted(stage: WriteStage): void {
-    this.#stalls.take(stage, this.#options.now());
+  attempted(stage: WriteStage, latencyMs?: number): void {
+    if (!this.#options.isEnabled) return;
+    this.#stalls.take(stage, this.#waitTimer.now(), latencyMs);
+    this.#waitTimer.start();
     if (stage === 'failed' && this.#stalls.outages.at(-1)?.to !== null) this.#update();
+  }
+
+  #watchWrites(): boolean {
+    const now = this.#waitTimer.now();
+    if (this.#stalls.isOverdue(now)) this.#update();
+    return this.#stalls.isWriting(now);
   }
 
   /** Reads back now, and returns the incident's count. `keys` is the result of a writer that has read its own keys. */
@@ -125,6 +141,7 @@ export class FaultTracker {
       if (this.#current !== current) return;
       if (learned === null) incident.withdraw(tracked);
       else incident.applied(tracked, learned, now());
+      if (learned !== null) current.riskRevision = incident.revision;
       if (incident.isEmpty) this.close();
       this.#update();
     };
@@ -170,13 +187,14 @@ export class FaultTracker {
   #open(): Current {
     const [view, now] = [this.#options.view(), this.#options.now()];
     this.#ledger.open?.();
-    this.#stalls.longestMs = null;
+    this.#stalls.beginIncident();
     this.#current = {
       id: ++this.#incidents,
       incident: new Incident(view, now),
       worst: { acknowledged: 0, lost: 0 },
       loss: { kind: 'pending', reason: 'checking' },
       checkedRevision: -1,
+      riskRevision: 0,
       failedRevision: null,
       checking: null,
       isComplete: false,
@@ -194,7 +212,7 @@ export class FaultTracker {
 
   #update(): void {
     if (!this.#options.isEnabled) return;
-    const [view, now] = [this.#options.view(), this.#options.now()];
+    const [view, now] = [this.#options.view(), this.#waitTimer.now()];
     for (const item of this.#items.splice(0)) this.#takeItem(item, view);
     this.#stalls.update(view, now);
     if (isScripted(view)) {
@@ -233,6 +251,7 @@ export class FaultTracker {
     const { id, incident, hasLostEntries } = current;
     incident.update(view, now);
     const availability = this.#stalls.measure(view, incident.startedAt);
+    if (!canRead(view)) current.riskRevision = incident.revision;
     const loss = this.#lossOf(current, view);
     const described = incident.describe(view);
     if (described.faults.length === 0) return;
@@ -247,10 +266,13 @@ export class FaultTracker {
     else if (this.#ledger.hasUnchecked) this.#checkIn(current, RECHECK_MS);
   }
 
-  #lossOf({ incident, loss, checkedRevision, failedRevision }: Current, view: ClusterView): WriteLoss {
+  #lossOf(
+    { incident, loss, checkedRevision, riskRevision, failedRevision }: Current,
+    view: ClusterView,
+  ): WriteLoss {
     if (this.#ledger.isEmpty) return { kind: 'notChecked', reason: 'noWrites' };
-    // A loss that was found stays visible while it is checked again.
-    if (loss.kind === 'checked' && (checkedRevision === incident.revision || loss.lost > 0)) return loss;
+    // A count stays visible while it is checked again, unless it is 0 and writes may have been lost since.
+    if (loss.kind === 'checked' && (checkedRevision >= riskRevision || loss.lost > 0)) return loss;
     if (!canRead(view)) return { kind: 'pending', reason: 'noQuorum' };
     if (failedRevision === incident.revision) return { kind: 'notChecked', reason: 'readFailed' };
     return checkedRevision === incident.revision ? loss : { kind: 'pending', reason: 'checking' };

@@ -1,5 +1,5 @@
-// Measures outages: the periods in which the app's clients attempted writes and the cluster could not commit. It combines
-// the gaps of the failover stopwatch with stalls in which the leader stayed, such as those caused by hung disks.
+// Measures outages: the periods in which the app's clients attempted writes and none was acknowledged. It combines the
+// gaps of the failover stopwatch with the waits of the writes. A known obstacle can only make a shorter wait count too.
 import {
   type ClusterView,
   FAILOVERS_MAX,
@@ -7,7 +7,12 @@ import {
   outagesOf,
   paceOf,
 } from '../../analysis/model/cluster-view.ts';
-import { type Outage, STALL_MS_MIN, type WriteAvailability } from '../../analysis/model/fault-result.ts';
+import {
+  type Outage,
+  outageMsMin,
+  STALL_MS_MIN,
+  type WriteAvailability,
+} from '../../analysis/model/fault-result.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { needsRepair, quorumState } from '../../analysis/model/quorum.ts';
 
@@ -15,6 +20,14 @@ import { needsRepair, quorumState } from '../../analysis/model/quorum.ts';
 export type WriteStage = 'sent' | 'acknowledged' | 'failed' | 'dropped';
 
 type View = Pick<ClusterView, 'nodes' | 'failovers' | 'step'>;
+
+interface Period {
+  from: number;
+  to: number;
+}
+
+/** Waits repeat if they differ by less than this factor. A write that just misses an fsync waits for two. */
+const REPEAT_FACTOR = 2.5;
 
 export class WriteStalls {
   /** The result of the last `update`, oldest first. */
@@ -24,52 +37,82 @@ export class WriteStalls {
   #attempts = new Map<number, boolean>();
   #pending = 0;
   #lastAttemptAt = 0;
-  /** The time since which writes have waited without any acknowledgement. */
-  #waitingSince = 0;
-  #stalledSince: number | null = null;
+  /** The time since which writes have waited without any acknowledgement; null if none waits. */
+  #waitingSince: number | null = null;
+  #isStalled = false;
   #hasFailed = false;
+  /** Whether the cluster had no leader or no quorum at some time during this wait. */
+  #wasBlocked = false;
+  /** The last long wait that succeeded, unless a fast write has followed it. */
+  #slowWait: Period | null = null;
+  /** The periods in which the app itself did not run. */
+  #suspensions: Period[] = [];
+  #outageMs = outageMsMin(1);
   /** Whether the cluster has been able to commit, or has needed Repair. The time before that is not an outage. */
   #hasStarted = false;
   /** The longest wait for an acknowledgement in this incident; null before the first. */
-  longestMs: number | null = null;
+  #longestMs: number | null = null;
 
-  take(stage: WriteStage, at: number): void {
-    if (stage === 'sent' && this.#pending === 0 && !this.#hasFailed) this.#waitingSince = at;
+  beginIncident(): void {
+    this.#longestMs = null;
+  }
+
+  /** `latencyMs` is the time since an acknowledged write was sent. */
+  take(stage: WriteStage, at: number, latencyMs = 0): void {
     // A write to the previous cluster can end after a reset.
     this.#pending = Math.max(0, this.#pending + (stage === 'sent' ? 1 : -1));
     this.#lastAttemptAt = at;
     this.#hasFailed ||= stage === 'failed';
-    if (stage !== 'acknowledged') return;
-    this.longestMs = Math.max(this.longestMs ?? 0, at - this.#waitingSince);
-    this.#endWait(at);
+    if (stage === 'sent') this.#waitingSince ??= at;
+    else if (stage === 'acknowledged')
+      this.#acknowledge(at, this.#runningMs({ from: at - latencyMs, to: at }));
+    else if (this.#pending === 0 && !this.#hasFailed && !this.#isStalled) this.#endWait(at);
+  }
+
+  exclude(suspension: Period): void {
+    this.#suspensions = [...this.#suspensions, suspension].slice(-FAILOVERS_MAX);
+  }
+
+  /** Returns whether a write is pending, or a client may be between two attempts. */
+  isWriting(now: number): boolean {
+    return this.#pending > 0 || now - this.#lastAttemptAt < STALL_MS_MIN;
+  }
+
+  /** Returns whether the current wait is an outage that `update` has yet to report. */
+  isOverdue(now: number): boolean {
+    const slowMs = this.#slowWait === null || this.#hasFailed ? 0 : this.#runningMs(this.#slowWait);
+    return !this.#isStalled && this.#waitedMs(now) >= Math.max(this.#outageMs, REPEAT_FACTOR * slowMs);
   }
 
   update(view: View, now: number): void {
-    const stallMs = STALL_MS_MIN * (paceOf(view) ?? 1);
-    this.#hasStarted ||= needsRepair(view);
-    if (view.step !== undefined) this.#endWait(now);
-    else if (canCommit(view, this.#hasFailed)) {
-      if (!this.#hasStarted || this.#stalledSince !== null || this.#hasFailed) this.#endWait(now);
-      this.#hasStarted = true;
-    } else if (this.#hasStarted) {
-      const isWaiting = this.#pending > 0 && now - this.#waitingSince >= stallMs;
-      if (isWaiting || this.#hasFailed) this.#stalledSince ??= this.#waitingSince;
+    const isBlocked = !canCommit(view, this.#hasFailed);
+    this.#outageMs = outageMsMin(paceOf(view));
+    if (view.step !== undefined || !this.#hasStarted) this.#endWait(now);
+    else if (this.#waitingSince !== null) {
+      const waitedMs = this.#waitedMs(now);
+      const stallMs = Math.min(this.#outageMs, STALL_MS_MIN * (paceOf(view) ?? 1));
+      this.#wasBlocked ||= isBlocked;
+      this.#isStalled ||= this.isOverdue(now) || (isBlocked && (this.#hasFailed || waitedMs >= stallMs));
+      if (waitedMs >= STALL_MS_MIN) this.#longestMs = Math.max(this.#longestMs ?? 0, waitedMs);
+      // Without a waiting write, only the state of the cluster can end an outage.
+      if (!isBlocked && !this.isWriting(now)) this.#endWait(now);
     }
+    this.#hasStarted ||= !isBlocked || needsRepair(view);
     const gaps = outagesOf({ failovers: view.failovers.filter((gap) => this.#wasAttempted(gap, now)) });
-    const open = this.#stalledSince === null ? [] : [{ from: this.#stalledSince, to: null }];
+    const open = this.#isStalled ? [{ from: this.#waitingSince ?? now, to: null }] : [];
     // The stopwatch is more precise, so its gap replaces a stall that covers about the same period.
     const stalls = [...this.#stalls, ...open].filter(
       ({ from, to }) =>
-        !gaps.some((gap) => gap.from - stallMs <= from && (to ?? now) <= (gap.to ?? now) + stallMs),
+        !gaps.some((gap) => gap.from - STALL_MS_MIN <= from && (to ?? now) <= (gap.to ?? now) + STALL_MS_MIN),
     );
-    this.outages = merge([...gaps, ...stalls]).slice(-FAILOVERS_MAX);
+    this.outages = this.#whileRunning(merge([...gaps, ...stalls])).slice(-FAILOVERS_MAX);
   }
 
   /** Summarizes the outages of the incident that began at `startedAt`. */
   measure({ failovers }: View, startedAt: number): WriteAvailability {
     const isDuring = ({ to }: Outage): boolean => to === null || to > startedAt;
     const [outages, gaps] = [this.outages.filter(isDuring), outagesOf({ failovers }).filter(isDuring)];
-    const periods = merge([...outages, ...gaps]);
+    const periods = merge([...outages, ...this.#whileRunning(gaps)]);
     const totalMs = totalMsOf(periods);
     const open = periods.find(({ to }) => to === null);
     const isIdle = outages.length === 0;
@@ -78,8 +121,40 @@ export class WriteStalls {
     const isBound = totalMs > totalMsOf(outages);
     if (!isIdle) return { kind: 'gap', count: periods.length, totalMs, ...(isBound && { isBound }) };
     if (gaps.length > 0) return { kind: 'noWrites', leaderlessMs: totalMs };
-    if (this.longestMs === null) return { kind: 'noWrites' };
-    return { kind: 'noGap', longestMs: Math.ceil(this.longestMs) };
+    if (this.#longestMs === null) return { kind: 'noWrites' };
+    const isSlow = this.#longestMs >= this.#outageMs;
+    return { kind: 'noGap', longestMs: Math.ceil(this.#longestMs), ...(isSlow && { isSlow }) };
+  }
+
+  #acknowledge(at: number, latencyMs: number): void {
+    const wait = { from: this.#waitingSince ?? at, to: at };
+    const waitedMs = this.#runningMs(wait);
+    this.#longestMs = Math.max(this.#longestMs ?? 0, waitedMs, latencyMs);
+    if (this.#hasStarted && waitedMs >= this.#outageMs) {
+      const previous = this.#slowWait;
+      const ratio = previous === null ? 0 : waitedMs / this.#runningMs(previous);
+      this.#slowWait = this.#hasFailed || this.#wasBlocked ? null : wait;
+      this.#isStalled = this.#slowWait === null || ratio >= REPEAT_FACTOR || ratio <= 1 / REPEAT_FACTOR;
+      // The first of several slow writes looks like an outage until the second succeeds.
+      if (!this.#isStalled) this.#stalls = this.#stalls.filter(({ from }) => from !== previous?.from);
+    } else if (latencyMs < this.#outageMs / 2) this.#slowWait = null;
+    this.#endWait(at);
+  }
+
+  #waitedMs(now: number): number {
+    return this.#runningMs({
+      from: this.#waitingSince ?? now,
+      to: this.#pending > 0 ? now : this.#lastAttemptAt,
+    });
+  }
+
+  #runningMs(period: Period): number {
+    const overlapping = this.#suspensions.filter(({ to }) => to > period.from);
+    return totalMsOf(overlapping.reduce(subtract, [period]));
+  }
+
+  #whileRunning(periods: readonly Outage[]): readonly Outage[] {
+    return this.#suspensions.reduce(subtract, periods);
   }
 
   #wasAttempted({ id, lastAcknowledgedAt, gapMs, measuredFrom }: FailoverGap, now: number): boolean {
@@ -94,10 +169,11 @@ export class WriteStalls {
   }
 
   #endWait(at: number): void {
-    if (this.#stalledSince !== null)
-      this.#stalls = [...this.#stalls, { from: this.#stalledSince, to: at }].slice(-FAILOVERS_MAX);
-    this.#stalledSince = null;
-    this.#waitingSince = at;
+    if (this.#isStalled)
+      this.#stalls = [...this.#stalls, { from: this.#waitingSince ?? at, to: at }].slice(-FAILOVERS_MAX);
+    this.#waitingSince = this.#pending > 0 ? at : null;
+    this.#isStalled = false;
+    this.#wasBlocked = false;
     this.#hasFailed = false;
   }
 }
@@ -110,11 +186,20 @@ function canCommit(view: View, hasFailed: boolean): boolean {
     if (status === null || disk.some(({ effect }) => effect.kind === 'hang')) return node;
     return { ...node, status: { ...status, alarms: status.alarms.filter((alarm) => alarm !== 'diskHung') } };
   });
-  return leaderOf(view) !== null && quorumState({ nodes }).obstacle === null;
+  const leaderId = leaderOf(view)?.process.nodeId;
+  const { obstacle, withoutMajority } = quorumState({ nodes });
+  return leaderId !== undefined && obstacle === null && !withoutMajority.includes(leaderId);
 }
 
 function totalMsOf(periods: readonly Outage[]): number {
   return periods.reduce((sum, { from, to }) => sum + ((to ?? from) - from), 0);
+}
+
+function subtract(periods: readonly Outage[], hole: Period): readonly Outage[] {
+  return periods.flatMap(({ from, to }) => [
+    ...(from < hole.from ? [{ from, to: Math.min(to ?? hole.from, hole.from) }] : []),
+    ...(to === null || to > hole.to ? [{ from: Math.max(from, hole.to), to }] : []),
+  ]);
 }
 
 function merge(periods: readonly Outage[]): Outage[] {

@@ -55,7 +55,7 @@ export class LiveJudge {
   /** Returns a client whose answers are checked. */
   readonly observe = <Observed extends Partial<Client>>(client: Observed): Observed =>
     observedClient(client, {
-      attempted: (stage) => this.#writes?.attempted(stage),
+      attempted: (stage, latencyMs) => this.#writes?.attempted(stage, latencyMs),
       answered: (operation, receipt) => this.#answered(operation, receipt),
       ended: (operation) => {
         if (operation.outcome === 'unknown' || operation.outcome === 'failed')

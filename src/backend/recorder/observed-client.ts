@@ -29,7 +29,7 @@ type Method = (...parameters: readonly unknown[]) => Promise<Answer>;
 const UNAVAILABLE_CODES: readonly string[] = ['UNAVAILABLE', 'TIMEOUT', 'NO_SPACE'];
 
 export interface Observer {
-  attempted?: (stage: WriteStage) => void;
+  attempted?: (stage: WriteStage, latencyMs?: number) => void;
   answered: (operation: AnsweredOperation, receipt: Receipt) => void;
   ended: (operation: EndedOperation) => void;
 }
@@ -74,7 +74,7 @@ function observedMethod(method: Method, name: string, { attempted, answered, end
       throw error;
     });
     end('ok');
-    report?.(answer.receipt.term === null ? 'dropped' : 'acknowledged');
+    report?.(answer.receipt.term === null ? 'dropped' : 'acknowledged', wallClockMs() - startedAt);
     const { index } = answer.receipt;
     if (index !== null) {
       const { key, ...of } = name === 'run' ? given(parameters[0], answer) : called(name, parameters[0]);

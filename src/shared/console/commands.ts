@@ -131,7 +131,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
       { name: 'stop|repeat', kind: 'choice', choices: ['stop', 'repeat'], optional: true },
       { name: 'rounds', kind: 'number', optional: true },
     ],
-    summary: 'Kill the leader during writes, then verify every acknowledged write.',
+    summary: 'Kill the leader during writes, then check the acknowledged writes.',
     examples: ['kill-leader', 'kill-leader repeat 10', 'kill-leader stop'],
   },
   {

@@ -34,7 +34,7 @@ export function FaultControls() {
       <ActionButton
         kind={needsHealing ? 'plain' : 'primary'}
         command={{ type: 'killLeader' }}
-        title={`Kill the leader${isLab ? "'s process" : ' during writes, then verify every acknowledged write'}`}
+        title={`Kill the leader${isLab ? "'s process" : ' during writes, then check that the log keeps the acknowledged writes'}`}
         onClickCapture={dropSecondClick}
       >
         Kill leader
@@ -81,5 +81,9 @@ function diskMenu(mode: Mode, view: ClusterView): ActionEntry[] {
   const others = view.nodes
     .filter((node) => node !== target)
     .map((node) => ({ label: nodeName(node.process.nodeId), entries: diskActions(mode, view, node) }));
-  return [...diskActions(mode, view, target), { label: 'Another node', entries: others }];
+  // Lag is measured against the leader, so only a slow follower shows any.
+  const follower = view.nodes.find(
+    ({ process, status }) => process.state === 'running' && !process.isElsewhere && status?.raft.role === 'follower',
+  );
+  return [...diskActions(mode, view, target, follower), { label: 'Another node', entries: others }];
 }

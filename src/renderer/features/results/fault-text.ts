@@ -1,7 +1,6 @@
 // Turns the result of injected faults into the text of the result strip.
 
 import {
-  diskFaultCost,
   diskFaultName,
   diskOperationName,
   linkEffectWords,
@@ -11,7 +10,12 @@ import { assess } from '../../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { describeOutlook } from '../../../analysis/model/covered-damage.ts';
 import { exitCause } from '../../../analysis/model/exit-cause.ts';
-import type { FaultObservation, FaultResult, InjectedFault } from '../../../analysis/model/fault-result.ts';
+import type {
+  FaultObservation,
+  FaultResult,
+  FaultTrigger,
+  InjectedFault,
+} from '../../../analysis/model/fault-result.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { alarmSentence } from '../../model/text/alarms.ts';
 import { isDown, isUp, nodeName } from '../../model/text/appearance.ts';
@@ -265,17 +269,23 @@ export function damageNow(view: ClusterView): string[] {
   );
 }
 
-function diskEffects({ needsWrites, faults, observations }: FaultResult, view: ClusterView): string[] {
-  if (needsWrites) return ['The fault has no effect until a client writes.'];
+export const UNTRIGGERED: Record<FaultTrigger, string> = {
+  write: 'No write has hit the fault',
+  snapshot: 'No snapshot has hit the fault',
+  restart: 'No restart has read the damage',
+  powerCut: 'No power cut has exposed the fault',
+  message: 'No message has hit the fault',
+  call: 'No effect has been observed',
+};
+
+function diskEffects({ faults }: FaultResult, view: ClusterView): string[] {
   const ofDisks = faults.flatMap((fault) => {
     const name = nodeName(fault.nodeId);
     const damage = fault.kind === 'corrupt' ? `entry ${count(fault.index)}` : 'the damage';
     if (fault.outlook) return `${describeOutlook(fault.outlook, name, damage)}.`;
-    if (fault.kind !== 'disk') return [];
-    const isPending = fault.endedAt === null && !find(observations, 'snapshotFailed', fault.nodeId);
-    if (isPending && diskFaultCost(fault.fault) === 'snapshot')
-      return `The fault has no effect until ${name} takes a snapshot.`;
-    if (fault.fault.effect.kind !== 'delay') return [];
+    if (fault.awaits && fault.awaits !== 'restart')
+      return `${UNTRIGGERED[fault.awaits]}${fault.endedAt === null ? ' yet' : ''}.`;
+    if (fault.kind !== 'disk' || fault.fault.effect.kind !== 'delay') return [];
     if (fault.endedAt !== null) return `${name}'s disk is no longer delayed.`;
     if (view.nodes.some(({ process }) => process.isSimulated)) return [];
     const p50Ms = view.samples.at(-1)?.sync.find(({ nodeId }) => nodeId === fault.nodeId)?.p50Ms ?? 0;

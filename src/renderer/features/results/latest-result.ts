@@ -1,12 +1,17 @@
 // Chooses the result that the strip shows.
-import { assess, lossIn } from '../../../analysis/model/assessment.ts';
+import { assess, lossIn, stalledSince } from '../../../analysis/model/assessment.ts';
 import {
   type ClusterView,
   type FailoverGap,
   type FeedItem,
   outagesOf,
+  paceOf,
 } from '../../../analysis/model/cluster-view.ts';
-import type { FaultVerdict, WriteAvailability } from '../../../analysis/model/fault-result.ts';
+import {
+  type FaultVerdict,
+  outageMsMin,
+  type WriteAvailability,
+} from '../../../analysis/model/fault-result.ts';
 import { killLeaderCount } from '../../../shared/failover-experiment.ts';
 import { linkStates } from '../../model/cluster/links.ts';
 import { partitionSides } from '../../model/cluster/partition-sides.ts';
@@ -32,7 +37,15 @@ export interface Result {
 const STORY_FAULTS_MAX = 10;
 
 export function latestResult(view: ClusterView): Result | null {
-  return progressOf(view) ?? incidentOf(view) ?? partitionOf(view) ?? failoverOf(view);
+  return progressOf(view) ?? incidentOf(view) ?? partitionOf(view) ?? stallOf(view) ?? failoverOf(view);
+}
+
+/** Describes an outage that neither an incident nor a failover explains. */
+function stallOf(view: ClusterView): Result | null {
+  const since = stalledSince(view);
+  if (since === null || view.failovers.at(-1)?.gapMs === null) return null;
+  const verdict = { availability: { kind: 'unavailable', since } } as const;
+  return { kind: 'advice', headline: 'Writes are unavailable.', story: leadershipNow(view), verdict };
 }
 
 /** Describes Kill leader until its kill has opened an incident. */
@@ -110,9 +123,13 @@ function availabilityOf(
   return isIdle ? { kind: 'noWrites', leaderlessMs: gapMs } : { kind: 'gap', totalMs: gapMs, count: 1 };
 }
 
-/** A later fault or leadership transfer outdates a finished result. An election alone does not. */
-function isOutdated({ feed }: ClusterView, endedAt: number | null, cause?: FeedItem): boolean {
-  return endedAt !== null && feed.some((item) => item.at > endedAt && item !== cause && isDisruption(item));
+/** A later fault, long outage or leadership transfer outdates a finished result. An election alone does not. */
+function isOutdated(view: ClusterView, endedAt: number | null, cause?: FeedItem): boolean {
+  if (endedAt === null) return false;
+  const hasOutage = view.outages?.some(
+    ({ from, to }) => from > endedAt && (to ?? view.at) - from >= outageMsMin(paceOf(view)),
+  );
+  return hasOutage || view.feed.some((item) => item.at > endedAt && item !== cause && isDisruption(item));
 }
 
 function isDisruption(item: FeedItem): boolean {

@@ -1,12 +1,12 @@
 // The result's one line: a fault and its effect while it lasts, and the recovery afterwards.
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { assess } from '../../../analysis/model/assessment.ts';
+import { assess, stalledSince } from '../../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
-import type { FaultResult } from '../../../analysis/model/fault-result.ts';
+import { type FaultResult, pendingFault } from '../../../analysis/model/fault-result.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { isDown, isUp, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
-import { entries, entryRange, faultSentences, subject } from './fault-text.ts';
+import { entries, entryRange, faultSentences, subject, UNTRIGGERED } from './fault-text.ts';
 
 /** A longer line does not fit beside the verdicts. */
 export const LINE_CHARS_MAX = 80;
@@ -46,7 +46,7 @@ function causesOf({ faults, observations }: FaultResult, view: ClusterView): str
 
 function unavailability({ phase }: FaultResult, view: ClusterView): string | null {
   if (assess(view).phase === 'blocked') return 'Writes are unavailable.';
-  if (phase !== 'electing') return null;
+  if (phase !== 'electing') return stalledSince(view) === null ? null : 'Writes are unavailable.';
   const { withoutMajority } = quorumState(view);
   const candidates = view.nodes
     .filter((node) => isUp(node) && ['preCandidate', 'candidate'].includes(node.status?.raft.role ?? ''))
@@ -63,17 +63,22 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
   const damage = fault?.kind === 'corrupt' && result.damage?.find(({ nodeId }) => nodeId === fault.nodeId);
   if (damage && hasOneCause)
     return `${nodeName(damage.nodeId)} ${damage.state === 'undetected' ? 'has not read it yet' : 'is restoring its log'}.`;
-  if (result.needsWrites) return 'Nothing happens until a client writes.';
+  const pending = pendingFault(result);
+  if (pending?.awaits && pending === result.faults.at(-1)) return `${UNTRIGGERED[pending.awaits]} yet.`;
+  if (result.needsWrites) return `${UNTRIGGERED.write} yet.`;
   if (leader === null) return 'There is no leader.';
   const name = nodeName(leader.process.nodeId);
   if (fault?.kind === 'partition') return `${name} leads the majority.`;
-  if (result.elections.at(-1)?.winner === leader.process.nodeId) {
+  const election = result.elections.at(-1);
+  if (election?.winner === leader.process.nodeId && election.at >= (fault?.at ?? 0)) {
     const former = formerLeader(result);
     if (former === undefined) return `${name} was elected.`;
     // Without a name, the node of the preceding sentence would seem to be the former leader.
     const isImplied = hasOneCause && (fault?.nodeId ?? former) === former;
     return `${name} took over${isImplied ? '' : ` from ${nodeName(former)}`}.`;
   }
+  if (fault?.kind === 'disk' && nodesWith(result, 'snapshotFailed').includes(fault.nodeId))
+    return `${nodeName(fault.nodeId)} aborted a snapshot and kept its log.`;
   const isBehind = fault !== undefined && nodesWith(result, 'lagging').includes(fault.nodeId);
   return isBehind ? `${nodeName(fault.nodeId)} fell behind.` : `${name} is still the leader.`;
 }
@@ -113,6 +118,7 @@ function recoveryOf(result: FaultResult): string {
   }
   const covered = faults.findLast(({ outlook }) => outlook === 'covered');
   if (covered) return `A snapshot covers the damage on ${nodeName(covered.nodeId)}.`;
+  if (faults.every(({ awaits }) => awaits)) return 'The fault was not tested.';
   const back = returned.filter((nodeId) => caughtUp.includes(nodeId));
   if (back.length > 0) return `${subject(back, 'is back and has', 'are back and have')} caught up.`;
   const truncated = observations.findLast((each) => each.kind === 'truncated');

@@ -2,10 +2,11 @@
 
 import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { type Assessment, assess, lossIn } from '../../../analysis/model/assessment.ts';
+import { type Assessment, assess, lossIn, stalledSince } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
+import { type FaultResult, pendingFault } from '../../../analysis/model/fault-result.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
-import { type Remedy, wayOutOf } from '../../../shared/way-out.ts';
+import { type Remedy, triggerStepOf, wayOutOf } from '../../../shared/way-out.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
@@ -38,12 +39,14 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
   const { availability, loss: check } = result.verdict ?? {};
   const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
   const outage = availability && availabilityFigure(availability, isSimulated, now);
-  const figures = [outage, lossFigure(check, loss)].flatMap((figure) => figure ?? []);
+  const incident = result.kind === 'fault' ? view.faultResult : undefined;
+  const figures = [outage, lossFigure(check, loss)].flatMap((figure) =>
+    figure ? withoutEarlyPass(figure, incident) : [],
+  );
   // The length of an open outage would be outdated before it has been read aloud.
   const isOpen = phase === 'blocked' || availability?.kind === 'unavailable';
-  const spoken = figures.filter((figure) => figure !== outage || !isOpen);
+  const spoken = figures.filter((figure) => figure.label !== outage?.label || !isOpen);
   const headline = loss === null ? result.headline : lossHeadline(loss);
-  const incident = result.kind === 'fault' ? view.faultResult : undefined;
   const isSettled = incident?.phase !== 'electing' && incident?.phase !== 'recovering';
   const isNew = (sentence: string): boolean => !headline.includes(sentence);
   const isMeasured =
@@ -61,7 +64,8 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
       ? [headline.replace(/\.$/, ''), ...spoken.map(({ label, value }) => `${label}: ${value}`)].join('. ')
       : null,
     figures,
-    warning: phase === 'blocked' ? `Writes are unavailable: ${describeObstacle(view)?.reason}.` : null,
+    warning:
+      phase === 'blocked' ? `Writes are unavailable: ${describeObstacle(view)?.reason}.` : stallWarning(view),
     remedies: remediesOf(result, view),
     onDisk: diskPlaceOf(result, view),
   };
@@ -74,6 +78,20 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
     story: lossIn(incident) === null ? [context, ...content.story] : content.story,
     warning: content.warning ?? (loss.finding && capitalized(loss.finding)),
   };
+}
+
+function stallWarning(view: ClusterView): string | null {
+  if (stalledSince(view) === null) return null;
+  const problems = describeProblems(view).join('; ');
+  return `No write is being acknowledged. ${problems === '' ? 'The cause is unknown' : `Possible causes: ${problems}`}.`;
+}
+
+/** A verdict is green only once the faults have been triggered. */
+function withoutEarlyPass(figure: Figure, incident: FaultResult | undefined): Figure {
+  if (figure.tone !== 'good') return figure;
+  if (incident?.faults.every(({ awaits }) => awaits))
+    return { ...figure, value: 'Not tested', note: 'no fault was triggered', tone: 'unknown' };
+  return pendingFault(incident) ? { ...figure, tone: 'unknown' } : figure;
 }
 
 function diskPlaceOf({ kind }: Result, { faultResult, nodes }: ClusterView): StripContent['onDisk'] {
@@ -100,18 +118,18 @@ function toneOf({ kind, verdict }: Result, view: ClusterView): StripContent['ton
   );
   if (kind !== 'fault') return isImpaired ? 'warn' : 'plain';
   const hasOutage = verdict?.availability?.kind === 'unavailable' || outagesOf(view).at(-1)?.to === null;
-  return isImpaired || hasOutage || view.faultResult?.endedAt === null ? 'warn' : 'good';
+  if (isImpaired || hasOutage || view.faultResult?.endedAt === null) return 'warn';
+  return view.faultResult?.faults.every(({ awaits }) => awaits) ? 'plain' : 'good';
 }
 
 function remediesOf({ kind }: Result, view: ClusterView): Remedy[] {
-  const { faultResult, workload, lesson } = view;
   const { phase, loss } = assess(view);
   if (kind === 'progress') return [{ label: 'Stop', command: { type: 'killLeaderStop' } }];
   if (phase === 'blocked' || loss !== null) return wayOutOf(view);
   // A lesson removes its own faults.
-  if (lesson?.ended === null) return [];
-  const needsLoad = kind === 'fault' && faultResult?.needsWrites && !workload.running;
-  return needsLoad ? [{ label: 'Start the load', command: { type: 'loadDemo' } }] : wayOutOf(view);
+  if (view.lesson?.ended === null) return [];
+  const trigger = kind === 'fault' ? triggerStepOf(view) : null;
+  return trigger ? [trigger] : wayOutOf(view);
 }
 
 /** Describes the present state if there is no result to show. */

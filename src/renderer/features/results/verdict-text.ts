@@ -27,6 +27,12 @@ export function availabilityFigure(
       if (availability.leaderlessMs !== undefined) return leaderless(availability.leaderlessMs, '≤ ');
       return { label, value: 'Not measured', note: 'this app tried no write', tone: 'unknown' };
     case 'noGap':
+      if (availability.isSlow)
+        return {
+          label: 'Slow writes took up to',
+          value: milliseconds(availability.longestMs),
+          note: 'writes continued to commit',
+        };
       return {
         label,
         value: 'No outage',

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
+import { quorumState } from '../../../../src/analysis/model/quorum.ts';
+import { WaitTimer } from '../../../../src/backend/faults/wait-timer.ts';
 import { WriteStalls } from '../../../../src/backend/faults/write-stalls.ts';
 import { sampleProcess, sampleStatus } from '../sample-values.ts';
 
@@ -36,8 +38,8 @@ function waitingIn(view) {
 }
 
 it.each([
-  ['overload', healthy, healthy, { kind: 'noGap', longestMs: 2000 }],
-  ['slow disks', slow, slow, { kind: 'noGap', longestMs: 2000 }],
+  ['overload', healthy, healthy, { kind: 'gap', count: 1, totalMs: 2000 }],
+  ['slow disks', slow, slow, { kind: 'gap', count: 1, totalMs: 2000 }],
   ['hung disks', hung, healthy, { kind: 'gap', count: 1, totalMs: 2000 }],
   ['a failover', hung, afterFailover(1005, 2995), { kind: 'gap', count: 1, totalMs: 1990 }],
   [
@@ -55,7 +57,7 @@ it.each([
 
 it.each([
   ['until the quorum returns', slow, [{ from: 1000, to: 9000 }]],
-  ['only without a quorum', healthy, []],
+  ['even if its cause is unknown', healthy, [{ from: 1000, to: 9000 }]],
 ])('counts a failed write as an outage %s', (_, view, outages) => {
   const stalls = waitingIn(view);
   stalls.take('failed', 3000);
@@ -91,6 +93,8 @@ it('adds a second outage to the total', () => {
   stalls.take('sent', 1000);
   stalls.update({ ...view, nodes: hung.nodes }, 2000);
   expect(stalls.measure(view, 0)).toEqual({ kind: 'unavailable', since: 1000, earlierMs: 500 });
+  stalls.update(view, 2500);
+  stalls.take('acknowledged', 3000);
   stalls.update(view, 3000);
   expect(stalls.measure(view, 0)).toEqual({ kind: 'gap', count: 2, totalMs: 2500, isBound: true });
 });
@@ -102,4 +106,62 @@ it('reports no outage for a write that fails before the first leader', () => {
   stalls.update({ nodes: healthy.nodes.map((node) => ({ ...node, status: null })), failovers: [] }, 3000);
   stalls.update(healthy, 4000);
   expect(stalls.outages).toEqual([]);
+});
+
+/** Returns the verdict after one client's successive writes with these latencies. */
+function verdictAfter(latencies, view = healthy) {
+  const stalls = new WriteStalls();
+  let now = 0;
+  stalls.update(view, now);
+  for (const latencyMs of latencies) {
+    stalls.take('sent', now);
+    now += latencyMs;
+    stalls.update(view, now - 1);
+    stalls.take('acknowledged', now, latencyMs);
+  }
+  stalls.update(view, now);
+  return stalls.measure(view, 0);
+}
+
+it.each([
+  [[999], { kind: 'noGap', longestMs: 999 }],
+  [[2000, 4000, 2000], { kind: 'noGap', longestMs: 4000, isSlow: true }],
+  [[2000, 5, 2000], { kind: 'gap', count: 2, totalMs: 4000 }],
+  [[2000, 2000, 9000], { kind: 'gap', count: 1, totalMs: 9000 }],
+  [[9000, 2000, 2000], { kind: 'gap', count: 1, totalMs: 9000 }],
+])('judges writes that take %j ms', (latencies, expected) => {
+  expect(verdictAfter(latencies)).toEqual(expected);
+});
+
+it('allows four message delays in Slow', () => {
+  const nodes = healthy.nodes.map((node) => ({ ...node, process: { ...node.process, pace: 20 } }));
+  expect([2599, 2600].map((ms) => verdictAfter([ms], { ...healthy, nodes }).kind)).toEqual(['noGap', 'gap']);
+});
+
+it('excludes the time in which the app did not run', () => {
+  const stalls = new WriteStalls();
+  let now = 0;
+  const timer = new WaitTimer({
+    now: () => now,
+    onTick: () => false,
+    onSuspension: (period) => stalls.exclude(period),
+  });
+  stalls.update(healthy, timer.now());
+  stalls.take('sent', timer.now());
+  timer.start();
+  now = 60_000;
+  stalls.update(healthy, timer.now());
+  stalls.take('acknowledged', 60_005, 60_005);
+  stalls.update(healthy, 60_005);
+  timer.stop();
+  expect(stalls.measure(healthy, 0)).toEqual({ kind: 'noGap', longestMs: 5 });
+});
+
+it('does not call a full follower blocked until it falls behind', () => {
+  const obstacleAt = (lagMs) => {
+    const view = viewOf([], ['noSpace']);
+    view.nodes[0].status.raft.progress = [2, 3].map((id) => ({ id, lagMs }));
+    return quorumState(view).obstacle?.kind;
+  };
+  expect([5, 1000].map(obstacleAt)).toEqual([undefined, 'disks']);
 });

@@ -164,7 +164,7 @@ test('where waiting does not help, nobody is said to be electing, or merely degr
   const cutOff = statusItem(2, { faults: cutFrom(1, 3), at: START + 1 });
   expect(healthOf(viewAfter(cutOff, dead(1)))).toEqual({ level: 'bad', words: 'No quorum: partitioned' });
   const full = [2, 3].map((id) => statusItem(id, { alarms: ['noSpace'], at: START + 1 }));
-  expect(healthOf(viewAfter(...full)).words).toBe('Writes blocked: disk on n2 and n3');
+  expect(healthOf(viewAfter(...full, dead(1))).words).toBe('Writes blocked: disk on n2 and n3');
 });
 
 test('a disk that was made to hang stops writes before its alarm, which comes only with the next one', () => {
