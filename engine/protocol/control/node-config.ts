@@ -1,6 +1,7 @@
 // The configuration that a node is started with: its schema, defaults and errors.
 import { z } from 'zod';
 import { DEFAULT_TIMING, TIMING_BOUNDS_MS } from './election-timing.ts';
+import { linkFault } from './fault-schemas.ts';
 import { ADDRESS_FORMAT, addressParts, NODE_ID_MAX, PORT_MAX, STORABLE_ADDRESS } from './member-address.ts';
 
 const port = z.number().int().min(0).max(PORT_MAX);
@@ -122,6 +123,8 @@ const settingsSchema = z.strictObject({
   requestTimeoutMs: count(50, 600_000).default(5000),
   /** How often a status goes to the parent process; 0 for never. Under heavy load at most every 250 ms. */
   statusIntervalMs: count(0, 60_000).default(100),
+  /** Injected link faults that apply from the node's first message on. */
+  linkFaults: z.array(linkFault).optional(),
   /** Size of a segment file of the log. A larger batch gets a segment of its own size. */
   logSegmentBytes: count(64 * 1024, 1024 * MIB).default(16 * MIB),
   /**

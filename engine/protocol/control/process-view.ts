@@ -2,6 +2,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { DiskPlace } from './disk-page.ts';
 import type { ElectionTiming } from './election-timing.ts';
+import type { LinkFault } from './faults.ts';
 
 /**
  * The state of a node's process. `crashed`: it exited unexpectedly. `unreachable`: a remote node does not respond and
@@ -52,6 +53,8 @@ export interface ProcessView {
   timing?: ElectionTiming;
   /** Present until the node has repaired its files, also while it is down. Only set for nodes that the app manages. */
   damage?: NodeDamage;
+  /** The link faults that outlast the process, at the time of this report. A running node reports later changes itself. */
+  links?: readonly LinkFault[];
   /** The number of restarts in this session. */
   restarts: number;
   /** How the last process exited, such as "killed by SIGKILL"; null if none has exited. */

@@ -207,6 +207,8 @@ export class RunningNode {
       isFormerMember: (id) => this.#raft.isFormerMember(id),
       removalNotices: this.#createRemovalNotices(),
     });
+    const { linkFaults: links = [] } = this.config;
+    peers.setLinkFaults(links);
     try {
       const clients = await this.#platform.listenForClients(replica.clients);
       this.#ports = { peers, clients };
@@ -215,6 +217,7 @@ export class RunningNode {
       throw error;
     }
     replica.start(peers, { client: this.clientAddress, peer: this.peerAddress });
+    replica.faultsChanged({ ...replica.faults, links });
   }
 
   #createRemovalNotices(): RemovalNotices {

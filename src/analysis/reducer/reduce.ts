@@ -314,7 +314,7 @@ function changeNode(draft: Draft, nodeId: NodeId, change: (node: NodeView) => No
 }
 
 function nodeOf(process: ProcessView): NodeView {
-  return { process, status: null, lastWords: null, disk: [], links: [], recovery: [] };
+  return { process, status: null, lastWords: null, disk: [], links: process.links ?? [], recovery: [] };
 }
 
 function isAlive(process: ProcessView): boolean {
@@ -332,9 +332,8 @@ function applyProcess(draft: Draft, process: ProcessView): void {
 
 function withProcess(node: NodeView, process: ProcessView): NodeView {
   if (!isAlive(process)) {
-    // Faults are made by the node's process itself, so they end with it.
     const lastWords = process.exit?.reason === WIPED ? null : (node.status ?? node.lastWords);
-    return { process, status: null, lastWords, disk: [], links: [], recovery: node.recovery };
+    return { ...nodeOf(process), lastWords, recovery: node.recovery };
   }
   if (node.process.pid !== process.pid || !isAlive(node.process)) return nodeOf(process);
   return { ...node, process };

@@ -148,7 +148,7 @@ export class FeedReader {
     }
     // A leader that does not answer here may lead on. Only the others can tell, by replacing it.
     if (isBack || state === 'unreachable') return outage;
-    if (begin === 'end') this.#endFaults(nodeId, at);
+    if (begin === 'end') this.#endFaults(nodeId, at, process.links);
     const how = state === 'paused' ? 'pause' : state === 'stopped' ? 'stop' : 'death';
     if (this.#elections.isLeader(nodeId)) this.#elections.struck(outage, how, at);
     return outage;
@@ -253,10 +253,11 @@ export class FeedReader {
     }
   }
 
-  /** Faults are made by the node's process itself, so they end with it. */
-  #endFaults(nodeId: NodeId, at: number): void {
-    for (const id of this.#inForce.get(nodeId) ?? []) this.#heal(id, at);
-    this.#inForce.delete(nodeId);
+  /** Ends the faults of a process that has exited, except the `lasting` link faults. */
+  #endFaults(nodeId: NodeId, at: number, lasting: readonly { id: string }[] = []): void {
+    const keys = lasting.map(({ id }) => `${nodeId} ${id}`);
+    for (const id of this.#inForce.get(nodeId) ?? []) if (!keys.includes(id)) this.#heal(id, at);
+    this.#inForce.set(nodeId, keys);
   }
 
   /** The episode ends when the change is committed, and every learner has become a voter. */

@@ -81,9 +81,10 @@ function applies(trouble: LinkTrouble, { from, to, at }: Way): boolean {
   return trouble.from === from && trouble.to === to && trouble.since <= at && at < trouble.until;
 }
 
-/** Null when the mark changes nothing about them. Faults are made by a node's process, and end with it. */
+/** Returns the node's link faults after the mark, or null if the mark does not affect them. */
 export function linkFaultsAfter(mark: OutlineMark | FeedItem): readonly LinkFault[] | null {
-  if (mark.source === 'process') return ['paused', 'running'].includes(mark.process.state) ? null : [];
+  if (mark.source === 'process')
+    return ['paused', 'running'].includes(mark.process.state) ? null : (mark.process.links ?? []);
   return mark.source === 'node' && mark.event.type === 'faultsChanged' ? mark.event.faults.links : null;
 }
 

@@ -9,6 +9,7 @@ import type { FaultOutcome } from '../faults/incident.ts';
 import { linkWords } from './action-text.ts';
 import { throwFailures } from './error-text.ts';
 import { atOtherEnd, cutLink, cutsBetween, fromRunningEnd, mustHaveOwnEnd, sidesOf } from './link-faults.ts';
+import type { NetworkFaults } from './network-faults.ts';
 import { paced, type Timing } from './timing.ts';
 
 export interface FaultListener {
@@ -25,6 +26,8 @@ interface Members {
   readonly nodeIds: readonly NodeId[];
   readonly outsiders: readonly NodeId[];
   readonly timing: Timing;
+  readonly network: NetworkFaults;
+  readonly isSandbox: boolean;
   processes(): ProcessView[];
 }
 
@@ -102,9 +105,9 @@ export class FaultInjection {
   }
 
   /** Replaces an active fault with the same ID. In a slowed cluster, its delay is slowed too. */
-  async applyLink(from: NodeId, asked: LinkFault): Promise<void> {
+  async applyLink(from: NodeId, asked: LinkFault, isStored = false): Promise<void> {
     const { nodeId, fault } = this.#atOwnEnd(from, asked);
-    await this.run({ kind: 'link', nodeId, fault }, () => this.#setLink(nodeId, fault));
+    await this.run({ kind: 'link', nodeId, fault }, () => this.#setLink(nodeId, fault, isStored));
   }
 
   async remove(nodeId: NodeId, faultId: string): Promise<void> {
@@ -114,12 +117,13 @@ export class FaultInjection {
     if (disk.length + links.length === node.faults.disk.length + node.faults.links.length) {
       throw new Error(`n${nodeId} has no active fault "${faultId}".`);
     }
-    await node.setFaults({ disk, links });
+    if (node.alive) await node.setFaults({ disk, links });
+    this.#members.network.remove(nodeId, faultId);
     this.#listener.onRemark(`Removed the fault ${faultId} from n${nodeId}`, nodeId);
   }
 
   /** Cuts every link between nodes of different groups. Nodes in no group keep all their links. */
-  async partition(groups: readonly (readonly NodeId[])[]): Promise<void> {
+  async partition(groups: readonly (readonly NodeId[])[], isStored = false): Promise<void> {
     for (const nodeId of groups.flat()) this.mustBeKnown(nodeId);
     const { nodeIds, outsiders } = this.#members;
     const all = [...nodeIds, ...outsiders];
@@ -129,7 +133,7 @@ export class FaultInjection {
     const sides = sidesOf(groups, all);
     const [first = 0] = sides.toSorted((a, b) => a.length - b.length).flat();
     await this.run({ kind: 'partition', nodeId: first, groups: sides }, async () => {
-      for (const { nodeId, fault } of cuts) await this.#setLink(nodeId, fault);
+      for (const { nodeId, fault } of cuts) await this.#setLink(nodeId, fault, isStored);
     });
   }
 
@@ -145,13 +149,16 @@ export class FaultInjection {
     return { nodeId: fault.peer, fault: atOtherEnd(nodeId, fault) };
   }
 
-  async #setLink(nodeId: NodeId, asked: LinkFault): Promise<void> {
+  /** The fault of a lesson's line (`isStored`) or of a sandbox ends with the process, because stored lines depend on that. */
+  async #setLink(nodeId: NodeId, asked: LinkFault, isStored: boolean): Promise<void> {
     const node = this.#node(nodeId);
     const fault = { ...asked, effect: paced(asked.effect, this.#members.timing) };
     if (fault.peer === nodeId) throw new Error('A link fault needs two different nodes.');
     this.mustBeKnown(fault.peer);
     const links = [...node.faults.links.filter(({ id }) => id !== fault.id), fault];
     await node.setFaults({ ...node.faults, links });
+    if (isStored || this.#members.isSandbox) this.#members.network.remove(nodeId, fault.id);
+    else this.#members.network.add(nodeId, fault);
     this.#listener.onRemark(`Link ${linkWords(nodeId, fault)}`, nodeId);
   }
 }

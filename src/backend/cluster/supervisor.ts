@@ -17,12 +17,14 @@ import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
 import { LocalCluster, type LocalClusterOptions } from '../../cluster/local/local-cluster.ts';
 import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/managed-node.ts';
 import { Stepper } from '../../cluster/local/stepper.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { actionWords } from './action-text.ts';
 import { DamageInjection } from './damage-injection.ts';
 import { DamageRepair } from './damage-repair.ts';
 import { DamageTracker } from './damage-tracker.ts';
 import { throwFailures } from './error-text.ts';
 import { FaultInjection, type FaultListener } from './fault-injection.ts';
+import { NetworkFaults } from './network-faults.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
 import { type Timing, timingWords, USUAL_TIMING, withoutPace, withPace, withTiming } from './timing.ts';
@@ -45,13 +47,14 @@ export class Supervisor {
   readonly stepper: Stepper;
   readonly #damage = new DamageTracker(
     (nodeId) => this.#report(this.#cluster.node(nodeId).view),
-    () => this.#options.setRules !== undefined,
+    () => this.isSandbox,
   );
   readonly #injection: DamageInjection;
   readonly #repair: DamageRepair;
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
   readonly #changes = new NodeChanges();
+  readonly network = new NetworkFaults((nodeId) => this.#reportHealed(this.#node(nodeId)));
   readonly faults: FaultInjection;
   #resetting = false;
   #timing = USUAL_TIMING;
@@ -82,6 +85,7 @@ export class Supervisor {
     this.#cluster = new LocalCluster({
       ...options,
       settings,
+      lastingLinks: (nodeId) => this.network.of(nodeId),
       listener: {
         ...options.listener,
         onProcess,
@@ -107,6 +111,10 @@ export class Supervisor {
     return (this.#options.outsiders?.() ?? []).map(({ id }) => id);
   }
 
+  get isSandbox(): boolean {
+    return this.#options.setRules !== undefined;
+  }
+
   get timing(): Timing {
     return this.#timing;
   }
@@ -120,7 +128,7 @@ export class Supervisor {
   }
 
   processes(): ProcessView[] {
-    return this.#nodes.map((node) => this.#withDamage(node.view));
+    return this.#nodes.map((node) => this.#withFaults(node.view));
   }
 
   /** Starts all; resolves once each serves or has failed. What failed is shown as a crashed node, not thrown. */
@@ -134,8 +142,9 @@ export class Supervisor {
   async addNode(ports: NodePorts): Promise<void> {
     if (this.nodeIds.includes(ports.nodeId)) throw new Error(`n${ports.nodeId} already exists.`);
     this.mustNotReset();
+    this.network.join(ports.nodeId, [...this.nodeIds, ...this.outsiders]);
     const node = this.#cluster.join(ports);
-    this.#options.listener.onProcess(node.view);
+    this.#options.listener.onProcess(this.#withFaults(node.view));
     await this.#start(node);
   }
 
@@ -254,7 +263,9 @@ export class Supervisor {
 
   async clearFaults(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
-    await node.setFaults(this.#paced(node, { disk: [], links: [] }));
+    const hasOnlyLastingFaults = !node.alive && node.faults.links.length > 0;
+    if (!hasOnlyLastingFaults) await node.setFaults(this.#paced(node, { disk: [], links: [] }));
+    this.network.remove(nodeId);
     this.#tell(`Removed all faults from n${nodeId}`, nodeId);
   }
 
@@ -265,7 +276,7 @@ export class Supervisor {
   async heal({ repair = false } = {}): Promise<void> {
     this.mustNotReset();
     this.#tell('Heal all', null);
-    if (this.stepper.isOn && this.#options.setRules === undefined) await this.stepper.leave();
+    if (this.stepper.isOn && !this.isSandbox) await this.stepper.leave();
     const healing: Promise<void>[] = [];
     for (const node of this.#nodes) {
       healing.push(this.#healNode(node));
@@ -283,7 +294,7 @@ export class Supervisor {
     const advice = 'Stop all nodes and use "quorumlab wal repair" or "quorumlab recover".';
     const refusal = this.#unmanagedReason('its log cannot be replaced', advice);
     if (refusal !== null) throw new Error(refusal);
-    if (this.stepper.isOn && this.#options.setRules === undefined) await this.stepper.leave();
+    if (this.stepper.isOn && !this.isSandbox) await this.stepper.leave();
     const alive = this.#nodes.filter((node) => node.alive);
     // If a node cannot save its state, the repair uses the files that it has.
     await Promise.allSettled(
@@ -333,6 +344,7 @@ export class Supervisor {
       this.#tell(why, null);
       this.#changes.end();
       await this.#cluster.kill(purpose);
+      for (const nodeId of this.nodeIds) this.network.remove(nodeId);
       // The nodes also start if `prepare` fails, unless `stopAll` has canceled the restart.
       return await prepare().finally(() => this.#resetting && this.startAll());
     } finally {
@@ -387,6 +399,7 @@ export class Supervisor {
   }
 
   #forget(node: ManagedNode): void {
+    this.network.remove(node.nodeId);
     this.#cluster.forget(node);
     this.#damage.clear(node.nodeId);
     this.#options.listener.onGone(node.nodeId);
@@ -411,7 +424,10 @@ export class Supervisor {
     // Whatever is being done with it ends first: only then can be seen what is left to heal.
     await this.#changes.settled(node.nodeId);
     if (node.ending) await node.gone();
-    if (!node.alive) return this.restart(node.nodeId);
+    if (!node.alive) {
+      this.network.remove(node.nodeId);
+      return this.restart(node.nodeId);
+    }
     if (node.view.state === 'paused') this.resume(node.nodeId);
     const { disk, links } = withoutPace(node.faults);
     if (disk.length + links.length > 0) await this.clearFaults(node.nodeId);
@@ -428,13 +444,22 @@ export class Supervisor {
     return this.#cluster.node(nodeId);
   }
 
-  #withDamage(process: ProcessView): ProcessView {
+  #withFaults(process: ProcessView): ProcessView {
     const damage = this.#damage.of(process.nodeId);
-    return damage === undefined ? process : { ...process, damage };
+    const links = this.network.of(process.nodeId);
+    return { ...process, ...(damage && { damage }), ...(links.length > 0 && { links }) };
+  }
+
+  /** Reports the removal of a link fault for a node that is down, and so cannot report it. */
+  #reportHealed({ alive, nodeId, faults, view }: ManagedNode): void {
+    if (alive) return;
+    const event = { type: 'faultsChanged', faults } as const;
+    this.#options.listener.onEvents([{ nodeId, sequence: 0, at: wallClockMs(), event }]);
+    this.#report(view);
   }
 
   #report(process: ProcessView): void {
-    this.#options.listener.onProcess(this.#withDamage(withTiming(process, this.#timing)));
+    this.#options.listener.onProcess(this.#withFaults(withTiming(process, this.#timing)));
   }
 
   #tell(text: string, nodeId: NodeId | null): void {

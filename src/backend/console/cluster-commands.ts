@@ -127,8 +127,20 @@ export class ClusterCommands {
         return done(`n${nodeId} is transferring leadership`);
       }
       default:
-        return this.#node(command.type, this.#nodeOf(command.target));
+        return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node(command.type, id));
     }
+  }
+
+  /** Adds a note to the reply if the command ends link faults together with the node's process. */
+  async #noteEndedLinks(nodeId: NodeId, run: (id: NodeId) => Promise<ConsoleLine[]>): Promise<ConsoleLine[]> {
+    const { supervisor } = this.#options;
+    const hasTemporaryLinks = (): boolean =>
+      supervisor.nodeIds.includes(nodeId) &&
+      supervisor.faultsOf(nodeId).links.length > supervisor.network.of(nodeId).length;
+    const hadTemporaryLinks = hasTemporaryLinks();
+    const lines = await run(nodeId);
+    const text = `This removed the link faults on n${nodeId}: in a lesson or sandbox, they end with its process`;
+    return hadTemporaryLinks && !hasTemporaryLinks() ? [...lines, { tone: 'note', text }] : lines;
   }
 
   async #everything(command: WholeCommand): Promise<ConsoleLine[]> {

@@ -63,7 +63,10 @@ export class PanelConsole {
 
   /** Parses and performs a line of a lesson. */
   execute(line: string): Promise<ConsoleReply> {
-    return performLine(line, 'stored', (command) => this.perform(command, line));
+    return performLine(line, 'stored', (command) => {
+      const isLinkFault = command.type === 'partition' || command.type === 'link';
+      return this.perform(isLinkFault ? { ...command, isStored: true } : command, line);
+    });
   }
 
   /** Never rejects: an error is a reply. A key command needs its `line`, which step mode shows and records. */

@@ -2,6 +2,7 @@
 
 import {
   type DiskFault,
+  type LinkFault,
   NAMED_DISK_FAULTS,
   type NamedDiskFault,
   namedDiskFault,
@@ -30,6 +31,7 @@ export async function performFault(
     case 'partition':
       await supervisor.faults.partition(
         command.groups.map((group) => group.map((target) => nodeOf(view, target))),
+        command.isStored,
       );
       if (command.replace) await removeLinkFaults(command, supervisor, view);
       return 'Partitioned. Run "heal" to restore the links';
@@ -42,23 +44,14 @@ export async function performFault(
       const [from, to] = [nodeOf(view, command.from), nodeOf(view, command.to)];
       const runs = (id: NodeId): boolean =>
         supervisor.processes().some(({ nodeId, state }) => nodeId === id && state === 'running');
+      const apply = (nodeId: NodeId, fault: LinkFault): Promise<void> =>
+        supervisor.faults.applyLink(nodeId, fault, command.isStored);
       // Only a running process can apply a fault.
       if (runs(from) || !runs(to) || supervisor.outsiders.includes(from))
-        await supervisor.faults.applyLink(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
+        await apply(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
       else if (direction === 'both')
-        await supervisor.faults.applyLink(to, {
-          id: `${effect.kind}-n${from}`,
-          peer: from,
-          direction,
-          effect,
-        });
-      else
-        await supervisor.faults.applyLink(to, {
-          id: `${effect.kind}-from-n${from}`,
-          peer: from,
-          direction: 'inbound',
-          effect,
-        });
+        await apply(to, { id: `${effect.kind}-n${from}`, peer: from, direction, effect });
+      else await apply(to, { id: `${effect.kind}-from-n${from}`, peer: from, direction: 'inbound', effect });
       return `Applied a fault to the link n${from} – n${to}. Run "heal" to remove it`;
     }
     case 'fault': {

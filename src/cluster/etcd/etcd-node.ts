@@ -143,7 +143,10 @@ export class EtcdNode implements ServedNode {
       nodeIdOf: nodeIds.nodeIdOf,
     });
     await gate.listen(config.peer.port);
+    const { linkFaults: links = [] } = config;
+    await gate.connect(links);
     const node = new EtcdNode(config, host, { gate, ports, nodeIds });
+    if (links.length > 0) node.setFaults({ disk: [], links });
     await node.#serves.catch((error: unknown) => {
       gate.close();
       throw error;

@@ -31,7 +31,7 @@ export interface PeerGateOptions {
 }
 
 const SENDER = /^x-server-from: *([0-9a-f]+)/im;
-const RETRY_MS = 100;
+const EXCHANGE_MS_MAX = 5_000;
 const HOST = '127.0.0.1';
 
 export class PeerGate {
@@ -40,8 +40,8 @@ export class PeerGate {
   readonly #pipes = new Set<Pipe>();
   /** By the node that has them; its own too. */
   readonly #faults = new Map<NodeId, readonly LinkFault[]>();
-  readonly #tellers = new Map<NodeId, Socket>();
-  #closed = false;
+  /** The connections to other gates, on which both ends report their faults. */
+  readonly #gates = new Set<Socket>();
 
   constructor(options: PeerGateOptions) {
     this.#options = options;
@@ -55,53 +55,48 @@ export class PeerGate {
     });
   }
 
+  /** Exchanges faults with every running gate. Call it before etcd starts, so that no message crosses a cut link. */
+  async connect(links: readonly LinkFault[]): Promise<void> {
+    this.setFaults(links);
+    const exchanges = [...this.#options.peers.values()].map((address) => {
+      const socket = connect(address).on('error', () => {});
+      this.#exchange(socket, Buffer.alloc(0));
+      return new Promise<unknown>((resolve) => {
+        socket.once('data', resolve).once('close', resolve);
+        setTimeout(resolve, EXCHANGE_MS_MAX).unref();
+      });
+    });
+    await Promise.all(exchanges);
+  }
+
   /** Replaces the faults of this node. */
   setFaults(links: readonly LinkFault[]): void {
-    const { nodeId, peers } = this.#options;
-    this.#apply(nodeId, links);
-    for (const [peer, address] of peers) {
-      if (this.#tellers.has(peer)) this.#tell(peer);
-      else if (links.length > 0) this.#dial(peer, address);
-    }
+    this.#apply(this.#options.nodeId, links);
+    for (const socket of this.#gates) this.#report(socket);
   }
 
   close(): void {
-    this.#closed = true;
     this.#server.close();
-    for (const socket of this.#tellers.values()) socket.destroy();
+    for (const socket of this.#gates) socket.destroy();
     for (const pipe of [...this.#pipes]) pipe.close();
   }
 
-  /** A connection to another gate, on which this one tells its faults. They end with it. */
-  #dial(peer: NodeId, address: { host: string; port: number }): void {
-    if (this.#closed) return;
-    const socket = connect(address);
-    this.#tellers.set(peer, socket);
-    socket.on('connect', () => this.#tell(peer));
-    socket.on('error', () => {});
-    socket.on('close', () => {
-      this.#tellers.delete(peer);
-      // It may be starting again, and must not miss a fault.
-      const hasFaults = (this.#faults.get(this.#options.nodeId) ?? []).length > 0;
-      if (hasFaults) setTimeout(() => this.#tellers.has(peer) || this.#dial(peer, address), RETRY_MS).unref();
-    });
-  }
-
-  #tell(peer: NodeId): void {
+  #report(socket: Socket): void {
     const { nodeId } = this.#options;
     const told: ToldFault = { from: nodeId, links: this.#faults.get(nodeId) ?? [] };
-    this.#tellers.get(peer)?.write(`${JSON.stringify(told)}\n`);
+    socket.write(`${JSON.stringify(told)}\n`);
   }
 
   #accept(socket: Socket): void {
     socket.on('error', () => {});
     socket.once('data', (first: Buffer) => {
-      if (first[0] === 0x7b) this.#hear(socket, first);
+      if (first[0] === 0x7b) this.#exchange(socket, first);
       else this.#forward(socket, first);
     });
   }
 
-  #hear(socket: Socket, first: Buffer): void {
+  /** Reports this node's faults to another gate, and applies that gate's faults until the connection closes. */
+  #exchange(socket: Socket, first: Buffer): void {
     let [rest, from] = ['', 0];
     const take = (chunk: Buffer) => {
       const lines = (rest + chunk.toString('utf8')).split('\n');
@@ -117,8 +112,13 @@ export class PeerGate {
       }
     };
     socket.on('data', take);
-    socket.on('close', () => this.#apply(from, []));
+    socket.on('close', () => {
+      this.#gates.delete(socket);
+      this.#apply(from, []);
+    });
     take(first);
+    this.#gates.add(socket);
+    this.#report(socket);
   }
 
   #forward(caller: Socket, first: Buffer): void {

@@ -4,7 +4,7 @@
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
 import { type ClusterFolder, HOST, type NodePorts, type NodeRecord } from './cluster-host.ts';
-import { ManagedNode, type ManagedNodeListener } from './managed-node.ts';
+import { ManagedNode, type ManagedNodeListener, type ManagedNodeOptions } from './managed-node.ts';
 import type { NodeLauncher } from './node-launcher.ts';
 import { addressesOf, settingsOf } from './node-settings.ts';
 
@@ -19,6 +19,7 @@ export interface LocalClusterOptions {
   /** Called when another program has taken one of the `ports` before a node listened there. */
   choosePorts: () => Promise<readonly NodePorts[]>;
   launcher: NodeLauncher;
+  lastingLinks?: ManagedNodeOptions['lastingLinks'];
   /** Further settings of a node, such as `statusIntervalMs`. Asked for at each start. */
   settings?: (nodeId: NodeId) => object;
   /** Members that somebody has started by hand, of which the folder knows nothing. */
@@ -128,6 +129,7 @@ export class LocalCluster {
       engine: folder.engine,
       logPath: folder.logPath(nodeId),
       launcher,
+      lastingLinks: this.#options.lastingLinks,
       listener: {
         ...listener,
         onProcess: (view) => {

@@ -53,6 +53,8 @@ export interface ManagedNodeOptions {
   engine?: ClusterEngine | undefined;
   logPath: string;
   launcher: NodeLauncher;
+  /** Returns the link faults that outlast the node's process. By default, all faults end with it. */
+  lastingLinks?: ((nodeId: NodeId) => NodeFaults['links']) | undefined;
   listener: ManagedNodeListener;
 }
 
@@ -112,8 +114,9 @@ export class ManagedNode {
     return this.#view;
   }
 
+  /** The active faults. A node that is down has those with which it will start. */
   get faults(): NodeFaults {
-    return this.#faults;
+    return this.alive ? this.#faults : { disk: [], links: this.#options.lastingLinks?.(this.nodeId) ?? [] };
   }
 
   /** The last status of the running process; null before the first. */
@@ -148,13 +151,14 @@ export class ManagedNode {
     this.#killed = null;
     this.#struckAt = null;
     this.#ending = false;
-    this.#faults = NO_FAULTS;
+    const { links } = this.faults;
+    this.#faults = { disk: [], links };
     // Late messages of an earlier process are ignored.
     let current: NodeProcess | null = null;
     const isCurrent = () => current === null || this.#process === current;
     const process = launcher.launch({
       engine,
-      settings,
+      settings: links.length === 0 ? settings : { ...settings, linkFaults: links },
       logPath,
       listener: {
         onSpawned: (pid) => isCurrent() && this.#change(this.#view.state, { pid }),
@@ -346,10 +350,10 @@ export class ManagedNode {
     this.lastPowerCut = powerCutLoss(end.errorTail);
     this.#process = null;
     this.#status = null;
+    const lastingIds = this.faults.links.map(({ id }) => id);
     const hadFaults = [...this.#faults.disk, ...this.#faults.links].some(
-      ({ id }) => !id.startsWith(PACE_FAULT),
+      ({ id }) => !id.startsWith(PACE_FAULT) && !lastingIds.includes(id),
     );
-    this.#faults = NO_FAULTS;
     const asked = this.#stopping && end.code === 0;
     // Windows reports a kill as an exit code. That code is 1 when a stopping node kills itself because its disk hangs.
     const killedItself = end.hidesSignal === true && this.#stopping && end.code === 1;
@@ -368,7 +372,7 @@ export class ManagedNode {
     // With a purpose all nodes end, and perhaps their cluster.
     if (hadFaults && purpose === undefined)
       this.#options.listener.onRemark(
-        `The faults on ${this.name} were cleared when its process exited`,
+        `The ${lastingIds.length > 0 ? 'disk ' : ''}faults on ${this.name} were cleared when its process exited`,
         this.nodeId,
       );
   }

@@ -76,8 +76,16 @@ export type ConsoleCommand =
   | { type: 'corrupt'; target: NodeTarget; index: number | null }
   | { type: 'stepDown'; target: NodeTarget; successor: NodeId | null }
   /** Nodes of different groups cannot talk. One group alone is cut off from all the others. */
-  | { type: 'partition'; groups: readonly (readonly NodeTarget[])[]; replace?: Flag }
-  | { type: 'link'; from: NodeTarget; to: NodeTarget; direction: 'outbound' | 'both'; effect: LinkEffect }
+  /** `isStored` marks a line of a lesson, whose link faults end with the process that applies them. */
+  | { type: 'partition'; isStored?: true; groups: readonly (readonly NodeTarget[])[]; replace?: Flag }
+  | {
+      type: 'link';
+      isStored?: true;
+      from: NodeTarget;
+      to: NodeTarget;
+      direction: 'outbound' | 'both';
+      effect: LinkEffect;
+    }
   | { type: 'fault'; target: NodeTarget; fault: DiskFault }
   /** Without `faultId`, all faults of the node. */
   | { type: 'faultClear'; target: NodeTarget; faultId?: string | undefined; diskOnly?: Flag }

@@ -143,6 +143,7 @@ function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): 
 }
 
 function processObstacle({ type }: ConsoleCommand, { process }: NodeView): string | null {
+  if (type === 'faultClear' && isDownWithLinkFaults(process)) return null;
   const { needsNode } = COMMAND_TABLE[type];
   const { state, nodeId, isElsewhere } = process;
   if (needsNode === undefined) return null;
@@ -214,7 +215,11 @@ function isControllable(node: NodeView | undefined): boolean {
   return node?.process.state === 'running' && !node.process.isElsewhere;
 }
 
-/** A link fault is applied and removed by a running node at one end of the link. */
+function isDownWithLinkFaults({ state, links }: NodeView['process']): boolean {
+  return links !== undefined && (state === 'crashed' || state === 'stopped');
+}
+
+/** A link fault is applied by a running node at one end of the link, and can also be removed while that node is down. */
 function linkObstacle(command: ConsoleCommand, view: ClusterView): string | null {
   const noEnd = 'A link fault needs a running node at one end. Resume or restart one.';
   if (command.type === 'link')
@@ -225,7 +230,7 @@ function linkObstacle(command: ConsoleCommand, view: ClusterView): string | null
   const holders = view.nodes.filter(({ process, links }) =>
     links.some((fault) => removesLinkFault(command, view, process.nodeId, fault)),
   );
-  const stuck = holders.find((node) => !isControllable(node))?.process;
+  const stuck = holders.find((node) => !isControllable(node) && !isDownWithLinkFaults(node.process))?.process;
   if (stuck) return `n${stuck.nodeId} has a link fault and is ${stuck.state}. Choose Heal all.`;
   if (command.type !== 'partition') return unless(holders.length, 'There is no link fault to remove.');
   if (command.groups.flat().some((target) => !findTarget(view, target))) return NO_LEADER;

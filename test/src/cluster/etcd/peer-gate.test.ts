@@ -13,7 +13,9 @@ afterEach(() => {
 });
 
 /** The gates of two members, in front of one server that sends everything back. */
-async function gates(): Promise<{ own: PeerGate; theirs: PeerGate; port: number }> {
+async function gates(
+  atLaunch: Record<number, LinkFault[]> = {},
+): Promise<{ own: PeerGate; theirs: PeerGate; port: number; other: number }> {
   const echo: Server = createServer((socket) => socket.on('error', () => {}).pipe(socket));
   await new Promise<void>((resolve) => echo.listen(0, '127.0.0.1', resolve));
   closing.push(() => echo.close());
@@ -24,20 +26,21 @@ async function gates(): Promise<{ own: PeerGate; theirs: PeerGate; port: number 
     const peers = new Map([[peer.id, { host: '127.0.0.1', port: peer.port }]]);
     const gate = new PeerGate({ nodeId, peers, etcdPort, nodeIdOf });
     await gate.listen(at);
+    await gate.connect(atLaunch[nodeId] ?? []);
     closing.push(() => gate.close());
     return gate;
   };
   const own = await gateOf(1, port, { id: 2, port: other });
-  return { own, theirs: await gateOf(2, other, { id: 1, port }), port };
+  return { own, theirs: await gateOf(2, other, { id: 1, port }), port, other };
 }
 
-function call(port: number): { socket: Socket; heard: () => string } {
+function call(port: number, head = HEAD): { socket: Socket; heard: () => string } {
   let heard = '';
   const socket = connect(port, '127.0.0.1').on('error', () => {});
   socket.on('data', (chunk) => {
     heard += chunk;
   });
-  socket.write(HEAD);
+  socket.write(head);
   closing.push(() => socket.destroy());
   return { socket, heard: () => heard };
 }
@@ -82,6 +85,15 @@ test('a cut that the other end has made is in force here too, and its end opens 
   await waitUntil('the cut connection is closed', () => isClosed);
   const after = call(port);
   await waitUntil('an answer again', () => after.heard() === HEAD);
+});
+
+test.each([1, 2])('a fault of n%i applies to the first message after n2 starts', async (nodeId) => {
+  const delay = fault(3 - nodeId, { kind: 'delay', delayMs: 100, jitterMs: 0 });
+  const { port, other } = await gates({ [nodeId]: [delay] });
+  const startedAt = performance.now();
+  const { heard } = nodeId === 1 ? call(other, HEAD.replace('bbb', 'aaa')) : call(port);
+  await waitUntil('a reply', () => heard() !== '');
+  expect(performance.now() - startedAt).toBeGreaterThan(190);
 });
 
 test('who writes nonsense to the port is hung up on, and nobody else', async () => {

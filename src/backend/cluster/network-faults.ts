@@ -1,0 +1,45 @@
+// The link faults that last until they are healed. One end of the link applies each fault, and receives it at every launch.
+import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { cutLink } from './link-faults.ts';
+
+export class NetworkFaults {
+  readonly #byNode = new Map<NodeId, readonly LinkFault[]>();
+  readonly #onRemoved: (nodeId: NodeId) => void;
+
+  constructor(onRemoved: (nodeId: NodeId) => void) {
+    this.#onRemoved = onRemoved;
+  }
+
+  of(nodeId: NodeId): readonly LinkFault[] {
+    return this.#byNode.get(nodeId) ?? [];
+  }
+
+  /** Replaces a fault with the same ID. */
+  add(nodeId: NodeId, fault: LinkFault): void {
+    this.#byNode.set(nodeId, [...this.of(nodeId).filter(({ id }) => id !== fault.id), fault]);
+  }
+
+  /** Without `faultId`, removes all faults that the node applies. */
+  remove(nodeId: NodeId, faultId?: string): void {
+    const kept = this.of(nodeId).filter(({ id }) => faultId !== undefined && id !== faultId);
+    if (kept.length === this.of(nodeId).length) return;
+    this.#byNode.set(nodeId, kept);
+    this.#onRemoved(nodeId);
+  }
+
+  /** Places a new node on the largest side of a partition, so that it does not connect the sides. */
+  join(nodeId: NodeId, members: readonly NodeId[]): void {
+    const [largest] = members.map((id) => this.#sideOf(id, members)).sort((a, b) => b.size - a.size);
+    this.#byNode.set(nodeId, members.filter((id) => !largest?.has(id)).map(cutLink));
+  }
+
+  /** Returns the members that the node reaches, directly or through others. */
+  #sideOf(nodeId: NodeId, members: readonly NodeId[]): Set<NodeId> {
+    const cuts = (from: NodeId, to: NodeId): boolean =>
+      this.of(from).some(({ peer, effect }) => peer === to && effect.kind === 'cut');
+    const side = new Set([nodeId]);
+    for (const from of side) for (const to of members) if (!cuts(from, to) && !cuts(to, from)) side.add(to);
+    return side;
+  }
+}
