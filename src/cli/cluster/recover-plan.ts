@@ -8,7 +8,7 @@ import { type Entry, EntryKind, type NodeId } from '../../../engine/raft/types.t
 import { counted } from '../../shared/console/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import type { PeerFlag } from './peers-option.ts';
-import type { Source } from './recover-source.ts';
+import { damageLines, type Source } from './recover-source.ts';
 
 export interface RecoverFlags {
   to?: string;
@@ -79,6 +79,8 @@ export function planReport({ source, flags, survivorId, nodeId, revision }: Plan
     unknown: lastIndex > committedIndex ? unknown : null,
     missing: source.lost,
     damage,
+    sources: source.nodes.map((node) => ({ path: node.shown, damage: node.damage })),
+    skipped: source.skipped,
     layout: source.isCluster ? 'cluster' : 'node',
     nodeId,
     revision,
@@ -90,12 +92,15 @@ export function planLines(
   counts: { keys: number; keysWithTtl: number; sessions: number },
 ): string[] {
   const { source, nodeId, revision } = plan;
-  const { committedIndex, lastIndex, damage } = source.survivor;
+  const { committedIndex, lastIndex } = source.survivor;
   const { lost, nodes } = source;
+  const damage = damageLines(nodes);
+  const skipped = source.skipped.map((name) => `${name}: not read; add it as an argument to merge it`);
   const cause = nodes.length > 1 ? 'missing or conflicting' : 'missing from this node';
   const missing = lost === null ? [] : [`${range(lost.from, lost.to)}: ${cause}, possibly acknowledged`];
   return [
     ...section('Source', sourceLines(plan)),
+    ...section('Skipped', skipped),
     ...section('Committed', [
       committedIndex === 0 ? 'no entry is known to be committed' : `${range(1, committedIndex)}: kept`,
     ]),
@@ -104,7 +109,7 @@ export function planLines(
       ...missing,
       `every write after entry ${lastIndex} that the other members committed; their number is unknown`,
     ]),
-    ...section('Damage', damage.length === 0 ? ['none found'] : damage.map(({ message }) => message)),
+    ...section('Damage', damage.length === 0 ? ['none found'] : damage),
     ...section('Result', [
       `a new cluster with the single voter n${nodeId}, which rejects all old members`,
       `${counted(counts.keys, 'key')} (${counts.keysWithTtl} with a TTL) and ${counted(counts.sessions, 'session')}`,

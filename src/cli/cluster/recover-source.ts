@@ -32,6 +32,8 @@ export interface Source {
   isCluster: boolean;
   /** All nodes that have files in the source. */
   nodes: readonly SourceNode[];
+  /** The node directories in the source that were not read. */
+  skipped: readonly string[];
   /** The node to recover from, with the entries that the other nodes add to its log. */
   survivor: SourceNode;
   lost: RepairedLogs['lost'];
@@ -56,6 +58,9 @@ export async function openSource(fs: FileSystem, given: readonly string[]): Prom
     const isCluster = found.every(({ cluster }) => cluster !== null);
     const shownByFolder = new Map(found.flatMap((each) => [...each.shownByFolder]));
     const folders = [...shownByFolder.keys()];
+    const skipped = [...new Map(found.flatMap((each) => each.candidates))].flatMap(([folder, name]) =>
+      shownByFolder.has(folder) ? [] : name,
+    );
     const roots = found.flatMap(({ cluster }) => cluster?.root ?? []);
     const paths = [...found.flatMap(({ cluster }) => cluster?.path ?? []), ...folders];
     for (const folder of folders) refuseSandboxFolder(folder);
@@ -68,9 +73,9 @@ export async function openSource(fs: FileSystem, given: readonly string[]): Prom
       if ((await fingerprint(folders).catch(() => null)) !== before)
         throw new UsageError(`${shown} has changed since it was read. Stop its node and try again`);
     };
-    const { merged: survivor, lost } = await merge(fs, shown, nodes);
+    const { merged: survivor, lost } = await merge(fs, shown, nodes, skipped);
     await requireUnchanged();
-    return { shown, paths, isCluster, nodes, survivor, lost, requireUnchanged, release };
+    return { shown, paths, isCluster, nodes, skipped, survivor, lost, requireUnchanged, release };
   } catch (error) {
     await release();
     throw sourceError(shown, error);
@@ -81,22 +86,26 @@ interface Directories {
   /** The real path of the argument and the parent of the nodes, if they have the layout of a local cluster. */
   cluster: { path: string; root: string } | null;
   shownByFolder: Map<string, string>;
+  /** All node directories below the argument, whether or not they are read. */
+  candidates: [folder: string, shown: string][];
 }
 
 /** Finds the node directories that one argument names: the directory itself, or its children. */
 async function findDirectories(shown: string): Promise<Directories> {
   if (!(await stat(shown)).isDirectory()) throw new UsageError(`${shown} is a file. ${EXPECTED}`);
   const path = await realpath(shown);
-  if (await hasNodeFiles(path)) return { cluster: null, shownByFolder: new Map([[path, shown]]) };
+  if (await hasNodeFiles(path))
+    return { cluster: null, shownByFolder: new Map([[path, shown]]), candidates: [] };
   const root = findClusterIn(path, 'quorumlab') ?? path;
   const children = await nodeFoldersIn(root);
   const members = children.filter((folder) => /^n\d+$/.test(basename(folder)));
-  const shownByFolder = new Map<string, string>();
+  const locate = (folders: string[]): Promise<[string, string][]> =>
+    Promise.all(folders.map(async (folder) => [await realpath(folder), join(shown, relative(path, folder))]));
   // Beside the nodes of a local cluster, other directories are copies or the results of earlier recoveries.
-  for (const folder of members.length > 0 ? members : children)
-    shownByFolder.set(await realpath(folder), join(shown, relative(path, folder)));
+  const shownByFolder = new Map(await locate(members.length > 0 ? members : children));
+  const candidates = await locate(root === path ? children : [...children, ...(await nodeFoldersIn(path))]);
   if (shownByFolder.size === 0) throw noNodeError(shown, path);
-  return { cluster: members.length > 0 ? { path, root } : null, shownByFolder };
+  return { cluster: members.length > 0 ? { path, root } : null, shownByFolder, candidates };
 }
 
 /** A directory without a cluster UID cannot be checked, so it is merged only if `isChosen` accepts it. */
@@ -120,6 +129,7 @@ async function merge(
   fs: FileSystem,
   shown: string,
   nodes: readonly SourceNode[],
+  skipped: readonly string[],
 ): Promise<{ merged: SourceNode; lost: Source['lost'] }> {
   const [first] = nodes;
   if (nodes.length > 1) {
@@ -132,9 +142,15 @@ async function merge(
       lost: highestIndex > lastIndex ? { from: lastIndex + 1, to: highestIndex } : null,
     };
   }
-  const damage = nodes.flatMap((node) => node.damage.map(({ message }) => `\n  ${message}`)).join('');
+  const details = [...damageLines(nodes), ...skipped.map((name) => `skipped: ${name}`)];
   throw new UsageError(
-    `${shown} contains no usable snapshot or log entry. Recover from another node, or restore a backup${damage}`,
+    `${shown} contains no usable snapshot or log entry. Recover from another node, or restore a backup${['', ...details].join('\n  ')}`,
+  );
+}
+
+export function damageLines(nodes: readonly SourceNode[]): string[] {
+  return nodes.flatMap(({ shown, damage }) =>
+    damage.map(({ message }) => (nodes.length > 1 ? `${shown}: ${message}` : message)),
   );
 }
 

@@ -195,6 +195,7 @@ test('the directory of the app yields a local cluster from its most complete nod
   await app.close();
   const report = await recover('old', '--yes');
   expect(report).toMatchObject({ source: at('old/cluster/n3'), layout: 'cluster', nodeId: 1 });
+  expect(report.sources[0]).toMatchObject({ path: at('old/cluster/n1'), damage: [{ kind: 'corruption' }] });
   const folder = await openClusterFolder({ path: at('new'), wayOut: '' });
   await folder.close();
   expect(folder).toMatchObject({ clusterId: report.clusterId, nodes: [{ nodeId: 1 }] });
@@ -221,6 +222,7 @@ test('directories of any name are merged if they belong to one cluster', async (
   expect(await recover('.', '--dry-run', '--to', at('../unwritten'))).toMatchObject({
     sourceNodeId: 1,
     layout: 'cluster',
+    skipped: [at('new'), at('other')],
   });
 });
 
