@@ -41,9 +41,11 @@ export function createUtilityLauncher({ entryPath }: { entryPath: string }): Nod
         hasReported = true;
         if (!ended && isNodeMessage(message)) control.received(message);
       });
-      const exited = (end: Pick<ProcessEnd, 'code' | 'signal'>): void => {
+      const exited = async (end: Pick<ProcessEnd, 'code' | 'signal'>): Promise<void> => {
         if (ended) return;
         ended = true;
+        // Only a node that exits with an error writes a last report.
+        if (end.code) await log.drain();
         log.close();
         control.exited({ ...end, errorTail: log.tail() });
       };

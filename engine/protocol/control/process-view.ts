@@ -27,6 +27,8 @@ export interface NodeDamage {
   isDetected: boolean;
   /** A power cut has discarded the unsynced data. */
   isLost?: true;
+  /** The node's report of the power cut is missing, so `isLost` is an assumption. */
+  isAssumed?: true;
   /** The corrupted entry, if it is known. */
   index?: number | undefined;
   /** The byte with the flipped bit, or the first byte that was not synced, if it is known. */

@@ -8,6 +8,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { isCovered } from '../../analysis/model/covered-damage.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
+import type { PowerCutLoss } from '../../cluster/local/power-cut-report.ts';
 
 type UnreadDamage = { damage: NodeDamage & { place: DiskPlace }; batchEnd: number };
 
@@ -41,11 +42,12 @@ export class DamageTracker {
     if (outlook !== 'covered' && !this.of(nodeId)?.isDetected) this.#set(nodeId, damage);
   }
 
-  /** Call this when a power cut has discarded data. The node had acknowledged that data only if an fsync lied. */
-  discarded(nodeId: NodeId): void {
+  /** Records a loss if an fsync lied, because only then was discarded data acknowledged. A missing report is a possible loss. */
+  powerCut(nodeId: NodeId, report: PowerCutLoss | null): void {
     const status = this.#lastStatus.get(nodeId);
-    if (status && (isLying(status) || hasUnsyncedData(status)))
-      this.#set(nodeId, { cause: 'unsynced', isDetected: false, ...this.of(nodeId), isLost: true });
+    if (report?.isLossless || !status || !(isLying(status) || hasUnsyncedData(status))) return;
+    const damage: NodeDamage = { cause: 'unsynced', isDetected: false, ...this.of(nodeId), isLost: true };
+    this.#set(nodeId, report ? damage : { ...damage, isAssumed: true });
   }
 
   wiped(nodeId: NodeId): void {

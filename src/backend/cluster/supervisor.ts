@@ -1,6 +1,6 @@
 // Starts and stops the panel's nodes, makes and ends faults, and reports each user action to the feed.
 
-import type { NodeAction } from '../../../engine/protocol/control/control.ts';
+import { ExitCode, type NodeAction } from '../../../engine/protocol/control/control.ts';
 import { DEFAULT_TIMING, timingError } from '../../../engine/protocol/control/election-timing.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
 import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
@@ -73,10 +73,11 @@ export class Supervisor {
       if (process.state === 'starting') this.#damage.starting(process.nodeId);
       this.stepper.processChanged(process);
       this.#report(process);
-      const loss =
-        process.state === 'crashed' &&
-        this.#nodes.find(({ nodeId }) => nodeId === process.nodeId)?.lastPowerCut;
-      if (loss && !loss.isLossless) this.#damage.discarded(process.nodeId);
+      if (process.state === 'crashed' && process.exit?.code === ExitCode.powerCut)
+        this.#damage.powerCut(
+          process.nodeId,
+          this.#nodes.find(({ nodeId }) => nodeId === process.nodeId)?.lastPowerCut ?? null,
+        );
     };
     const onStatus = (status: NodeStatus): void => {
       this.#damage.observe(status);

@@ -49,9 +49,11 @@ export function createChildProcessLauncher({
       const log = logProcess(logPath, { out: child.stdout, error: child.stderr }, listener.onLine);
       const control = controlProcess(launch, pauseMethod);
       let ended = false;
-      const end = (code: number | null, signal: string | null, message = '') => {
+      const end = async (code: number | null, signal: string | null, message = '') => {
         if (ended) return;
         ended = true;
+        // Only a node that exits with an error writes a last report.
+        if (code) await log.drain();
         log.close();
         control.exited({ code, signal, errorTail: [log.tail(), message].filter(Boolean).join('\n') });
       };
@@ -62,7 +64,7 @@ export function createChildProcessLauncher({
       // Not `close`, which waits for the streams: a process that the node has started may keep them open.
       child.on('exit', (code, signal) => end(code, signal));
       child.on('error', (error) => {
-        if (child.pid === undefined) end(null, null, error.message);
+        if (child.pid === undefined) void end(null, null, error.message);
       });
       return {
         ...control.methods,

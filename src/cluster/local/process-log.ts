@@ -5,10 +5,14 @@ import { lastErrorLine } from './exit-reason.ts';
 
 const LOG_BYTES_MAX = 8 * 1024 * 1024;
 const TAIL_CHARACTERS_MAX = 2000;
+/** A child of the process can keep its output open. */
+const DRAIN_MS_MAX = 2000;
 
 export interface ProcessLog {
   /** The last lines of standard error, without colours. */
   tail(): string;
+  /** Reads standard error to its end. Call it after the exit, which a busy parent can receive before the last lines. */
+  drain(): Promise<void>;
   close(): void;
 }
 
@@ -40,15 +44,27 @@ export function logProcess(
   let tail = '';
   let rest = '';
   streams.out?.on('data', write);
-  streams.error?.on('data', (chunk: Buffer) => {
+  const readError = (chunk: Buffer): void => {
     write(chunk);
     const text = chunk.toString('utf8');
     tail = (tail + text).slice(-TAIL_CHARACTERS_MAX);
     const lines = (rest + text).split('\n');
     rest = (lines.pop() ?? '').slice(-TAIL_CHARACTERS_MAX);
     for (const line of lines) onLine(lastErrorLine(line));
-  });
+  };
+  streams.error?.on('data', readError);
   return {
+    async drain() {
+      // Electron removes the stream's listeners right after its exit event.
+      await Promise.resolve();
+      if (!streams.error?.readable) return;
+      let timer: NodeJS.Timeout | undefined;
+      await new Promise((resolve) => {
+        timer = setTimeout(resolve, DRAIN_MS_MAX);
+        streams.error?.off('data', readError).on('data', readError).once('end', resolve).resume();
+      });
+      clearTimeout(timer);
+    },
     tail: () => tail.trim(),
     close: () => file.end(),
   };

@@ -10,7 +10,10 @@ interface DamageText {
   detail: string;
 }
 
-export function describeDamage({ cause, isDetected, isLost, index }: NodeDamage, name: string): DamageText {
+export function describeDamage(
+  { cause, isDetected, isLost, isAssumed, index }: NodeDamage,
+  name: string,
+): DamageText {
   const text = (badge: string, summary: string, detail: string): DamageText => ({ badge, summary, detail });
   if (cause === 'diverged')
     return text(
@@ -23,6 +26,12 @@ export function describeDamage({ cause, isDetected, isLost, index }: NodeDamage,
       'lost entries',
       `${name} lost entries`,
       `${name} cannot vote until a leader restores the lost entries.`,
+    );
+  if (cause === 'unsynced' && isAssumed)
+    return text(
+      'possible loss',
+      `${name} may have lost data`,
+      `${name} did not report what its power cut discarded.`,
     );
   if (cause === 'unsynced' && isLost)
     return text('lost data', `${name} lost data`, `${name} lost data that fsync did not write.`);

@@ -24,6 +24,20 @@ test('damage counts from when it is done until its node has fetched what it lost
   expect(allowed).toEqual([false, false, false, false, false, true]);
 });
 
+test.each([
+  ['unsynced', null, false],
+  ['unsynced', { lastIndex: 1, bytes: 0, isLossless: true }, true],
+  [undefined, null, true],
+])(
+  'after a power cut with damage %s and report %j, a wipe is allowed: %s',
+  (injectedDamage, report, isAllowed) => {
+    const voters = new DamageTracker(() => {});
+    voters.observe({ ...sampleStatus(2), injectedDamage });
+    voters.powerCut(2, report);
+    expect(voters.canDoWithout(3, ALL)).toBe(isAllowed);
+  },
+);
+
 test('a learner is no voter', () => {
   const voters = new DamageTracker(() => {});
   const status = sampleStatus(1);

@@ -1,7 +1,7 @@
 // Link faults last until they are healed.
 import { expect, onTestFinished, test } from 'vitest';
-import { Supervisor } from '../../../../src/backend/cluster/supervisor.ts';
 import { initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
+import { Supervisor } from '../../../../src/backend/cluster/supervisor.ts';
 import { openMemoryCluster } from '../../../../src/cluster/local/memory-cluster.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 
