@@ -1,9 +1,10 @@
-// Chooses the commands that lead from the cluster's current state toward Healthy.
+// Chooses the commands that trigger a pending fault, or lead from the cluster's current state toward Healthy.
 
 import type { NodeId } from '../../engine/raft/types.ts';
 import { assess, lossIn, type Problem } from '../analysis/model/assessment.ts';
 import type { ClusterView } from '../analysis/model/cluster-view.ts';
 import { exitCause } from '../analysis/model/exit-cause.ts';
+import { pendingFault } from '../analysis/model/fault-result.ts';
 import { damagesMajority, needsNewTerm } from '../analysis/model/quorum.ts';
 import type { ConsoleCommand } from './console/command.ts';
 
@@ -13,6 +14,7 @@ export interface Remedy {
 }
 
 const HEAL_ALL: Remedy = { label: 'Heal all', command: { type: 'heal', repair: true } };
+const START_LOAD: Remedy = { label: 'Start the load', command: { type: 'loadDemo' } };
 const START_OVER: Remedy = { label: 'Start over', command: { type: 'reset', keep: true } };
 
 /** Returns the recommended command, followed by a last resort if it may not suffice. Empty if no command would help. */
@@ -33,6 +35,32 @@ export function wayOutOf(view: ClusterView): Remedy[] {
   if (silent !== undefined) return [onNode('Restart', 'restart', silent.nodeId)];
   const isStillCounting = view.faultResult?.endedAt === null && lossIn(view.faultResult) !== null;
   return loss === null || isStillCounting ? [] : [{ label: 'Dismiss', command: { type: 'dismiss' } }];
+}
+
+/** Returns the command that triggers the pending fault. The restart that reads damage is part of the way out. */
+export function triggerStepOf(view: ClusterView): Remedy | null {
+  if (view.faultResult?.needsWrites) return START_LOAD;
+  const fault = pendingFault(view.faultResult);
+  if (!fault || view.nodes.some(({ process }) => process.state !== 'running' || process.damage)) return null;
+  const { nodeId, awaits } = fault;
+  const { status, disk } = view.nodes.find(({ process }) => process.nodeId === nodeId) ?? {};
+  if (!status) return null;
+  const { lastApplied, lastIncludedIndex, leaderId, configuration } = status.raft;
+  // Another disk fault can prevent the snapshot.
+  if (awaits === 'snapshot' && disk?.length === 1)
+    return lastApplied > lastIncludedIndex ? onNode('Snapshot', 'snapshot', nodeId) : START_LOAD;
+  if (awaits === 'powerCut')
+    return {
+      label: `Cut the power of n${nodeId}`,
+      command: { type: 'powerCut', target: { kind: 'node', nodeId }, seed: null, discard: true },
+    };
+  const ends = fault.kind === 'link' ? [nodeId, fault.fault.peer] : [];
+  const successor = ends.find((id) => configuration.voters.includes(id));
+  if (successor === undefined || leaderId === 0 || ends.includes(leaderId)) return null;
+  return {
+    label: `Make n${successor} leader`,
+    command: { type: 'stepDown', target: { kind: 'leader' }, successor },
+  };
 }
 
 function remedyOf(problem: Problem, view: ClusterView): Remedy | null {
@@ -77,6 +105,6 @@ function failedStarts({ nodes }: ClusterView): NodeId[] {
   );
 }
 
-function onNode(verb: string, type: 'restart' | 'resume' | 'wipe', nodeId: NodeId): Remedy {
+function onNode(verb: string, type: 'restart' | 'resume' | 'wipe' | 'snapshot', nodeId: NodeId): Remedy {
   return { label: `${verb} n${nodeId}`, command: { type, target: { kind: 'node', nodeId } } };
 }

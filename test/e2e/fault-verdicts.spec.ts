@@ -85,7 +85,9 @@ for (const role of ['leader', 'follower'] as const) {
           await expect(story).toContainText(/was elected in term|transferred leadership/);
         if (item === 'Corrupt record') await expect(panel.node(target)).toContainText(/entry [\d,]+ corrupt/);
         await expect(health).not.toContainText(/Healthy|more fault/);
-        await expect(strip.locator('dd')).toHaveText(verdict);
+        await expect(strip.locator('dd')).toHaveText(
+          item === 'Corrupt record' ? ['Not tested', 'Not tested'] : verdict,
+        );
         expect(await panel.layout()).toEqual(layout);
         await expect(panel.tab('Overview')).toHaveAttribute('aria-selected', 'true');
 

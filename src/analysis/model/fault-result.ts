@@ -73,7 +73,8 @@ export type FaultTrigger = 'write' | 'snapshot' | 'restart' | 'powerCut' | 'mess
 /** Returns the newest fault that can still be triggered. A flipped bit outlasts the fault that wrote it. */
 export function pendingFault(result: FaultResult | undefined): InjectedFault | undefined {
   return result?.faults.findLast(
-    ({ awaits, endedAt, outlook }) => awaits && (awaits === 'restart' ? outlook !== 'covered' : endedAt === null),
+    ({ awaits, endedAt, outlook }) =>
+      awaits && (awaits === 'restart' ? outlook !== 'covered' : endedAt === null),
   );
 }
 

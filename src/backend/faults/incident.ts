@@ -3,8 +3,7 @@
 import type { DamageOutlook } from '../../../engine/protocol/control/corruption-request.ts';
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
-import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
-import type { InjectedPlaces, NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { assess } from '../../analysis/model/assessment.ts';
@@ -32,6 +31,7 @@ import { leaderOf } from '../../analysis/model/leader.ts';
 import type { PowerCutLoss } from '../../cluster/local/power-cut-report.ts';
 import { isListedIn, isReplaced } from './active-faults.ts';
 import { findPlace } from './fault-place.ts';
+import { firstTrigger, nextTrigger } from './fault-trigger.ts';
 
 const LAG_MS_MIN = 150;
 /** A growing lag is updated at this interval, because each update is drawn and recorded. */
@@ -57,9 +57,8 @@ export interface TrackedFault {
   fault: InjectedFault;
   /** Null while the fault is being injected. */
   appliedAt: number | null;
-  /** The node's last index when the fault was injected. */
-  lastIndex: number;
-  placesBefore: InjectedPlaces | undefined;
+  /** The node's status when the fault was injected. */
+  before: NodeStatus | null | undefined;
   wasSeen: boolean;
   /** The highest index that the damaged batch can hold. Unset once the node has restarted. */
   batchEnd?: number | undefined;
@@ -109,9 +108,12 @@ export class Incident {
     const lastIndex = lastIndexOf(nodeIn(view, action.nodeId));
     const fault: InjectedFault = { ...action, at, wasLeader, endedAt: null };
     if (action.kind === 'disk' || action.kind === 'powerCut') fault.lastIndex = lastIndex;
-    const placesBefore = nodeIn(view, action.nodeId)?.status?.injectedPlaces;
-    if (action.kind === 'powerCut' && placesBefore?.unsynced) fault.place = placesBefore.unsynced;
-    const tracked = { fault, appliedAt: null, lastIndex, placesBefore, wasSeen: false };
+    const before = nodeIn(view, action.nodeId)?.status;
+    if (action.kind === 'powerCut' && before?.injectedPlaces?.unsynced)
+      fault.place = before.injectedPlaces.unsynced;
+    const awaits = firstTrigger(fault);
+    if (awaits) fault.awaits = awaits;
+    const tracked = { fault, appliedAt: null, before, wasSeen: false };
     this.#faults.push(tracked);
     return tracked;
   }
@@ -152,8 +154,8 @@ export class Incident {
     if (item.type === 'process') this.#takeProcess(item.process, view);
     if (item.type === 'event') this.#takeEvent(item.event);
     for (const tracked of this.#faults) {
-      const { fault, placesBefore } = tracked;
-      const place = findPlace(fault, placesBefore, item);
+      const { fault, before } = tracked;
+      const place = findPlace(fault, before?.injectedPlaces, item);
       const status = item.type === 'status' && item.status.nodeId === fault.nodeId ? item.status : null;
       if (place && !fault.place && place === status?.injectedPlaces?.bitFlip)
         tracked.batchEnd = status.raft.lastIndex;
@@ -178,6 +180,7 @@ export class Incident {
     }
     for (const tracked of this.#faults) {
       const { fault } = tracked;
+      this.#watchTrigger(tracked, view);
       if (fault.endedAt !== null || this.#isActive(tracked, view)) continue;
       fault.endedAt = now;
       this.revision += 1;
@@ -190,12 +193,7 @@ export class Incident {
   /** Returns a copy that later changes do not affect. */
   describe(view: View): Omit<FaultResult, 'id' | 'verdict' | keyof IncidentCourse> {
     const isWriting = view.workload.running && view.workload.writeRatio > 0;
-    const waits = ({ fault, lastIndex }: TrackedFault): boolean =>
-      fault.kind === 'disk' &&
-      diskFaultCost(fault.fault) !== 'snapshot' &&
-      fault.endedAt === null &&
-      lastIndexOf(nodeIn(view, fault.nodeId)) === lastIndex &&
-      !this.#observations.some(({ nodeId, at }) => nodeId === fault.nodeId && at >= fault.at);
+    const waits = ({ fault }: TrackedFault): boolean => fault.awaits === 'write' && fault.endedAt === null;
     return structuredClone({
       setup: this.#setup,
       startedAt: this.startedAt,
@@ -315,6 +313,15 @@ export class Incident {
     );
     const isAtDamage = corrupted.length === 0 || corrupted.includes(lastIndex + 1);
     if (detected && isAtDamage && lastIndex < recovery.hadIndex) detected.index ??= lastIndex + 1;
+  }
+
+  #watchTrigger({ fault, before, appliedAt }: TrackedFault, view: View): void {
+    if (appliedAt === null || fault.awaits === undefined) return;
+    const statusOf = (nodeId: NodeId) => nodeIn(view, nodeId)?.status;
+    const awaits = nextTrigger(fault, { before, statusOf, observations: this.#observations });
+    if (awaits !== fault.awaits) this.revision += 1;
+    if (awaits) fault.awaits = awaits;
+    else delete fault.awaits;
   }
 
   #watchLag({ raft }: NodeStatus, view: View, now: number): void {

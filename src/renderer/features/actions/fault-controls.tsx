@@ -83,7 +83,8 @@ function diskMenu(mode: Mode, view: ClusterView): ActionEntry[] {
     .map((node) => ({ label: nodeName(node.process.nodeId), entries: diskActions(mode, view, node) }));
   // Lag is measured against the leader, so only a slow follower shows any.
   const follower = view.nodes.find(
-    ({ process, status }) => process.state === 'running' && !process.isElsewhere && status?.raft.role === 'follower',
+    ({ process, status }) =>
+      process.state === 'running' && !process.isElsewhere && status?.raft.role === 'follower',
   );
   return [...diskActions(mode, view, target, follower), { label: 'Another node', entries: others }];
 }

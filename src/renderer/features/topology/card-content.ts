@@ -174,7 +174,7 @@ function syncTime({ status }: NodeView): Metric {
 
 const EXIT_LABELS: Partial<Record<ExitCause, string>> = {
   stopped: 'Shutdown',
-  unusableData: 'Bad config',
+  unusableData: 'Start failed',
   dataLost: 'Data lost',
   assertion: 'Assertion',
   diskError: 'Disk error',
@@ -186,6 +186,7 @@ function causeOf({ exit, state, isSimulated }: ProcessView): string | null {
   if (state === 'unreachable') return null;
   if (exit === null) return state === 'stopped' ? 'Shutdown' : null;
   if (exit.reason === WIPED) return 'Wiped';
+  if (exit.reason?.includes('ENOSPC')) return 'Disk full';
   if (exit.signal !== null) return isSimulated ? 'Killed' : exit.signal;
   return exit.code === null ? null : (EXIT_LABELS[exitCause(exit)] ?? `Exit ${exit.code}`);
 }

@@ -24,8 +24,13 @@ const START_LOAD: Action = {
   command: { type: 'loadDemo' },
 };
 
-/** Lists the five most instructive faults, then a submenu with all faults. */
-export function diskActions(mode: Mode, { workload }: ClusterView, node: NodeView): ActionEntry[] {
+/** Lists the five most instructive faults, then a submenu with all faults. `slowed` is the target of Slow fsync. */
+export function diskActions(
+  mode: Mode,
+  { workload }: ClusterView,
+  node: NodeView,
+  slowed = node,
+): ActionEntry[] {
   const { nodeId, isElsewhere } = node.process;
   const name = nodeName(nodeId);
   const powerCut = powerCutAction(nodeId);
@@ -37,9 +42,14 @@ export function diskActions(mode: Mode, { workload }: ClusterView, node: NodeVie
     command: faultCommand(nodeId, fault),
   });
   const delayMs = figureOfFault('sync-delay')?.usual;
+  const lag = slowed.status?.raft.role === 'leader' ? '' : ", so this node's log lags";
   return [
     ...(needsLoad ? [START_LOAD, SEPARATOR] : []),
-    named('sync-delay', 'Slow fsync', `Each fsync takes ${delayMs} ms longer, so this node's log lags.`),
+    {
+      label: `Slow fsync${slowed === node ? '' : ` on follower ${nodeName(slowed.process.nodeId)}`}`,
+      description: `Each fsync takes ${delayMs} ms longer${lag}.`,
+      command: faultCommand(slowed.process.nodeId, 'sync-delay'),
+    },
     named('next-sync-fails', 'Failing fsync', 'The node exits rather than acknowledge a lost write.'),
     named('disk-full', 'Disk full', 'The node cannot append entries until the fault is removed.'),
     { ...powerCut, paletteLabel: `Cut the power of ${name}` },

@@ -58,11 +58,11 @@ export interface SideQuorum {
 export function quorumOf(view: Pick<ClusterView, 'nodes'>, side: readonly NodeId[]): SideQuorum {
   const { voters, votersOutgoing } = membersOf(view);
   const others = [...new Set([...voters, ...votersOutgoing])].filter((id) => !side.includes(id));
-  const here = voters.filter((id) => side.includes(id));
-  const excess = 2 * here.length - voters.length;
+  const up = voters.filter((id) => side.includes(id) && isVoterUp(view, id)).length;
+  const excess = 2 * up - voters.length;
   return {
     name: excess > 0 ? 'Majority' : excess < 0 ? 'Minority' : 'Half',
-    up: here.filter((id) => isVoterUp(view, id)).length,
+    up,
     voters: voters.length,
     hasQuorum: quorumState(view, others).obstacle === null,
   };

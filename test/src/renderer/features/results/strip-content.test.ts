@@ -4,6 +4,7 @@ import { faultStory } from '../../../../../src/renderer/features/results/fault-t
 import { stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../../../src/renderer/features/topology/card-content.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
+import { quorumOf } from '../../../../../src/renderer/model/cluster/partition-sides.ts';
 import { killLeaderCount, killLeaderRefusal } from '../../../../../src/shared/failover-experiment.ts';
 import {
   failoverOf,
@@ -78,6 +79,18 @@ test.each([
   expect(stripOf(viewAfter(...items)).remedies.map(({ label }) => label)).toEqual(labels);
 });
 
+test.each([
+  ['ENOSPC: no space left on device', 'Disk full'],
+  ['listen EADDRINUSE', 'Start failed'],
+])('the card of a node that cannot start after "%s" reads %s', (reason, cause) => {
+  const view = viewAfter(node(2, { state: 'crashed', exit: { code: 2, signal: null, reason } }));
+  expect(cardContent(view, view.nodes[1]).cause).toBe(cause);
+});
+
+test('a side is named after its voters that are up', () => {
+  expect(quorumOf(viewAfter(node(3, killed(3))), [2, 3])).toMatchObject({ name: 'Minority', up: 1 });
+});
+
 test('nothing is green after the loss of another client’s writes', () => {
   const view = viewAfter(incident(), dataLoss);
   expect(healthOf(view)).toEqual({ level: 'bad', words: 'Data loss' });
@@ -138,6 +151,11 @@ test.each([
     'n3 was killed. n1 took over from n2.',
     true,
     [lasting([{ ...KILL, endedAt: START }, seen('kill', 3)], { observations: [WON] })],
+  ],
+  [
+    'n2 is partitioned. n2 was killed. n1 is still the leader.',
+    true,
+    [lasting([PARTITION, seen('kill', 2, { at: START + 8000 })], { observations: [WON] })],
   ],
   ['Leader n2 was killed. n1 took over.', true, [lasting([KILL], { observations: [WON] })]],
   [
