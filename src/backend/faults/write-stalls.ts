@@ -206,7 +206,9 @@ function merge(periods: readonly Outage[]): Outage[] {
   const merged: Outage[] = [];
   for (const { from, to } of periods.toSorted((a, b) => a.from - b.from)) {
     const last = merged.at(-1);
-    if (last === undefined || (last.to !== null && last.to < from)) merged.push({ from, to });
+    // Periods that only touch are separated by an acknowledgement.
+    if (last === undefined || (last.to !== null && last.to <= from && last.from < from))
+      merged.push({ from, to });
     else last.to = last.to === null || to === null ? null : Math.max(last.to, to);
   }
   return merged;
