@@ -120,9 +120,9 @@ export class WriteStalls {
       return { kind: 'unavailable', since: open.from, earlierMs: totalMs, ...(isIdle && { isIdle }) };
     const isBound = totalMs > totalMsOf(outages);
     if (!isIdle) return { kind: 'gap', count: periods.length, totalMs, ...(isBound && { isBound }) };
-    if (gaps.length > 0) return { kind: 'noWrites', leaderlessMs: totalMs };
+    const isSlow = (this.#longestMs ?? 0) >= this.#outageMs;
+    if (gaps.length > 0 && !isSlow) return { kind: 'noWrites', leaderlessMs: totalMs };
     if (this.#longestMs === null) return { kind: 'noWrites' };
-    const isSlow = this.#longestMs >= this.#outageMs;
     return { kind: 'noGap', longestMs: Math.ceil(this.#longestMs), ...(isSlow && { isSlow }) };
   }
 
