@@ -56,7 +56,7 @@ export function persistentMemoryCluster(
     launch,
     launcher: cluster.launcher,
     folder: cluster.folder,
-    dial: platform().dial,
+    dial: memoryPlatform(cluster.connect, OPTIONS.lessons).dial,
     fileSystemOf: cluster.fileSystemOf,
   };
 }

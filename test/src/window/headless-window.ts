@@ -25,7 +25,7 @@ import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { contentOf, incompleteTexts } from './texts.ts';
 
 /** The shortest time between two clicks. */
-export const REACTION_MS = 300;
+const REACTION_MS = 300;
 /** The user closes a lesson after this time. */
 const LESSON_MS_MAX = 6000;
 const REFUSAL_CODES = ['UNSUPPORTED', 'REPLAY', 'STEP_MODE', 'WRONG_STATE'];
@@ -107,6 +107,13 @@ export class HeadlessWindow {
 
   /** Runs a console line, checks property 1, and returns whether the line succeeded. */
   async type(line: string): Promise<boolean> {
+    const isDone = await this.execute(line);
+    await sleep(REACTION_MS);
+    return isDone;
+  }
+
+  /** Like `type`, but returns as soon as the reply arrives. */
+  async execute(line: string): Promise<boolean> {
     const command = commandOf(line);
     const refusal = this.#refusalOf(command);
     const reply = await this.#send(command, (confirmed) =>
@@ -114,7 +121,6 @@ export class HeadlessWindow {
     );
     this.#record(line, reply);
     this.#checkRefusal(line, refusal, reply);
-    await sleep(REACTION_MS);
     return reply.ok;
   }
 

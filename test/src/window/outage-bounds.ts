@@ -1,4 +1,5 @@
-// Bounds the outages of one launch by the witness's writes, and checks properties 4 and 8.
+// Bounds the outages of one launch by acknowledgements alone, and checks properties 4 and 8. It knows no roles or faults.
+import { sleep } from '../../../engine/client/timer.ts';
 import { outagesOf } from '../../../src/analysis/model/cluster-view.ts';
 import type { Outage } from '../../../src/analysis/model/fault-result.ts';
 import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
@@ -10,6 +11,15 @@ interface Period {
   to: number;
 }
 
+/** A period in which a write of the app waited, and no write of the app was acknowledged. */
+interface Stall extends Period {
+  /** The shortest wait that is an outage. */
+  limitMs: number;
+  hasFailed: boolean;
+}
+
+/** A wait of this length, plus four message delays in Slow, is an outage. */
+const STALL_MS = 1000;
 /** The app's clients notice the start and the end of an outage at other moments than the witness. */
 const TOLERANCE_MS = 500;
 
@@ -17,8 +27,9 @@ export class OutageBounds {
   readonly #launchedAt = wallClockMs();
   /** The successful writes of the witness, from request to reply. */
   readonly #successes: Period[] = [];
-  /** The periods in which writes of both the console and the witness failed. */
-  readonly #failures: Period[] = [];
+  /** The times at which the app's connections received the acknowledgement of a write. */
+  readonly #acknowledgements: number[] = [];
+  readonly #stalls: Stall[] = [];
   /** Every write of the witness has succeeded in `term` during this period. */
   #working: (Period & { term: number }) | null = null;
 
@@ -33,35 +44,86 @@ export class OutageBounds {
     this.#working = { from: this.#working?.term === term ? this.#working.from : now, to: sentAt, term };
   }
 
-  failed(period: Period): void {
-    this.#failures.push(period);
+  acknowledged(): void {
+    this.#acknowledgements.push(wallClockMs());
   }
 
-  /** Call this when the quorum may have stopped working. */
+  /** Follows a write that the console has just sent, and checks the verdict while the write waits. */
+  async follow(window: HeadlessWindow, reply: Promise<boolean>, messageDelayMs: number): Promise<void> {
+    const [from, limitMs] = [wallClockMs(), STALL_MS + 4 * messageDelayMs];
+    const isWaiting = await Promise.race([
+      reply.then(() => false),
+      sleep(limitMs + TOLERANCE_MS).then(() => true),
+    ]);
+    const isStalled =
+      isWaiting && this.#successes.length > 0 && this.#acknowledgements.every((at) => at <= from);
+    if (isStalled && window.view.faultResult?.endedAt === null) {
+      const { availability } = window.view.faultResult.verdict;
+      const isDenied =
+        availability.kind === 'noWrites' || (availability.kind === 'noGap' && !availability.isSlow);
+      window.assert(4, !isDenied, `a write is overdue, but the verdict is ${JSON.stringify(availability)}`);
+    }
+    const isWritten = await reply;
+    if (!isWritten) this.interrupt();
+    this.#addStalls({ from, to: wallClockMs() }, isWritten, limitMs);
+  }
+
+  /** The acknowledgements of the load divide the wait of a write. */
+  #addStalls(write: Period, isWritten: boolean, limitMs: number): void {
+    // The wait for the first leader of a launch is not an outage.
+    if (isWritten && this.#successes.every(({ to }) => to > write.from)) return;
+    let { from } = write;
+    for (const to of [...this.#acknowledgements.filter((at) => at > write.from && at < write.to), write.to]) {
+      const hasFailed = !isWritten && from === write.from && to === write.to;
+      if (hasFailed || to - from > limitMs) this.#stalls.push({ from, to, limitMs, hasFailed });
+      from = to;
+    }
+  }
+
+  /** Call this when a write may have been rejected. */
   interrupt(): void {
     this.#working = null;
   }
 
   check(window: HeadlessWindow): void {
     const outages = outagesOf(window.view).map(untilNow);
-    for (const failure of this.#failures) {
-      const [reportedMs, failedMs] = [overlapMs(outages, failure), failure.to - failure.from];
-      const isReported = overlapMs(outages, { ...failure, to: failure.to + TOLERANCE_MS }) > 0;
-      window.assert(4, isReported, 'writes failed, but no outage is reported');
-      const isCovered = reportedMs >= failedMs - TOLERANCE_MS;
-      window.assert(8, isCovered, `writes failed for ${failedMs} ms, but outages cover ${reportedMs} ms`);
+    for (const stall of this.#stalls.filter((each) => !this.#mayBeSlowWrite(each))) {
+      const [reportedMs, waitedMs] = [overlapMs(outages, stall), stall.to - stall.from];
+      const isReported = overlapMs(outages, { ...stall, to: stall.to + TOLERANCE_MS }) > 0;
+      window.assert(4, isReported, `no write was acknowledged for ${waitedMs} ms, but no outage is reported`);
+      const isCovered = reportedMs >= waitedMs - TOLERANCE_MS;
+      window.assert(8, isCovered, `writes waited for ${waitedMs} ms, but outages cover ${reportedMs} ms`);
+    }
+    for (const [position, stall] of this.#stalls.entries()) {
+      const [previous, next] = [this.#stalls[position - 1], this.#stalls[position + 1]];
+      if (previous && next && repeats(previous, stall) && repeats(stall, next))
+        window.assert(4, overlapMs(outages, stall) <= TOLERANCE_MS, 'slow writes are reported as an outage');
     }
     if (this.#working !== null) {
-      const reportedMs = overlapMs(outages, { ...this.#working, from: this.#working.from + TOLERANCE_MS });
-      window.assert(4, reportedMs === 0, 'an outage is reported, but a quorum worked throughout');
+      const short = outages.filter(({ from, to }) => to - from < STALL_MS);
+      const reportedMs = overlapMs(short, { ...this.#working, from: this.#working.from + TOLERANCE_MS });
+      window.assert(
+        4,
+        reportedMs === 0,
+        'an outage is reported without a long wait, a failure or a new term',
+      );
     }
+    const writes = [...this.#successes, ...this.#acknowledgements.map((at) => ({ from: at, to: at }))];
     for (const { from, to } of outages) {
-      const hasSuccess = this.#successes.some(
+      const hasSuccess = writes.some(
         (write) => write.from > from + TOLERANCE_MS && write.to < to - TOLERANCE_MS,
       );
       window.assert(8, !hasSuccess, `a write succeeded within an outage of ${to - from} ms`);
     }
     this.#checkVerdict(window);
+  }
+
+  /** Whether the wait succeeded, and the previous or the next acknowledgement was about as slow. */
+  #mayBeSlowWrite({ from, to, limitMs, hasFailed }: Stall): boolean {
+    if (hasFailed) return false;
+    const before = [this.#launchedAt, ...this.#acknowledgements].filter((at) => at <= from).slice(-2);
+    const after = this.#acknowledgements.filter((at) => at >= to).slice(0, 2);
+    return [before, after].some(([first = 0, second = 0]) => second - first >= limitMs);
   }
 
   #checkVerdict(window: HeadlessWindow): void {
@@ -72,13 +134,18 @@ export class OutageBounds {
     const isOpen = availability.kind === 'unavailable' || outagesOf(window.view).at(-1)?.to === null;
     window.assert(8, !isOpen || stripOf(window.view).tone !== 'good', 'Recovered beside an open outage');
     if (availability.kind === 'unavailable') return;
-    const failures = this.#failures.filter(({ from, to }) => from >= startedAt && to < (endedAt ?? Infinity));
+    const stalls = this.#stalls.filter(({ from, to }) => from >= startedAt && to < (endedAt ?? Infinity));
+    const outages = stalls.filter((stall) => !this.#mayBeSlowWrite(stall));
     if (availability.kind !== 'gap') {
-      window.assert(4, failures.length === 0, `writes failed, but the verdict is ${availability.kind}`);
+      const waitedMs = Math.max(0, ...stalls.map(({ from, to }) => to - from));
+      const isSlow =
+        availability.kind === 'noGap' && availability.isSlow && availability.longestMs >= waitedMs;
+      const violation = `writes waited for ${waitedMs} ms, but the verdict is ${JSON.stringify(availability)}`;
+      window.assert(4, (isSlow ? outages : stalls).length === 0, violation);
       return;
     }
     const { totalMs } = availability;
-    const minMs = sum(failures.map(({ from, to }) => Math.max(0, to - from - TOLERANCE_MS)));
+    const minMs = sum(outages.map(({ from, to }) => Math.max(0, to - from - TOLERANCE_MS)));
     const periods = [...outagesOf(window.view), ...outagesOf({ failovers })].map(untilNow);
     const maxMs = this.#unprovenMs(periods.filter(({ to }) => to > startedAt));
     const isWithin = minMs <= totalMs && totalMs <= maxMs;
@@ -97,6 +164,14 @@ export class OutageBounds {
     }));
     return sum(intervals.filter((each) => overlapMs(periods, each) > 0).map(({ from, to }) => to - from));
   }
+}
+
+/** Whether two successive waits succeeded after about the same time. */
+function repeats(first: Stall, second: Stall): boolean {
+  const differenceMs = Math.abs(first.to - first.from - (second.to - second.from));
+  return (
+    !first.hasFailed && !second.hasFailed && Math.max(differenceMs, second.from - first.to) < TOLERANCE_MS
+  );
 }
 
 function untilNow({ from, to }: Outage): Period {

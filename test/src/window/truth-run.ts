@@ -1,5 +1,6 @@
 // One run of the user's cluster. It compares the window with the witness after each step. truth.slow.test.ts numbers the properties.
 
+import type { Dial } from '../../../engine/client/dial.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import { assess, lossIn } from '../../../src/analysis/model/assessment.ts';
 import { paceOf, timingOf } from '../../../src/analysis/model/cluster-view.ts';
@@ -14,7 +15,8 @@ import type { CallArgument } from '../../../src/shared/contract.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { persistentMemoryCluster } from '../backend/memory-launches.ts';
 import { checkChosenEntry, falseClaims } from './damage-claims.ts';
-import { commandOf, HeadlessWindow, REACTION_MS } from './headless-window.ts';
+import { commandOf, HeadlessWindow } from './headless-window.ts';
+import { NetworkFaults } from './network-faults.ts';
 import { OutageBounds } from './outage-bounds.ts';
 import { Witness } from './witness.ts';
 
@@ -26,11 +28,18 @@ const REPORT_MS = 300;
 const WRITE_MS_MAX = 4500;
 /** How long the user waits if the window offers no way out. */
 const WAIT_MS = 3000;
+/** The pause between the writes of a steady client. */
+const WRITE_PAUSE_MS = 250;
+/** Slow delays each message by this time, multiplied by its factor. */
+const MESSAGE_MS = 20;
+/** Matches the reply to a committed write in the JSON protocol. */
+const ACKNOWLEDGEMENT = /"status":"ok".*"term":\d+,"revision":\d+}$/m;
 const WAY_OUT_STEPS_MAX = 8;
-/** These commands take a node away and bring it back, so a quorum before and after does not imply one in between. */
+/** These commands can end a brief loss of the quorum, so a quorum before and after does not imply one in between. */
 const INTERRUPTING: readonly ConsoleCommand['type'][] = [
   'restart',
   'heal',
+  'healLinks',
   'repair',
   'reset',
   'step',
@@ -45,6 +54,7 @@ const AGING_ROUNDS_MAX = 20;
 export class TruthRun {
   readonly window = new HeadlessWindow();
   readonly #cluster: ReturnType<typeof persistentMemoryCluster>;
+  readonly #network = new NetworkFaults();
   #witness: Witness;
   #outages = new OutageBounds();
   /** The cluster worked with undamaged disks at `since`, and the witness has found no further loss. */
@@ -61,13 +71,25 @@ export class TruthRun {
     const write = (text: string | null): void => {
       stored = text;
     };
-    this.#cluster = persistentMemoryCluster(nodes, { lossMarker: { read: () => stored, write } }, seed);
-    this.#witness = new Witness(this.#cluster);
+    const dial: Dial = (address, listener) =>
+      this.#cluster.dial(address, {
+        ...listener,
+        received: (text) => {
+          if (ACKNOWLEDGEMENT.test(text)) this.#outages.acknowledged();
+          listener.received(text);
+        },
+      });
+    this.#cluster = persistentMemoryCluster(nodes, { dial, lossMarker: { read: () => stored, write } }, seed);
+    this.#witness = new Witness(this.#cluster, () => this.#messageDelayMs());
     const { launcher } = this.#cluster;
     const { launch } = launcher;
-    launcher.launch = ({ settings, ...request }) => {
+    launcher.launch = ({ settings, listener, ...request }) => {
       this.#witness.recordStart(settings.nodeId);
-      return launch({ ...request, settings: { ...settings, ...(hasSmallLog && SMALL_LOG) } });
+      return launch({
+        ...request,
+        settings: { ...settings, ...(hasSmallLog && SMALL_LOG) },
+        listener: this.#network.observe(settings.nodeId, listener),
+      });
     };
   }
 
@@ -83,11 +105,16 @@ export class TruthRun {
     await this.setUp(['set old 1', 'restart leader', 'member add', `member remove n${removed}`]);
     for (let rounds = 0; (await this.#witness.readDisks()).some(({ written }) => written.has(1)); rounds++) {
       if (rounds === AGING_ROUNDS_MAX) throw new Error('A node has not deleted its first segment.');
-      for (let writes = 10 + (seed % 7); writes > 0; writes--)
-        await this.#witness.write(WRITE_MS_MAX, 'x'.repeat(700));
+      await this.growLog(10 + (seed % 7));
       await sleep(REPORT_MS);
     }
     await this.relaunch();
+  }
+
+  /** Stops at the first write that fails. */
+  async growLog(entries: number): Promise<void> {
+    for (let written = 0; written < entries; written++)
+      if ((await this.#witness.write(WRITE_MS_MAX, 'x'.repeat(700))) === null) return;
   }
 
   async setUp(lines: readonly string[]): Promise<void> {
@@ -100,6 +127,7 @@ export class TruthRun {
   async relaunch(): Promise<void> {
     await this.window.close();
     this.#outages = new OutageBounds();
+    this.#network.clear();
     // Closing the app asks nothing, so the warning about the damage must suffice.
     this.#workedAt = this.#healthyAt;
     await this.window.open(await this.#cluster.launch());
@@ -125,7 +153,10 @@ export class TruthRun {
     const isDamaged = (await this.#witness.readDisks()).some(({ damage }) => damage.length > 0);
     await window.startLesson(request, stops);
     const isOnOwn = window.view.clusterId === clusterId && !window.view.lesson?.ended?.why;
-    if (isOnOwn) this.#outages.interrupt();
+    if (isOnOwn) {
+      this.#outages.interrupt();
+      this.#network.clear();
+    }
     if (end === 'close') {
       await window.closeLesson();
       window.assert(
@@ -146,28 +177,29 @@ export class TruthRun {
     if (type === 'dismiss' && this.#reportsLoss())
       this.#dismissed = new Set(this.#witness.acknowledged.keys());
     const sentAt = wallClockMs();
+    const { view } = this.window;
     const isDone = await send();
+    this.#network.performed(command, isDone, view);
     if (type === 'corrupt' && command.index === null)
       checkChosenEntry(this.window, sentAt, disks, await this.#witness.readDisks());
     if (INTERRUPTING.includes(type)) this.#outages.interrupt();
     if (type !== 'reset' || !isDone) return;
     this.window.assert(10, this.window.warnedAt >= sentAt, 'all data was deleted without a warning');
-    this.#witness = new Witness(this.#cluster);
+    this.#witness = new Witness(this.#cluster, () => this.#messageDelayMs());
     this.#outages = new OutageBounds();
     this.#intact = null;
     this.#dismissed.clear();
   }
 
-  async writeInConsole(): Promise<void> {
-    const from = wallClockMs();
-    const [consoleFailedAt, witnessFailedAt] = await Promise.all([
-      this.window.type('set typed 1').then((isWritten) => (isWritten ? null : wallClockMs() - REACTION_MS)),
-      this.#witness.write(WRITE_MS_MAX).then((term) => (term === null ? wallClockMs() : null)),
-    ]);
-    if (witnessFailedAt === null) return;
-    this.#outages.interrupt();
-    if (consoleFailedAt !== null && this.window.mode.time === 'running')
-      this.#outages.failed({ from, to: Math.min(consoleFailedAt, witnessFailedAt) });
+  /** Writes once, and then steadily until `durationMs` has passed. */
+  async writeInConsole(durationMs = 0): Promise<void> {
+    const { window } = this;
+    const deadline = wallClockMs() + durationMs;
+    if (window.mode.time !== 'running') return void (await window.type('set typed 1'));
+    do {
+      await this.#outages.follow(window, window.execute('set typed 1'), this.#messageDelayMs());
+      await sleep(WRITE_PAUSE_MS);
+    } while (wallClockMs() < deadline);
   }
 
   /** Lets the reports settle, and checks all properties but 1, 5 and 12. Returns the keys that were found missing. */
@@ -179,6 +211,7 @@ export class TruthRun {
       return [];
     }
     await sleep(SETTLE_MS);
+    this.#network.check(window);
     await this.#checkDamage();
     const wasHealthy = this.#isHealthy();
     const wasBlocked = this.#isBlocked();
@@ -294,6 +327,10 @@ export class TruthRun {
   #electionMs(): number {
     const { view } = this.window;
     return timingOf(view).electionTimeoutMs[1] * (paceOf(view) ?? 1);
+  }
+
+  #messageDelayMs(): number {
+    return MESSAGE_MS * (paceOf(this.window.view) ?? 0);
   }
 
   #isBlocked(): boolean {

@@ -2,7 +2,8 @@
 // 1. The backend accepts exactly what the command table allows. A typed command asks what its control asks.
 // 2. Healthy implies that a write succeeds, and that the cluster works after a restart of all nodes.
 // 3. No verdict is green while an acknowledged write is missing. A reported loss is real.
-// 4. An outage is reported if writes failed for lack of a quorum, and not while a quorum worked throughout.
+// 4. A wait of 1 s (plus four message delays in Slow) without an acknowledgement is reported as an outage, or as slow
+//    writes if it repeats and succeeds. A shorter outage needs a failed write or a new term.
 // 5. The offered way out reaches Healthy in a bounded number of steps, and loses nothing without a warning.
 // 6. Every text can be derived and is complete.
 // 7. The cluster is not shown as blocked while writes succeed.
@@ -12,10 +13,24 @@
 // 11. Corrupt hits an entry that recovery needs. The entries that a result calls damaged or restored match the disks.
 // 12. A lesson loses none of the user's keys. Only a lesson file runs on the user's cluster, and only without damage.
 // 13. The result's line fits the strip, and calls a node back or the leader only if it runs.
+// 14. A partition or link fault outlasts a restart of either end, and the stage shows it until it is healed.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
-import { click, lesson, plans, REFUSED, RELAUNCH, runPlan, type Step, typed, WRITE } from './user-steps.ts';
+import {
+  catchUp,
+  click,
+  LONG_TIMEOUTS,
+  lesson,
+  plans,
+  REFUSED,
+  RELAUNCH,
+  runPlan,
+  type Step,
+  typed,
+  WRITE,
+  writesAfter,
+} from './user-steps.ts';
 
 /** Limits the time for shrinking. A run that has begun always finishes, because it owns the global clock. */
 const SHRINK_MS_MAX = 30_000;
@@ -75,6 +90,25 @@ const CASES: Record<string, Step[]> = {
   ],
   'a rejected write on an idle cluster': [click('kill', 2), WRITE, click('heal')],
   'a rejected write in a launch that never had a leader': [WRITE, click('corrupt', 3), RELAUNCH, WRITE],
+  'a lossy link to the only follower': [
+    typed(LONG_TIMEOUTS),
+    WRITE,
+    writesAfter('kill follower', 'lose leader follower 80'),
+  ],
+  'a follower that must catch up to complete a majority': [typed(LONG_TIMEOUTS), WRITE, catchUp(80)],
+  'the isolation of a leader with long timeouts': [
+    typed(LONG_TIMEOUTS),
+    WRITE,
+    writesAfter('partition leader'),
+  ],
+  'a lossy link in Slow': [typed('pace 20'), WRITE, writesAfter('kill follower', 'lose leader follower 60')],
+  'a slow fsync on a majority': [WRITE, writesAfter('fault n1 sync-delay 2000', 'fault n2 sync-delay 2000')],
+  'a restart on each side of a partition': [typed('partition n1', 'restart n2'), typed('restart n1')],
+  'a restart of each end of a lossy link': [typed('lose n1 n2 20', 'restart n2'), typed('restart n1')],
+  'a cut whose ends are both down': [
+    typed('cut n1 n2', 'kill n1', 'kill n2'),
+    typed('restart n1', 'restart n2'),
+  ],
   'refused commands in each mode': [REFUSED, typed('step on'), REFUSED, typed('sandbox'), REFUSED],
   'a change of timing with a damaged majority': [click('corrupt', 2), typed('timing paper')],
   'a harmless fault that follows a loss in step mode': [
@@ -131,6 +165,24 @@ test('a power cut on the only node with a lying fsync asks first', async () => {
     click('heal'),
   ];
   await runPlan({ seed: 8_400_048, nodes: 3, setup: ['load stop'], steps });
+});
+
+test('an acknowledgement between two long waits separates their outages', async () => {
+  const steps = [lesson('leader-dies', 2), typed(LONG_TIMEOUTS), WRITE, catchUp(50)];
+  await runPlan({ seed: 102_029, nodes: 3, isUsed: true, setup: ['load 5 --clients 1'], steps });
+});
+
+test('a failover without writes does not hide earlier slow writes', async () => {
+  const steps = [
+    click('heal', 1, 184),
+    click('sync-lies', 2, 5294),
+    click('powerCutAll', 5, 6647),
+    click('heal', 1, 1018),
+    typed('cut n2 n1 --one-way'),
+    typed('restart n1'),
+    writesAfter('fault n1 sync-delay 2000', 'fault n2 sync-delay 2000'),
+  ];
+  await runPlan({ seed: 102_114, nodes: 3, setup: ['load stop'], steps });
 });
 
 test('a plan gives the same transcript each time', async () => {

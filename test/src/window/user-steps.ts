@@ -1,6 +1,7 @@
 // The steps of a random user, as fast-check commands. The model is the window, which decides what can be clicked.
 import fc from 'fast-check';
 import { TIMING_PRESETS } from '../../../engine/protocol/control/election-timing.ts';
+import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { COMMAND_HELP } from '../../../src/shared/console/commands.ts';
 import type { HeadlessWindow } from './headless-window.ts';
@@ -8,6 +9,11 @@ import { TruthRun } from './truth-run.ts';
 import { inVirtualTime } from './virtual-time.ts';
 
 export type Step = fc.AsyncCommand<HeadlessWindow, TruthRun>;
+
+/** Covers three writes with the slowest fsync that the menus offer. */
+const STEADY_MS = 5000;
+/** With these timeouts, a leader keeps its role for seconds without a quorum. */
+export const LONG_TIMEOUTS = 'timing --election 3000-4000 --heartbeat 200';
 
 /** Returns the type of an action's command. Disk faults and power cuts are divided further. */
 function kindOf({ command }: Action): string {
@@ -56,6 +62,30 @@ export function click(kind: string, nodes = 1, choice = 0): Step {
 export function typed(...lines: string[]): Step {
   return step(`typed('${lines.join("', '")}')`, async (truth) => {
     for (const line of lines) await truth.type(line);
+  });
+}
+
+/** Leaves a majority only with a follower that must catch up over a link that loses `percent` of its messages. */
+export function catchUp(percent: number): Step {
+  return step(`catchUp(${percent})`, async (truth) => {
+    const { view } = truth.window;
+    const leader = leaderOf(view)?.process.nodeId;
+    const [behind, ...others] = view.nodes.map(({ process }) => process.nodeId).filter((id) => id !== leader);
+    if (leader === undefined || behind === undefined || view.step !== undefined) return;
+    await truth.type(`partition n${behind}`);
+    await truth.growLog(8);
+    await truth.type(`lose n${leader} n${behind} ${percent}`);
+    for (const id of others.slice(Math.floor(others.length / 2))) await truth.type(`kill n${id}`);
+    await truth.type('heal cuts');
+    await truth.writeInConsole(STEADY_MS);
+  });
+}
+
+/** Types the lines and writes at once, before the cluster has reacted to them. */
+export function writesAfter(...lines: string[]): Step {
+  return step(`writesAfter('${lines.join("', '")}')`, async (truth) => {
+    for (const line of lines) await truth.type(line);
+    await truth.writeInConsole(STEADY_MS);
   });
 }
 
@@ -118,6 +148,29 @@ const RISKY = lines(2, [
   'corrupt leader',
 ]);
 const TIMING = lines(2, [...TIMING_PRESETS.map(({ name }) => `timing ${name}`), 'pace 2']);
+const SLUGGISH = lines(1, [LONG_TIMEOUTS, LONG_TIMEOUTS, 'timing etcd', 'pace 5', 'pace 20']);
+const NETWORK = lines(1, [
+  'partition n1',
+  'partition n2 n3 | n1',
+  'cut n1 n2',
+  'cut n2 n1 --one-way',
+  'lose n1 n2 50',
+  'slow n2 n1 50',
+]);
+const RESTART = lines(1, ['restart n1', 'restart n2', 'kill n1', 'wipe n2']);
+/** Faults that delay writes while a node still leads. */
+const WAITING = {
+  weight: 3,
+  arbitrary: fc.constantFrom(
+    catchUp(50),
+    catchUp(80),
+    writesAfter('kill follower', 'lose leader follower 70'),
+    writesAfter('lose n1 n2 60', 'lose n1 n3 60', 'lose n2 n3 60'),
+    writesAfter('partition leader'),
+    writesAfter('pause leader'),
+    writesAfter('fault n1 sync-delay 2000', 'fault n2 sync-delay 2000'),
+  ),
+};
 const DISABLED = { weight: 2, arbitrary: fc.constant(REFUSED) };
 const SNAPSHOT = clicks(1, ['snapshot'], [1, 5]);
 const LESSON = {
@@ -146,6 +199,10 @@ const FAULT_STEPS = fc.oneof(
   TIMING,
   DISABLED,
   LESSON,
+  WAITING,
+  // The write waits for the first election with the new timing.
+  sequence(3, SLUGGISH, TYPE, WAITING),
+  sequence(3, NETWORK, RESTART),
   sequence(1, DAMAGE, LESSON),
   sequence(1, LIE, LESSON),
   sequence(2, DAMAGE, SNAPSHOT, CRASH),

@@ -19,9 +19,11 @@ export class Witness {
   readonly acknowledged = new Map<string, Receipt>();
   readonly #cluster: Cluster;
   readonly #starts: { at: number; disk: Promise<Disk> }[] = [];
+  readonly #messageDelayMs: () => number;
   #writes = 0;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, messageDelayMs: () => number) {
+    this.#messageDelayMs = messageDelayMs;
     this.#cluster = cluster;
   }
 
@@ -83,10 +85,11 @@ export class Witness {
 
   /** Each request has a new client, so that no retry outlives it. */
   async #request<Result>(
-    deadlineMs: number,
+    realTimeDeadlineMs: number,
     send: (client: Client) => Promise<Result>,
   ): Promise<Result | null> {
     const addresses = this.#nodeIds().map((nodeId) => `memory:${7000 + nodeId}`);
+    const deadlineMs = realTimeDeadlineMs + 6 * this.#messageDelayMs();
     const client = new ClusterClient({ addresses, deadlineMs, sessions: false }, this.#cluster.dial);
     try {
       return await send(client);
