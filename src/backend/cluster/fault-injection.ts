@@ -137,6 +137,17 @@ export class FaultInjection {
     });
   }
 
+  /** Places a new unmanaged member on the largest side of a partition. The managed nodes apply the cuts. */
+  async placeUnmanaged(peer: NodeId): Promise<void> {
+    const { network, nodeIds, outsiders } = this.#members;
+    const others = network.outsideLargestSide([...nodeIds, ...outsiders.filter((id) => id !== peer)]);
+    for (const nodeId of others.filter((id) => nodeIds.includes(id))) {
+      network.add(nodeId, cutLink(peer));
+      // A node that is down receives the cut at its launch.
+      await this.#setLink(nodeId, cutLink(peer), false).catch(() => undefined);
+    }
+  }
+
   mustBeKnown(nodeId: NodeId): void {
     if (!this.#members.outsiders.includes(nodeId)) this.#node(nodeId);
   }

@@ -30,8 +30,12 @@ export class NetworkFaults {
 
   /** Places a new node on the largest side of a partition, so that it does not connect the sides. */
   join(nodeId: NodeId, members: readonly NodeId[]): void {
+    this.#byNode.set(nodeId, this.outsideLargestSide(members).map(cutLink));
+  }
+
+  outsideLargestSide(members: readonly NodeId[]): NodeId[] {
     const [largest] = members.map((id) => this.#sideOf(id, members)).sort((a, b) => b.size - a.size);
-    this.#byNode.set(nodeId, members.filter((id) => !largest?.has(id)).map(cutLink));
+    return members.filter((id) => !largest?.has(id));
   }
 
   /** Returns the members that the node reaches, directly or through others. */

@@ -16,6 +16,7 @@ const TIDINGS: readonly NodeEvent['event']['type'][] = [
 ];
 
 export class Outsiders {
+  onJoined: ((nodeId: NodeId) => void) | undefined;
   readonly #listener: AttachedListener;
   readonly #members = new Map<NodeId, AskedMember>();
   readonly #ownIds: () => readonly NodeId[];
@@ -99,6 +100,7 @@ export class Outsiders {
     this.#members.set(nodeId, member);
     // It is shown with its first answer, or the lack of one: nobody here has seen it start.
     member.follow();
+    this.onJoined?.(nodeId);
   }
 
   #drop(nodeId: NodeId): void {

@@ -51,6 +51,7 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
     () => folder.nodes.map(({ nodeId }) => nodeId),
     options.openMemberSource,
   );
+  outsiders.onJoined = (nodeId) => void supervisor.faults.placeUnmanaged(nodeId);
   const supervisor: Supervisor = new Supervisor({
     folder,
     ports,

@@ -6,7 +6,7 @@ import { openMemoryCluster } from '../../../../src/cluster/local/memory-cluster.
 import { waitUntil } from '../../../support/wait-until.ts';
 
 /** Starts three nodes and isolates n1. */
-async function partitioned() {
+async function partitioned(unmanaged = []) {
   const cluster = openMemoryCluster({ nodes: 3, isSandbox: false, seed: 1 });
   onTestFinished(() => cluster.folder.close());
   let view = initialView({ clusterId: 'c', at: 0, processes: [] });
@@ -16,6 +16,7 @@ async function partitioned() {
   const ignore = () => undefined;
   const supervisor = new Supervisor({
     ...cluster,
+    outsiders: () => unmanaged,
     listener: {
       onProcess: (process) => add({ type: 'process', process }),
       onStatus: (status) => add({ type: 'status', status }),
@@ -58,4 +59,16 @@ test('a new node joins the largest side', async () => {
   const { supervisor, cutsOf } = await partitioned();
   await supervisor.addNode({ nodeId: 4, client: 9004, peer: 9104 });
   expect(cutsOf(4)).toEqual([1]);
+});
+
+test('a member that is started by hand joins the largest side', async () => {
+  const unmanaged = [];
+  const { supervisor } = await partitioned(unmanaged);
+  unmanaged.push({ id: 4 });
+  await supervisor.faults.placeUnmanaged(4);
+  expect([1, 2, 3].map((id) => supervisor.faultsOf(id).links.map(({ peer }) => peer))).toEqual([
+    [2, 3, 4],
+    [],
+    [],
+  ]);
 });
