@@ -50,10 +50,13 @@ export class WriteStalls {
   #outageMs = outageMsMin(1);
   /** Whether the cluster has been able to commit, or has needed Repair. The time before that is not an outage. */
   #hasStarted = false;
+  /** True until the first acknowledgement or fault. Clients are still connecting, so a long wait alone is no outage. */
+  #isWarmingUp = true;
   /** The longest wait for an acknowledgement in this incident; null before the first. */
   #longestMs: number | null = null;
 
   beginIncident(): void {
+    this.#isWarmingUp = false;
     this.#longestMs = null;
   }
 
@@ -80,6 +83,7 @@ export class WriteStalls {
 
   /** Returns whether the current wait is an outage that `update` has yet to report. */
   isOverdue(now: number): boolean {
+    if (this.#isWarmingUp && !this.#hasFailed) return false;
     const slowMs = this.#slowWait === null || this.#hasFailed ? 0 : this.#runningMs(this.#slowWait);
     return !this.#isStalled && this.#waitedMs(now) >= Math.max(this.#outageMs, REPEAT_FACTOR * slowMs);
   }
@@ -130,7 +134,7 @@ export class WriteStalls {
     const wait = { from: this.#waitingSince ?? at, to: at };
     const waitedMs = this.#runningMs(wait);
     this.#longestMs = Math.max(this.#longestMs ?? 0, waitedMs, latencyMs);
-    if (this.#hasStarted && waitedMs >= this.#outageMs) {
+    if (this.#hasStarted && !this.#isWarmingUp && waitedMs >= this.#outageMs) {
       const previous = this.#slowWait;
       const ratio = previous === null ? 0 : waitedMs / this.#runningMs(previous);
       this.#slowWait = this.#hasFailed || this.#wasBlocked ? null : wait;
@@ -138,6 +142,7 @@ export class WriteStalls {
       // The first of several slow writes looks like an outage until the second succeeds.
       if (!this.#isStalled) this.#stalls = this.#stalls.filter(({ from }) => from !== previous?.from);
     } else if (latencyMs < this.#outageMs / 2) this.#slowWait = null;
+    this.#isWarmingUp = false;
     this.#endWait(at);
   }
 

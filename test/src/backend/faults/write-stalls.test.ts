@@ -32,6 +32,7 @@ const afterFailover = (from, to) => ({
 function waitingIn(view) {
   const stalls = new WriteStalls();
   stalls.update(healthy, 0);
+  stalls.beginIncident();
   stalls.take('sent', 1000);
   stalls.update(view, 2000);
   return stalls;
@@ -108,11 +109,35 @@ it('reports no outage for a write that fails before the first leader', () => {
   expect(stalls.outages).toEqual([]);
 });
 
+it('excludes only the wait for the first acknowledgement after a launch', () => {
+  const stalls = waitingSinceLaunch();
+  stalls.take('acknowledged', 2000, 2000);
+  stalls.take('sent', 3000);
+  stalls.update(healthy, 4000);
+  expect(stalls.outages).toEqual([{ from: 3000, to: null }]);
+});
+
+it('reports an outage if the first write after a launch fails', () => {
+  const stalls = waitingSinceLaunch();
+  stalls.take('failed', 3000);
+  stalls.update(healthy, 3000);
+  expect(stalls.outages).toEqual([{ from: 0, to: null }]);
+});
+
+function waitingSinceLaunch() {
+  const stalls = new WriteStalls();
+  stalls.update(healthy, 0);
+  stalls.take('sent', 0);
+  stalls.update(healthy, 1500);
+  return stalls;
+}
+
 /** Returns the verdict after one client's successive writes with these latencies. */
 function verdictAfter(latencies, view = healthy) {
   const stalls = new WriteStalls();
   let now = 0;
   stalls.update(view, now);
+  stalls.beginIncident();
   for (const latencyMs of latencies) {
     stalls.take('sent', now);
     now += latencyMs;
@@ -147,6 +172,7 @@ it('excludes the time in which the app did not run', () => {
     onSuspension: (period) => stalls.exclude(period),
   });
   stalls.update(healthy, timer.now());
+  stalls.beginIncident();
   stalls.take('sent', timer.now());
   timer.start();
   now = 60_000;
