@@ -49,7 +49,10 @@ export function createActions(options: ActionsOptions) {
     await ask('run the command', 'command', { command, ...answer }, (reply) => {
       // The backend may know of damage that the window does not show yet.
       if (reply.warning) return warn(reply.warning, () => send(command, { confirmed: true }));
-      if (!reply.ok) throw new Error(reply.lines.map(({ text }) => text).join(' '));
+      const message = reply.lines.map(({ text }) => text).join(' ');
+      // A snapshot that hits an injected fault is the expected outcome, which the result and the event log report.
+      const isExpected = command.type === 'snapshot' && message.includes('(injected)');
+      if (!reply.ok && !isExpected) throw new Error(message);
       isDone = true;
       // These replies contain the path of the old files.
       if (command.type === 'repair') lines.showReply('repair', reply);

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { HEAL_ALL } from '../../../../src/renderer/model/actions/action.ts';
-import { closePanels, openPanel } from '../open-panel.tsx';
+import { closePanels, notices, openPanel } from '../open-panel.tsx';
 
 afterEach(closePanels);
 
@@ -12,4 +12,14 @@ test('Heal all shows its reply only if a condition remains', async () => {
     await actions.perform(HEAL_ALL);
   }
   expect(ui.getState().consoleEntries.map(({ reply }) => reply?.lines[0]?.text)).toEqual(['note']);
+});
+
+test('a failed snapshot shows an error only if the fault was not injected', async () => {
+  const { actions, bridge } = await openPanel(null);
+  const call = vi.spyOn(bridge, 'call');
+  for (const text of ['EIO (injected)', 'ENOSPC']) {
+    call.mockResolvedValueOnce({ ok: false, lines: [{ tone: 'error', text }], receipt: null });
+    await actions.perform({ type: 'snapshot', target: { kind: 'node', nodeId: 1 } });
+  }
+  expect(notices).toEqual([expect.stringContaining('ENOSPC')]);
 });
