@@ -119,6 +119,7 @@ function recoveryOf(result: FaultResult): string {
   const covered = faults.findLast(({ outlook }) => outlook === 'covered');
   if (covered) return `A snapshot covers the damage on ${nodeName(covered.nodeId)}.`;
   if (faults.every(({ awaits }) => awaits)) return 'The fault was not tested.';
+  if (faults.some(({ awaits }) => awaits)) return 'Not every fault was tested.';
   const back = returned.filter((nodeId) => caughtUp.includes(nodeId));
   if (back.length > 0) return `${subject(back, 'is back and has', 'are back and have')} caught up.`;
   const truncated = observations.findLast((each) => each.kind === 'truncated');

@@ -4,7 +4,7 @@ import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.t
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { type Assessment, assess, lossIn, stalledSince } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
-import { type FaultResult, pendingFault } from '../../../analysis/model/fault-result.ts';
+import type { FaultResult } from '../../../analysis/model/fault-result.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { type Remedy, triggerStepOf, wayOutOf } from '../../../shared/way-out.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
@@ -91,7 +91,7 @@ function withoutEarlyPass(figure: Figure, incident: FaultResult | undefined): Fi
   if (figure.tone !== 'good') return figure;
   if (incident?.faults.every(({ awaits }) => awaits))
     return { ...figure, value: 'Not tested', note: 'no fault was triggered', tone: 'unknown' };
-  return pendingFault(incident) ? { ...figure, tone: 'unknown' } : figure;
+  return incident?.faults.some(({ awaits }) => awaits) ? { ...figure, tone: 'unknown' } : figure;
 }
 
 function diskPlaceOf({ kind }: Result, { faultResult, nodes }: ClusterView): StripContent['onDisk'] {
@@ -119,7 +119,7 @@ function toneOf({ kind, verdict }: Result, view: ClusterView): StripContent['ton
   if (kind !== 'fault') return isImpaired ? 'warn' : 'plain';
   const hasOutage = verdict?.availability?.kind === 'unavailable' || outagesOf(view).at(-1)?.to === null;
   if (isImpaired || hasOutage || view.faultResult?.endedAt === null) return 'warn';
-  return view.faultResult?.faults.every(({ awaits }) => awaits) ? 'plain' : 'good';
+  return view.faultResult?.faults.some(({ awaits }) => awaits) ? 'plain' : 'good';
 }
 
 function remediesOf({ kind }: Result, view: ClusterView): Remedy[] {

@@ -92,3 +92,14 @@ test('a fault that is removed before it is hit does not pass', () =>
       figures: [{ value: 'Not tested' }, { value: 'Not tested' }],
     });
   }));
+
+test('a fault that was never hit does not pass together with another fault', () =>
+  withWindow(1, async (window) => {
+    for (const line of ['load 20', 'fault n1 snapshot-fails', 'kill n2', 'heal']) await window.type(line);
+    await sleep(SETTLE_MS);
+    expect(stripOf(window.view)).toMatchObject({
+      headline: 'All faults have ended. Not every fault was tested.',
+      tone: 'plain',
+      figures: [{ tone: 'unknown' }, { tone: 'unknown' }],
+    });
+  }));
