@@ -50,7 +50,7 @@ export class WriteStalls {
   #outageMs = outageMsMin(1);
   /** Whether the cluster has been able to commit, or has needed Repair. The time before that is not an outage. */
   #hasStarted = false;
-  /** True until the first acknowledgement or fault. Clients are still connecting, so a long wait alone is no outage. */
+  /** True until the first acknowledgement, fault or loss of the leader. Until then, a long wait alone is no outage. */
   #isWarmingUp = true;
   /** The longest wait for an acknowledgement in this incident; null before the first. */
   #longestMs: number | null = null;
@@ -101,6 +101,7 @@ export class WriteStalls {
       // Without a waiting write, only the state of the cluster can end an outage.
       if (!isBlocked && !this.isWriting(now)) this.#endWait(now);
     }
+    if (this.#hasStarted && isBlocked) this.#isWarmingUp = false;
     this.#hasStarted ||= !isBlocked || needsRepair(view);
     const gaps = outagesOf({ failovers: view.failovers.filter((gap) => this.#wasAttempted(gap, now)) });
     const open = this.#isStalled ? [{ from: this.#waitingSince ?? now, to: null }] : [];
