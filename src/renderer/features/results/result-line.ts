@@ -64,7 +64,10 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
   if (damage && hasOneCause)
     return `${nodeName(damage.nodeId)} ${damage.state === 'undetected' ? 'has not read it yet' : 'is restoring its log'}.`;
   const pending = pendingFault(result);
-  if (pending?.awaits && pending === result.faults.at(-1)) return `${UNTRIGGERED[pending.awaits]} yet.`;
+  if (pending?.awaits && pending === result.faults.at(-1)) {
+    const isOnlyNode = result.faults.every(({ nodeId }) => nodeId === pending.nodeId);
+    return `${UNTRIGGERED[pending.awaits]}${isOnlyNode ? '' : ` on ${nodeName(pending.nodeId)}`} yet.`;
+  }
   if (result.needsWrites) return `${UNTRIGGERED.write} yet.`;
   if (leader === null) return 'There is no leader.';
   const name = nodeName(leader.process.nodeId);

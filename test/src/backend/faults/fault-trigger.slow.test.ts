@@ -103,3 +103,10 @@ test('a fault that was never hit does not pass together with another fault', () 
       figures: [{ tone: 'unknown' }, { tone: 'unknown' }],
     });
   }));
+
+test('the result names the node whose fault has not been hit', () =>
+  withWindow(1, async (window) => {
+    for (const line of ['fault n1 snapshot-fails', 'fault n2 snapshot-fails']) await window.type(line);
+    await sleep(SETTLE_MS);
+    expect(stripOf(window.view).headline).toMatch(/No snapshot has hit the fault on n2 yet\.$/);
+  }));
