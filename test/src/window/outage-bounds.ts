@@ -108,7 +108,10 @@ export class OutageBounds {
         'an outage is reported without a long wait, a failure or a new term',
       );
     }
-    const writes = [...this.#successes, ...this.#acknowledgements.map((at) => ({ from: at, to: at }))];
+    const writes = [
+      ...this.#successesOutsideStalls(),
+      ...this.#acknowledgements.map((at) => ({ from: at, to: at })),
+    ];
     for (const { from, to } of outages) {
       const hasSuccess = writes.some(
         (write) => write.from > from + TOLERANCE_MS && write.to < to - TOLERANCE_MS,
@@ -118,12 +121,20 @@ export class OutageBounds {
     this.#checkVerdict(window);
   }
 
-  /** Whether the wait succeeded, and the previous or the next acknowledgement was about as slow. */
+  /** Over lossy links, a write of the witness can succeed while the app's write waits. */
+  #successesOutsideStalls(): Period[] {
+    return this.#successes.filter((write) => overlapMs(this.#stalls, write) === 0);
+  }
+
+  /** Whether the wait succeeded, and only one group of acknowledgements separates it from another long wait. */
   #mayBeSlowWrite({ from, to, limitMs, hasFailed }: Stall): boolean {
     if (hasFailed) return false;
-    const before = [this.#launchedAt, ...this.#acknowledgements].filter((at) => at <= from).slice(-2);
-    const after = this.#acknowledgements.filter((at) => at >= to).slice(0, 2);
-    return [before, after].some(([first = 0, second = 0]) => second - first >= limitMs);
+    const times = [this.#launchedAt, ...this.#acknowledgements];
+    return this.#acknowledgements.some((end, position) => {
+      const start = times[position];
+      const distanceMs = Math.max(from - end, start - to);
+      return end - start >= limitMs / 2 && distanceMs >= 0 && distanceMs < limitMs;
+    });
   }
 
   #checkVerdict(window: HeadlessWindow): void {
