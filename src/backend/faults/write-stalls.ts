@@ -99,7 +99,7 @@ export class WriteStalls {
       this.#isStalled ||= this.isOverdue(now) || (isBlocked && (this.#hasFailed || waitedMs >= stallMs));
       if (waitedMs >= STALL_MS_MIN) this.#longestMs = Math.max(this.#longestMs ?? 0, waitedMs);
       // Without a waiting write, only the state of the cluster can end an outage.
-      if (!isBlocked && !this.isWriting(now)) this.#endWait(now);
+      if (!isBlocked && !this.isWriting(now)) this.#endWait(this.#wasBlocked ? now : this.#lastAttemptAt);
     }
     if (this.#hasStarted && isBlocked) this.#isWarmingUp = false;
     this.#hasStarted ||= !isBlocked || needsRepair(view);

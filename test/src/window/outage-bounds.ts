@@ -108,22 +108,18 @@ export class OutageBounds {
         'an outage is reported without a long wait, a failure or a new term',
       );
     }
-    const writes = [
-      ...this.#successesOutsideStalls(),
-      ...this.#acknowledgements.map((at) => ({ from: at, to: at })),
-    ];
+    const writes = [...this.#successes, ...this.#acknowledgements.map((at) => ({ from: at, to: at }))];
     for (const { from, to } of outages) {
-      const hasSuccess = writes.some(
+      const success = writes.find(
         (write) => write.from > from + TOLERANCE_MS && write.to < to - TOLERANCE_MS,
       );
-      window.assert(8, !hasSuccess, `a write succeeded within an outage of ${to - from} ms`);
+      window.assert(
+        8,
+        !success,
+        `a write succeeded from ${success?.from - from} to ${success?.to - from} ms of an outage of ${to - from} ms`,
+      );
     }
     this.#checkVerdict(window);
-  }
-
-  /** Over lossy links, a write of the witness can succeed while the app's write waits. */
-  #successesOutsideStalls(): Period[] {
-    return this.#successes.filter((write) => overlapMs(this.#stalls, write) === 0);
   }
 
   /** Whether the wait succeeded, and only one group of acknowledgements separates it from another long wait. */

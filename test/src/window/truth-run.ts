@@ -223,7 +223,8 @@ export class TruthRun {
     else this.#outages.succeeded(sentAt, term);
     if (wasHealthy) window.assert(2, term !== null, 'Healthy, but a read or write failed');
     if (term !== null) {
-      await sleep(REPORT_MS);
+      // The app's own write can be one round trip behind.
+      await sleep(REPORT_MS + 2 * this.#messageDelayMs());
       window.assert(
         7,
         !wasBlocked || !this.#isBlocked(),

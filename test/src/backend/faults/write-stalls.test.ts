@@ -58,7 +58,7 @@ it.each([
 
 it.each([
   ['until the quorum returns', slow, [{ from: 1000, to: 9000 }]],
-  ['even if its cause is unknown', healthy, [{ from: 1000, to: 9000 }]],
+  ['even if its cause is unknown', healthy, [{ from: 1000, to: 3000 }]],
 ])('counts a failed write as an outage %s', (_, view, outages) => {
   const stalls = waitingIn(view);
   stalls.take('failed', 3000);
