@@ -6,6 +6,7 @@ import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { ClientError, type ClientErrorCode, type WriteSession, writeSession } from './client-error.ts';
 import type { NextWrite } from './client-session.ts';
 import type { Exchange, NodeLink } from './node-link.ts';
+import type { WriteTrace } from './write-trace.ts';
 
 /** Response metadata: the node that responded, the log position, and the attempts and time that the call took. */
 export interface Receipt {
@@ -51,6 +52,7 @@ export interface OperationOptions {
   effect: Effect;
   target: Target;
   deadlineMs: number;
+  trace?: WriteTrace | undefined;
   resolve(settled: Settled): void;
   reject(error: ClientError): void;
 }
@@ -61,6 +63,7 @@ export class Operation implements Exchange {
   readonly jsonForm: JsonForm;
   readonly effect: Effect;
   readonly target: Target;
+  readonly trace: WriteTrace | undefined;
   readonly startedAt: number;
   readonly deadlineAt: number;
   readonly deadlineMs: number;
@@ -101,6 +104,7 @@ export class Operation implements Exchange {
     this.jsonForm = options.jsonForm;
     this.effect = options.effect;
     this.target = options.target;
+    this.trace = options.trace;
     this.deadlineMs = options.deadlineMs;
     this.startedAt = performance.now();
     this.deadlineAt = this.startedAt + options.deadlineMs;
@@ -121,7 +125,9 @@ export class Operation implements Exchange {
   }
 
   answered(reply: Reply, link: NodeLink): void {
-    if (!this.settled) this.#host.answered(this, reply, link);
+    if (this.settled) return;
+    this.trace?.onReply(reply, link.nodeId);
+    this.#host.answered(this, reply, link);
   }
 
   lost(sent: boolean, link: NodeLink): void {

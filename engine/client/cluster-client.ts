@@ -34,6 +34,7 @@ import {
 import { type Timer, unref } from './timer.ts';
 import { isTlsAddress, tlsOptionsOf, withoutTlsScheme } from './tls/tls-options.ts';
 import { type Watch, type WatchHost, type WatchOptions, WatchStream } from './watch.ts';
+import { TRACE, type TracedOptions, type WriteTrace } from './write-trace.ts';
 
 /** So often a client with watches asks whether another node leads now. */
 const LOOKOUT_MS = 1000;
@@ -302,13 +303,14 @@ export class ClusterClient implements Client {
     for (const watch of this.#watches) watch.close();
   }
 
-  async #write(request: ClientCommand, options: WriteOptions = {}): Promise<Settled> {
+  async #write(request: ClientCommand, options: TracedOptions = {}): Promise<Settled> {
     const session = sessionOfWrite(request, options);
     const settled = this.#submit(request, {
       effect: session === null ? this.#writeEffect : 'sessionWrite',
       target: this.#only ?? 'leader',
       deadlineMs: options.deadlineMs,
       session,
+      trace: options[TRACE],
     });
     return session === null
       ? settled
@@ -347,11 +349,12 @@ export class ClusterClient implements Client {
       deadlineMs: number | undefined;
       session: WriteSession | null;
       json?: JsonForm;
+      trace?: WriteTrace | undefined;
     },
   ): Promise<Settled> {
     let line: string;
     try {
-      line = encodeRequest(request, { forward: this.#forward || undefined });
+      line = encodeRequest(request, { forward: this.#forward || undefined, quorumlab_trace: how.trace?.id });
     } catch (error) {
       // Such as a key that is a number, or an object that contains a bigint or itself.
       const message = `cannot encode the request: ${(error as Error).message}`;
@@ -365,6 +368,7 @@ export class ClusterClient implements Client {
       target: how.target,
       deadlineMs: how.deadlineMs ?? this.#deadlineMs(),
       session: how.session,
+      trace: how.trace,
     });
   }
 }

@@ -23,6 +23,7 @@ import { LeaderFinder, type LeaderFinderListener } from './leader-finder.ts';
 import type { NodeLink, NodeLinkOptions } from './node-link.ts';
 import { SessionQueue } from './session-queue.ts';
 import { startTimer, type Timer } from './timer.ts';
+import type { WriteTrace } from './write-trace.ts';
 
 /** While operations are pending, links that have stopped answering are looked for so often. */
 const WATCH_INTERVAL_MS = 25;
@@ -63,6 +64,7 @@ export interface Submission {
   deadlineMs: number;
   /** The caller-supplied identity of the write. If null, a `sessionWrite` uses the client's session. */
   session: WriteSession | null;
+  trace?: WriteTrace | undefined;
 }
 
 export class Dispatcher implements OperationHost, LeaderFinderListener {

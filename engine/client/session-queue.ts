@@ -42,6 +42,7 @@ export class SessionQueue {
 
   add(operation: Operation): void {
     this.#waiting.add(operation);
+    if (!this.#session.isOpen) operation.trace?.onSessionWait();
     if (this.#waiting.size === 1 || !this.#session.isOpen) this.#goOn();
   }
 
@@ -73,6 +74,7 @@ export class SessionQueue {
       if (write === null) break;
       this.#waiting.delete(next);
       next.joinClientSession(write);
+      next.trace?.onSession();
       this.#host.dispatch(next);
     }
     if (this.#waiting.size === 0 || this.#session.isOpen || this.#opening !== null) return;

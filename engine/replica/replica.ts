@@ -169,6 +169,7 @@ export class Replica {
       isInputHeld: () => this.clients.gate.waiting > 0,
       isDiskFull: () => this.#alarms.has('noSpace'),
       syncInFlightMs: () => store.health().syncInFlightMs,
+      onTraced: (event) => this.#events.record(event),
     });
     this.#json = this.#createJson();
     this.#resp = this.#createResp();

@@ -31,6 +31,7 @@ import { attachTo } from './cluster/attach-to.ts';
 import { PanelConsole } from './console/console.ts';
 import { ConsoleWatches } from './console/console-watches.ts';
 import { commandHandlers } from './console/replies.ts';
+import { WriteTracker } from './console/write-tracker.ts';
 import { Recorder } from './recorder/recorder.ts';
 import { recordingDirectory } from './recorder/recording-directory.ts';
 import { TapeRing } from './recorder/recording-ring.ts';
@@ -157,6 +158,7 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
     ...{ client: () => client, watches, view: () => recorder.view() },
     clientAt,
     sendRedis: attached.sendRedis,
+    writes: new WriteTracker(recorder, null),
     mode: () => modeOf(info, null),
     onAcknowledged: () => {},
   });

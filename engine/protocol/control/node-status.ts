@@ -284,11 +284,21 @@ export interface MessagesEvent {
   entries?: EntrySteps<readonly EntryBatch[]>;
 }
 
+/** The log position of a write whose request had a trace ID. The node that received the request reports it. */
+export interface WriteAcceptedEvent {
+  type: 'writeAccepted';
+  traceId: number;
+  index: number;
+  term: number;
+  leaderId: NodeId;
+  voters: readonly NodeId[];
+}
+
 export interface NodeEvent {
   nodeId: NodeId;
   /** Increases by one with each event of this process. */
   sequence: number;
   /** The Unix time in fractional milliseconds, by this node's wall clock. */
   at: number;
-  event: RaftEvent | HostEvent | MessagesEvent;
+  event: RaftEvent | HostEvent | MessagesEvent | WriteAcceptedEvent;
 }

@@ -46,6 +46,8 @@ export interface RequestOptions {
   seq?: number | undefined;
   /** Makes a follower forward the request to the leader instead of returning a redirect. */
   forward?: boolean | undefined;
+  /** Makes the node report the write's log position to its parent process, under this ID. */
+  quorumlab_trace?: number | undefined;
 }
 
 function membersOf(request: ClientCommand): Record<string, unknown> {

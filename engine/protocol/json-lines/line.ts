@@ -74,6 +74,8 @@ export interface WriteRequest extends Routed {
   proposal: Proposal;
   /** Operations of `proposal` that must expect their `text` if the key holds that text. */
   ambiguous?: readonly AmbiguousCas[];
+  /** See WriteAcceptedEvent. */
+  traceId?: number;
 }
 
 /** A `get`. It is separate from ReadRequest so that the most frequent read needs no operation object. */

@@ -97,6 +97,7 @@ function writeRequest(id: RequestId, body: Body, command: Command, context: Pars
   if (refusal !== null) throw new Refusal('TOO_LARGE', refusal);
   const request: WriteRequest = { type: 'write', id, forward: flagOf(body, 'forward'), proposal };
   if (ambiguous.length > 0 && body.seq === undefined) request.ambiguous = ambiguous;
+  if (typeof body.quorumlab_trace === 'number') request.traceId = body.quorumlab_trace;
   return request;
 }
 

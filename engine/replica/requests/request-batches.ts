@@ -45,6 +45,8 @@ export interface WriteBatch {
   readsFirst: number;
   /** Reads to be served right after the entry at their offset is applied. Offsets rise. [R7] */
   reads: (ReadColumns & { offsets: number[]; served: number }) | null;
+  /** The writes that have a trace ID. */
+  traced: { traceId: number; offset: number }[] | null;
 }
 
 export function newWrites(arrivedAt: number): WriteBatch {
@@ -61,6 +63,7 @@ export function newWrites(arrivedAt: number): WriteBatch {
     replies: [],
     contexts: [],
     reads: null,
+    traced: null,
     isStamped: true,
     isBehindReads: false,
     readsFirst: 0,

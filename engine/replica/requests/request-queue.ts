@@ -10,6 +10,7 @@
 //   - All other reads only wait for the read round of their turn.
 
 import type { Keyspace } from '../../kv/keyspace.ts';
+import type { WriteAcceptedEvent } from '../../protocol/control/node-status.ts';
 import type { CommandResult } from '../../protocol/operations/command.ts';
 import { discardEntry, FramedEntry } from '../../protocol/operations/entry-frame.ts';
 import { entryBytes } from '../../raft/log.ts';
@@ -48,6 +49,8 @@ export interface RequestQueueOptions {
   now(): number;
   /** Asks for another turn. */
   wake(): void;
+  /** Called when the leader has appended a write that has a trace ID. */
+  onTraced(event: WriteAcceptedEvent): void;
 }
 
 /**
@@ -94,6 +97,7 @@ export class RequestQueue {
     entry: Entry,
     reply: WriteReply<Client, Context>,
     context: Context,
+    traceId?: number,
   ): void {
     if (!this.#options.keyspace.hasRoomFor(entry)) {
       discardEntry(entry);
@@ -114,6 +118,10 @@ export class RequestQueue {
     batch.bytes += entryBytes(entry);
     batch.isStamped &&= this.#options.raft.role === 'leader';
     batch.isBehindReads ||= client.readsWaiting > 0;
+    if (traceId !== undefined) {
+      batch.traced ??= [];
+      batch.traced.push({ traceId, offset: batch.entries.length });
+    }
     batch.entries.push(entry);
     batch.clients.push(client);
     batch.slots.push(slot);
@@ -230,6 +238,13 @@ export class RequestQueue {
     batch.firstIndex = at.firstIndex;
     batch.term = at.term;
     this.#writes.push(batch);
+    if (batch.traced === null) return;
+    const { raft, onTraced } = this.#options;
+    const { voters } = raft.configuration;
+    for (const { traceId, offset } of batch.traced) {
+      const index = at.firstIndex + offset;
+      onTraced({ type: 'writeAccepted', traceId, index, term: at.term, leaderId: raft.leaderId, voters });
+    }
   }
 
   /** The leader has answered what was passed on to it. */

@@ -42,8 +42,13 @@ export interface ServedNode {
 export type ParentRequest = Exclude<ParentMessage, { type: 'pause' }>;
 
 const FAST_HEARTBEAT_MS_MAX = 50;
-/** The events that do not change the status. */
-const MESSAGE_EVENTS: ReadonlySet<string> = new Set(['messages', 'messageSent', 'messageReceived']);
+/** The events that need no immediate status report. */
+const ROUTINE_EVENTS: ReadonlySet<string> = new Set([
+  'messages',
+  'messageSent',
+  'messageReceived',
+  'writeAccepted',
+]);
 
 export class ParentProtocol {
   readonly #send: (message: NodeMessage) => void;
@@ -64,7 +69,7 @@ export class ParentProtocol {
       events: (events: readonly NodeEvent[]) => {
         this.#send({ type: 'events', events });
         // After an election, a conflict or a snapshot, the previous status would contradict the events.
-        if (events.some(({ event }) => !MESSAGE_EVENTS.has(event.type))) this.reportStatus();
+        if (events.some(({ event }) => !ROUTINE_EVENTS.has(event.type))) this.reportStatus();
       },
       onActive: () => this.reportStatus(),
       hold: isStepping ? holdInParent(this.#send) : undefined,

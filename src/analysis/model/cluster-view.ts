@@ -16,6 +16,7 @@ export type { LessonLine, LessonStall, LessonTally, LessonView } from './lesson-
 
 import { DEFAULT_TIMING, type ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
 import type { ResultSummary } from './result-history.ts';
+import type { TypedWrite } from './typed-write.ts';
 
 /** The load that the panel's own clients make. */
 /** The node that the app's clients use, as their replies show. */
@@ -162,6 +163,8 @@ export type ClusterItem =
   | { type: 'outages'; outages: readonly Outage[] }
   /** Null: the user has dismissed the loss. */
   | { type: 'dataLoss'; dataLoss: DataLoss | null }
+  /** Adds the write, or replaces the one with its ID. */
+  | { type: 'typedWrite'; write: TypedWrite }
   | { type: 'judgement'; judgement: Judgement }
   /** What the panel's own clients asked for; not part of the ClusterView. */
   | { type: 'operations'; operations: readonly ClientOperation[] }
@@ -194,7 +197,10 @@ export interface ClusterBatch {
 }
 
 /** Messages one by one are for their own diagram. */
-export type FeedEvent = Exclude<NodeEvent['event'], { type: 'messages' | 'messageSent' | 'messageReceived' }>;
+export type FeedEvent = Exclude<
+  NodeEvent['event'],
+  { type: 'messages' | 'messageSent' | 'messageReceived' | 'writeAccepted' }
+>;
 
 export type FeedItem = {
   id: number;
@@ -256,6 +262,8 @@ export interface ClusterView {
   /** Oldest first. Absent where only failovers are measured, so read it with `outagesOf`. */
   outages?: readonly Outage[] | undefined;
   dataLoss?: DataLoss | undefined;
+  /** The last typed writes, oldest first. Absent before the first, and in older recordings. */
+  writes?: readonly TypedWrite[] | undefined;
   /** The lesson that is running, or the last one. */
   lesson: LessonView | null;
   /** Absent before the first, and on tapes without judgements. */

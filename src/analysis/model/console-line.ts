@@ -16,4 +16,6 @@ export interface ConsoleReceipt {
   elapsedMs: number;
   /** Set for a write outside step mode. `elapsedMs` starts at `sentAt`, a Unix time in milliseconds. */
   write?: { clusterId: string; sentAt: number };
+  /** The ID of the write in `ClusterView.writes`. */
+  writeId?: number;
 }

@@ -213,6 +213,7 @@ const PLAIN_ITEMS = Object.entries({
   faultResult: 'faultResult',
   outages: 'outages',
   dataLoss: 'dataLoss',
+  typedWrite: 'write',
   lesson: 'lesson',
   judgement: 'judgement',
   step: 'step',

@@ -97,6 +97,10 @@ function readWait(value: unknown): Fields | undefined {
   };
 }
 
+function readTypedWrite(value: unknown): unknown {
+  return isRecord(value) && isRecord(value.write) && Array.isArray(value.write.attempts) ? value : undefined;
+}
+
 const READERS = Object.entries<(value: unknown) => unknown>({
   answer: (value) => (isId(value) ? value : undefined),
   saved: readSaved,
@@ -106,6 +110,7 @@ const READERS = Object.entries<(value: unknown) => unknown>({
   apply: readApply,
   start: readStart,
   wait: readWait,
+  typedWrite: readTypedWrite,
   fields: readFields,
   commands: (value) => (isPairs(value, Number.isSafeInteger, isText) ? value : undefined),
   entryHashes: (value) => (isPairs(value, Number.isSafeInteger, isId) ? value : undefined),

@@ -15,6 +15,7 @@ import {
   type StatusChanges,
   type TapeLine,
 } from '../model/recording-line.ts';
+import { withoutValue } from '../model/typed-write.ts';
 import { sameJson } from '../reducer/reduce.ts';
 
 const LIVES: Record<ProcessState, Life> = {
@@ -48,7 +49,8 @@ export class TapeWriter {
   /** The picture as a line of its own. What follows can be read without what came before. */
   frame(view: ClusterView): TapeLine {
     this.#statuses.clear();
-    return { t: this.#time(view.at), frame: view };
+    const frame = view.writes === undefined ? view : { ...view, writes: view.writes.map(withoutValue) };
+    return { t: this.#time(view.at), frame };
   }
 
   /** Null for what is no part of the tape. `now`: when the item arrived, in milliseconds since 1970. */
@@ -83,6 +85,8 @@ export class TapeWriter {
       }
       case 'userAction':
         return { ...this.#about(item.nodeId, at), action: item.text };
+      case 'typedWrite':
+        return Object.assign(this.#about(null, at), { typedWrite: { write: withoutValue(item.write) } });
       case 'call':
       case 'cuts':
       case 'view':

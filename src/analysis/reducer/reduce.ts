@@ -11,6 +11,7 @@ import type {
   ClusterView,
   FailoverGap,
   FeedItem,
+  MemberChangeView,
   NodeView,
   WorkloadStatus,
 } from '../model/cluster-view.ts';
@@ -18,6 +19,7 @@ import { FAILOVERS_MAX, FEED_MAX, RECOVERY_NOTES_MAX, SAMPLES_MAX } from '../mod
 import { withCourse } from '../model/incident-course.ts';
 import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
 import { withResult } from '../model/result-history.ts';
+import { withWrite } from '../model/typed-write.ts';
 import { isReplayedChange } from './replayed-change.ts';
 import { trimFeed } from './trim-feed.ts';
 
@@ -85,6 +87,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     ...(draft.results !== undefined && { results: draft.results }),
     ...(draft.outages !== undefined && { outages: draft.outages }),
     ...(draft.dataLoss !== undefined && { dataLoss: draft.dataLoss }),
+    ...(draft.writes !== undefined && { writes: draft.writes }),
     ...(draft.judgement !== undefined && { judgement: draft.judgement }),
     ...(draft.step !== undefined && { step: draft.step }),
     ...(draft.cuts !== undefined && { cuts: draft.cuts }),
@@ -216,6 +219,9 @@ function applyItem(draft: Draft, item: ClusterItem): void {
     case 'dataLoss':
       draft.dataLoss = item.dataLoss ?? undefined;
       break;
+    case 'typedWrite':
+      draft.writes = withWrite(draft.writes ?? [], item.write);
+      break;
     case 'lesson':
       draft.lesson = item.lesson;
       break;
@@ -234,10 +240,7 @@ function applyItem(draft: Draft, item: ClusterItem): void {
     case 'operations':
       break;
     case 'memberChange':
-      draft.changes = [
-        ...draft.changes.filter(({ nodeId }) => nodeId !== item.change.nodeId),
-        ...(item.change.stage === 'done' ? [] : [item.change]),
-      ];
+      applyMemberChange(draft, item.change);
       break;
     case 'nodeGone':
       draft.nodes.set(item.nodeId, null);
@@ -254,6 +257,13 @@ function applyItem(draft: Draft, item: ClusterItem): void {
   }
 }
 
+function applyMemberChange(draft: Draft, change: MemberChangeView): void {
+  draft.changes = [
+    ...draft.changes.filter(({ nodeId }) => nodeId !== change.nodeId),
+    ...(change.stage === 'done' ? [] : [change]),
+  ];
+}
+
 function applyNewCluster(draft: Draft, clusterId: string): void {
   draft.clusterId = clusterId;
   draft.changes = [];
@@ -263,6 +273,7 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
   draft.faultResult = undefined;
   draft.outages = undefined;
   draft.dataLoss = undefined;
+  draft.writes = undefined;
   draft.lesson = null;
   draft.judgement = undefined;
   draft.samples.clear();
@@ -276,6 +287,7 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
 
 function applyEvent(draft: Draft, said: NodeEvent): void {
   const { at, nodeId, event } = said;
+  if (event.type === 'writeAccepted') return;
   if (event.type === 'messages') {
     const told = event.entries === undefined ? [] : [event.entries];
     const when = { nodes: draft.nodes.done(), at: Number.POSITIVE_INFINITY };

@@ -15,6 +15,7 @@ import { counted } from '../../shared/console/counted.ts';
 import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 import { type Formatted, formatTtlResults } from '../../shared/console/reply-format.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
+import type { AcknowledgedWrite } from './write-tracker.ts';
 
 const KEY_TYPES = ['operations', 'txn', 'scan', 'ping'] as const;
 /** Nothing more is read for an answer that is so long. */
@@ -41,6 +42,7 @@ export interface Answer {
   ok?: boolean;
   /** The error code of a failed part. */
   code?: string | undefined;
+  write?: AcknowledgedWrite | undefined;
 }
 
 /** The methods that key commands use. */

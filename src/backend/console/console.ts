@@ -23,11 +23,13 @@ import type { ConsoleReply } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import type { Answer } from './console-keys.ts';
-import { answerKeyCommand, isKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
+import { isKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
 import { answerRedisCommand } from './console-redis.ts';
 import { memberLines, statusLines } from './console-status.ts';
 import type { ConsoleWatches } from './console-watches.ts';
 import { performLine, replyTo, succeeded } from './replies.ts';
+import { trackKeyCommand, trackRedisCommand } from './tracked-commands.ts';
+import type { WriteTracker } from './write-tracker.ts';
 
 export interface ConsoleOptions {
   mode: () => Mode;
@@ -39,6 +41,7 @@ export interface ConsoleOptions {
   clientAt: (nodeId: NodeId) => Client;
   sendRedis: SendRedis;
   watches: ConsoleWatches;
+  writes: WriteTracker | undefined;
   view: () => ClusterView;
   /** Carries out what changes the cluster itself. Absent on an attached cluster. */
   perform?: (command: ClusterCommand) => Promise<ConsoleLine[]>;
@@ -111,10 +114,12 @@ export class PanelConsole {
   }
 
   async #redis({ argv, target }: Extract<ConsoleCommand, { type: 'redis' }>): Promise<ConsoleReply> {
-    const { client, clientAt, view, sendRedis } = this.#options;
+    const { client, clientAt, view, sendRedis, writes } = this.#options;
     const pinned = target && clientAt(nodeOf(view(), target));
     const answer = () => answerRedisCommand(pinned ?? client(), argv, sendRedis);
-    return replyOf(answer, this.#options).finally(() => pinned?.close());
+    return replyOf(() => trackRedisCommand(writes, argv, answer), this.#options).finally(() =>
+      pinned?.close(),
+    );
   }
 
   async #other(
@@ -140,7 +145,7 @@ export class PanelConsole {
   }
 }
 
-type ReplyOptions = Pick<ConsoleOptions, 'view'> & Partial<Pick<ConsoleOptions, 'onAcknowledged'>>;
+type ReplyOptions = Pick<ConsoleOptions, 'view' | 'writes'> & Partial<Pick<ConsoleOptions, 'onAcknowledged'>>;
 
 /** Executes a key command. An error of the cluster becomes a reply. */
 export function keyReply(
@@ -148,18 +153,21 @@ export function keyReply(
   command: KeyCommand,
   options: ReplyOptions,
 ): Promise<ConsoleReply> {
-  return replyOf(() => answerKeyCommand(client, command), options);
+  return replyOf(() => trackKeyCommand(options.writes, client, command), options);
 }
 
 async function replyOf(
   answer: () => Promise<Answer>,
   { view, onAcknowledged }: ReplyOptions,
 ): Promise<ConsoleReply> {
-  const startedAt = wallClockMs();
+  const calledAt = wallClockMs();
   try {
-    const { lines, receipt, ok = true, code = 'FAILED' } = await answer();
-    const at = wallClockMs();
+    const { lines, receipt, ok = true, code = 'FAILED', write } = await answer();
+    // The receipt and the drawing of a write show the same duration.
+    const startedAt = write?.sentAt ?? calledAt;
+    const at = write?.repliedAt ?? wallClockMs();
     const shown = receipt && shownReceipt(receipt);
+    if (shown !== null && write !== undefined) shown.writeId = write.id;
     // Reads have no term. Step mode has no `onAcknowledged`, because it does not run in real time.
     if (shown !== null && receipt?.term != null && onAcknowledged !== undefined) {
       onAcknowledged({ startedAt, at, nodeId: receipt.nodeId, term: receipt.term });

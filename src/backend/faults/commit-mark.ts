@@ -57,6 +57,6 @@ export function lacks(status: NodeStatus, { index, term }: NonNullable<CommitMar
   return status.raft.lastIndex < index || Boolean(term && found && term !== found);
 }
 
-function termAt({ raft }: NodeStatus, index: number): number | undefined {
+export function termAt({ raft }: NodeStatus, index: number): number | undefined {
   return raft.logTerms.findLast(([first]) => first <= index)?.[1];
 }

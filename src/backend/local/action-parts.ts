@@ -83,6 +83,7 @@ export function createActionParts(context: Context): ActionParts {
   });
   const panelConsole: PanelConsole = new PanelConsole({
     sendRedis: clients.sendRedis,
+    writes: context.writes,
     client: clients.client,
     watches,
     view: () => recorder.view(),

@@ -10,6 +10,7 @@ import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { FailoverProbe } from '../clients/failover-probe.ts';
 import { type OwnCluster, PanelClients } from '../clients/panel-clients.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
+import { WriteTracker } from '../console/write-tracker.ts';
 import { FaultTracker } from '../faults/fault-tracker.ts';
 import { KeyLedger } from '../faults/key-ledger.ts';
 import { type EntryReader, WriteLedger } from '../faults/write-ledger.ts';
@@ -30,6 +31,8 @@ export interface ObserverParts {
   tape: TapeRing;
   clients: PanelClients;
   stopwatch: FailoverStopwatch;
+  /** Undefined in a sandbox, which draws its own requests. */
+  writes: WriteTracker | undefined;
 }
 
 export function createObserverParts(
@@ -78,7 +81,11 @@ export function createObserverParts(
   events.on('fault', (action, outcome) => faults.inject(action, outcome));
   events.on('truncated', (lastIndex) => faults.truncated(lastIndex));
   recorder.subscribe((batch) => faults.take(batch));
-  return { recorder, judge, tape, clients, stopwatch, faults };
+  const hasEntries = PROFILES[folder.engine].unsupported.entries === undefined;
+  const writes = options.sandbox ? undefined : new WriteTracker(recorder, hasEntries ? supervisor : null);
+  events.on('events', (reported) => writes?.takeEvents(reported));
+  events.on('status', (status) => writes?.takeStatus(status));
+  return { recorder, judge, tape, clients, stopwatch, faults, writes };
 }
 
 /** A linearizable read shows that the leader has a quorum and has committed the entries of earlier terms. */

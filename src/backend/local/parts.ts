@@ -48,6 +48,7 @@ const RESET: Record<keyof Parts, ResetSteps> = {
   judge: { between: ({ judge }) => judge.forget() },
   steps: { between: ({ steps }) => steps.forget() },
   changes: { between: ({ changes }) => changes.forget() },
+  writes: { between: ({ writes }) => writes?.clear() },
   recorder: {
     between: ({ recorder, steps }, clusterId) => {
       const { lesson } = recorder.view();

@@ -31,7 +31,7 @@ interface Context extends ProcessParts, ObserverParts {
 }
 
 export function createStepParts(context: Context): { steps: StepMode; stepConsole: StepConsole } {
-  const { options, cluster, supervisor, recorder, judge, watches, reset, run } = context;
+  const { options, cluster, supervisor, recorder, judge, watches, reset, run, writes } = context;
   const view = () => recorder.view();
   const requests = new PendingRequests({
     view,
@@ -71,7 +71,7 @@ export function createStepParts(context: Context): { steps: StepMode; stepConsol
   });
   // The first timers of Play exist once the nodes have reported their state.
   if (moves !== null) context.events.on('status', () => steps.publishUnlessBusy());
-  const stepRequests = new StepRequests({ steps, requests, view, observe: judge.observeStep });
+  const stepRequests = new StepRequests({ steps, requests, view, writes, observe: judge.observeStep });
   context.events.on('cluster', () => stepRequests.forget());
   const members: SandboxMembers | null =
     moves && new SandboxMembers({ steps, requests, view, supervisor, host: cluster });

@@ -33,6 +33,8 @@ export function pictureListener({
     onStatus: (status) => recorder.add({ type: 'status', status: statusWithoutPace(status) }),
     onEvents(events) {
       for (const event of events) {
+        // The WriteTracker records this event as part of its write.
+        if (event.event.type === 'writeAccepted') continue;
         const shown = eventWithoutPace(event, () => recorder.view());
         if (shown !== null) recorder.add({ type: 'event', event: shown });
         if (event.event.type === 'faultsChanged') tellMajority();

@@ -5,6 +5,7 @@ import type { Receipt, Settled } from '../../../engine/client/call.ts';
 import { ClientError, type ClientErrorDetails } from '../../../engine/client/client-error.ts';
 import type { Dial } from '../../../engine/client/dial.ts';
 import { NodeLink } from '../../../engine/client/node-link.ts';
+import { TRACE, type TracedOptions, type WriteTrace } from '../../../engine/client/write-trace.ts';
 import type { ClientRequest, RequestResult } from '../../../engine/protocol/control/stepping.ts';
 import {
   type ClientCommand,
@@ -53,13 +54,13 @@ export class StepConnection implements KeyClient {
     this.#link.connect();
   }
 
-  readonly run: KeyClient['run'] = async (operation) => {
-    const { reply, receipt } = await this.#send(operation, !isRead(operation.command));
+  readonly run: KeyClient['run'] = async (operation, options?: TracedOptions) => {
+    const { reply, receipt } = await this.#send(operation, !isRead(operation.command), options?.[TRACE]);
     return { ...operationResult(reply.fields, reply.value), receipt };
   };
 
-  readonly txn: KeyClient['txn'] = async (request) => {
-    const { reply, receipt } = await this.#send({ command: 'txn', ...request }, true);
+  readonly txn: KeyClient['txn'] = async (request, options?: TracedOptions) => {
+    const { reply, receipt } = await this.#send({ command: 'txn', ...request }, true, options?.[TRACE]);
     return { succeeded: reply.fields.succeeded === true, results: reply.results ?? [], receipt };
   };
 
@@ -117,7 +118,7 @@ export class StepConnection implements KeyClient {
     for (const wake of this.#waiters.splice(0)) wake();
   }
 
-  #send(command: ClientCommand, isWrite: boolean): Promise<Settled> {
+  #send(command: ClientCommand, isWrite: boolean, trace?: WriteTrace): Promise<Settled> {
     const { nodeId } = this;
     const node = this.#link.address;
     const startedAt = performance.now();
@@ -142,6 +143,7 @@ export class StepConnection implements KeyClient {
         });
       };
       const answered = (reply: Reply): void => {
+        trace?.onReply(reply, nodeId);
         if (reply.status === 'ok') {
           const { index, term } = reply;
           const receipt: Receipt = { node, nodeId, index, term, attempts: 1, elapsedMs: elapsedMs() };
@@ -156,10 +158,8 @@ export class StepConnection implements KeyClient {
           fail(reply.message, reply);
         }
       };
-      const line = encodeRequest(command, { forward: true, ...(isWrite && this.#nextIdentity()) }).slice(
-        0,
-        -1,
-      );
+      const options = { forward: true, quorumlab_trace: trace?.id, ...(isWrite && this.#nextIdentity()) };
+      const line = encodeRequest(command, options).slice(0, -1);
       if (this.#link.state === 'open') this.#link.send({ line, jsonForm: 'text', answered, lost });
       else lost(false);
       this.#onSend();

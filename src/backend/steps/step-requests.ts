@@ -8,6 +8,7 @@ import { readsOnly } from '../../shared/console/command-table.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { keyReply, nodeOf } from '../console/console.ts';
 import type { KeyClient, KeyCommand } from '../console/console-keys.ts';
+import type { WriteTracker } from '../console/write-tracker.ts';
 import type { PendingRequests } from './pending-requests.ts';
 import type { StepMode } from './step-mode.ts';
 
@@ -15,6 +16,7 @@ export interface StepRequestsOptions {
   steps: StepMode;
   requests: PendingRequests;
   view: () => ClusterView;
+  writes: WriteTracker | undefined;
   /** Returns a client whose replies the checkers see. */
   observe: (client: KeyClient, isRetry: boolean) => KeyClient;
 }
@@ -84,7 +86,7 @@ export class StepRequests {
     target: NodeTarget | null,
     requestId?: number,
   ): Promise<ConsoleReply> {
-    const { steps, requests, view, observe } = this.#options;
+    const { steps, requests, view, observe, writes } = this.#options;
     const request = await steps.inTurn(() => {
       const nodeId = target === null ? defaultNode(view(), command) : nodeOf(view(), target);
       return requests.send(
@@ -92,7 +94,7 @@ export class StepRequests {
         line,
         (connection) => {
           if (identity !== null) connection.identifyWrites(identity);
-          return keyReply(observe(connection, isRetry), command, { view });
+          return keyReply(observe(connection, isRetry), command, { view, writes });
         },
         this.#listsRejections(),
       );

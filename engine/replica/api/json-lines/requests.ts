@@ -214,7 +214,8 @@ export class JsonRequests {
       owed.add(replyBytesOf(keyspace, command, owed.writtenBytes));
       owed.wrote(valueBytesWritten(keyspace, command, owed.writtenBytes));
       if (repeatable !== null) owed.add(keyspace.rememberedBytes(repeatable));
-      queue.write(session, to.slot, entry, this.#replyToWrite, to.id === null ? NO_ID : { id: to.id });
+      const context = to.id === null ? NO_ID : { id: to.id };
+      queue.write(session, to.slot, entry, this.#replyToWrite, context, request.traceId);
       return;
     }
     owed.asked();

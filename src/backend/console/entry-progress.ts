@@ -1,0 +1,46 @@
+// Derives the progress of one log entry from the reports of a node.
+
+import type { EntryLife, EntryMoment } from '../../../engine/protocol/control/entry-view.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { AcceptedAttempt } from '../../analysis/model/typed-write.ts';
+import { termAt } from '../faults/commit-mark.ts';
+
+export function fateIn(status: NodeStatus, { index, term }: AcceptedAttempt): AcceptedAttempt['fate'] {
+  const committedTerm = index <= status.raft.commitIndex ? termAt(status, index) : undefined;
+  if (!committedTerm) return undefined;
+  return committedTerm === term ? 'committed' : 'replaced';
+}
+
+/** Returns a text that changes whenever the node has a new time for the entry at `index`. */
+export function progressKey(status: NodeStatus, index: number): string {
+  const { raft, disk } = status;
+  const followers = raft.progress.flatMap(({ nextIndex, matchIndex }) => [nextIndex - 1, matchIndex]);
+  const reached = [raft.lastIndex, disk.syncedIndex, raft.commitIndex, raft.lastApplied, ...followers];
+  return [termAt(status, index), ...reached.map((last) => last >= index)].join();
+}
+
+/** Adds reported times, moved by `offsetMs`. Known times remain, because a node loses them when it restarts. */
+export function mergeLife(known: EntryLife | undefined, reported: EntryLife, offsetMs: number): EntryLife {
+  const merge = (before: EntryMoment | undefined, now: EntryMoment | undefined): EntryMoment | undefined => {
+    if (before !== undefined) return before;
+    return typeof now === 'number' ? now + offsetMs : now;
+  };
+  const followers = new Map(known?.followers.map((follower) => [follower.id, follower]));
+  for (const { id, sent, acknowledged } of reported.followers) {
+    // A later leader lists every follower without times, whether or not it has the entry.
+    if (typeof sent !== 'number' && typeof acknowledged !== 'number') continue;
+    const before = followers.get(id);
+    followers.set(id, {
+      id,
+      sent: merge(before?.sent, sent),
+      acknowledged: merge(before?.acknowledged, acknowledged),
+    });
+  }
+  return {
+    received: merge(known?.received, reported.received),
+    synced: merge(known?.synced, reported.synced),
+    committed: merge(known?.committed, reported.committed),
+    applied: merge(known?.applied, reported.applied),
+    followers: [...followers.values()],
+  };
+}

@@ -1,0 +1,94 @@
+// Executes the console's commands on keys, and describes their writes to the WriteTracker.
+
+import { TRACE, type TracedOptions } from '../../../engine/client/write-trace.ts';
+import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
+import { isRead } from '../../../engine/protocol/operations/command.ts';
+import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
+import { readsOnly } from '../../shared/console/command-table.ts';
+import { shownKey } from '../../shared/console/quoting.ts';
+import { type Answer, answerKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
+import type { WriteLabel, WriteTracker } from './write-tracker.ts';
+
+const SHOWN_CHARS_MAX = 40;
+
+/** Of several separate requests, it tracks the last write. */
+export async function trackKeyCommand(
+  writes: WriteTracker | undefined,
+  client: KeyClient,
+  command: KeyCommand,
+): Promise<Answer> {
+  if (writes === undefined || readsOnly(command)) return answerKeyCommand(client, command);
+  const { success = [], failure = [] } = command.type === 'txn' ? command.request : {};
+  const operations = (command.type === 'operations' ? command.operations : [...success, ...failure]).filter(
+    isWrite,
+  );
+  let acknowledged: Answer['write'];
+  const tracked: KeyClient = {
+    ping: () => client.ping(),
+    scanPage: (options) => client.scanPage(options),
+    async run(operation) {
+      if (operation !== operations.at(-1)) return client.run(operation);
+      const write = writes.begin(labelOf(operation.command, [operation]));
+      const options: TracedOptions = { [TRACE]: write.trace };
+      const result = await client.run(operation, options).catch(write.rethrow);
+      acknowledged = write.acknowledge(result.receipt, result.success === false);
+      return result;
+    },
+    async txn(request) {
+      const name = command.type === 'operations' ? operations[0]?.command : undefined;
+      const write = writes.begin(labelOf(name ?? 'txn', operations));
+      const options: TracedOptions = { [TRACE]: write.trace };
+      const result = await client.txn(request, options).catch(write.rethrow);
+      acknowledged = write.acknowledge(result.receipt, !result.succeeded && !failure.some(isWrite));
+      return result;
+    },
+  };
+  const answer = await answerKeyCommand(tracked, command);
+  return { ...answer, write: acknowledged };
+}
+
+/** The Redis protocol carries neither a trace ID nor a log position, so only the outcome is known. */
+export async function trackRedisCommand(
+  writes: WriteTracker | undefined,
+  [command = '', key = '']: readonly string[],
+  send: () => Promise<Answer>,
+): Promise<Answer> {
+  const spec = RESP_COMMANDS.get(command);
+  if (writes === undefined || !spec?.flags.includes('write')) return send();
+  const write = writes.begin({
+    command,
+    key: shorten(shownKey(key)),
+    keyCount: spec.lastKey,
+    isUntraced: true,
+  });
+  const answer = await send().catch(write.rethrow);
+  const [code = ''] = answer.lines[0]?.text.split(' ') ?? [];
+  if (answer.ok && answer.receipt) return { ...answer, write: write.acknowledge(answer.receipt, false) };
+  write.fail(code === 'TIMEOUT' ? 'unknown' : 'failed', code);
+  return answer;
+}
+
+function isWrite({ command }: TransactionOperation): boolean {
+  return !isRead(command);
+}
+
+function labelOf(name: string, operations: readonly TransactionOperation[]): WriteLabel {
+  const keys = operations
+    .flatMap((each) => ('items' in each ? each.items.map(({ key }) => key) : [each.key]))
+    .map(shownKey);
+  const [first] = operations;
+  const hasValue = name !== 'txn' && keys.length === 1 && first !== undefined && 'value' in first;
+  const value = hasValue ? first.value : null;
+  return {
+    command: name.replace('_', '-'),
+    key: shorten(keys[0] ?? ''),
+    keyCount: new Set(keys).size,
+    ...(typeof value === 'string' && { value: shorten(shownKey(value)) }),
+  };
+}
+
+function shorten(text: string): string {
+  if (text.length <= SHOWN_CHARS_MAX) return text;
+  // The cut must not leave half of a surrogate pair.
+  return `${text.slice(0, SHOWN_CHARS_MAX).replace(/[\ud800-\udbff]$/, '')}…`;
+}

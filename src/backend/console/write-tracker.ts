@@ -1,0 +1,215 @@
+// Follows the last typed writes. It joins the client's replies with the positions and times that the nodes report,
+// which arrive on other channels and therefore in any order.
+
+import type { Receipt } from '../../../engine/client/call.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
+import { sleep } from '../../../engine/client/timer.ts';
+import type { WriteTrace } from '../../../engine/client/write-trace.ts';
+import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { Reply } from '../../../engine/protocol/json-lines/client.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
+import {
+  type AcceptedAttempt,
+  TYPED_WRITES_MAX,
+  type TypedWrite,
+  type WriteAttempt,
+  type WriteOutcome,
+} from '../../analysis/model/typed-write.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
+import { wallClockLeadMs, wallClockMs } from '../../cluster/local/wall-clock.ts';
+import type { Supervisor } from '../cluster/supervisor.ts';
+import { fateIn, mergeLife, progressKey } from './entry-progress.ts';
+
+/** How long an acknowledgement waits for the nodes' times, so that it is not drawn without them first. */
+const TIMES_WAIT_MS_MAX = 100;
+/** Other errors can be the result of a committed entry. */
+const REJECTION_CODES: readonly string[] = ['NOT_LEADER', 'UNAVAILABLE', 'NO_SPACE'];
+
+export type WriteLabel = Pick<TypedWrite, 'command' | 'key' | 'keyCount' | 'value' | 'isUntraced'>;
+
+interface Recorder {
+  add(item: ClusterItem): void;
+  view(): ClusterView;
+}
+
+export interface AcknowledgedWrite {
+  id: number;
+  sentAt: number;
+  repliedAt: number;
+}
+
+interface PendingWrite {
+  trace: WriteTrace;
+  acknowledge(receipt: Receipt, isUnchanged: boolean): AcknowledgedWrite;
+  fail(type: 'failed' | 'unknown', code: string): void;
+  /** Records the client's error as the outcome. */
+  rethrow(error: unknown): never;
+}
+
+interface Tracked {
+  write: TypedWrite;
+  /** The `progressKey` at the last read of the times, by node and entry. */
+  progress: Map<string, string>;
+}
+
+export class WriteTracker {
+  readonly #recorder: Recorder;
+  readonly #nodes: Pick<Supervisor, 'readEntries'> | null;
+  #tracked: readonly Tracked[] = [];
+  #lastId = 0;
+
+  /** `nodes` is null if the nodes report no entries. */
+  constructor(recorder: Recorder, nodes: Pick<Supervisor, 'readEntries'> | null) {
+    this.#recorder = recorder;
+    this.#nodes = nodes;
+  }
+
+  begin(label: WriteLabel): PendingWrite {
+    const id = ++this.#lastId;
+    const write: TypedWrite = { ...label, id, sentAt: wallClockMs(), attempts: [], outcome: null };
+    if (this.#nodes === null) write.isUntraced = true;
+    const tracked: Tracked = { write, progress: new Map() };
+    this.#tracked = [...this.#tracked, tracked].slice(-TYPED_WRITES_MAX);
+    this.#recorder.add({ type: 'typedWrite', write });
+    const fail: PendingWrite['fail'] = (type, code) =>
+      this.#update(tracked, { outcome: { type, at: wallClockMs(), code } });
+    return {
+      trace: {
+        id: write.isUntraced ? undefined : id,
+        onSessionWait: () => this.#update(tracked, { sessionWait: { endedAt: null } }),
+        onSession: () => {
+          if (tracked.write.sessionWait) this.#update(tracked, { sessionWait: { endedAt: wallClockMs() } });
+        },
+        onReply: (reply, nodeId) => this.#takeReply(tracked, reply, nodeId),
+      },
+      acknowledge: (receipt, isUnchanged) => {
+        const at = wallClockMs();
+        const outcome: WriteOutcome = { type: 'acknowledged', at, nodeId: receipt.nodeId };
+        if (isUnchanged) outcome.isUnchanged = true;
+        void this.#takeReceipt(tracked, receipt, at).then(() => this.#update(tracked, { outcome }));
+        return { id, sentAt: write.sentAt, repliedAt: at };
+      },
+      fail,
+      rethrow: (error) => {
+        if (error instanceof ClientError)
+          fail(error.outcome === 'definite' ? 'failed' : 'unknown', error.code);
+        else fail('unknown', 'FAILED');
+        throw error;
+      },
+    };
+  }
+
+  takeEvents(events: readonly NodeEvent[]): void {
+    for (const { at, event } of events) {
+      if (event.type !== 'writeAccepted') continue;
+      const { traceId, leaderId, index, term, voters } = event;
+      const tracked = this.#tracked.find(({ write }) => write.id === traceId);
+      const attempt: AcceptedAttempt = {
+        type: 'accepted',
+        nodeId: leaderId || null,
+        at,
+        index,
+        term,
+        voters,
+        lives: [],
+      };
+      if (tracked) this.#updateEntry(tracked, attempt, () => ({ nodeId: attempt.nodeId, at, voters }));
+    }
+  }
+
+  takeStatus(status: NodeStatus): void {
+    for (const tracked of this.#tracked) {
+      for (const attempt of tracked.write.attempts) {
+        if (attempt.type !== 'accepted') continue;
+        const key = `${status.nodeId} ${attempt.index} ${attempt.term}`;
+        const progress = progressKey(status, attempt.index);
+        if (tracked.progress.get(key) === progress) continue;
+        tracked.progress.set(key, progress);
+        void this.#readTimes(tracked, attempt, status.nodeId, fateIn(status, attempt));
+      }
+    }
+  }
+
+  /** Call this when a new cluster begins. */
+  clear(): void {
+    this.#tracked = [];
+  }
+
+  #takeReply(tracked: Tracked, reply: Reply, nodeId: NodeId | null): void {
+    if (reply.status === 'ok' || nodeId === null) return;
+    const code = reply.status === 'redirect' ? 'NOT_LEADER' : reply.code;
+    const { attempts } = tracked.write;
+    const isRepeated = attempts.some(
+      (each) => each.type === 'rejected' && each.nodeId === nodeId && each.code === code,
+    );
+    if (isRepeated || !REJECTION_CODES.includes(code)) return;
+    this.#update(tracked, { attempts: [...attempts, { type: 'rejected', nodeId, at: wallClockMs(), code }] });
+  }
+
+  async #takeReceipt(tracked: Tracked, { index, term }: Receipt, at: number): Promise<void> {
+    const statuses = this.#recorder.view().nodes.flatMap(({ status }) => status ?? []);
+    const inTerm = statuses.find(({ raft }) => raft.currentTerm === term && raft.leaderId !== 0);
+    const status = inTerm ?? statuses[0];
+    if (index === null || term === null || !status || profileOf(status).replyIndex !== 'index') return;
+    const leaderId = inTerm?.raft.leaderId ?? null;
+    const { voters } = status.raft.configuration;
+    const attempt: AcceptedAttempt = {
+      type: 'accepted',
+      nodeId: leaderId,
+      at,
+      index,
+      term,
+      voters,
+      lives: [],
+    };
+    // The next command may kill the leader before its next status.
+    const reads = statuses.map(({ nodeId }) => this.#readTimes(tracked, attempt, nodeId));
+    await Promise.race([Promise.all(reads), sleep(TIMES_WAIT_MS_MAX, { ref: false })]);
+    this.#updateEntry(tracked, attempt, () => ({ fate: 'committed' }));
+  }
+
+  /** Records the node's times together with the `fate` that they explain. A node that is down keeps its known times. */
+  async #readTimes(
+    tracked: Tracked,
+    attempt: AcceptedAttempt,
+    nodeId: NodeId,
+    fate?: AcceptedAttempt['fate'],
+  ): Promise<void> {
+    const read = await this.#nodes?.readEntries(nodeId, attempt.index, 1).catch(() => null);
+    const entry = read?.entries.find(({ term }) => term === attempt.term);
+    if (fate) this.#updateEntry(tracked, attempt, () => ({ fate }));
+    if (entry === undefined) return;
+    this.#updateEntry(tracked, attempt, ({ lives }) => {
+      const known = lives.find((each) => each.nodeId === nodeId);
+      const merged = { nodeId, life: mergeLife(known?.life, entry.life, wallClockLeadMs()) };
+      return { lives: known ? lives.with(lives.indexOf(known), merged) : [...lives, merged] };
+    });
+  }
+
+  /** Changes the attempt at the log position of `attempt`, which is added if it is new. */
+  #updateEntry(
+    tracked: Tracked,
+    attempt: AcceptedAttempt,
+    change: (known: AcceptedAttempt) => Partial<AcceptedAttempt>,
+  ): void {
+    const isSame = (each: WriteAttempt): each is AcceptedAttempt =>
+      each.type === 'accepted' && each.index === attempt.index && each.term === attempt.term;
+    const { attempts } = tracked.write;
+    const all = attempts.some(isSame) ? attempts : [...attempts, attempt];
+    const changed = all.map((each) => (isSame(each) ? { ...each, ...change(each) } : each));
+    this.#update(tracked, { attempts: changed.sort((a, b) => a.at - b.at) });
+  }
+
+  #update(tracked: Tracked, changes: Partial<TypedWrite>): void {
+    const write = { ...tracked.write, ...changes };
+    const last = write.attempts.at(-1);
+    // A definite error for an appended entry is the result of applying it.
+    if (write.outcome?.type === 'failed' && last?.type === 'accepted')
+      write.outcome = { ...write.outcome, type: 'acknowledged', nodeId: null, isUnchanged: true };
+    if (!this.#tracked.includes(tracked) || sameJson(write, tracked.write)) return;
+    tracked.write = write;
+    this.#recorder.add({ type: 'typedWrite', write });
+  }
+}
