@@ -1,12 +1,13 @@
 // Computes the cells of a sandbox's large logs.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { type RiskKind, riskAt } from '../../../analysis/logs/durability.ts';
+import { type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { stateText } from '../../model/text/state-text.ts';
-import { type RiskKind, riskAt, riskText } from './durability.ts';
-import { type Logs, termAt } from './node-logs.ts';
+import { riskText } from './entry-text.ts';
 
 /** Bounds the cost of drawing. The ruler then starts at a later index. */
 const ENTRIES_SHOWN_MAX = 200;

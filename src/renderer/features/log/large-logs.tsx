@@ -1,5 +1,6 @@
 // The logs of a sandbox, drawn as in the figures of the Raft paper.
 import { type KeyboardEvent, useLayoutEffect, useMemo, useState } from 'react';
+import { type Chosen, logsOf } from '../../../analysis/logs/node-logs.ts';
 import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useHasOpenQuestion } from '../../components/use-open-lesson.ts';
@@ -9,8 +10,7 @@ import { useMode, useView } from '../../store/panel-context.tsx';
 import { EntryDetails } from './entry-details.tsx';
 import { type LargeRow, type LargeRows, largeRowsOf } from './large-log-rows.ts';
 import { LogsDialog } from './logs-dialog.tsx';
-import { logsOf, TERM_COLOURS } from './node-logs.ts';
-import type { Chosen } from './paint-log.ts';
+import { TERM_COLOURS } from './term-colours.ts';
 import { VoteColumn } from './vote-column.tsx';
 import './large-logs.css';
 import './given-logs.css';

@@ -3,6 +3,7 @@
 import { ChevronsRight } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { ENTRIES_READ_MAX } from '../../../../engine/protocol/control/entry-view.ts';
+import { type Chosen, endsOf, type Logs } from '../../../analysis/logs/node-logs.ts';
 import { Button } from '../../components/button.tsx';
 import { useSize } from '../../components/use-size.ts';
 import { useWheel } from '../../components/use-wheel.ts';
@@ -12,8 +13,7 @@ import { useTape, useView } from '../../store/panel-context.tsx';
 import { EntryDetails } from './entry-details.tsx';
 import { IndexField } from './index-field.tsx';
 import { LogRow } from './log-row.tsx';
-import { endsOf, type Logs, termColour, termColours } from './node-logs.ts';
-import type { Chosen } from './paint-log.ts';
+import { termColour, termColours } from './term-colours.ts';
 import { useLogFocus } from './use-log-focus.ts';
 import { useLogPage } from './use-log-page.ts';
 import { useLogs } from './use-logs.ts';

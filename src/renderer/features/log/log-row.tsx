@@ -1,11 +1,19 @@
 // One index in the table of entries: the term that each node has there, and what the entry says.
+
+import { riskAt } from '../../../analysis/logs/durability.ts';
+import {
+  type Chosen,
+  isCommitted,
+  type Logs,
+  type NodeLog,
+  termAt,
+} from '../../../analysis/logs/node-logs.ts';
 import { count } from '../../model/text/format.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useTape } from '../../store/panel-context.tsx';
-import { riskAt } from './durability.ts';
 import { useSilence } from './entry-card.tsx';
-import { entryWords, isCommitted, type Logs, type NodeLog, termAt, termColour } from './node-logs.ts';
-import type { Chosen } from './paint-log.ts';
+import { entryWords } from './entry-text.ts';
+import { termColour } from './term-colours.ts';
 import { useCommands } from './use-commands.ts';
 import { findEntry, type LogPage } from './use-log-page.ts';
 

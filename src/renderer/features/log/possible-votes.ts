@@ -3,10 +3,10 @@
 import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import type { LogTerms } from '../../../../engine/raft/safety-rules.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { compileEdits } from '../../../sandbox/rule-language/compile-rule.ts';
 import { switchedSafetyRules } from '../../../sandbox/rules.ts';
-import { type Logs, termAt } from './node-logs.ts';
 
 export interface PossibleVotes {
   nodeId: NodeId;

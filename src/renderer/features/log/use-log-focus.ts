@@ -1,8 +1,9 @@
 // The log index that the log views center on.
+
+import type { Logs } from '../../../analysis/logs/node-logs.ts';
+import { firstConflict } from '../../../analysis/logs/node-logs.ts';
 import { useIsThirdParty, useSelectedFinding } from '../../store/findings.ts';
 import { useTape } from '../../store/panel-context.tsx';
-import { firstConflict } from './log-focus.ts';
-import type { Logs } from './node-logs.ts';
 
 /** Returns the index of the finding while its evidence is shown, or else that of a conflict. Null follows the end. */
 export function useLogFocus(logs: Logs): number | null {

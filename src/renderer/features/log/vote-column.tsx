@@ -1,8 +1,8 @@
 // Shows beside each log whether its node could win an election, and with whose votes.
 import { Check, X } from 'lucide-react';
+import type { Logs } from '../../../analysis/logs/node-logs.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import type { Logs } from './node-logs.ts';
 import { possibleVotes } from './possible-votes.ts';
 
 const VOTE_RULES = ['election-restriction', 'one-vote', 'quorum'] as const;

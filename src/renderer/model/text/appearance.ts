@@ -5,6 +5,7 @@ import type { NodeId, Role } from '../../../../engine/raft/types.ts';
 import { shortNames } from '../../../analysis/diagram/short-names.ts';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { membershipOf } from '../../../analysis/model/membership.ts';
+import { isDown } from '../../../analysis/model/process-state.ts';
 
 /** `learner`: follows, and has no vote. `outside`: runs, and is no member. */
 export type Appearance =
@@ -60,10 +61,7 @@ export function isUp(node: NodeView): boolean {
   return node.process.state === 'running';
 }
 
-/** Nothing is to be heard of it, whether it is dead or only out of reach. */
-export function isDown({ process: { state } }: Pick<NodeView, 'process'>): boolean {
-  return state === 'crashed' || state === 'stopped' || state === 'unreachable';
-}
+export { isDown };
 
 /** Of a cluster or a recording whose nodes have names. The window shows one cluster at a time, and everything names its nodes. */
 let ownNames: ReadonlyMap<NodeId, string> = new Map();

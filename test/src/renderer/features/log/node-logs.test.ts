@@ -3,14 +3,13 @@
 import { expect, test } from 'vitest';
 import type { RaftStatus } from '../../../../../engine/protocol/control/node-status.ts';
 import { WIPED } from '../../../../../engine/protocol/control/process-view.ts';
+import { layOutLogs } from '../../../../../src/analysis/logs/log-columns.ts';
+import { compareLogs } from '../../../../../src/analysis/logs/log-differences.ts';
+import { logsOf } from '../../../../../src/analysis/logs/node-logs.ts';
 import type { ClusterItem } from '../../../../../src/analysis/model/cluster-view.ts';
-import {
-  entryWords,
-  logsOf,
-  loneWords,
-  partsOf,
-  termColours,
-} from '../../../../../src/renderer/features/log/node-logs.ts';
+import { entryWords } from '../../../../../src/renderer/features/log/entry-text.ts';
+import { logsSentences } from '../../../../../src/renderer/features/log/logs-text.ts';
+import { termColours } from '../../../../../src/renderer/features/log/term-colours.ts';
 import { killed, processOf, progressOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 
 type Runs = RaftStatus['logTerms'];
@@ -29,19 +28,20 @@ const leading = { role: 'leader', currentTerm: 5, progress } as const;
 
 function look(...items: ClusterItem[]) {
   const view = viewAfter(...items);
-  const logs = logsOf(view);
-  const look = (nodeId: number, from: number, to: number) => {
-    const log = logs.nodes.find((other) => other.nodeId === nodeId);
-    const parts = log === undefined ? [] : partsOf(log, { from, to });
-    return parts.map(
-      ({ first, last, term, committed }) => `${first}–${last} term ${term}${committed ? ' ✓' : ''}`,
-    );
-  };
-  return { logs, look, alone: loneWords(view, logs) };
+  const logs = compareLogs(view);
+  const { rows } = layOutLogs(logs, 20);
+  const look = (nodeId: number, from: number, to: number) =>
+    rows[nodeId - 1].runs
+      .filter(({ state, first, last }) => state !== 'snapshot' && first <= to && last >= from)
+      .map(
+        ({ first, last, terms, state }) =>
+          `${Math.max(first, from)}–${Math.min(last, to)} term ${terms}${state === 'committed' ? ' ✓' : ''}`,
+      );
+  return { logs, look, title: logsSentences(logs)[0] };
 }
 
 test('an entry is committed where the same one is, and not where another has its index', () => {
-  const { look: parts, alone } = look(
+  const { look: parts, title } = look(
     said(
       1,
       [
@@ -73,41 +73,26 @@ test('an entry is committed where the same one is, and not where another has its
   expect(parts(1, 1, 100)).toEqual(['1–10 term 3 ✓', '11–15 term 5 ✓', '16–20 term 5']);
   expect(parts(2, 9, 100)).toEqual(['9–10 term 3 ✓', '11–13 term 4']);
   expect(parts(3, 16, 17)).toEqual(['16–17 term 5']);
-  expect(alone).toEqual(['Entries 11–13 (term 4) are only on n2 and will be replaced']);
+  expect(title).toEqual('n2 has 3 entries of term 4 that will be replaced.');
 });
 
 test('of a node that has diverged, no entry is said to be replaced', () => {
   const others = [said(1, [[1, 5]], 3, { ...leading, commitIndex: 3 }), said(3, [[1, 5]], 3)];
   const raft = { logTerms: [[1, 4]] as Runs, lastIndex: 3, commitIndex: 0, currentTerm: 5 };
-  const wordsWith = (alarms: 'diverged'[]) => look(...others, statusItem(2, { raft, alarms })).alone;
-  expect(wordsWith([])).toEqual(['Entries 1–3 (term 4) are only on n2 and will be replaced']);
-  expect(wordsWith(['diverged'])).toEqual(['Entries 1–3 (term 4) are only on n2']);
+  const wordsWith = (alarms: 'diverged'[]) => look(...others, statusItem(2, { raft, alarms })).title;
+  expect(wordsWith([])).toEqual('n2 has 3 entries of term 4 that will be replaced.');
+  expect(wordsWith(['diverged'])).toEqual('The logs conflict from entry 1.');
 });
 
-test('what a dead leader had alone is said, and stays as long as nobody knows better', () => {
-  const { alone, look: parts } = look(
+test('the last entries of a leader that is down are undecided', () => {
+  const { title, look: parts } = look(
     said(1, [[1, 4]], 9782, { role: 'leader', currentTerm: 4, commitIndex: 9779 }),
     said(2, [[1, 4]], 9781),
     said(3, [[1, 4]], 9780),
     { type: 'process', process: killed(1) },
   );
-  expect(alone).toEqual(['Entry 9,782 (term 4) is only on n1']);
+  expect(title).toEqual('n1 has 3 entries of term 4 that are not known to be committed.');
   expect(parts(1, 9782, 9782)).toEqual(['9782–9782 term 4']);
-});
-
-test('committed entries are on one node alone only where others have lost theirs', () => {
-  const [ahead, behind] = [said(1, [[1, 4]], 99, { commitIndex: 95 }), said(2, [[1, 4]], 80)];
-  expect(look(ahead, behind, said(3, [[1, 4]], 90)).alone).toEqual(['Entries 96–99 (term 4) are only on n1']);
-  const wiped = said(3, [], 0, { refetching: { from: 1, to: 0 } });
-  expect(look(ahead, behind, wiped).alone).toEqual(['Entries 81–99 (term 4) are only on n1']);
-});
-
-test('entries that are on their way are no news; those that nobody takes are', () => {
-  const others = [said(2, [[1, 5]], 90), said(3, [[1, 5]], 90)];
-  expect(look(said(1, [[1, 5]], 99, leading), ...others).alone).toEqual([]);
-  const late = [progressOf(2, { lagMs: 900 }), progressOf(3, { lagMs: 900 })];
-  const stuck = said(1, [[1, 5]], 99, { ...leading, progress: late });
-  expect(look(stuck, ...others).alone).toEqual(['Entries 91–99 (term 5) are only on n1']);
 });
 
 test('a leader has what its followers have, whatever it said last', () => {
@@ -117,13 +102,13 @@ test('a leader has what its followers have, whatever it said last', () => {
 
 test('a log begins behind its snapshot, and its oldest terms may be untold', () => {
   const snapshot = { firstIndex: 101, lastIncludedIndex: 100, commitIndex: 150 };
-  const { look: parts, alone } = look(
+  const { look: parts, title } = look(
     said(1, [[121, 5]], 150, { ...leading, ...snapshot }),
     said(2, [[1, 2]], 40),
     said(3, [[121, 5]], 150, { currentTerm: 5 }),
   );
   expect(parts(1, 90, 130)).toEqual(['101–120 term 0 ✓', '121–130 term 5 ✓']);
-  expect(alone).toEqual([]);
+  expect(title).not.toContain('replaced');
 });
 
 test('neighbouring terms never share a colour', () => {
@@ -155,9 +140,9 @@ test('a node whose folder was emptied has an empty log', () => {
 const behindSnapshot = (nodeId: number, index: number, term: number) =>
   said(nodeId, [], index, { firstIndex: index + 1, commitIndex: index, lastLogTerm: term });
 
-test('what a node has in its own snapshot is not on it alone', () => {
+test('a compacted log matches a complete one', () => {
   const whole = (nodeId: number) => said(nodeId, [[1, 1]], 5, { commitIndex: 5 });
-  expect(look(whole(1), behindSnapshot(2, 5, 1), whole(3)).alone).toEqual([]);
+  expect(look(whole(1), behindSnapshot(2, 5, 1), whole(3)).title).toBe('The logs match.');
 });
 
 test('a snapshot of others does not make committed what a cut-off leader has in its place', () => {
@@ -168,10 +153,10 @@ test('a snapshot of others does not make committed what a cut-off leader has in 
   ];
   const told = look(stale, behindSnapshot(2, 9, 3), said(3, terms, 9, { commitIndex: 9 }));
   expect(told.look(1, 7, 9)).toEqual(['7–7 term 2 ✓', '8–8 term 2']);
-  expect(told.alone).toEqual(['Entry 8 (term 2) is only on n1 and will be replaced']);
+  expect(told.title).toEqual('n1 has 1 entry of term 2 that will be replaced.');
   const untold = look(stale, behindSnapshot(2, 9, 3), behindSnapshot(3, 9, 3));
   expect(entryWords(untold.logs, { nodeId: 1, index: 8 })).toBe('8 on n1: term 2, possibly committed');
-  expect(untold.alone).toEqual([]);
+  expect(untold.title).toContain('not known to be committed');
   // A later entry of its own term is committed, so this one is.
   expect(look(stale, behindSnapshot(2, 9, 2)).look(1, 7, 9)).toEqual(['7–8 term 2 ✓']);
 });
@@ -207,13 +192,6 @@ test('terms 2 to 6 have five different colors', () => {
   expect(new Set(termColours(look(said(1, runs, 40)).logs).values()).size).toBe(5);
 });
 
-test('no entry is said to be on one node while the log of another is unknown', () => {
-  const logs = [said(1, [[1, 4]], 9), said(2, [[1, 4]], 8), said(3, [[1, 4]], 8)];
-  expect(look(...logs).alone).toEqual(['Entry 9 (term 4) is only on n1']);
-  const restarting = { type: 'process', process: processOf(3, { state: 'starting', pid: 99 }) } as const;
-  expect(look(...logs, restarting).alone).toEqual([]);
-});
-
 test('an entry is described as damaged, awaiting repair or only in memory on the affected node only', () => {
   const view = viewAfter(
     statusItem(2, { disk: { syncedIndex: 119, syncInFlightMs: 900 } }),
@@ -228,4 +206,11 @@ test('an entry is described as damaged, awaiting repair or only in memory on the
   ]);
   expect(wordsAt(119)[1]).toBe('119 on n2: term 4, not committed');
   expect(wordsAt(120)[1]).toBe('120 on n2: term 4, not committed, only in memory');
+});
+
+test('the oldest columns are folded first, but the end of a lagging log is kept', () => {
+  const runs = [1, 2, 3, 4, 5].map((term) => [term * 10 - 9, term] as const);
+  const ahead = [1, 2].map((nodeId) => said(nodeId, runs, 50, { commitIndex: 50 }));
+  const { logs } = look(...ahead, said(3, [[1, 1]], 5));
+  expect(layOutLogs(logs, 4).columns.map(({ last }) => last)).toEqual([5, 30, 40, 50]);
 });

@@ -1,11 +1,9 @@
 // Determines which entries of a node are not safely on its disk: only in memory, damaged, or being repaired.
 
-import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
-import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
-import type { NodeDamage } from '../../../../engine/protocol/control/process-view.ts';
-import type { NodeId } from '../../../../engine/raft/types.ts';
-import { nodeName } from '../../model/text/appearance.ts';
-import { count } from '../../model/text/format.ts';
+import { reports } from '../../../engine/protocol/control/engine-profile.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 
 export type RiskKind = 'unsynced' | 'damaged' | 'repairing';
 
@@ -16,7 +14,7 @@ export interface RiskRange {
   last: number;
 }
 
-interface LogAtRisk {
+export interface LogAtRisk {
   nodeId: NodeId;
   isDead: boolean;
   risks: readonly RiskRange[];
@@ -54,29 +52,4 @@ export function risksOf(
 
 export function riskAt({ risks }: LogAtRisk, index: number): RiskKind | undefined {
   return risks.find(({ first, last }) => first <= index && index <= last)?.kind;
-}
-
-/** A node that is down may have synced more entries after its last status. */
-export function riskText(kind: RiskKind, { isDead }: Pick<LogAtRisk, 'isDead'>): string {
-  if (kind === 'damaged') return 'damaged on disk';
-  if (kind === 'repairing') return 'awaiting repair';
-  return isDead ? 'not synced when last reported' : 'only in memory';
-}
-
-export const RISK_EXPLANATIONS: Readonly<Record<RiskKind, string>> = {
-  unsynced: 'Hatched entries have not been synced to disk, so a power cut can discard them.',
-  damaged:
-    'The crossed entry is corrupt on disk. The node detects this when it next starts and reads its log.',
-  repairing: 'The node lost the dotted entries. It does not vote until it has received them from a leader.',
-};
-
-/** Returns a caption such as `n3: 238 entries only in memory`. */
-export function riskCaption(log: LogAtRisk, { kind, first, last }: RiskRange): string {
-  const subject =
-    kind === 'repairing'
-      ? `log from entry ${count(first)}`
-      : first === last
-        ? `entry ${count(first)}`
-        : `${count(last - first + 1)} entries`;
-  return `${nodeName(log.nodeId)}: ${subject} ${riskText(kind, log)}`;
 }

@@ -1,16 +1,14 @@
 // Compares the logs of the nodes. Two logs are equal up to the last index at which both have the same term [L2]. So it is enough
 // to compare runs of terms, and long logs cost no more than short ones.
 
-import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
-import { type NodeDamage, WIPED } from '../../../../engine/protocol/control/process-view.ts';
-import type { NodeId } from '../../../../engine/raft/types.ts';
-import { damageOf } from '../../../analysis/model/assessment.ts';
-import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
-import { leaderOf } from '../../../analysis/model/leader.ts';
-import { membershipOf, membersOf } from '../../../analysis/model/membership.ts';
-import { isDown, nodeName } from '../../model/text/appearance.ts';
-import { count } from '../../model/text/format.ts';
-import { type RiskRange, riskAt, risksOf, riskText } from './durability.ts';
+import { reports } from '../../../engine/protocol/control/engine-profile.ts';
+import { type NodeDamage, WIPED } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { damageOf } from '../model/assessment.ts';
+import type { ClusterView, NodeView } from '../model/cluster-view.ts';
+import { membersOf } from '../model/membership.ts';
+import { isDown } from '../model/process-state.ts';
+import { type RiskRange, risksOf } from './durability.ts';
 
 /** Entries of one term, from `first` to `last`. */
 interface TermRun {
@@ -36,6 +34,12 @@ export interface NodeLog {
   replacedFrom: number;
   /** The entries that are not safely on its disk. */
   risks: readonly RiskRange[];
+}
+
+/** An entry of one node's log. */
+export interface Chosen {
+  nodeId: NodeId;
+  index: number;
 }
 
 export interface Logs {
@@ -178,22 +182,6 @@ export function isCommitted(logs: Logs, log: NodeLog, index: number): boolean | 
   return logs.isCommitFinal || 2 * lacking.length > logs.voters.length ? false : null;
 }
 
-export function committedWords(committed: boolean | null): string {
-  return committed === null ? 'possibly committed' : committed ? 'committed' : 'not committed';
-}
-
-/** For screen readers: `118 on n2: term 4, committed`. */
-export function entryWords(logs: Logs, { nodeId, index }: { nodeId: NodeId; index: number }): string {
-  const log = logs.nodes.find((other) => other.nodeId === nodeId);
-  const term = log === undefined ? null : termAt(log, index);
-  const where = `${count(index)} on ${nodeName(nodeId)}`;
-  if (log === undefined) return `${where}: no entry`;
-  const risk = riskAt(log, index);
-  const durability = risk === undefined ? '' : `, ${riskText(risk, log)}`;
-  if (term === null) return `${where}: no entry${durability}`;
-  return `${where}: ${term === 0 ? 'term unknown' : `term ${term}`}, ${committedWords(isCommitted(logs, log, index))}${durability}`;
-}
-
 /** The first and the last index that any log has. */
 export function endsOf({ nodes }: Logs): { firstIndex: number; lastIndex: number } {
   const lastIndex = Math.max(0, ...nodes.map((log) => log.lastIndex));
@@ -201,102 +189,10 @@ export function endsOf({ nodes }: Logs): { firstIndex: number; lastIndex: number
   return { firstIndex: Math.min(lastIndex + 1, ...firsts), lastIndex };
 }
 
-/** Entries of a log that look alike, from `first` to `last`. */
-export interface LogPart extends TermRun {
-  committed: boolean;
-  isUnsynced: boolean;
-}
-
-/** The log from `from` to `to`, both included, as far as it holds entries there. */
-export function partsOf(log: NodeLog, { from, to }: { from: number; to: number }): LogPart[] {
-  const unsyncedFrom = log.risks.find(({ kind }) => kind === 'unsynced')?.first ?? Number.POSITIVE_INFINITY;
-  const edges = new Set([from, log.committedUpTo + 1, unsyncedFrom, ...log.runs.map(({ first }) => first)]);
-  const inside = [...edges].filter((edge) => from <= edge && edge <= to).sort((a, b) => a - b);
-  return inside.flatMap((first, position) => {
-    const last = Math.min((inside[position + 1] ?? to + 1) - 1, log.lastIndex);
-    const term = termAt(log, first);
-    return term === null
-      ? []
-      : [{ first, last, term, committed: first <= log.committedUpTo, isUnsynced: first >= unsyncedFrom }];
-  });
-}
-
-/** For each log, up to where another one holds the same entries. Looks only at the logs that reach furthest in each term. */
-function agreement(nodes: readonly NodeLog[]): (log: NodeLog) => number {
-  const furthest = new Map<number, { log: NodeLog; run: TermRun }[]>();
-  for (const log of nodes) {
-    for (const run of log.runs) {
-      const known = [...(furthest.get(run.term) ?? []), { log, run }];
-      furthest.set(run.term, known.sort((left, right) => right.run.last - left.run.last).slice(0, 2));
-    }
-  }
-  const begins = [...nodes].sort((left, right) => right.firstIndex - left.firstIndex).slice(0, 2);
-  return (log) => {
-    // What another one has in its snapshot may be the same.
-    const snapshot = (begins.find((other) => other !== log)?.firstIndex ?? 1) - 1;
-    const shared = log.runs.flatMap((run) => {
-      const same = furthest.get(run.term)?.find((other) => other.log !== log)?.run;
-      const last = Math.min(run.last, same?.last ?? 0);
-      return last >= Math.max(run.first, same?.first ?? 0) ? last : [];
-    });
-    return Math.max(log.firstIndex - 1, Math.min(log.lastIndex, snapshot, log.replacedFrom - 1), ...shared);
-  };
-}
-
-/** A leader always has some entries that its followers do not have yet. They are mentioned only after this time. */
-const LATE_MS = 250;
-
-/**
- * Describes the entries that only one node holds, as `Entry 2 (term 3) is only on n5`. The term is part of the text, because
- * other nodes may hold a different entry at the same index.
- */
-export function loneWords(view: Pick<ClusterView, 'nodes'>, logs: Logs): string[] {
-  // A node that has not reported its log may hold any entry.
-  if (logs.nodes.length < logs.nodeIds.length) return [];
-  const leader = leaderOf(view);
-  const isSending = leader?.status?.raft.progress.some(({ lagMs }) => lagMs < LATE_MS) ?? false;
-  const agreedUpTo = agreement(logs.nodes);
-  const hasLoss = view.nodes.some(({ status, process }) =>
-    status === null ? process.exit?.reason === WIPED : status.raft.refetching !== null,
-  );
-  return logs.nodes.flatMap((log) => {
-    if (logs.nodes.length < 2 || (isSending && log.nodeId === leader?.process.nodeId)) return [];
-    const next = agreedUpTo(log) + 1;
-    // Unless they have lost it, the others only have not said yet that they have what is committed.
-    const first = hasLoss ? next : Math.max(next, log.committedUpTo + 1);
-    if (first > log.lastIndex) return [];
-    const isOne = first === log.lastIndex;
-    const entries = isOne ? `Entry ${count(first)}` : `Entries ${count(first)}–${count(log.lastIndex)}`;
-    const [oldest, newest] = [termAt(log, first), termAt(log, log.lastIndex)];
-    const terms = !oldest ? '' : oldest === newest ? ` (term ${oldest})` : ` (terms ${oldest}–${newest})`;
-    const isMember = membershipOf(membersOf(view), log.nodeId) !== 'outside';
-    // One that has diverged takes nothing from the leader. [L12]
-    const alarms = view.nodes.find(({ process }) => process.nodeId === log.nodeId)?.status?.alarms;
-    const follows = isMember && !alarms?.includes('diverged');
-    const fate = first >= log.replacedFrom && follows ? ' and will be replaced' : '';
-    return [`${entries}${terms} ${isOne ? 'is' : 'are'} only on ${nodeName(log.nodeId)}${fate}`];
-  });
-}
-
-/** The number of term colors in tokens.css. */
-export const TERM_COLOURS = 8;
-/** A term never has the color of this many terms before it in the logs. */
-const DISTINCT_TERMS = 4;
-
-/** The colour of each term in the logs, counted from 1. */
-export function termColours({ nodes }: Logs): ReadonlyMap<number, number> {
-  const terms = new Set(nodes.flatMap(({ runs }) => runs.map(({ term }) => term)));
-  const colours = new Map<number, number>();
-  for (const term of [...terms].filter((each) => each > 0).sort((a, b) => a - b)) {
-    const taken = [...colours.values()].slice(-DISTINCT_TERMS);
-    let colour = ((term - 1) % TERM_COLOURS) + 1;
-    while (taken.includes(colour)) colour = (colour % TERM_COLOURS) + 1;
-    colours.set(term, colour);
-  }
-  return colours;
-}
-
-/** The name of a term's colour in tokens.css. */
-export function termColour(colours: ReadonlyMap<number, number>, term: number): string {
-  return colours.has(term) ? `--term-${colours.get(term)}` : '--paused';
+/** Returns the first index at which two logs have different terms, or null if there is none. */
+export function firstConflict({ nodes }: Logs): number | null {
+  // Two logs can begin to differ only where a run of one of them begins.
+  const starts = [...new Set(nodes.flatMap(({ runs }) => runs.map(({ first }) => first)))];
+  const isConflict = (index: number) => new Set(nodes.flatMap((log) => termAt(log, index) || [])).size > 1;
+  return starts.sort((left, right) => left - right).find(isConflict) ?? null;
 }

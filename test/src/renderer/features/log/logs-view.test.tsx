@@ -1,10 +1,10 @@
-// The log strip of the Overview.
+// The logs of the Overview.
 
 import { act, fireEvent, screen } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import { OutlineBuilder } from '../../../../../src/analysis/timeline/outline.ts';
-import { LogCells } from '../../../../../src/renderer/features/log/log-cells.tsx';
+import { LogsView } from '../../../../../src/renderer/features/log/logs-view.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { openPanel } from '../../open-panel.tsx';
 import { killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
@@ -13,7 +13,7 @@ import { openEntry } from './open-entry.ts';
 function Log() {
   return useCluster(({ view }) => view !== null) ? (
     <Tooltip.Provider>
-      <LogCells />
+      <LogsView />
     </Tooltip.Provider>
   ) : null;
 }
@@ -26,7 +26,7 @@ test('says how far each log goes, and what is committed', async () => {
   happen(statusItem(1, { raft: { role: 'leader', lastIndex: 125, commitIndex: 122 } }));
   happen({ type: 'process', process: killed(1) });
   expect(log.textContent).toContain('n1: last index 125');
-  expect(log.textContent).toMatch(/123–125 \(term 4\) are only on n1(?! and will be replaced)/);
+  expect(log.textContent).toContain('n1 has 3 entries of term 4 that are not committed');
 });
 
 test('arrows go from entry to entry and from node to node, Enter opens, Escape goes back', async () => {
@@ -56,7 +56,7 @@ test('an entry says what it holds and what has become of it, also when some node
   openEntry(100);
   await screen.findByText('set "colour" = "black"');
   expect(screen.getByTestId('entry').textContent).toContain('committed after 2.00 ms');
-  expect(screen.getByRole('list', { name: 'Stages of the write' }).textContent).toContain('1.50');
+  expect(screen.getByTestId('entry').textContent).toContain('Show its replication');
 });
 
 test('in the past, an entry tells nothing of what came later', async () => {
@@ -69,9 +69,6 @@ test('in the past, an entry tells nothing of what came later', async () => {
   openEntry(120);
   await screen.findByText('set x');
   expect(screen.getByTestId('entry').textContent).toContain('not committed. Stored on');
-  expect(screen.getByRole('list', { name: 'Stages of the write' }).textContent).toMatch(
-    /^(n\d fsync 1.00 ms){3}$/,
-  );
 });
 
 /** Opens a recording in which n1 tells this of its entries. */
@@ -138,17 +135,17 @@ test('a recording knows the times of an entry around an election, and says where
   };
   expect(await card(110)).toContain('Timings are unavailable');
   await card(119);
-  expect(screen.getByRole('list', { name: 'Stages of the write' }).textContent).toBe('n1 fsync 2.50 ms');
+  expect(screen.getByTestId('entry').textContent).toContain('Show its replication');
 });
 
-test('a node that is out of range shows its last index, and keeps its row during a restart', async () => {
+test('a node that is behind shows its gap, and keeps its row during a restart', async () => {
   const { happen } = await openPanel(<Log />);
   const log = screen.getByTestId('log');
-  happen(statusItem(2, { raft: { lastIndex: 2430 } }));
-  expect(log.textContent).toContain('ends at 120');
+  happen(statusItem(2, { raft: { lastIndex: 2430, commitIndex: 2430 } }));
   happen({ type: 'process', process: killed(1) });
+  expect(log.textContent).toContain('2,310 missing');
   happen({ type: 'process', process: processOf(1, { state: 'starting', pid: 99 }) });
-  const names = screen.getAllByRole('listitem').map((row) => row.textContent?.slice(0, 2));
+  const names = screen.getAllByTestId(/^log-row/).map((row) => row.textContent?.slice(0, 2));
   expect(names).toEqual(['n1', 'n2', 'n3']);
 });
 
@@ -156,9 +153,16 @@ test('unsynced entries are marked only while the disk is impaired, and are not c
   const { happen, bridge } = await openPanel(<Log />);
   bridge.answers['node:entries'] = () => ({ entries: [], firstIndex: 1, lastIndex: 120 });
   happen(statusItem(3, { disk: { syncedIndex: 110, syncInFlightMs: 2 } }));
-  expect(screen.queryByTestId('log-captions')).toBeNull();
+  expect(screen.getByTestId('log').textContent).not.toContain('unsynced');
   happen(statusItem(3, { disk: { syncedIndex: 110 }, alarms: ['noSpace'] }));
-  expect(screen.getByTestId('log-captions').textContent).toBe('n3: 10 entries only in memory');
+  expect(screen.getByTestId('log-title').textContent).toContain('n3 has 10 entries only in memory');
   openEntry(111);
   expect(screen.getByTestId('entry').textContent).toContain('Stored on n1 and n2. On n3: only in memory.');
+});
+
+test('a run opens its last entry, from which the others can be reached', async () => {
+  await openPanel(<Log />);
+  fireEvent.click(screen.getAllByText('term 4')[1]);
+  fireEvent.click(screen.getByRole('button', { name: 'Previous' }));
+  expect(screen.getByTestId('entry').textContent).toContain('Entry 117 on n2');
 });

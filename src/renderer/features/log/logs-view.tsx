@@ -1,0 +1,130 @@
+// Draws the logs of all nodes as runs of entries in shared columns.
+import type { ReactNode } from 'react';
+import { layOutLogs } from '../../../analysis/logs/log-columns.ts';
+import { endsOf } from '../../../analysis/logs/node-logs.ts';
+import { useSize } from '../../components/use-size.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { count } from '../../model/text/format.ts';
+import { useTape, useView } from '../../store/panel-context.tsx';
+import { EntryDetails } from './entry-details.tsx';
+import { entryWords } from './entry-text.ts';
+import { FIRST_COLUMN, NodeLabel, NodeRuns } from './logs-row.tsx';
+import { commitText, logsSentences, rangeText } from './logs-text.ts';
+import { termColours } from './term-colours.ts';
+import { useEntrySelection } from './use-entry-selection.ts';
+import { useLogFocus } from './use-log-focus.ts';
+import { useHasLogs, useLogs } from './use-logs.ts';
+import './logs-view.css';
+
+/** Widths in units of the font size. */
+const WIDTH_EM = {
+  name: 9.5,
+  inFlight: 4.6,
+  padding: 2,
+  columnMin: 6.4,
+  digit: 0.56,
+  titleLetter: 0.53,
+} as const;
+
+export function compactLogsHeight(nodes: number): number {
+  return 58 + nodes * (nodes <= 3 ? 20 : 17);
+}
+
+/** Renders nothing if the nodes do not report their logs. */
+export function LogsView({ isCompact = false }: { isCompact?: boolean }): ReactNode {
+  const clusterId = useView((view) => view.clusterId);
+  const recording = useTape((state) => state.recording?.title);
+  // The key resets the selection, because another cluster has other entries at the same indexes.
+  return useHasLogs() ? <LogsDrawing key={`${clusterId} ${recording}`} isCompact={isCompact} /> : null;
+}
+
+function LogsDrawing({ isCompact }: { isCompact: boolean }): ReactNode {
+  const logs = useLogs();
+  const { ref, size } = useSize<HTMLElement>();
+  const { chosen, isOpen, open, close, onKeyDown } = useEntrySelection(logs);
+  const { lastIndex } = endsOf(logs);
+  const fontSize = isCompact ? 11 : Math.max(12, Math.min(16, size.width / 66, size.height / 20));
+  const widthEm = size.width / fontSize - WIDTH_EM.padding;
+  const columnEm = Math.max(WIDTH_EM.columnMin, (2 * count(lastIndex).length + 1) * WIDTH_EM.digit);
+  const widthMax = Math.max(2, (widthEm - WIDTH_EM.name - WIDTH_EM.inFlight) / columnEm);
+  const layout = layOutLogs(logs, widthMax, useLogFocus(logs));
+  const { columns, committedColumns, rows } = layout;
+  const colours = termColours(logs);
+  const sentences = logsSentences(logs);
+  const tracks = columns.map(({ width }) => `minmax(0, ${width}fr)`).join(' ');
+  // A short panel has no line to spare for the commit index, so it moves into the ruler.
+  const isShort = !isCompact && size.height / fontSize < 4.5 + 1.6 * logs.nodeIds.length;
+  const commit = `committed: ${commitText(logs)}`;
+  const height = isCompact ? compactLogsHeight(logs.nodeIds.length) : '100%';
+  return (
+    <section
+      ref={ref}
+      className="logs"
+      style={{ fontSize, height }}
+      aria-label="Logs of all nodes"
+      data-testid="log"
+      data-compact={isCompact}
+      translate="no"
+    >
+      <p className="logs-title" data-testid="log-title" title={sentences.join(' ')}>
+        {sentencesWithin(sentences, widthEm / WIDTH_EM.titleLetter)}
+      </p>
+      <p className="sr-only">
+        {logs.nodes.map((log) => `${nodeName(log.nodeId)}: last index ${count(log.lastIndex)}.`).join(' ')}
+      </p>
+      <div
+        className="logs-grid"
+        style={{
+          ['--columns' as string]: `${WIDTH_EM.name}em ${tracks} ${tracks ? `${WIDTH_EM.inFlight}em` : '1fr'}`,
+        }}
+        role="slider"
+        tabIndex={0}
+        aria-label="Entry"
+        aria-valuemin={1}
+        aria-valuemax={lastIndex}
+        aria-valuenow={chosen?.index ?? lastIndex}
+        aria-valuetext={chosen === null ? 'No entry selected' : entryWords(logs, chosen)}
+        onKeyDown={onKeyDown}
+      >
+        <div className="logs-ruler">
+          <span className="text-left">{isShort ? <b className="text-good">{commit}</b> : 'index'}</span>
+          {columns.map((column) => (
+            <span key={column.first}>{rangeText(column)}</span>
+          ))}
+          <span>in flight</span>
+        </div>
+        {logs.nodeIds.map((nodeId) => {
+          const row = rows.find(({ log }) => log.nodeId === nodeId);
+          const selected = chosen?.nodeId === nodeId ? chosen.index : null;
+          return (
+            <div key={nodeId} className="logs-row" data-testid={`log-row-${nodeId}`}>
+              <NodeLabel nodeId={nodeId} isPartitioned={row?.cause === 'partitioned'} />
+              {row === undefined ? (
+                <span className="logs-note">log unknown</span>
+              ) : (
+                <NodeRuns row={row} layout={layout} colours={colours} selected={selected} onOpen={open} />
+              )}
+            </div>
+          );
+        })}
+        {isShort ? null : (
+          <div className="logs-ruler">
+            <b className="logs-commit" style={{ gridColumn: `1 / ${FIRST_COLUMN + committedColumns}` }}>
+              {commit}
+            </b>
+          </div>
+        )}
+      </div>
+      {isOpen && chosen !== null ? (
+        <EntryDetails logs={logs} chosen={chosen} onChoose={open} onClose={close} />
+      ) : null}
+    </section>
+  );
+}
+
+/** Joins the first sentence and as many of the next as fit. */
+function sentencesWithin(sentences: readonly string[], lengthMax: number): string {
+  return sentences
+    .filter((_, last) => last === 0 || sentences.slice(0, last + 1).join(' ').length <= lengthMax)
+    .join(' ');
+}

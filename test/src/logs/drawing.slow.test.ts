@@ -1,0 +1,131 @@
+// Checks the logs' drawing after every report of seeded runs, and throughout the pinned and built-in recordings.
+import { readdirSync, readFileSync } from 'node:fs';
+import { brotliDecompressSync, gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { sleep } from '../../../engine/client/timer.ts';
+import type { ClusterBatch, ClusterView } from '../../../src/analysis/model/cluster-view.ts';
+import type { TimedItem } from '../../../src/analysis/model/recording-line.ts';
+import { Playback } from '../../../src/analysis/playback/playback.ts';
+import { readTape } from '../../../src/analysis/recording/reader.ts';
+import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
+import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
+import { persistentMemoryCluster } from '../backend/memory-launches.ts';
+import { randomPlan } from '../election/recorded-run.ts';
+import { inVirtualTime } from '../window/virtual-time.ts';
+import { type Frame, frameOf, hiddenRetries, mismatches, wrongPredictions } from './properties.ts';
+
+/** A console command, or a wait in milliseconds of virtual time. */
+type Step = string | number;
+
+function viewsAfter(first: ClusterView, items: readonly TimedItem[]): ClusterView[] {
+  let view = first;
+  return items.map(({ at, item }) => {
+    view = reduceBatch(view, { sequence: view.sequence + 1, at, dropped: 0, items: [item] });
+    return view;
+  });
+}
+
+/** Runs the steps under a load, and returns the view after each report. A used cluster has had an earlier launch. */
+function record(seed: number, nodes: number, isUsed: boolean, steps: Step[]): Promise<ClusterView[]> {
+  return inVirtualTime(seed, async () => {
+    const cluster = persistentMemoryCluster(nodes, {}, seed);
+    const launch = async (own: Step[]): Promise<ClusterView[]> => {
+      const host = await cluster.launch();
+      const run = async (list: Step[]): Promise<void> => {
+        for (const line of list)
+          await (typeof line === 'number'
+            ? sleep(line)
+            : host.call('console:execute', { line, confirmed: true }));
+      };
+      await host.started;
+      await run(['set color blue', 'load 20', 1000]);
+      const batches: ClusterBatch[] = [];
+      host.onBatch((batch) => batches.push(batch));
+      const first = await host.call('cluster:view', undefined);
+      await run(own);
+      const received = batches.filter(({ sequence }) => sequence > first.sequence);
+      await host.close();
+      return viewsAfter(
+        first,
+        received.flatMap(({ at, items }) => items.map((item) => ({ at, item }))),
+      );
+    };
+    if (isUsed) await launch(['snapshot leader', 'kill leader', 500]);
+    return launch(steps);
+  });
+}
+
+/** Checks a folded and a wide drawing of each view, and returns the wide ones. */
+function check(views: readonly ClusterView[]): Frame[] {
+  const violations: Record<string, string> = {};
+  const doomed = new Map();
+  const frames = views.map((view) => frameOf(view, 12));
+  for (const frame of frames.flatMap((wide) => [wide, frameOf(wide.view, 3)]))
+    for (const violation of [
+      ...mismatches(frame),
+      ...wrongPredictions(frame, doomed),
+      ...hiddenRetries(frame),
+    ])
+      violations[violation] ??= `item ${frame.view.sequence}: ${frame.title}`;
+  expect(violations, `Replay: QUORUMLAB_SEED=${SEED} npx vitest run test/src/logs`).toEqual({});
+  return frames;
+}
+
+const CLUSTERS = [3, 5, 7].flatMap((nodes) => [false, true].map((isUsed) => ({ nodes, isUsed })));
+
+test.each(CLUSTERS)(
+  'the logs diverge and converge ($nodes nodes, used: $isUsed)',
+  async ({ nodes, isUsed }) => {
+    const steps = ['partition leader', 'set color red', 800, 'heal', 1200, 'kill follower', 600];
+    const frames = check(await record(1, nodes, isUsed, steps));
+    expect([...new Set(frames.map(({ title }) => title))].join('\n')).toMatch(
+      /will be replaced.*your write.*match again\. n\d replaced.*retry is committed.*behind, because it is down/s,
+    );
+  },
+);
+
+test.each(CLUSTERS)(
+  'no column moves under a steady load ($nodes nodes, used: $isUsed)',
+  async ({ nodes, isUsed }) => {
+    const frames = check(await record(2, nodes, isUsed, [1500]));
+    const shapes = frames.map(
+      ({ columns, title }) => `${columns.map(({ first, width }) => [first, width])} ${title}`,
+    );
+    expect([...new Set(shapes)]).toEqual([expect.stringContaining('The logs match')]);
+    expect(frames.at(-1).columns.at(-1).last).toBeGreaterThan(frames[0].columns.at(-1).last);
+  },
+);
+
+test.each(seedsFrom(SEED, 3 * VOLUME))('the drawing is true under random faults (%i)', async (seed) => {
+  const { nodes, lines } = randomPlan(seed);
+  const frames = check(
+    await record(
+      seed,
+      nodes,
+      seed % 2 === 0,
+      lines.flatMap((line) => [line, 600]),
+    ),
+  );
+  expect(frames.at(-1).rows).toHaveLength(nodes);
+});
+
+const RECORDINGS = ['test/compatibility/fixtures', 'src/renderer/public/recordings'].flatMap((directory) =>
+  readdirSync(directory, { recursive: true })
+    .filter((name) => /\.tape\.jsonl\.(br|gz)$/.test(name))
+    .map((name) => `${directory}/${name}`),
+);
+
+test.each(RECORDINGS)('only what is known is drawn for %s', (path) => {
+  const decompress = path.endsWith('.br') ? brotliDecompressSync : gunzipSync;
+  // A file can hold several recordings, each of which starts with a header.
+  for (const text of decompress(readFileSync(path))
+    .toString()
+    .split(/^(?=\{"tape":)/m)) {
+    const playback = new Playback(readTape(text));
+    const views = viewsAfter(playback.viewAt(Number.NEGATIVE_INFINITY), playback.items);
+    const frames = check(views.filter((_, position) => position % 5 === 0));
+    const isEtcd = ({ view }: Frame): boolean => view.nodes.some(({ status }) => status?.etcd);
+    expect(frames.filter(isEtcd).flatMap(({ rows }) => rows)).toEqual([]);
+    expect(frames.some((frame) => isEtcd(frame) || frame.columns.length > 0)).toBe(true);
+  }
+});
