@@ -1,9 +1,10 @@
 // Lays out the drawing of an election: one lane per node, with the steps above the lanes and the rounds below them.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ElectionContent, ElectionMessage, LaneSpan } from '../election/election.ts';
+import { beginOf, endOf } from '../timeline/messages.ts';
 import { rectangle, type Shape } from './drawing.ts';
-import { arrowLabels, arrowOf, type ElectionArrow, type ElectionScale } from './election-arrows.ts';
 import { electionAxis } from './election-axis.ts';
+import { arrowLabels, arrowOf, type LaneArrow, type LaneScale } from './lane-arrows.ts';
 import { shortNames } from './short-names.ts';
 import { ROLE_COLOURS, type SpaceTimeInput } from './space-time-scale.ts';
 
@@ -22,19 +23,26 @@ export interface Caption {
   isFailed?: boolean;
 }
 
-interface PlacedCaption extends Caption {
+export interface PlacedCaption extends Caption {
   box: { left: number; top: number; width: number; height: number };
 }
 
-interface ElectionInput extends Pick<SpaceTimeInput, 'nameOf' | 'width' | 'height' | 'measure'> {
+export interface LaneFrame extends Pick<SpaceTimeInput, 'nameOf' | 'width' | 'height' | 'measure'> {
+  /** The font size of the captions in pixels, from which all other sizes derive. */
+  fontSize: number;
+}
+
+interface ElectionInput extends LaneFrame {
   content: ElectionContent;
   steps: readonly Caption[];
   rounds: readonly Caption[];
   labelOf: (message: ElectionMessage) => string;
   /** Whether more events are expected. The lanes then end at a "now" line. */
   isGrowing: boolean;
-  /** The font size of the captions in pixels, from which all other sizes derive. */
-  fontSize: number;
+}
+
+interface ElectionArrow extends LaneArrow {
+  message: ElectionMessage;
 }
 
 interface ElectionDiagram {
@@ -96,18 +104,25 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
         size: scale.labelSize,
       },
     );
-  const arrows = content.messages.map((message) => arrowOf(message, scale));
+  const arrows = content.messages.map((message) => electionArrow(message, input.labelOf(message), scale));
   const shapes = [
     ...captions.flatMap((caption) => pointerOf(caption, scale)),
     ...lanes.filter(({ kind }) => kind !== 'text'),
     ...arrows.flatMap((arrow) => arrow.shapes),
     ...lanes.filter(({ kind }) => kind === 'text'),
-    ...arrowLabels(arrows, input.labelOf, lanes, scale),
+    ...arrowLabels(arrows, lanes, scale),
   ];
   return { shapes, arrows, captions, isStacked };
 }
 
-function scaleOf(input: ElectionInput, rowPx: number, left: number): ElectionScale {
+function electionArrow(message: ElectionMessage, label: string, scale: LaneScale): ElectionArrow {
+  const { from, to, delivery, reply } = message;
+  const colour = delivery === 'lost' || reply?.isAccepted === false ? 'bad' : 'text';
+  const route = { from, to, delivery, colour, label, startAt: beginOf(message), endAt: endOf(message) };
+  return { ...arrowOf(route, scale), message };
+}
+
+function scaleOf(input: ElectionInput, rowPx: number, left: number): LaneScale {
   const { content, width, height, fontSize, isGrowing, measure } = input;
   const inset = rowPx + fontSize * (content.lanes.length > 3 ? 0.6 : 0.9);
   const pitch = Math.max(1, height - 2 * inset) / Math.max(1, content.lanes.length - 1);
@@ -125,7 +140,7 @@ function scaleOf(input: ElectionInput, rowPx: number, left: number): ElectionSca
 }
 
 /** Draws each role as a bar with its name. A thin bar, and the dashed line of a node without a role, start after the name. */
-function laneShapes(spans: readonly LaneSpan[], y: number, scale: ElectionScale): Shape[] {
+function laneShapes(spans: readonly LaneSpan[], y: number, scale: LaneScale): Shape[] {
   const { xOf, barHeight, labelSize: size } = scale;
   const changes = spans
     .filter(
@@ -173,7 +188,7 @@ function separate(wanted: readonly PlacedCaption[], width: number): PlacedCaptio
 /** Returns the line from a step to its lane, the bracket of a round, or the shade of a failed round. */
 function pointerOf(
   { at, until = at, nodeId, isFailed, box }: PlacedCaption,
-  { xOf, yOf }: ElectionScale,
+  { xOf, yOf }: LaneScale,
 ): Shape[] {
   if (nodeId === undefined && until === at) return [];
   const [x, end, y] = [xOf(at), xOf(until), box.top + 1];

@@ -18,6 +18,7 @@ export interface Plan {
   pace: number;
   /** Whether reports are delayed and the clocks of the nodes disagree. */
   isLate: boolean;
+  /** Each is followed by a wait. Commands that are separated by a newline run without one. */
   lines: readonly string[];
 }
 
@@ -61,7 +62,8 @@ export function recordRun(plan: Plan): Promise<RecordedRun> {
     await host.started;
     for (const line of [pace === 1 ? 'load stop' : `pace ${pace}`, ...lines]) {
       // A command can fail, for example without a leader. The tests check which situations occurred.
-      await host.call('console:execute', { line, confirmed: true });
+      for (const part of line.split('\n'))
+        await host.call('console:execute', { line: part, confirmed: true });
       await sleep(WAIT_MS * pace);
     }
     const received = batches.filter(({ sequence }) => sequence > first.sequence);

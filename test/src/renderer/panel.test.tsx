@@ -207,11 +207,7 @@ test('a reply links to its write only while that cluster is shown', async () => 
   });
   await send(cluster.clusterId ?? '');
   fireEvent.click(screen.getByTestId('write-link'));
-  expect((await screen.findByTestId('waterfall')).textContent).toMatch(
-    /Client to n1 1.00 ms.*Reply 0.50 ms.*n2's ack completed the majority/,
-  );
-  fireEvent.keyDown(document.body, { key: 'Escape' });
-  expect(screen.queryByTestId('waterfall')).toBeNull();
+  expect((await screen.findByTestId('write-sequence')).textContent).toMatch(/^Entry 100 is committed/);
   await send('another cluster');
   expect(screen.queryByTestId('write-link')).toBeNull();
 });

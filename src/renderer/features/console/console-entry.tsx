@@ -11,7 +11,7 @@ import { count, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { copyText } from '../../store/clipboard.ts';
 import type { ConsoleEntry } from '../../store/interface-store.ts';
 import { usePanel } from '../../store/panel-context.tsx';
-import { WriteLink } from '../log/write-details.tsx';
+import { WriteLink } from '../write/write-link.tsx';
 
 export const TONES: Record<ConsoleLine['tone'], string> = {
   value: 'text-text',

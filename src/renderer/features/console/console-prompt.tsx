@@ -5,7 +5,7 @@ import { pastedCommands } from '../../model/console/pasted-commands.ts';
 import { count } from '../../model/text/format.ts';
 import { openTab } from '../../store/interface-store.ts';
 import { useActions, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
-import { WriteDetails, WriteLink } from '../log/write-details.tsx';
+import { WriteLink } from '../write/write-link.tsx';
 import { CONSOLE_INPUT_ID } from './focus-console.ts';
 import { ReplyLine } from './reply-line.tsx';
 import { type Prompt, usePrompt } from './use-prompt.ts';
@@ -103,7 +103,6 @@ export function ConsolePrompt() {
         </div>
         {latest?.reply?.receipt && <WriteLink receipt={latest.reply.receipt} />}
       </div>
-      <WriteDetails />
     </div>
   );
 }

@@ -1,13 +1,22 @@
 // What an entry is and what has become of it, node by node.
-import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+
+import { riskAt } from '../../../analysis/logs/durability.ts';
+import {
+  type Chosen,
+  isCommitted,
+  type Logs,
+  type NodeLog,
+  termAt,
+} from '../../../analysis/logs/node-logs.ts';
+import { commitMs } from '../../../analysis/write/entry-life.ts';
+import { hasEntry } from '../../../analysis/write/write-progress.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
-import { showOnDisk } from '../../store/interface-store.ts';
+import { showOnDisk, showWrite } from '../../store/interface-store.ts';
 import {
   useAttached,
-  useCluster,
   useIsSandbox,
   useMode,
   usePanel,
@@ -15,14 +24,9 @@ import {
   useView,
 } from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
-import { riskAt, riskText } from './durability.ts';
-import { commitMs, historyAt, timedLeader, withoutGuesses } from './entry-life.ts';
-import { committedWords, isCommitted, type Logs, type NodeLog, termAt } from './node-logs.ts';
-import type { Chosen } from './paint-log.ts';
+import { committedWords, riskText } from './entry-text.ts';
 import { useCommands } from './use-commands.ts';
-import { useEntry, usePastHistory } from './use-entry.ts';
-import { Waterfall } from './waterfall.tsx';
-import type { ClientSpan } from './write-stages.ts';
+import { useEntryHistory } from './use-entry.ts';
 
 export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; chosen: Chosen }) {
   const log = logs.nodes.find((other) => other.nodeId === nodeId);
@@ -53,34 +57,21 @@ interface EntryFactsProps {
   log: NodeLog;
   index: number;
   term: number;
-  client?: ClientSpan;
 }
 
-export function EntryFacts({ logs, log, index, term, client }: EntryFactsProps) {
-  const nodeIds = logs.nodes.map((each) => each.nodeId);
-  const holders = logs.nodes.filter((other) => termAt(other, index) === term).map((other) => other.nodeId);
-  const keepers = [...holders, ...logs.nodes.flatMap((each) => (index < each.firstIndex ? each.nodeId : []))];
-  const at = useCluster(({ pastAt }) => pastAt);
-  const areVotersKnown = useView((view) => hasSameVotersSince(view, index));
-  // The nodes that held the entry in the past may have compacted it since, so all nodes are queried.
-  const entry = useEntry((at === null ? holders : nodeIds).join(' '), index, term);
-  const past = usePastHistory(holders, index);
+function EntryFacts({ logs, log, index, term }: EntryFactsProps) {
+  const { ui } = usePanel();
+  const { entry, history, latest, holders, author } = useEntryHistory(logs, index, term);
   const silence = useSilence();
+  // A typed write keeps its times after the nodes have discarded them.
+  const isTyped = useView(({ writes = [] }) => writes.some((write) => hasEntry(write, index, term)));
   // A sandbox's timings measure nothing, and its disk can report an fsync that did not happen.
   const isSandbox = useIsSandbox();
   const command = useCommands().textOf(index, term);
   const words = entry?.words ?? command;
-  // The nodes say what they know now.
-  const said = entry && withoutGuesses(at === null ? entry : historyAt(entry, at), keepers);
-  const history = past === null || past.firstAt === null ? (said ?? past) : past;
-  const firstAt = history?.firstAt ?? null;
-  const author = useTape(
-    ({ outline }) => outline?.spans.findLast((span) => span.role === 'leader' && span.term === term)?.nodeId,
-  );
-  // With a client, the waterfall counts from the request, so a time since the append would contradict it.
-  const tookMs = history && client === undefined ? commitMs(history, author) : null;
+  const tookMs = history && commitMs(history, author);
   // Newer than what the nodes say of their logs ten times a second.
-  const { committed, rows = [] } = past ?? said ?? {};
+  const { committed, rows = [] } = latest ?? {};
   const isDone = committed !== undefined || isCommitted(logs, log, index);
   const after = isDone && tookMs !== null && !isSandbox ? ` after ${milliseconds(tookMs)}` : '';
   const having = rows.flatMap(({ nodeId, received }) => (received === undefined ? [] : nodeId));
@@ -102,17 +93,16 @@ export function EntryFacts({ logs, log, index, term, client }: EntryFactsProps) 
       silence === NOT_TOLD ||
       silence === NOT_SENT ||
       entry === undefined ||
-      history === null ? null : firstAt === null ? (
+      (history === null && !isTyped) ? null : !isTyped && history?.firstAt === null ? (
         <p className="mt-2 text-dim">{SUMMED_UP}</p>
       ) : (
-        <Waterfall
-          history={history}
-          firstAt={firstAt}
-          leaderId={timedLeader(history, author)}
-          nodeIds={logs.nodeIds}
-          voters={areVotersKnown ? logs.voters : null}
-          client={client}
-        />
+        <button
+          type="button"
+          className="mr-3 min-h-6 rounded-sm text-accent hover:underline"
+          onClick={() => showWrite(ui, { index, term })}
+        >
+          Show its replication
+        </button>
       )}
       <DiskLink nodeId={log.nodeId} index={index} />
     </>
@@ -152,12 +142,6 @@ function storageFacts(
     ...(stored.length === 0 ? [] : [`Stored on ${listed(stored.map(nodeName))}.`]),
     ...atRisk.map(({ nodeId, text }) => `On ${nodeName(nodeId)}: ${text}.`),
   ];
-}
-
-function hasSameVotersSince({ nodes }: ClusterView, index: number): boolean {
-  return nodes
-    .flatMap(({ status }) => status?.raft ?? [])
-    .every((raft) => raft.configurationIndex <= index && raft.configuration.votersOutgoing.length === 0);
 }
 
 /** What to say of an entry whose words nobody has told. */

@@ -1,10 +1,18 @@
 // What is known of an entry: from the nodes, and in the past also from the tape.
 import { useEffect, useState } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
 import { entryLives } from '../../../analysis/timeline/entry-timings.ts';
-import { useActions, useCluster, useView } from '../../store/panel-context.tsx';
+import {
+  type EntryHistory,
+  historyAt,
+  historyOf,
+  type KnownEntry,
+  knownEntry,
+  withoutGuesses,
+} from '../../../analysis/write/entry-life.ts';
+import { useActions, useCluster, useTape, useView } from '../../store/panel-context.tsx';
 import { useReadItems } from '../messages/use-messages.ts';
-import { type EntryHistory, historyOf, type KnownEntry, knownEntry } from './entry-life.ts';
 
 const AGAIN_MS = 400;
 /** At least so far back an entry is looked for on the tape. */
@@ -12,8 +20,35 @@ const BACK_MS = 20_000;
 /** Nodes tell of an entry within this time. */
 const LATE_MS = 1000;
 
+interface EntryReports {
+  entry: KnownEntry | null | undefined;
+  /** The history that has times, if any has. */
+  history: EntryHistory | null;
+  /** The history that is most accurate about which steps have happened. */
+  latest: EntryHistory | null;
+  holders: readonly NodeId[];
+  /** The leader of the entry's term. */
+  author: NodeId | undefined;
+}
+
+/** `keepsTimes`: a finished entry is not read again when its holders change, for example after a compaction. */
+export function useEntryHistory(logs: Logs, index: number, term: number, keepsTimes = false): EntryReports {
+  const holders = logs.nodes.filter((other) => termAt(other, index) === term).map((other) => other.nodeId);
+  const keepers = [...holders, ...logs.nodes.flatMap((each) => (index < each.firstIndex ? each.nodeId : []))];
+  const at = useCluster(({ pastAt }) => pastAt);
+  // The nodes that held the entry in the past may have compacted it since, so all nodes are queried.
+  const entry = useEntry((at === null && !keepsTimes ? holders : logs.nodeIds).join(' '), index, term);
+  const past = usePastHistory(holders, index);
+  const live = entry ? withoutGuesses(at === null ? entry : historyAt(entry, at), keepers) : null;
+  const author = useTape(
+    ({ outline }) => outline?.spans.findLast((span) => span.role === 'leader' && span.term === term)?.nodeId,
+  );
+  const history = past === null || past.firstAt === null ? (live ?? past) : past;
+  return { entry, history, latest: past ?? live, holders, author };
+}
+
 /** Up to the moment that is shown. Null while the window is live: then the nodes know as much. */
-export function usePastHistory(holders: readonly NodeId[], index: number): EntryHistory | null {
+function usePastHistory(holders: readonly NodeId[], index: number): EntryHistory | null {
   const at = useCluster(({ pastAt }) => pastAt);
   const nodes = useView((view) => (at === null ? null : view.nodes));
   // In steps, so that not every frame reads the tape.
@@ -28,7 +63,7 @@ export function usePastHistory(holders: readonly NodeId[], index: number): Entry
  * Asks the nodes, again and again as long as something is going to happen to the entry. `holders`: node ids, separated by
  * blanks. Undefined before the answer; null when no node has the entry any more.
  */
-export function useEntry(holders: string, index: number, term: number): KnownEntry | null | undefined {
+function useEntry(holders: string, index: number, term: number): KnownEntry | null | undefined {
   const { readEntries } = useActions();
   const [known, setKnown] = useState<KnownEntry | null>();
   useEffect(() => {

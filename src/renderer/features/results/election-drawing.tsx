@@ -1,15 +1,12 @@
 // Draws an election as far as it has progressed, under its title.
-import { type MouseEvent, memo, useMemo } from 'react';
+import { memo } from 'react';
 import { drawElection } from '../../../analysis/diagram/election-diagram.ts';
-import { nearestOf } from '../../../analysis/diagram/message-arrows.ts';
 import type { Election } from '../../../analysis/election/election.ts';
-import { useCanvas } from '../../components/use-canvas.ts';
-import { useSize } from '../../components/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { useCluster } from '../../store/panel-context.tsx';
 import { lineOf, wordsOf } from '../messages/mark-words.ts';
-import { paintShapes, textWidth } from '../messages/paint-shapes.ts';
 import { electionCaptions, electionTitle, messageLabel } from './election-text.ts';
+import { LaneCanvas } from './lane-canvas.tsx';
 import { type ElectionProgress, useElectionProgress } from './use-election.ts';
 
 interface ElectionDrawingProps {
@@ -44,41 +41,18 @@ const Lanes = memo(function Lanes({
   isGrowing,
   showsAll,
 }: ElectionProgress & ElectionDrawingProps) {
-  const { ref, size } = useSize<HTMLDivElement>();
-  // A change of the font size also changes `size`, through the height of the title.
-  const fontSize = useMemo(
-    () => (ref.current && size.width > 0 ? Number.parseFloat(getComputedStyle(ref.current).fontSize) : 0),
-    [ref, size],
-  );
-  const diagram = drawElection({
-    ...electionCaptions(election, content, Number.POSITIVE_INFINITY, showsAll),
-    ...size,
-    content,
-    isGrowing,
-    fontSize,
-    labelOf: messageLabel,
-    nameOf: nodeName,
-    measure: textWidth,
-  });
-  const canvas = useCanvas(size, (brush, colour) => paintShapes(brush, colour, diagram.shapes));
-  const describeArrow = ({ currentTarget, clientX, clientY }: MouseEvent<HTMLElement>): void => {
-    // Present mode zooms the page, so client pixels differ from the drawing's.
-    const { left, top, width } = currentTarget.getBoundingClientRect();
-    const zoom = width / size.width;
-    const arrow = nearestOf(diagram.arrows, (clientX - left) / zoom, (clientY - top) / zoom);
-    currentTarget.title =
-      arrow === null
-        ? 'Time is not to scale'
-        : lineOf(wordsOf({ ...arrow, message: arrow.message.recorded }, true));
-  };
   return (
-    <div ref={ref} className="election-drawing" data-stacked={diagram.isStacked}>
-      <canvas ref={canvas} style={size} onMouseMove={describeArrow} />
-      {diagram.captions.map(({ label, value, at, box }) => (
-        <p key={`${label} ${at}`} style={box}>
-          {label} <span>{value}</span>
-        </p>
-      ))}
-    </div>
+    <LaneCanvas
+      draw={(frame) =>
+        drawElection({
+          ...electionCaptions(election, content, Number.POSITIVE_INFINITY, showsAll),
+          ...frame,
+          content,
+          isGrowing,
+          labelOf: messageLabel,
+        })
+      }
+      describe={(arrow) => lineOf(wordsOf({ ...arrow, message: arrow.message.recorded }, true))}
+    />
   );
 });

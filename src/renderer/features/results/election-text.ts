@@ -44,7 +44,7 @@ export function electionTitle(election: Election, content: ElectionContent | nul
       path[0] && state.votes < majority
         ? `${nodeName(path[0].candidate)} has ${state.votes} of the ${majority} votes that it needs`
         : verdict;
-    return `${tally}: ${obstacleText(state.obstacle, election)}`;
+    return `${tally}: ${obstacleText(state.obstacle, election.polledIds)}`;
   }
   const [loss] = steps;
   if (state.kind === 'campaigning' || occasion !== null || loss === undefined || loss.kind === 'transfer')
@@ -64,7 +64,7 @@ function ageText(ageMs: number): string {
   return `${count(Math.floor(ageMs / 60_000))} min ago`;
 }
 
-function obstacleText(obstacle: Obstacle, { polledIds }: Election): string {
+export function obstacleText(obstacle: Obstacle, polledIds: Election['polledIds'] = []): string {
   if (obstacle.kind === 'links') return 'no majority is connected';
   const problems = {
     down:

@@ -1,13 +1,13 @@
 // @vitest-environment node
 // What the nodes say of one entry, put together.
 import { expect, test } from 'vitest';
-import type { EntriesRead, EntryLife } from '../../../../../engine/protocol/control/entry-view.ts';
+import type { EntriesRead, EntryLife } from '../../../../engine/protocol/control/entry-view.ts';
 import {
   commitMs,
   historyOf,
   knownEntry,
   withoutGuesses,
-} from '../../../../../src/renderer/features/log/entry-life.ts';
+} from '../../../../src/analysis/write/entry-life.ts';
 
 function answer(nodeId: number, life: Partial<EntryLife>, term = 5) {
   const entry = { index: 9, term, kind: 'command', sizeBytes: 52, words: 'set "colour" = "black"' } as const;
@@ -26,8 +26,8 @@ test('each node tells its own part, and the leader what it heard', () => {
   const known = knownEntry([leader, answer(2, { received: 1000.5, synced: 1002.5 })], { index: 9, term: 5 });
   expect(known).toMatchObject({ firstAt: 1000, committed: 1003, isUnderWay: true });
   expect(known?.rows).toEqual([
-    { nodeId: 1, received: 1000, synced: 1002, applied: 1003 },
-    { nodeId: 2, sent: 1000.2, acknowledged: 1003, received: 1000.5, synced: 1002.5 },
+    { nodeId: 1, received: 1000, synced: 1002, fsyncMs: 2, applied: 1003 },
+    { nodeId: 2, sent: 1000.2, acknowledged: 1003, received: 1000.5, synced: 1002.5, fsyncMs: 2 },
     { nodeId: 3, sent: 1000.2 },
   ]);
 });
@@ -36,7 +36,7 @@ test('nothing is received before it was sent, nor acknowledged before it was syn
   const leader = answer(1, { received: 1018, followers: [{ id: 2, sent: 1018, acknowledged: 1050 }] });
   const known = knownEntry([leader, answer(2, { received: 1000, synced: 1061 })], { index: 9, term: 5 });
   expect(known?.rows).toMatchObject([{ received: 1000 }, { sent: 1000, received: 1000, synced: 1050 }]);
-  expect(known).toMatchObject({ firstAt: 1000, adjustedMs: 18 });
+  expect(known).toMatchObject({ firstAt: 1000, rows: [{}, { fsyncMs: 61 }] });
   const told = answer(1, { received: 1000.9, synced: 1000.5 });
   expect(knownEntry([told], { index: 9, term: 5 })?.rows).toMatchObject([
     { received: 1000.5, synced: 1000.5 },

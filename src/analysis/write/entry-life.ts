@@ -1,8 +1,8 @@
 // Combines what the nodes report about one entry.
 
-import type { EntriesRead, EntryMoment, EntryView } from '../../../../engine/protocol/control/entry-view.ts';
-import type { NodeId } from '../../../../engine/raft/types.ts';
-import type { NodeLife } from '../../../analysis/timeline/entry-timings.ts';
+import type { EntriesRead, EntryMoment, EntryView } from '../../../engine/protocol/control/entry-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { NodeLife } from '../timeline/entry-timings.ts';
 
 export interface LifeRow {
   nodeId: NodeId;
@@ -10,6 +10,8 @@ export interface LifeRow {
   sent?: EntryMoment | undefined;
   received?: EntryMoment | undefined;
   synced?: EntryMoment | undefined;
+  /** The time from `received` to `synced` as the node measured it, before any correction for other clocks. */
+  fsyncMs?: number | undefined;
   /** To the leader. */
   acknowledged?: EntryMoment | undefined;
   applied?: EntryMoment | undefined;
@@ -25,8 +27,6 @@ export interface EntryHistory {
   firstAt: number | null;
   /** It is not committed yet, or not applied by every node. */
   isUnderWay: boolean;
-  /** The largest amount by which a time was moved so that no step precedes its cause. */
-  adjustedMs: number;
 }
 
 export type KnownEntry = EntryHistory & Pick<EntryView, 'words' | 'sizeBytes'>;
@@ -52,11 +52,9 @@ export function knownEntry(
 
 /** What several nodes say of one entry. */
 export function historyOf(said: readonly NodeLife[]): EntryHistory {
-  let adjustedMs = 0;
   // The clocks of two processes differ slightly, and recordings merge the times within one millisecond.
   const noLater = (moment: EntryMoment | undefined, next: EntryMoment | undefined) => {
     if (typeof moment !== 'number' || typeof next !== 'number') return moment;
-    adjustedMs = Math.max(adjustedMs, moment - next);
     return Math.min(moment, next);
   };
   const followers = said.flatMap(({ life }) => life.followers);
@@ -76,7 +74,8 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
       const noted = firstOf(heard.map((follower) => follower.sent));
       // The leader records a probe as sent only when it is acknowledged, so its time is unknown.
       const sent = typeof noted === 'number' && noted === acknowledged ? null : noLater(noted, received);
-      return { nodeId, sent, received, synced, acknowledged, applied: life?.applied };
+      const fsyncMs = life?.received && life.synced ? life.synced - life.received : undefined;
+      return { nodeId, sent, received, synced, fsyncMs, acknowledged, applied: life?.applied };
     });
   const sent = firstOf(told.map((row) => row.sent));
   // A later leader tells of the former one as of a follower.
@@ -99,7 +98,6 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
   return {
     rows,
     committed,
-    adjustedMs,
     firstAt: firstAt ?? null,
     forgetful: said.flatMap(({ nodeId, life }) => (life.committed === null ? nodeId : [])),
     isUnderWay: committed === undefined || said.some(({ life }) => life.applied === undefined),
@@ -139,8 +137,12 @@ export function historyAt(history: EntryHistory, at: number): EntryHistory {
     typeof moment === 'number' && moment > at ? undefined : moment;
   const rows = history.rows.map(
     (row): LifeRow => ({
-      ...{ nodeId: row.nodeId, sent: by(row.sent), received: by(row.received), synced: by(row.synced) },
-      ...{ acknowledged: by(row.acknowledged), applied: by(row.applied) },
+      ...row,
+      sent: by(row.sent),
+      received: by(row.received),
+      synced: by(row.synced),
+      acknowledged: by(row.acknowledged),
+      applied: by(row.applied),
     }),
   );
   return { ...history, rows, committed: by(history.committed) };

@@ -1,0 +1,108 @@
+// The title and the labels of a write's drawing.
+import type { WriteLabels } from '../../../analysis/diagram/write-diagram.ts';
+import type { TypedWrite } from '../../../analysis/model/typed-write.ts';
+import type { WriteProgress } from '../../../analysis/write/write-progress.ts';
+import { isSlowFsync, majorityOf, type Stage } from '../../../analysis/write/write-stages.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { count, listed, milliseconds } from '../../model/text/format.ts';
+import { obstacleText } from '../results/election-text.ts';
+
+const ERRORS: Readonly<Record<string, string>> = {
+  NOT_LEADER: 'not the leader',
+  UNAVAILABLE: 'unavailable',
+  NO_SPACE: 'the disk is full',
+  TIMEOUT: 'timed out',
+};
+const OUTCOMES = { acknowledged: 'OK', failed: 'Failed', unknown: 'No reply' };
+const OTHER_FATES = {
+  replaced: 'never committed',
+  committed: 'also committed, but the write applies once',
+  pending: 'is not known to be committed',
+};
+
+function commandText({ command, key, keyCount, value }: TypedWrite): string {
+  if (keyCount > 1) return `${command} of ${count(keyCount)} keys`;
+  return [command, key, command === 'set' && value].filter(Boolean).join(' ');
+}
+
+export function writeTitle({ state, write, entry, commit, lanes }: WriteProgress): string {
+  if (entry === null) return write === null ? '' : titleWithoutEntry(write);
+  const index = count(entry.index);
+  const subject = (verb: string): string =>
+    write === null ? `Entry ${index}` : `${commandText(write)} ${verb} entry ${index}. It`;
+  if (commit !== null)
+    return `${subject('became')} committed once ${listed(commit.disks.map(nodeName))} had it on disk.`;
+  if (state === 'committed') return `${subject('became')} is committed, but some times are missing.`;
+  if (state === 'replaced') return `${subject('was')} never committed: another entry took its index.`;
+  if (state === 'unknown') return `${subject('is')} may still commit, so the outcome is unknown.`;
+  if (entry.voters.length === 0) return `${subject('is')} is not known to be committed.`;
+  const disks = lanes.filter(({ nodeId, isStored }) => isStored && entry.voters.includes(nodeId)).length;
+  const needed = majorityOf(entry.voters);
+  return disks < needed
+    ? `${subject('is')} is on ${disks} of the ${needed} disks that it needs.`
+    : `${subject('is')} is on ${disks} disks, but no leader has counted a majority yet.`;
+}
+
+function titleWithoutEntry(write: TypedWrite): string {
+  const { outcome, sessionWait, isUntraced } = write;
+  const command = commandText(write);
+  if (outcome?.type === 'acknowledged') return `${command} is committed, but its times are missing.`;
+  if (outcome?.type === 'unknown') return `${command} received no reply, so the outcome is unknown.`;
+  if (outcome !== null && sessionWait?.endedAt === null)
+    return `No node accepted ${command}: no session could be opened.`;
+  if (outcome !== null) return `No node accepted ${command}: ${ERRORS[outcome.code] ?? outcome.code}.`;
+  if (sessionWait?.endedAt === null)
+    return `${command} is waiting for a session, whose entry must commit first.`;
+  return isUntraced ? `${command} is waiting for a reply.` : `No node has accepted ${command} yet.`;
+}
+
+/** Returns the sentences that follow the title. */
+export function writeNotes({ state, write, entry, other, obstacle, isGrowing }: WriteProgress): string {
+  const notes: string[] = [];
+  if (other !== null)
+    notes.push(
+      `Retried: entry ${count(other.index)}${other.index === entry?.index ? ` of term ${count(other.term)}` : ''} ${OTHER_FATES[other.fate ?? 'pending']}.`,
+    );
+  if (state === 'replaced' && isGrowing) notes.push('The client is still trying.');
+  if (write?.outcome?.type === 'acknowledged' && write.outcome.isUnchanged) notes.push('It changed nothing.');
+  if (obstacle?.kind === 'noLeader') notes.push('There is no leader.');
+  else if (obstacle?.kind === 'isolated') notes.push(`${nodeName(obstacle.nodeId)} cannot reach a majority.`);
+  else if (obstacle) notes.push(`No quorum: ${obstacleText(obstacle)}.`);
+  return notes.join(' ');
+}
+
+export function writeLabels(progress: WriteProgress, waitedSeconds: number): WriteLabels {
+  const { write, entry, commit, stages, isGrowing } = progress;
+  const now = waitedSeconds > 0 ? `now: waiting for ${waitedSeconds} s` : 'now';
+  const outcome = write?.outcome;
+  const result = outcome && ('isUnchanged' in outcome ? 'Reply' : OUTCOMES[outcome.type]);
+  return {
+    client: outcome ? `${result} after ${milliseconds(outcome.at - write.sentAt)}` : now,
+    commit: `Committed: ${commit?.disks.length} of ${entry?.voters.length} disks`,
+    stage: (stage) => stageTexts(stage, progress),
+    lane: ({ nodeId, fault, isStored }) => {
+      if (fault === 'partitioned') return `partitioned from ${nodeName(entry?.leaderId ?? 0)}`;
+      if (fault !== null) return fault;
+      if (entry === null || stages.some(({ kind, from }) => kind === 'fsync' && from === nodeId)) return '';
+      if (isStored) return 'stored, time unknown';
+      return isGrowing ? '' : 'no fsync reported';
+    },
+  };
+}
+
+function stageTexts(stage: Stage, { write, commit, other, stages }: WriteProgress): string[] {
+  const { kind, endAt, durationMs } = stage;
+  const time = durationMs === null ? '…' : milliseconds(durationMs);
+  const code = write?.attempts.findLast((each) => each.type === 'rejected')?.code ?? '';
+  const texts: Record<Stage['kind'], string[]> = {
+    session: [`opening a session ${time}`, 'new session', 'session'],
+    request: [other === null ? 'request' : 'retry'],
+    rejection: [ERRORS[code] ?? code],
+    send: ['AppendEntries'],
+    fsync: [`${isSlowFsync(stage, stages) ? 'slow ' : ''}fsync ${time}`, time, 'fsync'],
+    ack: [commit !== null && endAt !== null && endAt > commit.at ? 'stored later' : 'stored'],
+    apply: ['apply'],
+    reply: ['reply'],
+  };
+  return texts[kind];
+}
