@@ -121,8 +121,8 @@ const ORDERS = {
   'engine/replica': [['requests'], ['api'], ['driver'], ['replica.ts'], ['runtime']],
   'src/analysis': [
     ['model'],
-    ['timeline'],
-    ['reducer'],
+    ['timeline', 'logs'],
+    ['reducer', 'write', 'overview'],
     ['recording'],
     ['checks'],
     ['diagnosis'],

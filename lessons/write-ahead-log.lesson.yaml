@@ -20,7 +20,7 @@ steps:
     because: The leader applies a write and replies only after a majority has fsynced its record.
     do: set color blue
     expect: [takes at least 195ms, n1 stores color = blue, n2 stores color = blue, n3 stores color = blue]
-    happened: The reply waited for the disks. The new record follows the old one.
+    happened: The reply waited until two of the three disks had completed their fsync.
   - show: disk
     say: All three nodes are about to be killed, with no chance to save anything.
     do: [kill n1, kill n2, kill n3]

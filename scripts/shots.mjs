@@ -112,7 +112,8 @@ async function recordStart(page, save) {
         timeout: LIMIT_MS,
       });
     else await page.waitForTimeout(name === 'window' ? WARM_UP_MS : 2 * READING_MS);
-    await save(name, await (name === 'window' ? labelledScreenshot(page) : page.screenshot()));
+    const area = name === 'write' || name === 'logs' ? page.getByTestId('overview') : page;
+    await save(name, await (name === 'window' ? labelledScreenshot(page) : area.screenshot()));
   };
   for (const follow of Object.values(START_STEPS)) await follow(page, takePicture);
 }
@@ -181,7 +182,11 @@ function whatIfScene(colorScheme) {
 
 /** @type {Scene[]} */
 const SCENES = [
-  { names: ['window', 'failover', 'replay', 'disk', 'quorum'], colorScheme: 'light', record: recordStart },
+  {
+    names: ['window', 'write', 'failover', 'replay', 'logs', 'disk', 'quorum'],
+    colorScheme: 'light',
+    record: recordStart,
+  },
   whatIfScene('dark'),
   whatIfScene('light'),
 ];

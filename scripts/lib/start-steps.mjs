@@ -33,6 +33,8 @@ export const START_STEPS = {
 
   async 'Set a key'(page, onPicture) {
     await submit(page, 'set color blue', 'OK');
+    await expect(page.getByTestId('write-sequence')).toHaveAttribute('data-state', 'committed');
+    await onPicture('write');
     await onPicture('window');
   },
 
@@ -53,6 +55,18 @@ export const START_STEPS = {
     await expect(page.getByTestId('timeline')).toHaveAttribute('aria-valuetext', 'Live');
     await choose(page, /^Next step: Restart/);
     await expect(page.getByTestId('experiment')).toContainText('has caught up');
+    await expectHealthy(page);
+  },
+
+  async 'Isolate the leader'(page, onPicture) {
+    await choose(page, 'Partition');
+    await page.getByRole('menuitem', { name: /^Isolate the leader/ }).click();
+    await expect(page.getByTestId('election-sequence')).toContainText(/n\d elected/);
+    await choose(page, 'Logs');
+    await expect(page.getByTestId('log-title')).toContainText('will be replaced');
+    await onPicture('logs');
+    await choose(page, /^Next step: Heal/);
+    await expect(page.getByTestId('log-title')).toContainText(/n\d replaced entr/);
     await expectHealthy(page);
   },
 

@@ -48,14 +48,15 @@ test('the first screen', async ({ window }) => {
     for (const [width, height] of SIZES) {
       await window.setViewportSize({ width, height });
       const nodeButtons = [1, 2, 3].flatMap((id) => [`Kill n${id}`, `Disk fault on n${id}`]);
-      const buttons = [...nodeButtons, 'Kill leader', 'Partition', 'Heal all', 'More actions'];
+      const buttons = [...nodeButtons, 'Kill leader', 'Partition', 'Heal all', 'Logs', 'More actions'];
       await Promise.all([
-        ...['election-sequence', 'log', 'chart-throughput', 'chart-lag', 'events'].map((id) =>
+        ...['election-sequence', 'chart-throughput', 'chart-lag', 'events'].map((id) =>
           expectOnScreen(window.getByTestId(id)),
         ),
         ...buttons.map((name) => expectOnScreen(panel.button(name))),
       ]);
     }
+    await expectOnScreen(window.getByTestId('log'));
     await panel.setLoad(false);
     const stage = await box(window.locator('.topology'));
     const overview = await box(window.getByRole('tabpanel', { name: 'Overview' }));

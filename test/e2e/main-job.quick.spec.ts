@@ -22,8 +22,11 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
       expect(readdirSync(dataDir)).toContainEqual(expect.stringMatching(/^segment-\d+\.log$/));
   });
 
-  await test.step('the console sets a key', async () => {
+  await test.step('the console sets a key, and the Overview draws its commit', async () => {
     expect(await panel.run('set color blue')).toContain('OK');
+    await panel.tab('Overview').click();
+    await panel.button('Write').click();
+    await expect(window.getByTestId('write-sequence')).toContainText('Committed: 2 of 3 disks');
   });
 
   await test.step('the throughput chart draws the demo load', async () => {

@@ -17,7 +17,7 @@ import { CONSOLE_ENTRIES_MAX, lookForKeysAgain, openTab } from './interface-stor
 import { keyActions } from './key-actions.ts';
 import type { KeyActionsOptions } from './key-work.ts';
 import { type Ask, lessonActions } from './lesson-actions.ts';
-import { LineQueue } from './line-queue.ts';
+import { isFault, LineQueue } from './line-queue.ts';
 import { createPermit, type Permit } from './permission.ts';
 import { type RecordingActionsOptions, recordingActions } from './recording-actions.ts';
 
@@ -198,7 +198,11 @@ function consoleActions(
     return reply;
   };
   const queue: LineQueue = new LineQueue(
-    async (line) => (line.trim() === CLEAR ? clearConsole() : void (await execute(line))),
+    async (line) => {
+      if (line.trim() === CLEAR) return clearConsole();
+      // The prompt shows only the last reply, which would hide this error.
+      if (!(await execute(line)).ok && queue.waiting > 0) openTab(ui, 'console');
+    },
     () => ui.setState({ waitingLines: queue.waiting }),
   );
   return {
@@ -212,8 +216,8 @@ function consoleActions(
     submitLine: (line: string) => queue.submit(line),
     /** One after the other, behind those that wait already. */
     submitLines: (lines: readonly string[]) => {
-      // The prompt shows only the last reply, which would hide an earlier error.
-      if (lines.length > 1) openTab(ui, 'console');
+      // The effect of a fault is in the Overview. Other blocks are pasted for their replies.
+      if (lines.length > 1 && !lines.some(isFault)) openTab(ui, 'console');
       queue.add(lines);
     },
     forgetLines: () => queue.clear(),

@@ -4,6 +4,7 @@ import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import type { DiskAnchor } from '../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { Subject } from '../../analysis/overview/subject.ts';
 import { LOAD_DEFAULTS } from '../../shared/console/commands.ts';
 import type { Warning } from '../../shared/console/confirmation.ts';
 import type { CallResult, ConsoleReply, WorkloadRequest } from '../../shared/contract.ts';
@@ -18,6 +19,8 @@ export type Tab = 'overview' | 'disk' | 'keys' | 'console' | 'messages';
 export type StageView = 'nodes' | 'diagram' | 'table';
 export type Theme = 'system' | 'dark' | 'light';
 export type Overlay = 'palette' | 'shortcuts' | 'lessons' | 'attach' | null;
+/** A typed write, or any log entry. */
+export type WriteTarget = { writeId: number } | { index: number; term: number };
 
 export interface ConsoleEntry {
   id: number;
@@ -97,7 +100,11 @@ export interface InterfaceState {
   tab: Tab;
   /** The user has chosen the tab, so a fault does not change it. */
   isTabChosen: boolean;
-  /** The Overview shows the comparison of results in place of the election. */
+  /** The Overview's subject for the latest action. */
+  automaticSubject: Subject;
+  /** The subject that the user has chosen instead. The next action clears it. */
+  chosenSubject: Subject | null;
+  /** The Overview shows the comparison of results in place of its subject. */
   isComparing: boolean;
   /** The place that the Disk tab shows next. The tab clears it. */
   diskRequest: { nodeId: NodeId | null; anchor: DiskAnchor } | null;
@@ -118,8 +125,8 @@ export interface InterfaceState {
   /** The reader has asked for the parts that the lesson has not introduced. */
   showsEverything: boolean;
   consoleEntries: readonly ConsoleEntry[];
-  /** The receipt of the console write whose waterfall is in the inspector. */
-  shownWrite: ConsoleReply['receipt'];
+  /** The write that the Overview draws. Null selects the latest typed write. */
+  shownWrite: WriteTarget | null;
   consoleLines: readonly string[];
   /** The line being written; kept while another tab is open. */
   consoleText: string;
@@ -160,6 +167,8 @@ export function createInterfaceStore(): InterfaceStore {
     dismissedResult: recall('dismissed-result', String, ''),
     stageView: 'nodes',
     ...DEFAULT_TAB,
+    automaticSubject: 'election',
+    chosenSubject: null,
     theme: recall('theme', oneOf(THEMES), 'system'),
     diskRequest: null,
     overlay: null,
@@ -204,6 +213,11 @@ export function openTab(ui: InterfaceStore, tab: Tab): void {
 
 export function showComparison(ui: InterfaceStore): void {
   ui.setState({ tab: 'overview', isComparing: true });
+}
+
+/** Opens the Overview on the drawing of a write. */
+export function showWrite(ui: InterfaceStore, shownWrite: WriteTarget): void {
+  ui.setState({ tab: 'overview', isComparing: false, chosenSubject: 'write', shownWrite });
 }
 
 /** Opens the Disk tab at a place in a node's log. Without a node, the tab chooses one. */

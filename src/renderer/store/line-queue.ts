@@ -47,6 +47,11 @@ export class LineQueue {
   }
 }
 
+export function isFault(line: string): boolean {
+  const [name = ''] = line.trim().split(/\s/, 1);
+  return findAnyCommand(name)?.group === 'faults';
+}
+
 function isAboutKeys(line: string): boolean {
   const [name = ''] = line.trim().split(/\s/, 1);
   if (name.startsWith('{')) return true;

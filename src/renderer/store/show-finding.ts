@@ -12,6 +12,7 @@ export async function showFinding(
   ui.setState({ selectedRule: finding.rule, selectedNode: finding.nodeId, why: null });
   tape.pause();
   await tape.goTo(at);
+  if (typeof finding.index === 'number') ui.setState({ chosenSubject: 'logs' });
   // The log and the messages follow, even if the user has scrolled them.
   tape.store.setState(({ replays }) => ({ replays: replays + 1 }));
 }

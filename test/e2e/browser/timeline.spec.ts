@@ -50,10 +50,11 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   // Its author is dead, and the others still know when they got it.
   await page.getByTestId('timeline').press('Escape');
   await page.getByRole('tab', { name: 'Overview' }).click();
-  const logStrip = page.getByRole('slider', { name: 'Entry' });
-  for (const key of ['Home', ...Array<string>(4).fill('ArrowRight'), 'Enter']) await logStrip.press(key);
+  await panel.button('Logs').click();
+  const logs = page.getByRole('slider', { name: 'Entry' });
+  for (const key of ['Home', ...Array<string>(4).fill('ArrowRight'), 'Enter']) await logs.press(key);
   await expect(page.getByTestId('entry')).toContainText('Entry 5 on');
-  await expect(page.getByTestId('entry')).toContainText('starts at the earliest known step');
+  await expect(page.getByTestId('entry')).toContainText('Show its replication');
   // The card asks nothing, so typed text is the console's.
   await page.keyboard.type('get colour');
   await expect(page.getByTestId('console-input')).toHaveValue('get colour');

@@ -53,8 +53,8 @@ function ClusterDisks() {
   const opensDetails = !useInterface(({ isPresenting }) => isPresenting && hasLesson);
   // Opening the tab replaces neither another selection nor the sandbox's controls.
   const [isInspecting, setInspecting] = useState(() => {
-    const { why, selectedNode, shownWrite } = ui.getState();
-    return opensDetails && !isSandbox && why === null && selectedNode === null && shownWrite === null;
+    const { why, selectedNode } = ui.getState();
+    return opensDetails && !isSandbox && why === null && selectedNode === null;
   });
   const select = (next: DiskSelection): void => {
     setSelection(next);

@@ -13,28 +13,28 @@ export function useStepView({ show, lines }: LessonView): void {
   const { ui } = usePanel();
   const memberId = useView((view) => (leaderOf(view) ?? view.nodes[0])?.process.nodeId ?? null);
   useEffect(() => {
-    if (show === undefined || show.view === 'write' || lastShownAt.get(ui) === show.at) return;
+    if (show === undefined || lastShownAt.get(ui) === show.at) return;
     lastShownAt.set(ui, show.at);
     // After the window's own effects, which close the inspector when a lesson starts.
     queueMicrotask(() => openView(ui, show.view, memberId));
   }, [show, ui, memberId]);
-  // The waterfall opens when the step's first write has its reply.
+  // The step's first write stays in view if other writes follow.
   const write = lines.find(
     (line) => show?.view === 'write' && line.kind === 'did' && line.at >= show.at && line.receipt?.write,
   );
-  const receipt = write?.kind === 'did' ? write.receipt : undefined;
-  // biome-ignore lint/correctness/useExhaustiveDependencies: each view has a new copy of the receipt
+  const writeId = write?.kind === 'did' ? write.receipt?.writeId : undefined;
   useEffect(() => {
-    if (receipt !== undefined) ui.setState({ shownWrite: receipt });
-  }, [write?.at, ui]);
+    if (writeId !== undefined) ui.setState({ shownWrite: { writeId } });
+  }, [writeId, ui]);
 }
 
-/** `stage`, `log` and `metrics` all show the Overview beside the charts. `members` adds the detail of `memberId`. */
+/** `stage`, `log`, `write` and `metrics` all show the Overview. `members` adds the detail of `memberId`. */
 function openView(ui: InterfaceStore, name: string, memberId: NodeId | null): void {
   closeInspector(ui);
   if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });
   else if (name === 'disk')
     ui.setState({ tab: name, diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });
   else if (name === 'keys' || name === 'console' || name === 'messages') ui.setState({ tab: name });
-  else ui.setState({ ...DEFAULT_TAB, selectedNode: name === 'members' ? memberId : null });
+  else
+    ui.setState({ ...DEFAULT_TAB, chosenSubject: null, selectedNode: name === 'members' ? memberId : null });
 }

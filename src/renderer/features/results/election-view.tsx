@@ -28,11 +28,12 @@ export function ElectionView() {
 }
 
 export function ElectionActions() {
-  const { tape } = usePanel();
+  const { tape, ui } = usePanel();
   const election = useElection();
   const showsAll = useChoice((state) => state.showsAll);
   if (election === null) return null;
   const replay = (): void => {
+    ui.setState({ chosenSubject: 'election' });
     void tape
       .replaySlowly({ from: election.originAt, to: election.endedAt ?? tape.edges().to })
       .then(() => useChoice.setState({ replayedTerm: election.term }));

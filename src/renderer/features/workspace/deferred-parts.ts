@@ -12,7 +12,7 @@ import { LessonList } from '../lessons/lesson-list.tsx';
 import { LessonPanel } from '../lessons/lesson-panel.tsx';
 import { LessonReport } from '../lessons/lesson-report.tsx';
 import { CopyLink } from '../links/copy-link.tsx';
-import { EntryCard, EntryFacts } from '../log/entry-card.tsx';
+import { EntryCard } from '../log/entry-card.tsx';
 import { LargeLogs } from '../log/large-logs.tsx';
 import { CallTable } from '../messages/call-table.tsx';
 import { MessagesPanel } from '../messages/messages-panel.tsx';
@@ -25,6 +25,7 @@ import { TimingForm } from '../timing/timing-form.tsx';
 import { CommandPalette } from '../top-bar/command-palette.tsx';
 import { HeldLabels } from '../topology/held-labels.tsx';
 import { WhatIfPanel } from '../what-if/what-if-panel.tsx';
+import { WriteView } from '../write/write-view.tsx';
 
 export const PARTS = {
   AttachDialog,
@@ -37,7 +38,6 @@ export const PARTS = {
   ElectionActions,
   ElectionView,
   EntryCard,
-  EntryFacts,
   EventsPanel,
   FindingsPanel,
   HeldLabels,
@@ -55,6 +55,7 @@ export const PARTS = {
   StepPanel,
   TimingForm,
   WhatIfPanel,
+  WriteView,
 };
 
 type Parts = typeof PARTS;

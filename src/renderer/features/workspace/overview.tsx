@@ -1,32 +1,48 @@
-// The Overview tab: the election above the log strip, the comparison of results, or a sandbox's large logs.
+// The Overview tab: an election, a write or the logs, the comparison of results, or a sandbox's large logs.
+import type { Subject } from '../../../analysis/overview/subject.ts';
+import { hasDiskFiles } from '../../../shared/mode.ts';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
-import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
 import { showComparison } from '../../store/interface-store.ts';
 import { useInterface, useIsSandbox, useMode, usePanel, useView } from '../../store/panel-context.tsx';
-import { LogCells, logStripHeight } from '../log/log-cells.tsx';
+import { compactLogsHeight, LogsView } from '../log/logs-view.tsx';
+import { useHasLogs } from '../log/use-logs.ts';
 
 const CompareView = deferred('CompareView');
 const ElectionActions = deferred('ElectionActions');
 const ElectionView = deferred('ElectionView');
 const LargeLogs = deferred('LargeLogs');
+const WriteView = deferred('WriteView');
 
-/** The height that a readable election needs for its title and captions, and for each lane. */
-const [ELECTION_TEXT_PX, ELECTION_LANE_PX] = [62, 26];
+const LABELS: Record<Subject, string> = { election: 'Election', write: 'Write', logs: 'Logs' };
+/** The height that a readable drawing needs for its title and captions, and for each lane. */
+const [TEXT_PX, LANE_PX] = [62, 26];
 
-function useContent(): 'logs' | 'comparison' | 'election' {
+/** Returns the subjects that this mode can show. */
+function useSubjects(): Subject[] {
+  const mode = useMode();
+  const hasWrites = useView(({ writes = [] }) => writes.length > 0);
+  const hasEntry = useInterface(({ shownWrite }) => shownWrite !== null);
+  if (!useHasLogs()) return ['election'];
+  return hasDiskFiles(mode) || hasWrites || hasEntry ? ['election', 'write', 'logs'] : ['election', 'logs'];
+}
+
+function useContent(): Subject | 'sandbox' | 'comparison' {
   const isComparing = useInterface((state) => state.isComparing);
+  const subject = useInterface((state) => state.chosenSubject ?? state.automaticSubject);
+  const subjects = useSubjects();
   const { cluster } = useMode();
-  if (useIsSandbox()) return 'logs';
-  return isComparing && cluster === 'own' ? 'comparison' : 'election';
+  if (useIsSandbox()) return 'sandbox';
+  if (isComparing && cluster === 'own') return 'comparison';
+  return subjects.includes(subject) ? subject : 'election';
 }
 
 export function Overview() {
   const content = useContent();
   if (content === 'comparison') return <CompareView />;
-  if (content === 'election') return <ElectionAndLog />;
+  if (content !== 'sandbox') return <SubjectView subject={content} />;
   return (
     <div className="overview">
       <LargeLogs />
@@ -34,25 +50,26 @@ export function Overview() {
   );
 }
 
-/** In Present, or if both do not fit, shows only the election, or only the log if a lesson asks for it. */
-function ElectionAndLog() {
+/** Outside Present, compact logs appear below an election or a write if they fit. */
+function SubjectView({ subject }: { subject: Subject }) {
   const { ref, size } = useSize<HTMLDivElement>();
   const nodeCount = useView(({ nodes }) => nodes.length);
   const isPresenting = useInterface((state) => state.isPresenting);
-  const prefersLog = useOpenLesson()?.show?.view === 'log';
-  const spareHeight = size.height - ELECTION_TEXT_PX - nodeCount * ELECTION_LANE_PX;
-  const showsBoth = !isPresenting && spareHeight >= logStripHeight(nodeCount);
+  // The client's lane counts for both subjects, so that a write does not move the boundary.
+  const spareHeight = size.height - TEXT_PX - (nodeCount + 1) * LANE_PX;
+  const hasRoom = !isPresenting && spareHeight >= compactLogsHeight(nodeCount);
+  const Drawing = subject === 'write' ? WriteView : ElectionView;
   return (
-    <div ref={ref} className="overview">
-      {showsBoth || !prefersLog ? (
-        <div className="overview-election">
-          <DrawingGuard>
-            <ElectionView />
+    <div ref={ref} className="overview" data-testid="overview" data-subject={subject}>
+      {subject === 'logs' ? null : (
+        <div className="overview-drawing">
+          <DrawingGuard key={subject}>
+            <Drawing />
           </DrawingGuard>
         </div>
-      ) : null}
+      )}
       <DrawingGuard isBar>
-        {showsBoth || prefersLog ? <LogCells fillHeight={showsBoth ? 0 : size.height} /> : null}
+        {subject === 'logs' || hasRoom ? <LogsView isCompact={subject !== 'logs'} /> : null}
       </DrawingGuard>
     </div>
   );
@@ -62,8 +79,11 @@ export function OverviewActions() {
   const { ui } = usePanel();
   const { cluster } = useMode();
   const content = useContent();
-  const toggle = (): void =>
-    content === 'comparison' ? ui.setState({ isComparing: false }) : showComparison(ui);
+  const subjects = useSubjects();
+  const choose = (chosenSubject: Subject): void =>
+    ui.setState({ chosenSubject, isComparing: false, shownWrite: null });
+  const toggle = (): void => (content === 'comparison' ? choose('election') : showComparison(ui));
+  if (content === 'sandbox') return null;
   return (
     <>
       {content === 'election' ? <ElectionActions /> : null}
@@ -71,6 +91,20 @@ export function OverviewActions() {
         <Button kind="quiet" size="small" onClick={toggle}>
           {content === 'comparison' ? 'Back to the election' : 'Compare'}
         </Button>
+      ) : null}
+      {subjects.length > 1 ? (
+        <fieldset className="segments" aria-label="Subject">
+          {subjects.map((subject) => (
+            <button
+              key={subject}
+              type="button"
+              aria-pressed={subject === content}
+              onClick={() => choose(subject)}
+            >
+              {LABELS[subject]}
+            </button>
+          ))}
+        </fieldset>
       ) : null}
     </>
   );

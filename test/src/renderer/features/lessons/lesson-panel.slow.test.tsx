@@ -160,19 +160,20 @@ test('opens the view of a step, and stays visible beside the inspector', async (
 });
 
 test.each([
-  { height: 300, isPresenting: false, view: 'stage', parts: ['overview-election', 'log'] },
-  { height: 170, isPresenting: false, view: 'stage', parts: ['overview-election'] },
-  { height: 170, isPresenting: false, view: 'log', parts: ['log'] },
-  { height: 300, isPresenting: true, view: 'stage', parts: ['overview-election'] },
-  { height: 300, isPresenting: true, view: 'log', parts: ['log'] },
+  { height: 400, isPresenting: false, view: 'stage', subject: 'election', hasLogs: true },
+  { height: 170, isPresenting: false, view: 'write', subject: 'write', hasLogs: false },
+  { height: 170, isPresenting: false, view: 'log', subject: 'logs', hasLogs: true },
+  { height: 400, isPresenting: true, view: 'stage', subject: 'election', hasLogs: false },
+  { height: 400, isPresenting: true, view: 'log', subject: 'logs', hasLogs: true },
 ])(
-  'an Overview of $height px shows $parts for $view (Present: $isPresenting)',
-  async ({ height, isPresenting, view, parts }) => {
+  'an Overview of $height px shows $subject for $view (Present: $isPresenting)',
+  async ({ height, isPresenting, view, subject, hasLogs }) => {
     setElementHeight(height);
     const { ui, happen } = await openPanel(<App />);
     act(() => ui.setState({ isPresenting }));
     await act(async () => happen(lesson({ show: { at: START, view } })));
-    expect([...document.querySelectorAll('.overview > *')].map(({ className }) => className)).toEqual(parts);
+    expect(screen.getByTestId('overview').dataset.subject).toBe(subject);
+    expect(screen.queryByTestId('log') !== null).toBe(hasLogs);
   },
 );
 

@@ -1,0 +1,114 @@
+// Chooses the subject of the Overview from the latest action. It reads only the view, so it also applies to recordings.
+import { exitedForTiming, type ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { currentElection, type ElectionContext } from '../election/current-election.ts';
+import type { ClusterView, FeedItem } from '../model/cluster-view.ts';
+import type { Episode } from '../timeline/episodes.ts';
+
+export type Subject = 'election' | 'write' | 'logs';
+
+export interface SubjectChoice {
+  subject: Subject;
+  /** The time of the action, election or lesson step that decided the subject. */
+  at: number;
+  /** Identifies that cause. It stays the same through all rounds of an election. */
+  key: string;
+}
+
+/** The subject of a `fault` depends on whether it costs the leader or the quorum. */
+interface Action {
+  kind: Subject | 'fault';
+  at: number;
+}
+
+/** A stop and a start within this time are one restart. */
+const RESTART_MS_MAX = 500;
+/** A partition is reported link by link, so its cost is known only after this time. */
+export const LINK_REPORTS_MS = 50;
+const LAUNCH: Action = { kind: 'election', at: 0 };
+const LESSON_SUBJECTS: Partial<Record<string, Subject>> = { log: 'logs', write: 'write' };
+
+export function chooseSubject(
+  { feed, writes = [], lesson, faultResult, at: now }: ClusterView,
+  episodes: readonly Episode[],
+  context: ElectionContext,
+): SubjectChoice {
+  const corruptions = faultResult?.faults.filter(({ kind }) => kind === 'corrupt') ?? [];
+  const memberChanges = episodes.filter(({ kind }) => kind === 'members');
+  const action = [
+    ...faultActions(feed, now),
+    ...processActions(feed),
+    ...corruptions.map(({ at }): Action => ({ kind: 'logs', at })),
+    ...memberChanges.map(({ from }): Action => ({ kind: 'logs', at: from })),
+    ...writes.map(({ sentAt }): Action => ({ kind: 'write', at: sentAt })),
+  ].reduce((latest, each) => (each.at >= latest.at ? each : latest), LAUNCH);
+
+  const requested = LESSON_SUBJECTS[lesson?.show?.view ?? ''];
+  const isAfterLesson = lesson?.ended && action.at > (lesson.lines.at(-1)?.at ?? 0);
+  if (lesson?.show && requested && !isAfterLesson) return choiceOf(requested, lesson.show.at);
+
+  const election = currentElection(episodes, context);
+  const costsLeader = context.obstacle !== null || election?.isEarlier === false;
+  const faultSubject = costsLeader ? 'election' : 'logs';
+  const choice = choiceOf(action.kind === 'fault' ? faultSubject : action.kind, action.at);
+  if (election === null) return choice;
+
+  const { from, before } = election.episode;
+  const hadWaitingWrite = writes.some(
+    ({ sentAt, outcome }) => sentAt <= from && from <= (outcome?.at ?? from),
+  );
+  // The nodes that start at the launch, or for a change of timing, belong to its election.
+  const isPlanned =
+    election.occasion !== null && action.kind !== 'write' && action.at <= (election.endedAt ?? action.at);
+  const takesOver = isPlanned || (from >= action.at && !hadWaitingWrite);
+  if (!takesOver && choice.subject !== 'election') return choice;
+  const key = `${Math.round(action.at)} after term ${before?.term ?? 0}`;
+  return { subject: 'election', at: Math.max(from, action.at), key };
+}
+
+/** The key is rounded, because a recording stores times less precisely. */
+function choiceOf(subject: Subject, at: number): SubjectChoice {
+  return { subject, at, key: `${Math.round(at)} ${subject}` };
+}
+
+/** Returns the starts and ends of disk and link faults. */
+function faultActions(feed: readonly FeedItem[], now: number): Action[] {
+  const counts = new Map<NodeId, number>();
+  return feed.flatMap((item): Action[] => {
+    if (item.source !== 'node' || item.event.type !== 'faultsChanged') return [];
+    const { at, nodeId } = item;
+    const { disk, links } = item.event.faults;
+    const count = disk.length + links.length;
+    const isHeal = count < (counts.get(nodeId) ?? 0);
+    counts.set(nodeId, count);
+    if (isHeal) return [{ kind: 'logs', at }];
+    return count === 0 || (links.length > 0 && now - at < LINK_REPORTS_MS) ? [] : [{ kind: 'fault', at }];
+  });
+}
+
+/** Returns the failures and the returns of processes. */
+function processActions(feed: readonly FeedItem[]): Action[] {
+  const failures = new Map<NodeId, ProcessView>();
+  // A leader transfers its leadership before it exits, so a stop counts from its beginning.
+  const stopStarts = new Map<NodeId, number>();
+  return feed.flatMap((item): Action[] => {
+    if (item.source === 'node' && item.event.type === 'stopping') stopStarts.set(item.nodeId, item.at);
+    if (item.source !== 'process') return [];
+    const { at, nodeId, process } = item;
+    if (exitedForTiming(process) && hasFailed(process)) return [{ kind: 'election', at }];
+    if (hasFailed(process)) {
+      failures.set(nodeId, process);
+      return [{ kind: 'fault', at: stopStarts.get(nodeId) ?? at }];
+    }
+    const failure = failures.get(nodeId);
+    failures.delete(nodeId);
+    stopStarts.delete(nodeId);
+    const isRestart = failure?.state === 'stopped' && at - failure.at < RESTART_MS_MAX;
+    return failure && !isRestart ? [{ kind: 'logs', at }] : [];
+  });
+}
+
+/** A new node is reported as stopped, without an exit, before its first start. */
+function hasFailed({ state, exit }: ProcessView): boolean {
+  return state === 'stopped' ? exit !== null : state !== 'starting' && state !== 'running';
+}
