@@ -45,6 +45,8 @@ export interface LogLayout {
 }
 
 const HISTORY_COLUMNS_MAX = 12;
+/** Widens a column for the label of its range, from an index of five digits. */
+const WIDTH_PER_DIGIT = 0.225;
 const WIDTHS = { plain: 1, marked: 1.35, long: 1.8, replaced: 2.2, replacedWrite: 3.4 } as const;
 
 /** Folds columns until their widths add up to at most `widthMax`. The entry `focus` gets a column of its own. */
@@ -118,9 +120,9 @@ function columnsEndingAt(ends: readonly number[], { differences }: LogComparison
       if (position === 0 && own.snapshotSender !== null) return WIDTHS.long;
       const isWholeGap = own.gap?.first === range.first && own.gap.last === last;
       if (isWholeGap && own.log.risks.some(({ kind }) => kind === 'repairing')) return WIDTHS.long;
-      return isWholeGap || run?.write || run?.risk ? WIDTHS.marked : WIDTHS.plain;
+      return isWholeGap || run?.write || run?.risk || run?.hasSnapshot ? WIDTHS.marked : WIDTHS.plain;
     });
-    return { ...range, width: Math.max(...widths) };
+    return { ...range, width: Math.max(String(last).length * WIDTH_PER_DIGIT, ...widths) };
   });
 }
 

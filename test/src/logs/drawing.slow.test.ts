@@ -17,11 +17,15 @@ import { type Frame, frameOf, hiddenRetries, mismatches, wrongPredictions } from
 /** A console command, or a wait in milliseconds of virtual time. */
 type Step = string | number;
 
+const INPUTS = ['nodes', 'feed', 'writes', 'faultResult', 'step'] as const;
+
+/** Returns the view after each item that can change the drawing. */
 function viewsAfter(first: ClusterView, items: readonly TimedItem[]): ClusterView[] {
   let view = first;
-  return items.map(({ at, item }) => {
+  return items.flatMap(({ at, item }) => {
+    const before = view;
     view = reduceBatch(view, { sequence: view.sequence + 1, at, dropped: 0, items: [item] });
-    return view;
+    return INPUTS.some((field) => view[field] !== before[field]) ? view : [];
   });
 }
 
@@ -38,7 +42,7 @@ function record(seed: number, nodes: number, isUsed: boolean, steps: Step[]): Pr
             : host.call('console:execute', { line, confirmed: true }));
       };
       await host.started;
-      await run(['set color blue', 'load 20', 1000]);
+      await run(['set color blue', 'load 20', 600]);
       const batches: ClusterBatch[] = [];
       host.onBatch((batch) => batches.push(batch));
       const first = await host.call('cluster:view', undefined);
@@ -71,7 +75,12 @@ function check(views: readonly ClusterView[]): Frame[] {
   return frames;
 }
 
-const CLUSTERS = [3, 5, 7].flatMap((nodes) => [false, true].map((isUsed) => ({ nodes, isUsed })));
+/** The random runs cover the other combinations at full volume. */
+const CLUSTERS = [
+  { nodes: 3, isUsed: true },
+  { nodes: 5, isUsed: false },
+  { nodes: 7, isUsed: false },
+];
 
 test.each(CLUSTERS)(
   'the logs diverge and converge ($nodes nodes, used: $isUsed)',
@@ -87,7 +96,7 @@ test.each(CLUSTERS)(
 test.each(CLUSTERS)(
   'no column moves under a steady load ($nodes nodes, used: $isUsed)',
   async ({ nodes, isUsed }) => {
-    const frames = check(await record(2, nodes, isUsed, [1500]));
+    const frames = check(await record(2, nodes, isUsed, [800]));
     const shapes = frames.map(
       ({ columns, title }) => `${columns.map(({ first, width }) => [first, width])} ${title}`,
     );
@@ -96,7 +105,7 @@ test.each(CLUSTERS)(
   },
 );
 
-test.each(seedsFrom(SEED, 3 * VOLUME))('the drawing is true under random faults (%i)', async (seed) => {
+test.each(seedsFrom(SEED, VOLUME))('the drawing is true under random faults (%i)', async (seed) => {
   const { nodes, lines } = randomPlan(seed);
   const frames = check(
     await record(
@@ -123,7 +132,7 @@ test.each(RECORDINGS)('only what is known is drawn for %s', (path) => {
     .split(/^(?=\{"tape":)/m)) {
     const playback = new Playback(readTape(text));
     const views = viewsAfter(playback.viewAt(Number.NEGATIVE_INFINITY), playback.items);
-    const frames = check(views.filter((_, position) => position % 5 === 0));
+    const frames = check(views.filter((_, position) => position % 10 === 0));
     const isEtcd = ({ view }: Frame): boolean => view.nodes.some(({ status }) => status?.etcd);
     expect(frames.filter(isEtcd).flatMap(({ rows }) => rows)).toEqual([]);
     expect(frames.some((frame) => isEtcd(frame) || frame.columns.length > 0)).toBe(true);

@@ -22,7 +22,6 @@ const WIDTH_EM = {
   inFlight: 4.6,
   padding: 2,
   columnMin: 6.4,
-  digit: 0.56,
   titleLetter: 0.53,
 } as const;
 
@@ -45,8 +44,7 @@ function LogsDrawing({ isCompact }: { isCompact: boolean }): ReactNode {
   const { lastIndex } = endsOf(logs);
   const fontSize = isCompact ? 11 : Math.max(12, Math.min(16, size.width / 66, size.height / 20));
   const widthEm = size.width / fontSize - WIDTH_EM.padding;
-  const columnEm = Math.max(WIDTH_EM.columnMin, (2 * count(lastIndex).length + 1) * WIDTH_EM.digit);
-  const widthMax = Math.max(2, (widthEm - WIDTH_EM.name - WIDTH_EM.inFlight) / columnEm);
+  const widthMax = Math.max(2, (widthEm - WIDTH_EM.name - WIDTH_EM.inFlight) / WIDTH_EM.columnMin);
   const layout = layOutLogs(logs, widthMax, useLogFocus(logs));
   const { columns, committedColumns, rows } = layout;
   const colours = termColours(logs);
