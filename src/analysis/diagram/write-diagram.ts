@@ -23,7 +23,7 @@ interface WriteDiagram {
 }
 
 /** The least widths of stages and the expected width of a write, as multiples of the width of one arrow. */
-const WIDTHS: Partial<Record<Stage['kind'], number>> = { session: 2.4, fsync: 2.2, apply: 1.1 };
+const WIDTHS: Partial<Record<Stage['kind'], number>> = { session: 2.4, fsync: 2.2, apply: 1.4 };
 const RESERVED = 9;
 /** The room for the notes after the lanes, in font sizes. */
 const NOTE_EM = 10.5;
@@ -65,7 +65,8 @@ export function drawWrite(progress: WriteProgress, labels: WriteLabels, frame: L
 function scaleOf({ stages, commit, lanes, write, isGrowing }: WriteProgress, frame: LaneFrame): LaneScale {
   const { width, height, fontSize, measure, nameOf } = frame;
   const ids = [...(write === null ? [] : [CLIENT]), ...lanes.map(({ nodeId }) => nodeId)];
-  const top = 1.9 * fontSize;
+  // Without a client, the first lane has bars, which must stay below the caption.
+  const top = (write === null ? 3.6 : 1.9) * fontSize;
   const pitch = Math.min(5 * fontSize, Math.max(1, height - top - fontSize) / Math.max(1, ids.length - 1));
   const constraints = stages.flatMap(({ kind, startAt, endAt }): Constraint[] => [
     { at: startAt, gap: 0, after: startAt },
