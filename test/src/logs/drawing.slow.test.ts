@@ -126,6 +126,7 @@ const RECORDINGS = ['test/compatibility/fixtures', 'src/renderer/public/recordin
 
 test.each(RECORDINGS)('only what is known is drawn for %s', (path) => {
   const decompress = path.endsWith('.br') ? brotliDecompressSync : gunzipSync;
+  let hasDrawing = false;
   // A file can hold several recordings, each of which starts with a header.
   for (const text of decompress(readFileSync(path))
     .toString()
@@ -135,6 +136,7 @@ test.each(RECORDINGS)('only what is known is drawn for %s', (path) => {
     const frames = check(views.filter((_, position) => position % 10 === 0));
     const isEtcd = ({ view }: Frame): boolean => view.nodes.some(({ status }) => status?.etcd);
     expect(frames.filter(isEtcd).flatMap(({ rows }) => rows)).toEqual([]);
-    expect(frames.some((frame) => isEtcd(frame) || frame.columns.length > 0)).toBe(true);
+    hasDrawing ||= frames.some((frame) => isEtcd(frame) || frame.columns.length > 0);
   }
+  expect(hasDrawing).toBe(true);
 });

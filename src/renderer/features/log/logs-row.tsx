@@ -55,13 +55,12 @@ export function NodeRuns({ row, layout, colours, selected, onOpen }: NodeRunsPro
   return (
     <>
       {runs.map((run) => (
-        <button
+        // biome-ignore lint/a11y: the enclosing slider handles the keys, and must not contain a control.
+        <div
           key={run.column}
-          type="button"
-          tabIndex={-1}
           className="logs-run"
           title={`${runText(run, row)}: ${entriesText(run)}, ${STATES[run.state]}. ${run.risk ? RISK_EXPLANATIONS[run.risk] : ''}`}
-          aria-pressed={selected !== null && contains(run, selected)}
+          data-selected={selected !== null && contains(run, selected)}
           data-state={run.state}
           data-compacted={run.hasSnapshot}
           data-risk={run.risk}
@@ -83,7 +82,7 @@ export function NodeRuns({ row, layout, colours, selected, onOpen }: NodeRunsPro
               </s>
             </>
           ) : null}
-        </button>
+        </div>
       ))}
       <Gap row={row} layout={layout} />
       {hasCommitLine ? (

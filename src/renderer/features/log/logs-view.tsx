@@ -44,7 +44,7 @@ function LogsDrawing({ isCompact }: { isCompact: boolean }): ReactNode {
   const { lastIndex } = endsOf(logs);
   const fontSize = isCompact ? 11 : Math.max(12, Math.min(16, size.width / 66, size.height / 20));
   const widthEm = size.width / fontSize - WIDTH_EM.padding;
-  const widthMax = Math.max(2, (widthEm - WIDTH_EM.name - WIDTH_EM.inFlight) / WIDTH_EM.columnMin);
+  const widthMax = Math.max(3, (widthEm - WIDTH_EM.name - WIDTH_EM.inFlight) / WIDTH_EM.columnMin);
   const layout = layOutLogs(logs, widthMax, useLogFocus(logs));
   const { columns, committedColumns, rows } = layout;
   const colours = termColours(logs);

@@ -30,7 +30,8 @@ test('says how far each log goes, and what is committed', async () => {
 });
 
 test('arrows go from entry to entry and from node to node, Enter opens, Escape goes back', async () => {
-  await openPanel(<Log />);
+  const { bridge } = await openPanel(<Log />);
+  bridge.answers['node:entries'] = () => ({ entries: [], firstIndex: 1, lastIndex: 120 });
   const entry = screen.getByRole('slider', { name: 'Entry' });
   for (const key of ['ArrowLeft', 'ArrowLeft', 'ArrowDown']) fireEvent.keyDown(entry, { key });
   expect(entry.getAttribute('aria-valuetext')).toBe('119 on n2: term 4, not committed');
@@ -161,7 +162,8 @@ test('unsynced entries are marked only while the disk is impaired, and are not c
 });
 
 test('a run opens its last entry, from which the others can be reached', async () => {
-  await openPanel(<Log />);
+  const { bridge } = await openPanel(<Log />);
+  bridge.answers['node:entries'] = () => ({ entries: [], firstIndex: 1, lastIndex: 120 });
   fireEvent.click(screen.getAllByText('term 4')[1]);
   fireEvent.click(screen.getByRole('button', { name: 'Previous' }));
   expect(screen.getByTestId('entry').textContent).toContain('Entry 117 on n2');
