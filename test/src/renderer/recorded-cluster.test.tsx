@@ -11,7 +11,7 @@ const ROWS = [
   '{"t":0,"n":"b","role":"follower","term":3}',
 ];
 const ACTS =
-  /kill|pause|restart|delete|remove|heal|add node|load|lesson|cut |attach|transfer|election|partition|fault/i;
+  /kill|pause|restart|delete|remove|heal|add node|load|lesson|cut |attach|transfer|Start election|partition|fault/i;
 
 async function openRecorded({ hasLive, rows = ROWS }: { hasLive: boolean; rows?: string[] }) {
   const panel = await openPanel(<App />);

@@ -22,10 +22,10 @@ export function useStepView({ show, lines }: LessonView): void {
   const write = lines.find(
     (line) => show?.view === 'write' && line.kind === 'did' && line.at >= show.at && line.receipt?.write,
   );
-  const writeId = write?.kind === 'did' ? write.receipt?.writeId : undefined;
+  const { index, term } = (write?.kind === 'did' && write.receipt) || {};
   useEffect(() => {
-    if (writeId !== undefined) ui.setState({ shownWrite: { writeId } });
-  }, [writeId, ui]);
+    if (index && term) ui.setState({ shownWrite: { index, term } });
+  }, [index, term, ui]);
 }
 
 /** `stage`, `log`, `write` and `metrics` all show the Overview. `members` adds the detail of `memberId`. */

@@ -251,8 +251,8 @@ test('a translator reaches only the lesson, whose text stays current', async () 
   expect(show(QUESTION)).toMatch(/WHO LEADS NEXT.*CONTINUE/);
 });
 
-test("a lesson on real nodes shows its client's requests, and opens the stages of a write", async () => {
-  const { happen } = await openPanel(<App />);
+test("a lesson on real nodes shows its client's requests, and draws its first write", async () => {
+  const { ui, happen } = await openPanel(<App />);
   const receipt = {
     node: 1,
     index: 4,
@@ -264,7 +264,7 @@ test("a lesson on real nodes shows its client's requests, and opens the stages o
   const did = (line, reply) => ({ at: START + 1, kind: 'did', line, ok: true, reply, receipt });
   const lines = [did('set color blue', ''), did('kill n3', ''), did('txn if a = 1 then set a 2', 'else: no')];
   happen(lesson({ lines, show: { at: START, view: 'write' }, stop: stop(1, NOTE) }));
-  await screen.findByText('One write: entry 4');
+  expect(ui.getState()).toMatchObject({ automaticSubject: 'write', shownWrite: { index: 4, term: 1 } });
   expect(screen.getAllByTestId('request').at(-1).textContent).toBe(
     'If a = 1: a←2 false from n1 after 204 ms',
   );
