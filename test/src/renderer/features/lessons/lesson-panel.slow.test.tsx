@@ -252,7 +252,8 @@ test('a translator reaches only the lesson, whose text stays current', async () 
 });
 
 test("a lesson on real nodes shows its client's requests, and draws its first write", async () => {
-  const { ui, happen } = await openPanel(<App />);
+  const { bridge, ui, happen } = await openPanel(<App />);
+  bridge.answers['node:entries'] = () => ({ entries: [], firstIndex: 1, lastIndex: 4 });
   const receipt = {
     node: 1,
     index: 4,
