@@ -11,7 +11,7 @@ type View = Pick<ClusterView, 'nodes'>;
 
 export interface WriteLane {
   nodeId: NodeId;
-  /** The node's role for this entry. Null without an entry or its leader. */
+  /** The node's role for this entry. Null without an entry or its leader, or if the node does not follow that leader. */
   role: 'leader' | 'follower' | 'learner' | null;
   isStored: boolean;
   /** The node's present fault, if its part is unfinished. `partitioned` is relative to the entry's leader. */
@@ -88,8 +88,9 @@ function laneOf({ nodes }: View, nodeId: NodeId, entry: TimedEntry | null, shows
   const row = entry?.history.rows.find((each) => each.nodeId === nodeId);
   const isStored = row?.synced !== undefined || row?.acknowledged !== undefined;
   const lane: WriteLane = { nodeId, role: null, isStored, fault: null };
+  const follows = isStored || row?.received !== undefined || node?.status?.raft.leaderId === entry?.leaderId;
   if (entry?.leaderId === nodeId) lane.role = 'leader';
-  else if (entry?.leaderId && entry.voters.includes(nodeId)) lane.role = 'follower';
+  else if (entry?.leaderId && entry.voters.includes(nodeId)) lane.role = follows ? 'follower' : null;
   else if (entry?.leaderId && entry.voters.length > 0 && row) lane.role = 'learner';
   if (node === undefined || (!showsFaults && (isStored || entry === null))) return lane;
   if (node.process.state === 'paused') lane.fault = 'paused';

@@ -4,7 +4,7 @@
 import type { Receipt } from '../../../engine/client/call.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { sleep } from '../../../engine/client/timer.ts';
-import type { WriteTrace } from '../../../engine/client/write-trace.ts';
+import type { WriteTrace } from '../../../engine/client/call.ts';
 import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { Reply } from '../../../engine/protocol/json-lines/client.ts';
@@ -22,8 +22,8 @@ import { wallClockLeadMs, wallClockMs } from '../../cluster/local/wall-clock.ts'
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { fateIn, mergeLife, progressKey } from './entry-progress.ts';
 
-/** How long an acknowledgement waits for the nodes' times, so that it is not drawn without them first. */
-const TIMES_WAIT_MS_MAX = 100;
+/** How long a commit waits for the nodes' times, so that it is not drawn without them first. */
+const TIMES_WAIT_MS_MAX = 500;
 /** Other errors can be the result of a committed entry. */
 const REJECTION_CODES: readonly string[] = ['NOT_LEADER', 'UNAVAILABLE', 'NO_SPACE'];
 
@@ -52,6 +52,8 @@ interface Tracked {
   write: TypedWrite;
   /** The `progressKey` at the last read of the times, by node and entry. */
   progress: Map<string, string>;
+  /** Called when an attempt is recorded as committed. */
+  onCommit?: () => void;
 }
 
 export class WriteTracker {
@@ -71,10 +73,19 @@ export class WriteTracker {
     const write: TypedWrite = { ...label, id, sentAt: wallClockMs(), attempts: [], outcome: null };
     if (this.#nodes === null) write.isUntraced = true;
     const tracked: Tracked = { write, progress: new Map() };
+    const commit = new Promise<void>((resolve) => {
+      tracked.onCommit = resolve;
+    });
     this.#tracked = [...this.#tracked, tracked].slice(-TYPED_WRITES_MAX);
     this.#recorder.add({ type: 'typedWrite', write });
-    const fail: PendingWrite['fail'] = (type, code) =>
-      this.#update(tracked, { outcome: { type, at: wallClockMs(), code } });
+    const fail: PendingWrite['fail'] = (type, code) => {
+      const outcome = { type, at: wallClockMs(), code };
+      const record = (): void => this.#update(tracked, { outcome });
+      // An error has no log position, so the nodes' reports must first show whether an entry caused it.
+      const mayHaveEntry = type === 'failed' && !write.isUntraced && !REJECTION_CODES.includes(code);
+      if (mayHaveEntry) void Promise.race([commit, sleep(TIMES_WAIT_MS_MAX, { ref: false })]).then(record);
+      else record();
+    };
     return {
       trace: {
         id: write.isUntraced ? undefined : id,
@@ -127,7 +138,9 @@ export class WriteTracker {
         const progress = progressKey(status, attempt.index);
         if (tracked.progress.get(key) === progress) continue;
         tracked.progress.set(key, progress);
-        void this.#readTimes(tracked, attempt, status.nodeId, fateIn(status, attempt));
+        const fate = fateIn(status, attempt);
+        if (fate && fate !== attempt.fate) void this.#recordFate(tracked, attempt, fate);
+        else void this.#readTimes(tracked, attempt, status.nodeId);
       }
     }
   }
@@ -165,21 +178,28 @@ export class WriteTracker {
       lives: [],
     };
     // The next command may kill the leader before its next status.
-    const reads = statuses.map(({ nodeId }) => this.#readTimes(tracked, attempt, nodeId));
-    await Promise.race([Promise.all(reads), sleep(TIMES_WAIT_MS_MAX, { ref: false })]);
-    this.#updateEntry(tracked, attempt, () => ({ fate: 'committed' }));
+    await this.#recordFate(tracked, attempt, 'committed');
   }
 
-  /** Records the node's times together with the `fate` that they explain. A node that is down keeps its known times. */
-  async #readTimes(
+  /** Reads the times of all running nodes first, because one node's times do not explain a commit. */
+  async #recordFate(
     tracked: Tracked,
     attempt: AcceptedAttempt,
-    nodeId: NodeId,
-    fate?: AcceptedAttempt['fate'],
+    fate: NonNullable<AcceptedAttempt['fate']>,
   ): Promise<void> {
+    const running = this.#recorder
+      .view()
+      .nodes.filter(({ process, status }) => status && process.state !== 'paused');
+    const reads = running.map(({ process }) => this.#readTimes(tracked, attempt, process.nodeId));
+    await Promise.race([Promise.all(reads), sleep(TIMES_WAIT_MS_MAX, { ref: false })]);
+    this.#updateEntry(tracked, attempt, () => ({ fate }));
+    if (fate === 'committed') tracked.onCommit?.();
+  }
+
+  /** Records the node's times. A node that is down keeps its known times. */
+  async #readTimes(tracked: Tracked, attempt: AcceptedAttempt, nodeId: NodeId): Promise<void> {
     const read = await this.#nodes?.readEntries(nodeId, attempt.index, 1).catch(() => null);
     const entry = read?.entries.find(({ term }) => term === attempt.term);
-    if (fate) this.#updateEntry(tracked, attempt, () => ({ fate }));
     if (entry === undefined) return;
     this.#updateEntry(tracked, attempt, ({ lives }) => {
       const known = lives.find((each) => each.nodeId === nodeId);

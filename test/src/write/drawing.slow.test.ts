@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../engine/platform/random.ts';
 import { drawWrite } from '../../../src/analysis/diagram/write-diagram.ts';
+import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import type { TypedWrite } from '../../../src/analysis/model/typed-write.ts';
 import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import { typedProgress, type WriteProgress } from '../../../src/analysis/write/write-progress.ts';
@@ -72,6 +73,14 @@ const PROPERTIES: Record<string, (progress: WriteProgress, nodes: number) => boo
   },
 };
 
+function hasFalseFollower({ lanes, entry }: WriteProgress, { nodes }: ClusterView): boolean {
+  return lanes.some(({ nodeId, role, isStored }) => {
+    const raft = nodes.find(({ process }) => process.nodeId === nodeId)?.status?.raft;
+    const received = entry?.history.rows.find((row) => row.nodeId === nodeId)?.received;
+    return role === 'follower' && !isStored && received === undefined && /candidate/i.test(raft?.role ?? '');
+  });
+}
+
 /** Reports the first violation of each property, and returns the titles that occurred, one per line. */
 async function check(plan: Plan): Promise<string> {
   const { first, batches } = await recordRun(plan);
@@ -86,6 +95,7 @@ async function check(plan: Plan): Promise<string> {
     for (const write of item.type === 'typedWrite' ? [item.write] : (latest ?? [])) {
       const progress = typedProgress(view, write);
       const json = JSON.stringify(progress);
+      if (hasFalseFollower(progress, view)) violations['a candidate is called a follower'] ??= json;
       if (seen.has(json)) continue;
       seen.add(json);
       titles.add(`${writeTitle(progress)} ${writeNotes(progress)}`);
@@ -126,4 +136,20 @@ test.each<[string, string[], RegExp]>([
   expect(await check({ seed: 1, nodes: 3, pace: 1, isLate: true, lines: ['set a 1', ...lines] })).toMatch(
     titles,
   );
+});
+
+test('no times are called missing while every node runs', async () => {
+  const lines = [
+    'set a 1',
+    'slow n1 n2 40ms\nslow n1 n3 40ms\nslow n2 n3 40ms',
+    'set b 2',
+    'partition leader\nset c 3',
+    'heal',
+    'cas a 7 8',
+    'set d x',
+    'incr d',
+  ];
+  const titles = await check({ seed: 1, nodes: 3, pace: 1, isLate: true, lines });
+  expect(titles).toMatch(/incr d became.*changed nothing/);
+  expect(titles).not.toMatch(/missing|No node accepted/);
 });

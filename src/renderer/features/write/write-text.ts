@@ -48,6 +48,7 @@ function titleWithoutEntry(write: TypedWrite): string {
   const command = commandText(write);
   if (outcome?.type === 'acknowledged') return `${command} is committed, but its times are missing.`;
   if (outcome?.type === 'unknown') return `${command} received no reply, so the outcome is unknown.`;
+  if (outcome !== null && isUntraced) return `${command} failed: ${ERRORS[outcome.code] ?? outcome.code}.`;
   if (outcome !== null && sessionWait?.endedAt === null)
     return `No node accepted ${command}: no session could be opened.`;
   if (outcome !== null) return `No node accepted ${command}: ${ERRORS[outcome.code] ?? outcome.code}.`;

@@ -2,7 +2,10 @@
 import { expect, test } from 'vitest';
 import type { EntryLife } from '../../../../engine/protocol/control/entry-view.ts';
 import { historyOf } from '../../../../src/analysis/write/entry-life.ts';
+import { typedProgress } from '../../../../src/analysis/write/write-progress.ts';
 import { type TimedEntry, writeStages } from '../../../../src/analysis/write/write-stages.ts';
+import { writeTitle } from '../../../../src/renderer/features/write/write-text.ts';
+import { viewAfter } from '../../renderer/sample-view.ts';
 
 function followers(second: number, third?: number): EntryLife['followers'] {
   return [second, third].map((acknowledged, at) => ({ id: at + 2, sent: 101, acknowledged }));
@@ -46,4 +49,12 @@ test("a client's clock that is ahead moves the stages, but keeps their measured 
   const [request, fsync] = stagesOf({}, {}, 50).stages;
   expect(request).toMatchObject({ startAt: 150, durationMs: null });
   expect(fsync).toMatchObject({ startAt: request.endAt, durationMs: 2 });
+});
+
+test('the error of an untraced write does not imply that no node accepted it', () => {
+  const outcome = { type: 'failed', at: 2, code: 'ERR' } as const;
+  const write = { id: 1, command: 'incrbyfloat', key: 'a', keyCount: 1, sentAt: 1, attempts: [], outcome };
+  expect(writeTitle(typedProgress(viewAfter(), { ...write, isUntraced: true }))).toBe(
+    'incrbyfloat a failed: ERR.',
+  );
 });
