@@ -52,6 +52,8 @@ export interface LogDifference {
   cause: LagCause | null;
   /** The committed entries after the end of this log. Null if there are none, or if they are merely in flight. */
   gap: EntryRange | null;
+  /** Why `gap` differs from the lag, which the leader derives from the acknowledgements that it has received. */
+  lagMismatch: 'unacknowledged' | 'lost' | null;
   /** The entries that are neither known to be committed nor in flight. */
   stalled: EntryRange | null;
   /** The entries that will be replaced, because another entry is committed at the first one's index. */
@@ -72,6 +74,8 @@ export interface LogComparison extends Logs {
 /** On a healthy cluster at normal speed, an entry is in flight for less than this time. */
 const IN_FLIGHT_MS_MAX = 500;
 const NAMED_WRITES_MAX = 3;
+/** Smaller differences arise because the nodes report at different times. */
+const UNACKNOWLEDGED_ENTRIES_MIN = 10;
 
 /** `isDismissed`: the user has closed the latest result, so its repairs are omitted. */
 export function compareLogs(view: ClusterView, isDismissed = false): LogComparison {
@@ -97,6 +101,7 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
       log,
       cause,
       gap: keepsUp ? null : rangeOf(log.lastIndex + 1, logs.commitIndex),
+      lagMismatch: lagMismatchOf(log, progress?.matchIndex ?? 0),
       stalled: canCommit ? null : rangeOf(log.committedUpTo + 1, log.lastIndex),
       doomed: doomed !== null && followsLeaders(view, node) ? doomed : null,
       isReceivingSnapshot: node.status?.snapshots?.isReceiving === true,
@@ -105,6 +110,11 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
     };
   });
   return { ...logs, differences };
+}
+
+function lagMismatchOf({ lastIndex, risks }: NodeLog, matchIndex: number): LogDifference['lagMismatch'] {
+  if (matchIndex > lastIndex && risks.some(({ kind }) => kind === 'repairing')) return 'lost';
+  return matchIndex > 0 && lastIndex - matchIndex >= UNACKNOWLEDGED_ENTRIES_MIN ? 'unacknowledged' : null;
 }
 
 export function rangeOf(first: number, last: number): EntryRange | null {

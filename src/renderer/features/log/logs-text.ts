@@ -117,18 +117,21 @@ function riskSentences({ log, cause }: LogDifference): string[] {
   });
 }
 
-function gapSentence({ log, gap, cause, isReceivingSnapshot }: LogDifference): string[] {
+function gapSentence({ log, gap, cause, lagMismatch, isReceivingSnapshot }: LogDifference): string[] {
   if (gap === null) return [];
   const name = nodeName(log.nodeId);
   // A node that this app cannot reach may still receive entries.
   if (cause === 'unreachable')
     return [`${name} last reported entry ${count(log.lastIndex)}; ${CAUSES[cause]}.`];
+  const behind = `${name} is ${sizeText(gap)} behind`;
+  if (lagMismatch === 'lost') return [`${behind}; Lag omits those that it lost.`];
   const reason = cause
     ? `, because ${CAUSES[cause]}`
     : isReceivingSnapshot
       ? ' and is receiving a snapshot'
       : '';
-  return [`${name} is ${sizeText(gap)} behind${reason}.`];
+  const note = lagMismatch === 'unacknowledged' ? ['Lag also counts unacknowledged entries.'] : [];
+  return [`${behind}${reason}.`, ...note];
 }
 
 function repairSentences({ log, replaced, snapshotSender }: LogDifference): string[] {

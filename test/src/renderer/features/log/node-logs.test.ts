@@ -214,3 +214,16 @@ test('the oldest columns are folded first, but the end of a lagging log is kept'
   const { logs } = look(...ahead, said(3, [[1, 1]], 5));
   expect(layOutLogs(logs, 4).columns.map(({ last }) => last)).toEqual([5, 30, 40, 50]);
 });
+
+test.each([
+  [60, null, /60 entries behind\.$/],
+  [20, null, /60 entries behind\. Lag also counts unacknowledged entries\.$/],
+  [100, { from: 61, to: 100 }, /60 entries behind; Lag omits those that it lost\.$/],
+])('a gap is explained if it differs from the lag (match index %i)', (matchIndex, refetching, title) => {
+  const followers = [progressOf(2), progressOf(3, { matchIndex, lagMs: 2000 })];
+  const view = viewAfter(
+    statusItem(1, { raft: { role: 'leader', commitIndex: 120, progress: followers } }),
+    statusItem(3, { raft: { lastIndex: 60, commitIndex: 60, refetching } }),
+  );
+  expect(logsSentences(compareLogs(view)).join(' ')).toMatch(title);
+});
