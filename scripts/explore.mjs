@@ -132,8 +132,12 @@ const PARTS = [
     volume: 85,
   }),
   tests('election', {
-    what: "the election's drawing under random faults and late reports, compared with the recorded events",
-    files: ['test/src/election/drawing.slow.test.ts'],
+    what: 'the drawings of elections, writes and logs under random faults, compared with the recorded events',
+    files: [
+      'test/src/election/drawing.slow.test.ts',
+      'test/src/write/drawing.slow.test.ts',
+      'test/src/logs/drawing.slow.test.ts',
+    ],
     volume: 30,
   }),
   tests('recordings', {
