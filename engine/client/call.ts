@@ -6,7 +6,18 @@ import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { ClientError, type ClientErrorCode, type WriteSession, writeSession } from './client-error.ts';
 import type { NextWrite } from './client-session.ts';
 import type { Exchange, NodeLink } from './node-link.ts';
-import type { WriteTrace } from './write-trace.ts';
+
+/** Observes the attempts of one write. */
+export interface WriteTrace {
+  /** The ID under which nodes report the log position of each attempt. Undefined requests no report. */
+  id: number | undefined;
+  /** Called if the write must wait until a session is open. */
+  onSessionWait(): void;
+  /** Called when the write has joined a session. */
+  onSession(): void;
+  /** Called with the reply to each attempt. */
+  onReply(reply: Reply, nodeId: number | null): void;
+}
 
 /** Response metadata: the node that responded, the log position, and the attempts and time that the call took. */
 export interface Receipt {

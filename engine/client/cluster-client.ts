@@ -11,7 +11,7 @@ import type {
 import { operationResult } from '../protocol/json-lines/client-result.ts';
 import type { ClientKey, ClientValue, JsonForm } from '../protocol/json-lines/client-value.ts';
 import { isRead, type Operation } from '../protocol/operations/command.ts';
-import type { CallOptions, Effect, Settled, Target } from './call.ts';
+import type { CallOptions, Effect, Settled, Target, WriteTrace } from './call.ts';
 import type { BackupPage, BulkItem, Client } from './client-api.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
 import type { Dial } from './dial.ts';
@@ -34,7 +34,7 @@ import {
 import { type Timer, unref } from './timer.ts';
 import { isTlsAddress, tlsOptionsOf, withoutTlsScheme } from './tls/tls-options.ts';
 import { type Watch, type WatchHost, type WatchOptions, WatchStream } from './watch.ts';
-import { TRACE, type TracedOptions, type WriteTrace } from './write-trace.ts';
+import { TRACE, type TracedOptions } from './write-trace.ts';
 
 /** So often a client with watches asks whether another node leads now. */
 const LOOKOUT_MS = 1000;

@@ -9,6 +9,7 @@ import {
 } from '../protocol/json-lines/client.ts';
 import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { backoffMs } from './backoff.ts';
+import type { WriteTrace } from './call.ts';
 import {
   type Effect,
   Operation,
@@ -23,7 +24,6 @@ import { LeaderFinder, type LeaderFinderListener } from './leader-finder.ts';
 import type { NodeLink, NodeLinkOptions } from './node-link.ts';
 import { SessionQueue } from './session-queue.ts';
 import { startTimer, type Timer } from './timer.ts';
-import type { WriteTrace } from './write-trace.ts';
 
 /** While operations are pending, links that have stopped answering are looked for so often. */
 const WATCH_INTERVAL_MS = 25;

@@ -1,10 +1,9 @@
 // Follows the last typed writes. It joins the client's replies with the positions and times that the nodes report,
 // which arrive on other channels and therefore in any order.
 
-import type { Receipt } from '../../../engine/client/call.ts';
+import type { Receipt, WriteTrace } from '../../../engine/client/call.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { sleep } from '../../../engine/client/timer.ts';
-import type { WriteTrace } from '../../../engine/client/call.ts';
 import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { Reply } from '../../../engine/protocol/json-lines/client.ts';

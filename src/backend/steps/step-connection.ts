@@ -1,11 +1,11 @@
 // A connection to one node for step mode. Unlike the client library, it sends a request exactly once and never times
 // out, opens a session or looks for a leader, because each of those would change the schedule.
 
-import type { Receipt, Settled } from '../../../engine/client/call.ts';
+import type { Receipt, Settled, WriteTrace } from '../../../engine/client/call.ts';
 import { ClientError, type ClientErrorDetails } from '../../../engine/client/client-error.ts';
 import type { Dial } from '../../../engine/client/dial.ts';
 import { NodeLink } from '../../../engine/client/node-link.ts';
-import { TRACE, type TracedOptions, type WriteTrace } from '../../../engine/client/write-trace.ts';
+import { TRACE, type TracedOptions } from '../../../engine/client/write-trace.ts';
 import type { ClientRequest, RequestResult } from '../../../engine/protocol/control/stepping.ts';
 import {
   type ClientCommand,
