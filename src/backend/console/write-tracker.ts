@@ -224,8 +224,8 @@ export class WriteTracker {
   #update(tracked: Tracked, changes: Partial<TypedWrite>): void {
     const write = { ...tracked.write, ...changes };
     const last = write.attempts.at(-1);
-    // A definite error for an appended entry is the result of applying it.
-    if (write.outcome?.type === 'failed' && last?.type === 'accepted')
+    // A definite error for a committed entry is the result of applying it.
+    if (write.outcome?.type === 'failed' && last?.type === 'accepted' && last.fate === 'committed')
       write.outcome = { ...write.outcome, type: 'acknowledged', nodeId: null, isUnchanged: true };
     if (!this.#tracked.includes(tracked) || sameJson(write, tracked.write)) return;
     tracked.write = write;
