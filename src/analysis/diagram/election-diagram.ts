@@ -1,6 +1,7 @@
 // Lays out the drawing of an election: one lane per node, with the steps above the lanes and the rounds below them.
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ElectionContent, ElectionMessage, LaneSpan } from '../election/election.ts';
+import type { ElectionContent, LaneSpan } from '../election/election.ts';
+import type { DrawnMessage } from '../election/election-messages.ts';
 import { beginOf, endOf } from '../timeline/messages.ts';
 import { rectangle, type Shape } from './drawing.ts';
 import { electionAxis } from './election-axis.ts';
@@ -32,17 +33,25 @@ export interface LaneFrame extends Pick<SpaceTimeInput, 'nameOf' | 'width' | 'he
   fontSize: number;
 }
 
+export interface LaneTimer {
+  nodeId: NodeId;
+  /** The remaining time, as a share of the longest timeout of all lanes. */
+  share: number;
+  label: string;
+}
+
 interface ElectionInput extends LaneFrame {
   content: ElectionContent;
   steps: readonly Caption[];
   rounds: readonly Caption[];
-  labelOf: (message: ElectionMessage) => string;
+  labelOf: (message: DrawnMessage) => string;
   /** Whether more events are expected. The lanes then end at a "now" line. */
   isGrowing: boolean;
+  timers?: readonly LaneTimer[];
 }
 
 interface ElectionArrow extends LaneArrow {
-  message: ElectionMessage;
+  message: DrawnMessage;
 }
 
 interface ElectionDiagram {
@@ -55,10 +64,11 @@ interface ElectionDiagram {
 }
 
 const STACKED_WIDTH_EM_MAX = 44;
+const TIMER_LABEL_EM = 11;
 const ROLE_NAMES: Partial<Record<LaneSpan['role'], string>> = { preCandidate: 'pre-candidate', dead: 'down' };
 
 export function drawElection(input: ElectionInput): ElectionDiagram {
-  const { content, width, height, measure, fontSize, isGrowing } = input;
+  const { content, width, height, measure, fontSize, isGrowing, timers = [] } = input;
   const isStacked = width < STACKED_WIDTH_EM_MAX * fontSize;
   const rowPx = fontSize * (isStacked ? 2.4 : 1.5);
   const names = shortNames(content.lanes.map(({ nodeId }) => input.nameOf(nodeId)));
@@ -67,7 +77,7 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
     rowPx,
     2 * fontSize + Math.max(0, ...names.map((name) => measure(name, fontSize))),
   );
-  const { xOf, yOf, end } = scale;
+  const { xOf, yOf } = scale;
   const place = (row: readonly Caption[], top: number): PlacedCaption[] => {
     const wanted = row.map((caption) => {
       const [label, value] = [measure(caption.label, fontSize), measure(caption.value, fontSize)];
@@ -92,18 +102,7 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
     },
     ...laneShapes(spans, yOf(nodeId), scale),
   ]);
-  if (isGrowing)
-    lanes.push(
-      { kind: 'line', points: [end, rowPx, end, height - rowPx], colour: 'faint', width: 1 },
-      {
-        kind: 'text',
-        x: end + 4,
-        y: rowPx + fontSize * 0.8,
-        text: 'now',
-        colour: 'dim',
-        size: scale.labelSize,
-      },
-    );
+  if (isGrowing) lanes.push(...nowShapes(timers, rowPx, height - rowPx, scale));
   const arrows = content.messages.map((message) => electionArrow(message, input.labelOf(message), scale));
   const shapes = [
     ...captions.flatMap((caption) => pointerOf(caption, scale)),
@@ -115,10 +114,37 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
   return { shapes, arrows, captions, isStacked };
 }
 
-function electionArrow(message: ElectionMessage, label: string, scale: LaneScale): ElectionArrow {
-  const { from, to, delivery, reply } = message;
-  const colour = delivery === 'lost' || reply?.isAccepted === false ? 'bad' : 'text';
-  const route = { from, to, delivery, colour, label, startAt: beginOf(message), endAt: endOf(message) };
+/** Draws the "now" line. The rest of each timer extends beyond it, so the shortest bar expires first. */
+function nowShapes(timers: readonly LaneTimer[], top: number, bottom: number, scale: LaneScale): Shape[] {
+  const { end, labelSize: size } = scale;
+  const line: Shape = { kind: 'line', points: [end, top, end, bottom], colour: 'faint', width: 1 };
+  if (timers.length === 0)
+    return [line, { kind: 'text', x: end + 4, y: top + size * 0.8, text: 'now', colour: 'dim', size }];
+  const room = Math.max(0, scale.width - end - TIMER_LABEL_EM * size);
+  const bars = timers.flatMap(({ nodeId, share, label }): Shape[] => {
+    const [x, y] = [end + share * room, scale.yOf(nodeId)];
+    const width = Math.max(scale.barHeight, size / 2);
+    return [
+      { kind: 'line', points: [end, y, x, y], colour: ROLE_COLOURS.follower, width, opacity: 0.3 },
+      { kind: 'text', x: x + size / 2, y, text: label, colour: 'text', size },
+    ];
+  });
+  return [line, ...bars];
+}
+
+function electionArrow(message: DrawnMessage, label: string, scale: LaneScale): ElectionArrow {
+  const { from, to, delivery, reply, isFaint = false } = message;
+  const colour = isFaint ? 'dim' : delivery === 'lost' || reply?.isAccepted === false ? 'bad' : 'text';
+  const route = {
+    from,
+    to,
+    delivery,
+    colour,
+    label,
+    isFaint,
+    startAt: beginOf(message),
+    endAt: endOf(message),
+  };
   return { ...arrowOf(route, scale), message };
 }
 

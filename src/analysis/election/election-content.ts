@@ -2,11 +2,10 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { TimedItem } from '../model/recording-line.ts';
 import { CLOCK_MS } from '../timeline/entry-timings.ts';
-import { wasCut } from '../timeline/link-faults.ts';
 import { beginOf, messagesIn, type TapeMessage } from '../timeline/messages.ts';
 import type { OutlineSpan } from '../timeline/outline.ts';
 import type { Election, ElectionContent, ElectionMessage, LaneSpan } from './election.ts';
-import { messagesOnPath, pairedMessages } from './election-messages.ts';
+import { type DrawnMessage, messagesOnPath, pairedMessages } from './election-messages.ts';
 import { firstCommitAt } from './election-steps.ts';
 
 /** A long lane keeps this many spans at each end. */
@@ -34,11 +33,13 @@ export function electionContent(election: Election, recorded: Recorded): Electio
   const lanes = [...new Set([...episode.nodes, ...nodeIds])]
     .sort((a, b) => a - b)
     .map((nodeId) => ({ nodeId, spans: laneOf(election, nodeId, spans, endAt) }));
-  const known = messagesIn(items, episode.linkTroubles).flatMap(
-    (message) => withLoss(message, election, lanes) ?? [],
-  );
+  const known = messagesIn(items, episode.linkTroubles).map((message) => withLoss(message, lanes));
   const all = pairedMessages(election, known, { endAt, now, isOver });
-  const messages = showsAll ? all : messagesOnPath(election, all, awaitsCommit ? now : endAt);
+  const selected = showsAll ? all : messagesOnPath(election, all, awaitsCommit ? now : endAt);
+  // A loss decides an election only if it leaves no majority.
+  const messages = selected.map(
+    (each): DrawnMessage => (each.lost ? { ...each, isFaint: state.kind !== 'blocked' } : each),
+  );
   const [steps, rounds] = [[...election.steps], [...election.rounds]];
   if (state.kind === 'won') {
     if (committedAt !== null) steps.push({ kind: 'firstCommit', nodeId: state.leaderId, at: committedAt });
@@ -54,21 +55,13 @@ export function electionContent(election: Election, recorded: Recorded): Electio
   return { lanes, messages, steps, rounds, missing: missingIn(election, messages) };
 }
 
-/** Marks a message to a node that is down as lost. Returns null for a loss that does not explain the election. */
-function withLoss(
-  message: TapeMessage,
-  { state, occasion, episode }: Election,
-  lanes: ElectionContent['lanes'],
-): TapeMessage | null {
-  const { from, to, lost, receivedAt } = message;
-  if (!lost && receivedAt !== null) return message;
+/** Marks a message to a node that is down as lost. */
+function withLoss(message: TapeMessage, lanes: ElectionContent['lanes']): TapeMessage {
+  const { to, receivedAt } = message;
+  if (receivedAt !== null) return message;
   const at = beginOf(message);
   const role = lanes.find(({ nodeId }) => nodeId === to)?.spans.findLast((span) => span.at <= at)?.role;
-  // The lane shows that the node is down, and the cross would cover a delivered message of the same broadcast.
-  if (role === 'dead') return state.kind === 'blocked' ? { ...message, lost: true } : null;
-  const isConnecting =
-    (role === 'starting' || occasion !== null) && !wasCut(episode.linkTroubles, { from, to, at });
-  return lost && isConnecting ? null : message;
+  return role === 'dead' ? { ...message, lost: true } : message;
 }
 
 function missingIn(

@@ -3,6 +3,13 @@ import { CLOCK_MS } from '../timeline/entry-timings.ts';
 import { beginOf, endOf, type TapeMessage } from '../timeline/messages.ts';
 import type { Election, ElectionMessage } from './election.ts';
 
+export interface DrawnMessage extends ElectionMessage {
+  /** Whether the message did not affect the outcome. */
+  isFaint?: boolean;
+  /** Set on the last arrow of an exchange that represents all AppendEntries to one follower. */
+  folded?: { requests: number; hadRejection: boolean };
+}
+
 const VOTING = ['PreVote', 'RequestVote', 'TimeoutNow'];
 
 /** Returns the requests that were sent by `endAt`, and their replies, as they were at `now`. `recorded` is in order of time. */
@@ -62,7 +69,8 @@ function mayAnswer(reply: TapeMessage, request: TapeMessage): boolean {
   if (beginOf(request) > endOf(reply) + CLOCK_MS) return false;
   // A rejection carries the voter's own term.
   if (reply.body.voteGranted === false) return type === 'PreVote' || reply.term > term;
-  const { success, matchIndex } = reply.body;
+  const { success, matchIndex, prevLogIndex = body.prevLogIndex } = reply.body;
+  if (!success && prevLogIndex !== body.prevLogIndex) return false;
   const isOtherEntry =
     success && matchIndex !== undefined && matchIndex !== Number(body.prevLogIndex) + Number(body.entries);
   return reply.term === term && !isOtherEntry;
@@ -78,12 +86,12 @@ function isRequestOf(
     : request.type === 'RequestVote';
 }
 
-/** Keeps the rounds of `election.path`. After a win, it keeps only the deciding replies, the rejections and their requests. */
+/** Keeps the rounds of `election.path`. After a win, it omits the replies that decided nothing, and their requests are faint. */
 export function messagesOnPath(
   { state, path, term }: Election,
   all: readonly ElectionMessage[],
   endAt: number,
-): ElectionMessage[] {
+): DrawnMessage[] {
   // A late grant of an earlier pre-vote counts for the current one.
   const lateGrants = all.filter(
     (each) =>
@@ -112,12 +120,33 @@ export function messagesOnPath(
     const decidedAt = type === 'PreVoteResponse' ? (path[1]?.at ?? state.at) : state.at;
     return endOf(recorded) <= (isGrant ? decidedAt : endAt) + CLOCK_MS;
   });
-  return own.filter((each) => {
-    if (each.reply !== null) return replies.includes(each);
-    // The lost requests of one round suffice to show a partition.
-    if (each.lost) return each.type === 'RequestVote';
-    const ofRound = replies.filter(({ reply }) => reply?.request.type === each.type);
+  const requests = own.filter(({ reply }) => reply === null);
+  const drawn = requests.flatMap((request): DrawnMessage[] => {
+    const { type, to } = request;
+    const repeats = requests.filter((each) => each.type === type && each.to === to);
+    const ofRound = replies.filter(({ reply }) => reply?.request.type === type);
     // Third-party nodes need not record their responses.
-    return ofRound.length === 0 || ofRound.some(({ reply }) => reply?.request === each);
+    const isFaint = ofRound.some(({ reply, delivery }) => reply?.isAccepted && delivery === 'delivered');
+    const ofNode = ofRound.filter(({ from }) => from === to);
+    if (type === 'AppendEntries')
+      return request === repeats[0] ? foldAppends(repeats, ofNode, state.firstIndex ?? 0, isFaint) : [];
+    const answer = ofNode.find(({ reply }) => reply?.request === request);
+    if (answer) return [request, answer];
+    return ofNode.length === 0 && request === repeats.at(-1) ? [{ ...request, isFaint }] : [];
   });
+  return drawn.sort((a, b) => beginOf(a) - beginOf(b));
+}
+
+/** Returns the exchange in which a follower stored `firstIndex`, or else its latest exchange, or else one unanswered request. */
+function foldAppends(
+  requests: readonly ElectionMessage[],
+  replies: readonly ElectionMessage[],
+  firstIndex: number,
+  isFaint: boolean,
+): DrawnMessage[] {
+  const answer = replies.find(({ body }) => Number(body.matchIndex) >= firstIndex) ?? replies.at(-1);
+  const folded = { requests: requests.length, hadRejection: replies.some(({ reply }) => !reply?.isAccepted) };
+  if (answer?.reply) return [answer.reply.request, { ...answer, folded }];
+  const request = requests.find(({ lost }) => !lost) ?? requests[0];
+  return request ? [{ ...request, isFaint, folded }] : [];
 }

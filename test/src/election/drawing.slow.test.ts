@@ -1,12 +1,13 @@
 // Checks the election's drawing after every report of seeded runs. `npm run explore -- election` tries new seeds.
 import { expect, test } from 'vitest';
+import { messageLabel } from '../../../src/renderer/features/results/election-text.ts';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
 import { type Frame, framesOf } from './frames.ts';
 import { PROPERTIES } from './properties.ts';
 import { type Plan, randomPlan, recordRun } from './recorded-run.ts';
 
 /** Names what a frame shows, so that a run cannot pass with empty drawings. */
-function situationsIn({ election, content, arrows }: Frame): string[] {
+function situationsIn({ election, content, arrows, timers }: Frame): string[] {
   const { kind } = election.state;
   if (election.isEarlier) return ['earlier'];
   if (election.occasion !== null) return [election.occasion];
@@ -15,6 +16,8 @@ function situationsIn({ election, content, arrows }: Frame): string[] {
     kind,
     `${kind}, missing ${content.missing}`,
     `${leaders.length} leaders`,
+    `${timers.length} timers`,
+    ...arrows.map(({ message }) => (message.isFaint ? `faint, ${message.delivery}` : messageLabel(message))),
     ...content.steps.map((step) => step.kind),
     ...content.rounds.map((round) => (round.kind === 'failed' ? round.failure : round.kind)),
     ...arrows.map(({ message }) => `${kind}, ${message.type} ${message.delivery}`),
@@ -47,7 +50,7 @@ const WON = ['won, missing none', 'won, RequestVoteResponse delivered', 'firstCo
 const GROWING = ['campaigning, RequestVote inFlight', 'campaigning, RequestVoteResponse inFlight'];
 
 const CASES: [string, Partial<Plan>, string[]][] = [
-  ['a failover of seven nodes', { nodes: 7 }, WON],
+  ['a failover of seven nodes', { nodes: 7 }, [...WON, 'faint, delivered', 'faint, lost']],
   ['the slowest failover', { pace: 50 }, [...GROWING, ...WON]],
   [
     'step mode',
@@ -57,7 +60,7 @@ const CASES: [string, Partial<Plan>, string[]][] = [
   [
     'a partitioned leader',
     { nodes: 5, lines: ['timing paper', 'partition leader', 'heal'] },
-    ['2 leaders', ...WON],
+    ['2 leaders', '4 timers', ...WON],
   ],
   [
     'two nodes down',

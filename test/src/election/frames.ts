@@ -8,6 +8,7 @@ import { momentOf, type TimedItem } from '../../../src/analysis/model/recording-
 import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
 import { electionCaptions, electionTitle } from '../../../src/renderer/features/results/election-text.ts';
+import { electionTimers } from '../../../src/renderer/features/results/election-timers.ts';
 import { episodesIn } from '../../../src/renderer/model/playback/feed-episodes.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { Reports } from './reports.ts';
@@ -21,6 +22,8 @@ export interface Frame {
   reports: Reports;
   election: Election;
   content: ElectionContent;
+  showsAll: boolean;
+  timers: ReturnType<typeof electionTimers>;
   title: string;
   captions: ReturnType<typeof electionCaptions>;
   arrows: ReturnType<typeof drawElection>['arrows'];
@@ -83,6 +86,8 @@ export function* framesOf({ first, batches }: RecordedRun): Generator<Frame> {
         content,
         captions,
         arrows,
+        showsAll,
+        timers: electionTimers(election, view, now),
         title: electionTitle(election, content, now),
       };
     }

@@ -115,7 +115,53 @@ function* currentResult({ election: { state, term }, title, reports, view }: Fra
     yield `term ${term} was won before the result began`;
 }
 
+function* completeBroadcast({ election: { state, term }, arrows, reports, view }: Frame): Generator<string> {
+  if (state.kind !== 'won') return;
+  const drawn = arrows.map(({ message }) => nameOf(message));
+  for (const { process } of view.nodes) {
+    const prefix = `RequestVote n${state.leaderId}>n${process.nodeId} term ${term} `;
+    for (const [name, ends] of reports.messages) {
+      if (
+        name.startsWith(prefix) &&
+        ends.some(({ direction }) => direction === 'sent') &&
+        !drawn.includes(name)
+      )
+        yield `${name} is recorded, but not drawn`;
+    }
+  }
+}
+
+function* foldedExchanges({ arrows, showsAll }: Frame): Generator<string> {
+  if (showsAll) return;
+  const seen = new Set<string>();
+  for (const { message } of arrows) {
+    const { type, from, to, isFaint, lost } = message;
+    const link = `${type} n${from}>n${to}`;
+    if (type.startsWith('AppendEntries') && seen.has(link)) yield `${link} is drawn twice`;
+    seen.add(link);
+    if (
+      isFaint &&
+      !lost &&
+      arrows.some((each) => each.message.type === `${type}Response` && each.message.from === to)
+    )
+      yield `${link} is faint, but its reply is drawn`;
+  }
+}
+
+function* runningTimers({ election, timers, view }: Frame): Generator<string> {
+  for (const { nodeId, label } of timers) {
+    const { process, status } = view.nodes.find((each) => each.process.nodeId === nodeId);
+    if (election.state.kind === 'won' || process.state !== 'running') yield `n${nodeId} has a timer`;
+    const expiresAt = status.at + status.raft.electionTimeoutMs - status.raft.electionElapsedMs;
+    const errorMs = 1000 * Number(label.match(/[\d.]+/)[0]) - Math.max(0, expiresAt - view.at);
+    if (Math.abs(errorMs) > 100 + SKEW_MS_MAX) yield `"${label}" of n${nodeId} is off by ${errorMs} ms`;
+  }
+}
+
 export const PROPERTIES = {
+  completeBroadcast,
+  foldedExchanges,
+  runningTimers,
   recordedArrows,
   requestBeforeReply,
   reportedRoles,

@@ -54,7 +54,7 @@ function usePastHistory(holders: readonly NodeId[], index: number): EntryHistory
   // In steps, so that not every frame reads the tape.
   const from = at === null ? 0 : (Math.floor(at / BACK_MS) - 1) * BACK_MS;
   const to = at === null ? 0 : (Math.floor(at / LATE_MS) + 2) * LATE_MS;
-  const items = useReadItems(from, to);
+  const { items } = useReadItems(from, to);
   if (at === null || nodes === null) return null;
   return historyOf(entryLives(nodes, items, { index, holders, at }));
 }

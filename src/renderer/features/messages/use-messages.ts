@@ -28,18 +28,24 @@ export function useMessages(edges: Edges, { operations = true } = {}): Told {
   const from = (Math.floor((edges.from - delayMs) / STEP_MS) - 1) * STEP_MS;
   const to =
     (Math.ceil((edges.to + Math.max(delayMs, operations ? OPERATION_MS_MAX : 0)) / STEP_MS) + 1) * STEP_MS;
-  const items = useItems(from, to);
+  const { items } = useItems(from, to);
   return useMemo(
     () => ({ messages: messagesIn(items, troubles), operations: operationsIn(items) }),
     [items, troubles],
   );
 }
 
+interface Items {
+  items: readonly TimedItem[];
+  /** False while the recording is being read. */
+  isRead: boolean;
+}
+
 /** Returns the recorded and the live items of a period. The recording is read only up to `readTo`. */
-export function useItems(from: number, to: number, readTo = to): readonly TimedItem[] {
-  const read = useReadItems(from, readTo);
+export function useItems(from: number, to: number, readTo = to): Items {
+  const { items: read, isRead } = useReadItems(from, readTo);
   const recent = useRecentItems(from, to);
-  return useMemo(
+  const items = useMemo(
     () =>
       joined(
         read.filter(({ at }) => at >= from),
@@ -47,6 +53,7 @@ export function useItems(from: number, to: number, readTo = to): readonly TimedI
       ),
     [read, recent, from],
   );
+  return { items, isRead };
 }
 
 /** Of messages, operations and entries, whose terms begin with elections and which are gone when a log is cut back. */
@@ -86,7 +93,7 @@ interface ReadPart extends Edges {
 const NOTHING: ReadPart = { from: 0, to: 0, recording: null, items: [] };
 
 /** What the tape has of messages, entries and processes. Reads nothing from 0 to 0. */
-export function useReadItems(from: number, to: number): readonly TimedItem[] {
+export function useReadItems(from: number, to: number): Items {
   const { tape } = usePanel();
   const recording = useTape((state) => state.recording);
   const [part, setPart] = useState(NOTHING);
@@ -105,7 +112,7 @@ export function useReadItems(from: number, to: number): readonly TimedItem[] {
       isWanted = false;
     };
   }, [tape, from, to, recording, isMissing]);
-  return part.recording === recording ? part.items : NOTHING.items;
+  return { items: part.recording === recording ? part.items : NOTHING.items, isRead: !isMissing };
 }
 
 /** Both lists without duplicates. */

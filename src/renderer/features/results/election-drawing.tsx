@@ -6,6 +6,7 @@ import { nodeName } from '../../model/text/appearance.ts';
 import { useCluster } from '../../store/panel-context.tsx';
 import { lineOf, wordsOf } from '../messages/mark-words.ts';
 import { electionCaptions, electionTitle, messageLabel } from './election-text.ts';
+import { electionTimers } from './election-timers.ts';
 import { LaneCanvas } from './lane-canvas.tsx';
 import { type ElectionProgress, useElectionProgress } from './use-election.ts';
 
@@ -39,16 +40,21 @@ const Lanes = memo(function Lanes({
   election,
   content,
   isGrowing,
+  isComplete,
   showsAll,
 }: ElectionProgress & ElectionDrawingProps) {
+  const timers = useCluster(({ view, pastAt }) =>
+    JSON.stringify(view ? electionTimers(election, view, pastAt ?? view.at) : []),
+  );
   return (
     <LaneCanvas
       draw={(frame) =>
         drawElection({
-          ...electionCaptions(election, content, Number.POSITIVE_INFINITY, showsAll),
+          ...electionCaptions(election, content, Number.POSITIVE_INFINITY, showsAll, isComplete),
           ...frame,
           content,
           isGrowing,
+          timers: JSON.parse(timers),
           labelOf: messageLabel,
         })
       }

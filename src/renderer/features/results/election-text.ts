@@ -4,10 +4,10 @@ import type { Caption } from '../../../analysis/diagram/election-diagram.ts';
 import type {
   Election,
   ElectionContent,
-  ElectionMessage,
   ElectionRound,
   ElectionStep,
 } from '../../../analysis/election/election.ts';
+import type { DrawnMessage } from '../../../analysis/election/election-messages.ts';
 import type { Obstacle } from '../../../analysis/model/quorum.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { spanWords, troubleWords } from '../../model/text/episodes.ts';
@@ -78,11 +78,13 @@ export function obstacleText(obstacle: Obstacle, polledIds: Election['polledIds'
   return `${listed(obstacle.nodeIds.map(nodeName))} ${problems[obstacle.kind]}`;
 }
 
+/** Messages count as missing only if `isComplete`, that is, once all reports have been read. */
 export function electionCaptions(
   { originAt, isTruncated }: Election,
   content: ElectionContent,
   now: number,
   showsAll = false,
+  isComplete = true,
 ): { steps: Caption[]; rounds: Caption[] } {
   // If the win is the first known event, the election's duration was not measured.
   const originText = content.steps[0]?.kind === 'elected' ? '' : '0 ms';
@@ -97,7 +99,8 @@ export function electionCaptions(
     at: round.at,
     until: round.until ?? now,
   }));
-  const note = MISSING[content.missing] || (showsAll && isTruncated ? 'Earlier messages omitted' : '');
+  const note =
+    (isComplete && MISSING[content.missing]) || (showsAll && isTruncated ? 'Earlier messages omitted' : '');
   return { steps, rounds: note === '' ? rounds : [{ label: '', value: note, at: originAt }, ...rounds] };
 }
 
@@ -132,12 +135,23 @@ function roundText(round: ElectionRound): Omit<Caption, 'at'> {
   }
 }
 
-/** Returns an empty string for a request, unless it was lost. */
-export function messageLabel({ type, reply, delivery }: ElectionMessage): string {
+/** Returns an empty string for a request, unless it was lost or repeated. */
+export function messageLabel(message: DrawnMessage): string {
+  const { type, reply, delivery, isFaint, folded } = message;
+  if (isFaint) return '';
   if (delivery === 'lost') return 'not delivered';
-  if (reply === null) return '';
+  const repeats =
+    folded && folded.requests > 1 && !folded.hadRejection ? `${count(folded.requests)} requests` : '';
+  if (reply === null) return repeats;
   const granted = type === 'RequestVoteResponse' ? 'vote' : 'yes';
-  const accepted = type === 'AppendEntriesResponse' ? 'stored' : granted;
-  const meaning = reply.isAccepted ? accepted : ((reply.reason && REJECTIONS[reply.reason]) ?? 'no');
-  return delivery === 'inFlight' ? `${meaning}, in flight` : meaning;
+  const vote = reply.isAccepted ? granted : ((reply.reason && REJECTIONS[reply.reason]) ?? 'no');
+  const meaning = type === 'AppendEntriesResponse' ? appendResult(message) : vote;
+  if (delivery === 'inFlight') return `${meaning}, in flight`;
+  return repeats ? `${meaning} (${repeats})` : meaning;
+}
+
+function appendResult({ reply, folded }: DrawnMessage): string {
+  // The reply has the leader's term, so only the consistency check can have failed. [L2]
+  if (!reply?.isAccepted) return 'no: log mismatch';
+  return folded?.hadRejection ? 'log mismatch, then stored' : 'stored';
 }

@@ -19,6 +19,8 @@ export interface ElectionProgress {
   content: ElectionContent;
   /** Whether the win or the first commit is still expected. */
   isGrowing: boolean;
+  /** Whether all reports have arrived and have been read. */
+  isComplete: boolean;
 }
 
 export function useElection(): Election | null {
@@ -38,7 +40,7 @@ export function useElectionProgress(election: Election, showsAll: boolean): Elec
   const now = useCluster(({ pastAt }) => (isSettled ? OPEN : (pastAt ?? LIVE)));
   // Reading the recording would compete with a live failover, whose items arrive anyway.
   const neededAt = now === LIVE ? liveSince : Math.ceil(now / REPORT_DELAY_MS) * REPORT_DELAY_MS;
-  const items = useItems(
+  const { items, isRead } = useItems(
     election.range.from - REPORT_DELAY_MS,
     to,
     isSettled ? to : neededAt + REPORT_DELAY_MS,
@@ -51,8 +53,8 @@ export function useElectionProgress(election: Election, showsAll: boolean): Elec
     const nodeIds = ids.split(' ').map(Number);
     const content = electionContent(election, { items, spans: spans ?? [], nodeIds, now, showsAll });
     const isGrowing = !isSettled && !content.steps.some(({ kind }) => kind === 'firstCommit');
-    return { election, content, isGrowing };
-  }, [inputs[0], inputs[1], items, ids, now, showsAll]);
+    return { election, content, isGrowing, isComplete: isSettled && isRead };
+  }, [inputs[0], inputs[1], items, isRead, ids, now, showsAll]);
   const shown = useRef(progress);
   if (!awaitsReport(progress, shown.current)) shown.current = progress;
   return shown.current;

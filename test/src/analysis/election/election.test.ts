@@ -136,8 +136,38 @@ describe('the content of an election', () => {
       message(4, 'RequestVote', 2, 4),
       grant(6, 4),
     ].flat();
-    expect(contentOf(election, { items }).messages.map(messageLabel)).toEqual(['', 'vote']);
+    expect(contentOf(election, { items }).messages.map(messageLabel)).toEqual(['', 'vote', '']);
     expect(contentOf(election, { items, showsAll: true }).messages).toHaveLength(5);
+  });
+
+  const append = (ms, prevLogIndex) =>
+    message(ms, 'AppendEntries', 2, 3, { prevLogIndex, entries: 40 - prevLogIndex });
+  const rejected = message(12, 'AppendEntriesResponse', 3, 2, { success: false, prevLogIndex: 37 });
+  const stored = message(24, 'AppendEntriesResponse', 3, 2, { success: true, matchIndex: 40 });
+
+  it.each([
+    [['2 requests'], [append(20, 37)]],
+    [
+      ['', 'stored (2 requests)'],
+      [append(20, 37), stored],
+    ],
+    [
+      ['', 'no: log mismatch'],
+      [rejected, append(20, 30)],
+    ],
+    [
+      ['', 'log mismatch, then stored'],
+      [rejected, append(20, 30), stored],
+    ],
+  ])('folds the AppendEntries to a follower into %j', (labels, later) => {
+    const items = [append(10, 37), ...later].flat();
+    expect(contentOf(election, { items }).messages.map(messageLabel)).toEqual(labels);
+  });
+
+  it('reports missing messages only after all reports have been read', () => {
+    const note = (isComplete) =>
+      electionCaptions(election, contentOf(election), START, false, isComplete).rounds[0].value;
+    expect([note(false), note(true)]).toEqual(['term 5', 'No messages available']);
   });
 
   it('places a reply after its request although the clocks disagree', () => {
