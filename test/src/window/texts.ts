@@ -9,6 +9,7 @@ import { headlineOf } from '../../../src/renderer/model/text/episodes.ts';
 import { sentenceOf } from '../../../src/renderer/model/text/events.ts';
 import { describeObstacle } from '../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../src/renderer/model/why/explain.ts';
+import type { Context } from '../../../src/renderer/model/why/explanation.ts';
 import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import type { Mode } from '../../../src/shared/mode.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
@@ -20,16 +21,19 @@ const INCOMPLETE =
 const EVENTS_MAX = 50;
 const EPISODES_MAX = 4;
 
-/** Returns the content of the header, strip, cards, menus, confirmations, event log and Why? panel. */
-export function contentOf(mode: Mode, view: ClusterView): unknown[] {
-  const episodes = episodesIn(view.feed);
-  const context = {
-    episodes,
+export function whyContext(view: ClusterView): Context {
+  return {
+    episodes: episodesIn(view.feed),
     experiment: view.experiment,
     standstill: describeObstacle(view),
     broken: view.judgement?.broken ?? null,
     isSimulated: true,
   };
+}
+
+/** Returns the content of the header, strip, cards, menus, confirmations, event log and Why? panel. */
+export function contentOf(mode: Mode, view: ClusterView): unknown[] {
+  const context = whyContext(view);
   return [
     healthOf(view),
     stripOf(view),
@@ -39,7 +43,7 @@ export function contentOf(mode: Mode, view: ClusterView): unknown[] {
       confirmationOf(command, view),
     ]),
     view.feed.slice(-EVENTS_MAX).map(sentenceOf),
-    episodes
+    context.episodes
       .slice(-EPISODES_MAX)
       .map((episode) => [headlineOf(episode), explain({ episode, item: null }, context)]),
   ];

@@ -1,0 +1,26 @@
+// Pins the window's texts for common faults. Update the transcripts with `-u`, and read the changes for contradictions.
+import { expect, test } from 'vitest';
+import { type Scenario, transcriptOf } from './transcript.ts';
+
+const SLOW_PACE = 20;
+
+const SCENARIOS: Record<string, Scenario> = {
+  'kill-leader': { lines: ['kill leader', 'heal'] },
+  'kill-leader-of-five': { nodes: 5, setup: ['timing paper'], lines: ['kill leader'] },
+  'kill-follower': { lines: ['kill follower', 'heal'] },
+  'kill-majority': { lines: ['kill leader', 'kill follower', 'heal'] },
+  'pause-leader': { lines: ['pause leader', 'heal'] },
+  'partition-leader': { lines: ['partition leader', 'heal'] },
+  'partition-follower': { lines: ['partition follower', 'heal'] },
+  'deposed-leader': { setup: ['timing paper'], lines: ['partition follower', 'heal'] },
+  'split-vote': { setup: ['timing split-vote'], lines: ['kill leader'] },
+  transfer: { lines: ['step-down'] },
+  'cut-links': { lines: ['cut n1 n2', 'cut n2 n3'] },
+  'power-cut': { lines: ['power-cut leader', 'heal'] },
+};
+
+test.each(Object.keys(SCENARIOS))('the texts of %s match the transcript', async (name) => {
+  const realTime = await transcriptOf(SCENARIOS[name], 1);
+  const slow = await transcriptOf(SCENARIOS[name], SLOW_PACE);
+  await expect(`${realTime}\n${slow}`).toMatchFileSnapshot(`transcripts/${name}.txt`);
+});
