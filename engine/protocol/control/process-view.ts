@@ -53,6 +53,8 @@ export interface ProcessView {
   pace?: number;
   /** The election settings with which the node was started, unless they are the default. */
   timing?: ElectionTiming;
+  /** The grace period of a slowed node. If absent, as in lessons and older recordings, the pace multiplies the default. */
+  gracePeriodMs?: number;
   /** Present until the node has repaired its files, also while it is down. Only set for nodes that the app manages. */
   damage?: NodeDamage;
   /** The link faults that outlast the process, at the time of this report. A running node reports later changes itself. */
@@ -74,6 +76,15 @@ export const TIMING_RESTART = 'to restart with different timing';
 /** Returns whether the process last exited for a change of speed, which is not a fault. */
 export function exitedForTiming({ exit }: Pick<ProcessView, 'exit'>): boolean {
   return exit?.reason === `killed ${TIMING_RESTART}`;
+}
+
+/** The purpose with which all nodes are killed for a reset. */
+export const RESET_RESTART = 'to delete all data';
+
+/** Returns whether the node is down only until the app starts it: at launch, for a change of timing, or for a reset. */
+export function awaitsStart({ state, exit }: ProcessView): boolean {
+  if (exit === null) return state === 'stopped';
+  return state === 'crashed' && (exitedForTiming({ exit }) || exit.reason === `killed ${RESET_RESTART}`);
 }
 
 /** What happens to the data directory of a removed node. */

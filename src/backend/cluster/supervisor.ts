@@ -8,6 +8,7 @@ import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts
 import {
   type FolderFate,
   type ProcessView,
+  RESET_RESTART,
   TIMING_RESTART,
 } from '../../../engine/protocol/control/process-view.ts';
 import type { RuleEdits, SandboxRules } from '../../../engine/protocol/control/stepping.ts';
@@ -309,7 +310,7 @@ export class Supervisor {
   /** Starts a new, empty cluster on the same ports. With `keep`, resolves to the path of a copy of the old files, if any. */
   reset({ keep = false } = {}): Promise<string | null> {
     const { folder, listener } = this.#options;
-    return this.#startAnew('Reset: deleting all data', 'to delete all data', async () => {
+    return this.#startAnew('Reset: deleting all data', RESET_RESTART, async () => {
       const copy = keep ? await folder.keepCopy() : null;
       this.#timing = USUAL_TIMING;
       this.stepper.clear();

@@ -68,8 +68,8 @@ export const showsOwnCluster = ({ hasLive, recording }: TapeState) => hasLive &&
 
 export const SPEEDS = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10] as const;
 const SPEED_START = 0.1;
-/** So long before its first failover a recording opens. */
-const BEFORE_INCIDENT_MS = 1000;
+/** The playing time before the first event of a replay, or before the first failover of a recording. */
+const LEAD_IN_MS = 1000;
 /** A slow replay takes about so long. */
 const REPLAY_MS = 20_000;
 
@@ -180,7 +180,8 @@ export class TapeCursor {
     const lines = recording.lesson?.lines ?? [];
     const failed = lines.find((line) => line.kind === 'expected' && !line.held);
     const [gap] = recording.all.gaps;
-    const incident = gap === undefined ? undefined : Math.max(from, beginOf(gap, spans) - BEFORE_INCIDENT_MS);
+    const incident =
+      gap === undefined ? undefined : Math.max(from, beginOf(gap, spans) - LEAD_IN_MS * SPEED_START);
     const begin =
       failed?.at ??
       brokenLinkOf(recording.diagnosis)?.at ??
@@ -248,7 +249,7 @@ export class TapeCursor {
     const slowest = SPEEDS[0];
     const speed = SPEEDS.findLast((each) => each <= 1 && spanMs / each >= REPLAY_MS) ?? slowest;
     this.pause();
-    await this.goTo(from - room);
+    await this.goTo(from - Math.min(room, LEAD_IN_MS * speed));
     const { at } = this.store.getState();
     if (at === null) return;
     if (at > to) return this.store.setState({ failure: 'The recording no longer covers that time.' });

@@ -70,6 +70,12 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
     });
 }
 
+/** Returns the markers of the incident that began at `startedAt`. Without an incident, returns the newest marker. */
+export function currentMarkers(markers: readonly ChartMarker[], startedAt: number | null): ChartMarker[] {
+  // A failover begins at its last acknowledgement, which can arrive after the kill.
+  return startedAt === null ? markers.slice(-1) : markers.filter(({ at }) => at >= startedAt - TOGETHER_MS);
+}
+
 function describeProcess(process: ProcessView, before?: ProcessState): Description | null {
   const { nodeId, state, exit } = process;
   const nodeIds = [nodeId];

@@ -77,7 +77,7 @@ export function Plot(props: PlotProps) {
       return isAfterHole ? [{ x: point.x, y: null }, point] : point;
     }),
   }));
-  const labels = placeLabels(markers, { xOf, width, rows: labelRows });
+  const labels = placeLabels(data.labelled, { xOf, width, rows: labelRows });
   const markerPath = (id: number, x: number): string => {
     const from = `M${Math.round(x) - 0.5}`;
     const segments = rowsOfLine(labels, { id, x }).map(

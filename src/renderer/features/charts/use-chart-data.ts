@@ -9,7 +9,7 @@ import { followedLeader } from '../../../analysis/model/membership.ts';
 import { SAMPLE_INTERVAL_MS } from '../../../analysis/reducer/rate-sampler.ts';
 import { useCluster, useInterface, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { type ChartRow, chartRows, chartSpanMs, currentRow, ROWS_MAX, thinned } from './chart-data.ts';
-import { type ChartMarker, chartMarkers } from './chart-markers.ts';
+import { type ChartMarker, chartMarkers, currentMarkers } from './chart-markers.ts';
 import { type IncidentRows, incidentRows, incidentStart } from './incident-rows.ts';
 import { useRestingSamples } from './use-resting-samples.ts';
 
@@ -25,6 +25,8 @@ export interface ChartData {
   /** The nodes that are down at the right edge. */
   down: readonly NodeId[];
   markers: readonly ChartMarker[];
+  /** The markers that get a label. The tooltip names the others. */
+  labelled: readonly ChartMarker[];
   gaps: readonly Outage[];
   /** The text to show while there are too few rows for a line. */
   empty: string | null;
@@ -49,10 +51,12 @@ export function useChartData(wantedMs: number, { keepsIncident = false } = {}): 
     const to = pastAt ?? samples.at(-1)?.at ?? 0;
     // Read without a subscription, so that the charts render once per sample and not once per batch.
     const { view } = store.getState();
-    const startedAt = keepsIncident && view !== null ? incidentStart(view, dismissedKey) : null;
+    const startedAt = view && incidentStart(view, pastAt === null ? dismissedKey : null);
     const previous = pastAt === null ? liveIncidents.get(store) : undefined;
     const incident =
-      startedAt === null ? null : incidentRows(samples, { from: to - spanMs, to }, startedAt, previous);
+      startedAt === null || !keepsIncident
+        ? null
+        : incidentRows(samples, { from: to - spanMs, to }, startedAt, previous);
     if (incident !== null && pastAt === null) liveIncidents.set(store, incident);
     const from = incident?.from ?? to - spanMs;
     const since = from - SAMPLE_INTERVAL_MS;
@@ -61,12 +65,14 @@ export function useChartData(wantedMs: number, { keepsIncident = false } = {}): 
     const gaps = outagesOf({ outages, failovers }).filter((gap) => gap.from <= to && (gap.to ?? to) >= from);
     const waiting =
       pastAt === null ? 'Waiting for the first samples…' : 'No samples were recorded up to this time.';
+    const visible = markers.filter(({ at }) => at >= from && at <= to);
     return {
       from,
       to,
       isNow: pastAt === null && !isResting,
       rows,
-      markers: markers.filter(({ at }) => at >= from && at <= to),
+      markers: visible,
+      labelled: currentMarkers(visible, startedAt),
       gaps,
       current: currentRow({ rows: chartRows(samples.slice(-2), since), gaps }),
       down: view?.nodes.flatMap(({ process }) => (process.state === 'crashed' ? process.nodeId : [])) ?? [],

@@ -8,6 +8,7 @@ import { nodeName } from '../../model/text/appearance.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
 import { type EventKind, isEcho, type Sentence, sentenceOf } from '../../model/text/events.ts';
 import { findingWords } from '../../model/text/findings.ts';
+import { count } from '../../model/text/format.ts';
 import { isCorruptionFound, isLogRepaired } from '../../model/text/recovery.ts';
 import { ruleLabel } from '../../model/why/rule-texts.ts';
 
@@ -61,7 +62,8 @@ export function rowsOf(
   { hidden, search, unfolded }: RowFilter,
 ): readonly Row[] {
   const wanted = search.trim().toLowerCase();
-  const groups = episodes.flatMap((episode): readonly Group[] => {
+  const listed = wanted === '' ? withSnapshotsJoined(episodes) : episodes;
+  const groups = listed.flatMap((episode): readonly Group[] => {
     if (episode.kind !== 'other' && hidden.includes(KINDS[episode.kind])) return [];
     const events = folded(episode).filter(({ sentence }) => !hidden.includes(sentence.kind));
     const [only] = events;
@@ -69,7 +71,9 @@ export function rowsOf(
     if (wanted === '' && events.every(repeatsFailover)) return [];
     const found = wanted === '' ? events : events.filter((row) => textOf(row).includes(wanted));
     if (episode.kind === 'other' && events.length === 1) return found.map(standalone);
-    const headline = headlineOf(episode);
+    const headline: EpisodeRow['headline'] = hasOnlySnapshots(episode)
+      ? { text: `${count(episode.items.length)} snapshots taken`, tone: 'plain' }
+      : headlineOf(episode);
     const isFound = headline.text.toLowerCase().includes(wanted);
     if (found.length === 0 && !isFound) return [];
     // What was searched for is shown at once.
@@ -87,6 +91,20 @@ export function rowsOf(
     .sort((left, right) => left.at - right.at)
     .reverse()
     .flatMap(({ rows }) => rows);
+}
+
+function hasOnlySnapshots({ items }: Episode): boolean {
+  return items.every((item) => item.source === 'node' && item.event.type === 'snapshotTaken');
+}
+
+/** Joins the snapshots of all nodes into one episode, which is listed at the time of the latest. */
+function withSnapshotsJoined(episodes: readonly Episode[]): readonly Episode[] {
+  const snapshots = episodes.filter(hasOnlySnapshots);
+  const items = snapshots.flatMap((episode) => episode.items).sort((left, right) => left.at - right.at);
+  const [first, latest] = [snapshots[0], items.at(-1)];
+  if (first === undefined || latest === undefined) return episodes;
+  const others = episodes.filter((episode) => !hasOnlySnapshots(episode));
+  return [...others, { ...first, items, from: latest.at, to: latest.at }];
 }
 
 export interface ViolationRow {

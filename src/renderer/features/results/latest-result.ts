@@ -21,8 +21,8 @@ import { faultSentences, faultStory, leadershipNow, partitionClause } from './fa
 import { resultLine } from './result-line.ts';
 
 export interface Result {
-  /** `partition` and `failover` are changes without an incident, as in a lesson. */
-  kind: 'progress' | 'fault' | 'partition' | 'failover' | 'advice';
+  /** `partition` and `failover` are changes without an incident, as in a lesson. `state` is a replayed moment without a result. */
+  kind: 'progress' | 'fault' | 'partition' | 'failover' | 'advice' | 'state';
   /** Identifies the result for its dismissal. Absent if it cannot be dismissed. */
   key?: string | undefined;
   /** The result's line, in complete sentences. */
@@ -49,12 +49,14 @@ function stallOf(view: ClusterView): Result | null {
 }
 
 /** Describes Kill leader until its kill has opened an incident. */
-function progressOf({ experiment, faultResult }: ClusterView): Result | null {
+function progressOf({ experiment, faultResult, nodes }: ClusterView): Result | null {
   if (experiment === null || experiment.stage === 'done' || experiment.stage === 'stopped') return null;
   const { stage, victim, acknowledged } = experiment;
   if (stage !== 'writing' && faultResult?.endedAt === null) return null;
+  // The exit is recorded before the next stage, which a slow replay makes visible.
+  const isKilled = nodes.some(({ process }) => process.nodeId === victim && process.state === 'crashed');
   const headline =
-    stage === 'writing'
+    stage === 'writing' && !isKilled
       ? `Writing, then killing ${nodeName(victim)}.`
       : `Leader ${nodeName(victim)} was killed.`;
   return { kind: 'progress', headline, story: [`Acknowledged writes: ${count(acknowledged)}.`] };

@@ -1,34 +1,59 @@
 // The strip above the nodes. It shows the outcome of the last fault, or else the cluster's state, and the next step.
-import { X } from 'lucide-react';
+import { History, X } from 'lucide-react';
 import { type MouseEvent, useEffect, useState } from 'react';
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import { ActionButton } from '../../components/action-button.tsx';
-import { IconButton } from '../../components/button.tsx';
+import { Button, IconButton } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { useNow } from '../../components/use-now.ts';
-import { useInterface, usePanel } from '../../store/panel-context.tsx';
-import { type StripContent, stripOf } from './strip-content.ts';
+import { useSelectedFinding } from '../../store/findings.ts';
+import { useCluster, useInterface, usePanel, useTape } from '../../store/panel-context.tsx';
+import { useStageView } from '../topology/use-stage-view.ts';
+import { replayStripOf, type StripContent, stripOf } from './strip-content.ts';
 
 const ResultDetails = deferred('ResultDetails');
 
 export function ResultStrip({ view }: { view: ClusterView }) {
-  const { ui } = usePanel();
-  const [isExplained, setExplained] = useState(false);
   const dismissed = useInterface((state) => state.dismissedResult);
   const now = useNow(250, view.failovers.at(-1)?.gapMs === null || outagesOf(view).at(-1)?.to === null);
   const strip = stripOf(view, dismissed, Math.max(now, view.at));
+  const abortReason = useAbortReason(view);
+  return <Strip strip={strip} feed={view.feed} abortReason={abortReason} />;
+}
+
+/** The strip of a replay or a recording. At the moment of the selected finding, the finding is the headline. */
+export function ReplayStrip() {
+  const view = useStageView();
+  const at = useCluster(({ pastAt }) => pastAt ?? 0);
+  const finding = useSelectedFinding();
+  const strip = replayStripOf(view, at, finding?.at === at ? finding : undefined);
+  return <Strip strip={strip} feed={view.feed} abortReason={null} isPast />;
+}
+
+interface StripProps {
+  strip: StripContent;
+  feed: ClusterView['feed'];
+  abortReason: string | null;
+  isPast?: boolean;
+}
+
+function Strip({ strip, feed, abortReason, isPast = false }: StripProps) {
+  const { ui, tape } = usePanel();
+  const hasLive = useTape((state) => state.hasLive);
+  const [isExplained, setExplained] = useState(false);
   const { kind, key, tone, headline, story, figures } = strip;
   const [remedy] = strip.remedies;
-  const abortReason = useAbortReason(view);
   const announcement = useAnnouncement(strip);
-  const hasDetails = kind === 'advice' ? tone !== 'plain' || abortReason !== null : kind !== 'progress';
+  const hasDetails =
+    kind === 'advice' ? tone !== 'plain' || abortReason !== null : kind !== 'progress' && kind !== 'state';
   if (isExplained && !hasDetails) setExplained(false);
   return (
     <div
       className="experiment result"
       tabIndex={-1}
-      data-testid="experiment"
+      data-testid={isPast ? 'past' : 'experiment'}
+      data-past={isPast}
       data-kind={kind}
       data-tone={tone}
     >
@@ -71,6 +96,11 @@ export function ResultStrip({ view }: { view: ClusterView }) {
           {remedy.label}
         </ActionButton>
       )}
+      {isPast && hasLive ? (
+        <Button kind="primary" onClick={() => tape.live()}>
+          <History size={14} /> Back to live
+        </Button>
+      ) : null}
       {key === undefined ? null : (
         <IconButton
           name="Dismiss the result"
@@ -83,7 +113,7 @@ export function ResultStrip({ view }: { view: ClusterView }) {
       </p>
       {isExplained ? (
         <InInspector title="Result" onClose={() => setExplained(false)}>
-          <ResultDetails strip={strip} feed={view.feed} abortReason={abortReason} />
+          <ResultDetails strip={strip} feed={feed} abortReason={abortReason} />
         </InInspector>
       ) : null}
     </div>

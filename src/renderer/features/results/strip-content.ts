@@ -5,13 +5,16 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import { type Assessment, assess, lossIn, stalledSince } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import type { FaultResult } from '../../../analysis/model/fault-result.ts';
+import type { FindingView } from '../../../analysis/model/finding-view.ts';
+import { profilesIn } from '../../../analysis/model/reported.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { type Remedy, triggerStepOf, wayOutOf } from '../../../shared/way-out.ts';
-import { describeProblems } from '../../model/cluster/health.ts';
+import { describeProblems, rivalLeaders } from '../../model/cluster/health.ts';
 import { nodeName } from '../../model/text/appearance.ts';
+import { findingWords } from '../../model/text/findings.ts';
 import { count } from '../../model/text/format.ts';
 import { describeObstacle } from '../../model/text/obstacle.ts';
-import { capitalized, damageNow } from './fault-text.ts';
+import { capitalized, damageNow, leadershipNow } from './fault-text.ts';
 import { latestResult, type Result } from './latest-result.ts';
 import { availabilityFigure, type Figure, lossFigure } from './verdict-text.ts';
 
@@ -78,6 +81,40 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
     story: lossIn(incident) === null ? [context, ...content.story] : content.story,
     warning: content.warning ?? (loss.finding && capitalized(loss.finding)),
   };
+}
+
+/** Returns the strip of a past moment, without its actions. Without a recorded result, it describes the leadership. */
+export function replayStripOf(view: ClusterView, at: number, finding?: FindingView): StripContent {
+  const strip = {
+    ...stripOf(withLatestElection(view), null, at),
+    key: undefined,
+    remedies: [],
+    announcement: null,
+  };
+  const state: StripContent = { ...strip, kind: 'state', tone: 'plain', story: [], figures: [] };
+  if (finding) return { ...state, headline: findingWords(finding), tone: finding.isHint ? 'plain' : 'bad' };
+  // No client of this app measures a failover in step mode or among third-party nodes.
+  const isMeasured = view.step === undefined && !profilesIn(view).some(({ isPartial }) => isPartial);
+  const hasResult = strip.kind !== 'advice' || strip.figures.length > 0;
+  if (strip.kind === 'fault' || (hasResult && isMeasured)) return strip;
+  const rivals = rivalLeaders(view.nodes);
+  if (rivals !== null) return { ...state, headline: `${rivals}.`, tone: 'bad' };
+  const [problem] = describeProblems(view);
+  const leadership = assess(view).leader === null ? 'No leader is known.' : leadershipNow(view)[0];
+  return { ...state, headline: `${problem ? `${capitalized(problem)}. ` : ''}${leadership}` };
+}
+
+/** The backend adds an election to its incident some milliseconds after the win, which a slow replay makes visible. */
+function withLatestElection(view: ClusterView): ClusterView {
+  const { faultResult: incident, feed } = view;
+  const leader = assess(view).leader?.status;
+  if (incident?.phase !== 'electing' || !leader) return view;
+  const win = feed.findLast((item) => item.source === 'node' && item.event.type === 'leaderElected');
+  if (win?.nodeId !== leader.nodeId || incident.faults.some(({ at }) => at > win.at)) return view;
+  const term = leader.raft.currentTerm;
+  const earlier = incident.elections.filter((election) => election.term < term);
+  const elections = [...earlier, { term, winner: leader.nodeId, at: win.at }];
+  return { ...view, faultResult: { ...incident, phase: 'active', elections } };
 }
 
 function stallWarning(view: ClusterView): string | null {

@@ -16,8 +16,11 @@ import { useMarks } from './use-marks.ts';
 function useForm(): TimelineForm {
   const { cluster } = useMode();
   const isPresenting = useInterface((state) => state.isPresenting);
-  if (useLayout() !== 'full' || cluster === 'recording' || cluster === 'sandbox') return 'full';
-  return isPresenting ? 'inline' : 'row';
+  const recording = useTape((state) => state.recording);
+  // A recording without nodes has no prompt bar for the controls.
+  if (useLayout() !== 'full' || cluster === 'sandbox' || recording?.all.spans.length === 0) return 'full';
+  if (isPresenting) return 'inline';
+  return recording?.isThirdParty ? 'full' : 'row';
 }
 
 function useIsLive(): boolean {
@@ -58,12 +61,13 @@ export function ReplayControls() {
   const form = useForm();
   const isLive = useIsLive();
   const onKeyDown = useKeys();
-  const hasViolation = useCluster(({ broken }) => broken !== null);
+  const recording = useTape((state) => state.recording);
+  const hasViolation = useCluster((live) => (recording ?? live).broken !== null);
   if (form === 'full' || (form === 'row' && isLive)) return null;
   return (
     <section className="replay-controls" aria-label="Playback" onKeyDown={onKeyDown}>
       {form === 'inline' && !isLive ? <Slider form={form} isLive={false} /> : null}
-      {isLive && hasViolation ? <JudgementBadge /> : null}
+      {form === 'inline' && hasViolation ? <JudgementBadge /> : null}
       {isLive ? null : <TimelineHead isBrief={form === 'inline'} />}
       {form === 'inline' ? <PlaybackState isCompact={isLive} /> : null}
     </section>

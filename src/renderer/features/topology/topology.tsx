@@ -12,7 +12,7 @@ import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts'
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
 import { lessonRequests } from '../lessons/lesson-requests.ts';
-import { ResultStrip } from '../results/result-strip.tsx';
+import { ReplayStrip, ResultStrip } from '../results/result-strip.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
 import { useIsInChallenge } from '../step/use-step.ts';
@@ -24,7 +24,6 @@ import { FlightLayer } from './flight-layer.tsx';
 import { Links } from './links.tsx';
 import { NodeCard } from './node-card.tsx';
 import { PartitionWalls } from './partition-walls.tsx';
-import { PastHead } from './past-head.tsx';
 import { PastMessages } from './past-messages.tsx';
 import { StepClient } from './step-client.tsx';
 import { useStageView } from './use-stage-view.ts';
@@ -88,7 +87,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
       {hasHead ? (
         <div className="topology-head" data-stepping={hasHeadline}>
           {isPast ? (
-            <PastHead />
+            <ReplayStrip />
           ) : step ? (
             <StepStrip step={step} nodes={view.nodes} />
           ) : lab !== null ? (

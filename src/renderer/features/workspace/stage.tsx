@@ -4,8 +4,7 @@ import { deferred } from '../../components/deferred.tsx';
 import { useIsThirdParty } from '../../store/findings.ts';
 import type { StageView } from '../../store/interface-store.ts';
 import { useInterface, useMode, usePanel, useView } from '../../store/panel-context.tsx';
-import { ResultStrip } from '../results/result-strip.tsx';
-import { PastHead } from '../topology/past-head.tsx';
+import { ReplayStrip, ResultStrip } from '../results/result-strip.tsx';
 import { Topology } from '../topology/topology.tsx';
 import { useStageView } from '../topology/use-stage-view.ts';
 
@@ -22,7 +21,9 @@ const VIEWS: readonly { id: StageView; label: string }[] = [
 export function useHasWideHead(): boolean {
   const isPresenting = useInterface((state) => state.isPresenting);
   const isStepping = useView(({ step }) => step !== undefined);
-  return useMode().cluster === 'own' && isPresenting && !isStepping;
+  const isThirdParty = useIsThirdParty();
+  const { cluster } = useMode();
+  return (cluster === 'own' || (cluster === 'recording' && !isThirdParty)) && isPresenting && !isStepping;
 }
 
 export function WideHead() {
@@ -30,7 +31,7 @@ export function WideHead() {
   const isPast = useMode().time === 'past';
   return (
     <section translate="no" className="topology-head wide-head" aria-label="Latest result">
-      {isPast ? <PastHead /> : <ResultStrip view={view} />}
+      {isPast ? <ReplayStrip /> : <ResultStrip view={view} />}
     </section>
   );
 }
@@ -57,7 +58,7 @@ export function Stage() {
             </button>
           ))}
         </fieldset>
-        {isRecording ? <PastHead /> : null}
+        {isRecording ? <ReplayStrip /> : null}
       </div>
       <div className="relative min-h-0 flex-1 bg-surface">
         {shown === 'nodes' ? (

@@ -56,7 +56,7 @@ function summaryOf(faults: readonly string[]): string {
 }
 
 /** What Raft rules out, and a recording of another program may show. [E4] */
-function rivalLeaders(nodes: readonly NodeView[]): string | null {
+export function rivalLeaders(nodes: readonly NodeView[]): string | null {
   const leaders = new Map<number, string>();
   for (const { process, status } of nodes) {
     if (status?.raft.role !== 'leader' || status.raft.currentTerm === 0) continue;

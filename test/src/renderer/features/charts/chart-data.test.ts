@@ -16,6 +16,7 @@ import {
 } from '../../../../../src/renderer/features/charts/chart-data.ts';
 import {
   chartMarkers,
+  currentMarkers,
   MARKERS_MAX,
   placeLabels,
   rowsOfLine,
@@ -258,4 +259,10 @@ test.each([
 
 test('a value axis ends at the next round value', () => {
   expect([10, 20, 101, 450].map((highest) => valueTicks(highest).at(-1))).toEqual([10, 20, 200, 500]);
+});
+
+test('only the markers of the current incident are labelled, or else the newest marker', () => {
+  const markers = [0, 4990, 5100].map((at) => ({ id: at, at, kind: 'fault', label: 'fault' }) as const);
+  expect(currentMarkers(markers, 5000)).toEqual(markers.slice(1));
+  expect(currentMarkers(markers, null)).toEqual(markers.slice(2));
 });

@@ -1,7 +1,7 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
 import { faultStory } from '../../../../../src/renderer/features/results/fault-text.ts';
-import { stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
+import { replayStripOf, stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../../../src/renderer/features/topology/card-content.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
 import { quorumOf } from '../../../../../src/renderer/model/cluster/partition-sides.ts';
@@ -304,4 +304,23 @@ test('a power cut does not report discarded entries before they are counted', ()
   expect(view.faultResult && faultStory(view.faultResult, view)).toContain(
     'n3 may have discarded unsynced entries, which are counted at restart.',
   );
+});
+
+test('a replay has the live headline and verdicts, without the actions', () => {
+  const view = viewAfter(node(2, killed(2)), incident({ endedAt: null }));
+  const { headline, figures, remedies } = stripOf(view);
+  expect(remedies).not.toEqual([]);
+  expect(replayStripOf(view, view.at)).toMatchObject({ headline, figures, remedies: [], key: undefined });
+});
+
+test.each([
+  [node(2, killed(2)), /^n2 is down\. n1 is the leader of term \d+\.$/],
+  [node(1, killed(1)), /^n1 is down\. No leader is known\.$/],
+  [statusItem(2, { raft: { role: 'leader' } }), /^Two leaders in term/],
+])('a replay without a result describes the leadership and has no verdict (%#)', (item, headline) => {
+  expect(replayStripOf(viewAfter(item), START)).toMatchObject({
+    headline: expect.stringMatching(headline),
+    figures: [],
+    story: [],
+  });
 });

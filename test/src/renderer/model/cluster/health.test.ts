@@ -3,6 +3,7 @@
 
 import { expect, test } from 'vitest';
 import type { NodeStatus } from '../../../../../engine/protocol/control/node-status.ts';
+import { RESET_RESTART, TIMING_RESTART } from '../../../../../engine/protocol/control/process-view.ts';
 import type { NodeView } from '../../../../../src/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../../../src/analysis/model/leader.ts';
 import type { OutlineMark } from '../../../../../src/analysis/timeline/outline.ts';
@@ -255,4 +256,13 @@ test.each([
   const event = { type: 'leaderChanged', leaderId: 2, term: 1 };
   const feed = [{ id: 1, source: 'node', nodeId: 3, at: view.nodes[2].status.at - agoMs, event }];
   expect(healthOf({ ...view, feed }).words).toBe(words);
+});
+
+test.each([
+  { state: 'stopped', exit: null },
+  { exit: { reason: `killed ${TIMING_RESTART}` } },
+  { exit: { reason: `killed ${RESET_RESTART}` } },
+])('nodes that the app is about to start are no loss of the quorum: %j', (changes) => {
+  const items = [1, 2].map((id) => ({ type: 'process', process: { ...killed(id), ...changes } }));
+  expect(healthOf(viewAfter(...items)).words).toBe('Starting…');
 });

@@ -1,0 +1,22 @@
+// @vitest-environment node
+import { expect, test } from 'vitest';
+import { episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
+import { rowsOf } from '../../../../../src/renderer/features/events/event-rows.ts';
+
+test('the snapshots of all nodes share one row, which expands and can be searched', () => {
+  const event = { type: 'snapshotTaken', sizeBytes: 1, elapsedMs: 1, rule: 'S1' } as const;
+  const episodes = episodesOf(
+    [1, 2, 3, 1].map((nodeId, id) => ({
+      id,
+      at: id * 60_000,
+      source: 'node',
+      nodeId,
+      event: { ...event, index: id },
+    })),
+  );
+  const rows = (search: string, ...open: number[]) =>
+    rowsOf(episodes, { hidden: [], search, unfolded: new Set(open) });
+  expect(rows('')).toMatchObject([{ headline: { text: '4 snapshots taken' } }]);
+  expect(rows('', 0)).toHaveLength(5);
+  expect(rows('n2')).toMatchObject([{ item: { id: 1 } }]);
+});
