@@ -68,18 +68,3 @@ export function killLeaderCount(view: ClusterView): Pick<FailoverFindings, 'ackn
   if (loss === undefined) return experiment;
   return loss.kind === 'checked' ? loss : null;
 }
-
-/** Describes the result: the outcome, and the figures behind it. */
-export function findingsWords(findings: FailoverFindings): { headline: string; detail: string } {
-  const { successor, lost, unknown, writesStoppedMs: ms } = findings;
-  const stopped = ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(2)} s`;
-  const outcome = lost === 0 ? 'No acknowledged write was lost.' : `Acknowledged writes lost: ${lost}.`;
-  const timedOut =
-    unknown.count === 0
-      ? ''
-      : ` Writes that timed out: ${unknown.count}, of which ${unknown.written} committed.`;
-  return {
-    headline: `n${successor} took over as leader. ${outcome}`,
-    detail: `Writes were unavailable for ${stopped}.${timedOut}`,
-  };
-}

@@ -20,6 +20,9 @@ export const TIMING_BOUNDS_MS = {
   heartbeat: [5, 10_000],
 } as const;
 
+/** The default of `leaderPatienceMs`. */
+export const GRACE_PERIOD_MS = 850;
+
 export const DEFAULT_TIMING: ElectionTiming = {
   electionTimeoutMs: [150, 300],
   heartbeatIntervalMs: 50,

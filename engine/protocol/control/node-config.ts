@@ -1,6 +1,6 @@
 // The configuration that a node is started with: its schema, defaults and errors.
 import { z } from 'zod';
-import { DEFAULT_TIMING, TIMING_BOUNDS_MS } from './election-timing.ts';
+import { DEFAULT_TIMING, GRACE_PERIOD_MS, TIMING_BOUNDS_MS } from './election-timing.ts';
 import { linkFault } from './fault-schemas.ts';
 import { ADDRESS_FORMAT, addressParts, NODE_ID_MAX, PORT_MAX, STORABLE_ADDRESS } from './member-address.ts';
 
@@ -109,7 +109,7 @@ const settingsSchema = z.strictObject({
    * fsync may take. It tolerates a busy machine; the connections of a dead process close immediately. After a paused
    * leader or a hung disk, writes resume after this period and an election. [E2] [W11]
    */
-  leaderPatienceMs: count(0, 60_000).default(850),
+  leaderPatienceMs: count(0, 60_000).default(GRACE_PERIOD_MS),
   /**
    * While its lease holds, the leader serves linearizable reads without asking the others. Safe if the machines' clocks
    * run equally fast to within a fifth. Works when a majority of the nodes have it. The price: when a leader dies, an

@@ -1,9 +1,9 @@
 // Determines how each node's log differs from the committed log, and why.
 
-import { messageDelayMs } from '../../../engine/protocol/control/pace.ts';
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import { SAFETY_SWITCHES } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { type ClusterView, type NodeView, paceOf } from '../model/cluster-view.ts';
+import type { ClusterView, NodeView } from '../model/cluster-view.ts';
 import { leaderOf } from '../model/leader.ts';
 import { majorityOf, membershipOf, membersOf } from '../model/membership.ts';
 import { isDown } from '../model/process-state.ts';
@@ -71,8 +71,6 @@ export interface LogComparison extends Logs {
   differences: readonly LogDifference[];
 }
 
-/** On a healthy cluster at normal speed, an entry is in flight for less than this time. */
-const IN_FLIGHT_MS_MAX = 500;
 const NAMED_WRITES_MAX = 3;
 /** Smaller differences arise because the nodes report at different times. */
 const UNACKNOWLEDGED_ENTRIES_MIN = 10;
@@ -84,7 +82,7 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
   const { obstacle, withoutMajority } = quorumState(view);
   const isReplicating =
     leader !== null && obstacle === null && !withoutMajority.includes(leader.process.nodeId) && !view.step;
-  const lagMsMax = IN_FLIGHT_MS_MAX + 4 * messageDelayMs(paceOf(view));
+  const lagMsMax = durationsOf(view.nodes[0]?.process).writeMs;
   const named = namedEntries(view);
   const since = isDismissed ? Number.POSITIVE_INFINITY : resultStart(view);
   const events = view.feed.filter(({ at }) => at >= since);

@@ -1,7 +1,9 @@
 // The state of the cluster as typed values. The header, the result strip, the cards and the charts are drawn from it.
+
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { Alarm, FollowerProgress, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
+import { awaitsStart, type NodeDamage } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { type ClusterView, type NodeView, paceOf } from './cluster-view.ts';
 import { type DataLoss, type FaultResult, outageMsMin } from './fault-result.ts';
@@ -47,8 +49,6 @@ export interface Assessment {
   lag: ReadonlyMap<NodeId, number | null>;
 }
 
-/** A follower that has been behind for longer is catching up, and not merely waiting for messages in flight. */
-const CATCHING_UP_MS = 1500;
 /** A node whose status is this much older than another node's has stopped reporting. */
 const SILENT_MS = 2000;
 /** After this uptime, a restarted node that has not rejoined is reported by its lag or its `noQuorum` alarm. */
@@ -111,7 +111,7 @@ export function damageOf(
 
 function phaseOf(view: ClusterView, leader: NodeView | null, obstacle: Obstacle | null): Assessment['phase'] {
   const running = view.nodes.filter(({ process }) => process.state === 'running');
-  const starting = view.nodes.filter(({ process }) => process.state === 'starting');
+  const starting = view.nodes.filter(({ process }) => process.state === 'starting' || awaitsStart(process));
   const isLaunch = starting.length > 0 && starting.length + running.length === view.nodes.length;
   if (obstacle !== null) return obstacle.kind === 'down' && isLaunch ? 'starting' : 'blocked';
   if (running.every(({ status }) => status === null)) return 'starting';
@@ -146,7 +146,7 @@ function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
     const progress = leader?.raft.progress.find(({ id, learner }) => id === nodeId && !learner);
     // A restarted node is behind before the leader has reported its first reply.
     const isReachable = progress?.recentActive || status?.raft.leaderId === leader?.nodeId;
-    if (found.length === 0 && progress && isReachable && progress.lagMs > CATCHING_UP_MS) {
+    if (found.length === 0 && progress && isReachable && progress.lagMs > durationsOf(process).nearMs) {
       const entries = entriesBehind(view, progress) ?? progress.lagEntries;
       if (entries > 0) found.push({ nodeId, kind: 'lag', entries });
     }

@@ -14,6 +14,7 @@ import type { LessonView } from './lesson-view.ts';
 
 export type { LessonLine, LessonStall, LessonTally, LessonView } from './lesson-view.ts';
 
+import type { NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import { DEFAULT_TIMING, type ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
 import type { ResultSummary } from './result-history.ts';
 import type { TypedWrite } from './typed-write.ts';
@@ -207,6 +208,8 @@ export type FeedItem = {
   at: number;
   /** Items of its episode before it were left out, because there were too many. */
   isAfterGap?: true;
+  /** The timing of the node that reported the event, unless it is the default. Absent in older recordings. */
+  timing?: NodeTiming;
 } & (
   | { source: 'node'; nodeId: NodeId; event: FeedEvent }
   | { source: 'process'; nodeId: NodeId; process: ProcessView }

@@ -3,10 +3,10 @@
 
 import type { DamageOutlook } from '../../../engine/protocol/control/corruption-request.ts';
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
 import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
-import { messageDelayMs } from '../../../engine/protocol/control/pace.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ExitCause } from './exit-cause.ts';
 
@@ -22,7 +22,7 @@ export interface FaultResult extends IncidentCourse {
   endedAt: number | null;
   /** Oldest first, and never empty. */
   faults: readonly InjectedFault[];
-  /** Oldest first. Only the newest OBSERVATIONS_MAX are kept. */
+  /** Oldest first. At most OBSERVATIONS_MAX are kept, including the latest elections. */
   observations: readonly FaultObservation[];
   /** An active fault awaits a write, and the load sends none. */
   needsWrites: boolean;
@@ -131,8 +131,8 @@ export interface DamagedEntry {
 export const STALL_MS_MIN = 250;
 
 /** Returns how long writes must wait without any acknowledgement to count as an outage, whatever the cause. */
-export function outageMsMin(pace: number | undefined): number {
-  return 1000 + 4 * messageDelayMs(pace);
+export function outageMsMin(pace = 1): number {
+  return 1000 + 2 * durationsOf({ pace }).roundTripMs;
 }
 
 /** A period in which the app's clients attempted writes and none was acknowledged. */

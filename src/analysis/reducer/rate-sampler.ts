@@ -1,5 +1,7 @@
 // Points for the live charts, from the counters in node statuses: rates are differences of what a node counted
 // between two of its own statuses, never a guess from the time they took to arrive.
+
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -8,6 +10,8 @@ import { entriesBehind } from '../model/lag.ts';
 import { leaderOf } from '../model/leader.ts';
 
 export const SAMPLE_INTERVAL_MS = 500;
+/** A rate covers about a round trip at least. Less than all of it suffices, because statuses are periodic. */
+const ROUND_TRIP_SHARE_MIN = 0.8;
 
 interface Counters {
   pid: number;
@@ -37,6 +41,11 @@ export class RateSampler {
   readonly #probes = new Map<NodeId, number>();
   /** Of etcd: the newest, that at the last sample, and the rate up to it. */
   #revisions: { newest: Revision; sampled: Revision; rate: number } | null = null;
+  /**
+   * A slowed cluster completes requests in bursts, so a rate is measured from one burst to a later one. Unchanged
+   * counters mean a rate of zero only after this time. It is 0 in real time.
+   */
+  #burstGapMsMax = 0;
   #lastAt: number | null = null;
   /** The last index that each follower shared with the leader at the previous sample. */
   #shared = new Map<NodeId, number>();
@@ -61,6 +70,9 @@ export class RateSampler {
       isPolled,
       hasRevisions,
     };
+    const newest = this.#newest.get(status.nodeId);
+    const isUnchanged = newest?.writes === counters.writes && newest.reads === counters.reads;
+    if (isUnchanged && this.#isBetweenBursts(uptimeMs - newest.uptimeMs)) return;
     this.#newest.set(status.nodeId, counters);
     // A process that starts anew counts from zero, whatever pid it got.
     const sampled = this.#sampled.get(status.nodeId);
@@ -73,19 +85,22 @@ export class RateSampler {
     const lastAt = this.#lastAt;
     this.#lastAt = at;
     const leader = leaderOf(view)?.status ?? null;
+    const { roundTripMs, writeMs } = durationsOf(view.nodes[0]?.process);
+    this.#burstGapMsMax = roundTripMs === 0 ? 0 : writeMs;
     let writesPerSecond = this.#revisionsPerSecond(at);
     let readsPerSecond = 0;
     for (const [nodeId, newest] of this.#newest) {
       const before = this.#sampled.get(nodeId);
-      this.#sampled.set(nodeId, newest);
       const seconds = before === undefined ? 0 : (newest.uptimeMs - before.uptimeMs) / 1000;
-      if (before !== undefined && seconds > 0) {
+      if (before !== undefined && seconds * 1000 > roundTripMs * ROUND_TRIP_SHARE_MIN) {
+        this.#sampled.set(nodeId, newest);
         const [writes, reads] = [newest.writes - before.writes, Math.max(0, newest.reads - before.reads)];
         this.#rates.set(nodeId, { at, writes: writes / seconds, reads: reads / seconds });
       }
       const rate = this.#rates.get(nodeId);
       const isServing = leader !== null && view.nodes.some(({ status }) => status?.nodeId === nodeId);
-      if (rate === undefined || at - rate.at > (newest.isPolled && isServing ? REPEATED_MS_MAX : 0)) continue;
+      const validMs = this.#burstGapMsMax + (newest.isPolled ? REPEATED_MS_MAX : 0);
+      if (rate === undefined || at - rate.at > (isServing ? validMs : 0)) continue;
       if (!newest.hasRevisions) writesPerSecond += rate.writes;
       readsPerSecond += rate.reads;
     }
@@ -100,6 +115,10 @@ export class RateSampler {
       lag: this.#lag(view, leader),
       sync: view.nodes.flatMap(({ status }) => (status === null ? [] : syncTimes(status))),
     };
+  }
+
+  #isBetweenBursts(unchangedMs: number): boolean {
+    return unchangedMs >= 0 && unchangedMs < this.#burstGapMsMax;
   }
 
   /** A restarting node has no status yet, so its lag is counted from its position at the previous sample. */
@@ -122,7 +141,8 @@ export class RateSampler {
     const known = this.#revisions;
     const told = { clusterId, revision, at };
     if (known?.newest.clusterId !== clusterId) this.#revisions = { newest: told, sampled: told, rate: 0 };
-    else known.newest = { ...told, revision: Math.max(revision, known.newest.revision) };
+    else if (revision > known.newest.revision || !this.#isBetweenBursts(Math.abs(at - known.newest.at)))
+      known.newest = { ...told, revision: Math.max(revision, known.newest.revision) };
   }
 
   /** Since the last call. */
@@ -130,7 +150,8 @@ export class RateSampler {
     if (this.#revisions === null) return 0;
     const { newest, sampled } = this.#revisions;
     // An attached cluster is asked as often as it is sampled, so that one sample may come between two answers.
-    if (newest.at <= sampled.at) return at - newest.at < 2 * SAMPLE_INTERVAL_MS ? this.#revisions.rate : 0;
+    if (newest.at <= sampled.at)
+      return at - newest.at < 2 * SAMPLE_INTERVAL_MS + this.#burstGapMsMax ? this.#revisions.rate : 0;
     const rate = ((newest.revision - sampled.revision) * 1000) / (newest.at - sampled.at);
     this.#revisions = { newest, sampled: newest, rate };
     return rate;

@@ -1,6 +1,7 @@
 // ClusterView + ClusterBatch -> ClusterView: pure, bounded, and sharing whatever did not change, so that
 // React can memo by reference. Live view, reconnection and replays all go through here.
 
+import { nodeTimingOf } from '../../../engine/protocol/control/durations.ts';
 import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
@@ -300,8 +301,9 @@ function applyEvent(draft: Draft, said: NodeEvent): void {
   if (event.type === 'leaderElected')
     for (const voter of event.votes) changeNode(draft, voter, (node) => withCountedVote(node, event.term));
   if (event.type === 'messageSent' || event.type === 'messageReceived') return;
+  const timing = nodeTimingOf(draft.nodes.get(nodeId)?.process);
   if (!isReplayedChange(said, { nodes: draft.nodes.done(), feed: draft.feed.items }))
-    feed(draft, { at, source: 'node', nodeId, event });
+    feed(draft, { at, source: 'node', nodeId, event, ...(timing && { timing }) });
 }
 
 function beforeChange(draft: Draft, nodeId: NodeId, term: number, role: Role | undefined): void {

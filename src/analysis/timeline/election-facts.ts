@@ -1,5 +1,7 @@
 // Collects what the events of an election tell: how the old leader was lost, who asked for votes, who granted them, and
 // where each node's log ended.
+
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { LogEnd, NodeId, Reason } from '../../../engine/raft/types.ts';
 import type { FailoverGap, FeedItem } from '../model/cluster-view.ts';
@@ -105,12 +107,13 @@ export interface ElectionFacts {
   failover: FailoverGap | null;
 }
 
-/** Answers take some milliseconds. */
+/** A report can be this late, whatever the timing of the cluster. */
 const LATE_MS = 500;
 
 export function electionFacts(episode: Episode): ElectionFacts {
   const campaigns: (Campaign & { answers: Answer[] })[] = [];
   const { linkTroubles: troubles } = episode;
+  const { responseMs } = durationsOf(episode.timing);
   const candidates = new Set<NodeId>();
   const logEnds = new Map<NodeId, LogEnd | undefined>();
   const wins = winsIn(episode);
@@ -158,9 +161,9 @@ export function electionFacts(episode: Episode): ElectionFacts {
       const back = { from: nodeId, to: event.candidate, at };
       const thereMs = delayMsOn(troubles, { from: event.candidate, to: nodeId, at });
       const way = { delayMs: thereMs + delayMsOn(troubles, back), isLost: wasCut(troubles, back) };
-      const asked = campaignAnswered(campaigns, event, at - thereMs);
+      const asked = campaignAnswered(campaigns, event, at - thereMs, responseMs);
       // A node that was paused votes late, and changes nothing. Others may still be asked in vain.
-      const isLate = event.candidate === winner || at - (asked?.at ?? at) > LATE_MS;
+      const isLate = event.candidate === winner || at - (asked?.at ?? at) > responseMs;
       const isCounted = wins.some((win) => win.leaderId === event.candidate && at < win.at);
       if (winner !== null && isLate && !isCounted) {
         if (asked !== undefined) asked.isAnsweredLate = true;
@@ -189,6 +192,7 @@ function campaignAnswered<Asked extends Campaign>(
   campaigns: readonly Asked[],
   vote: Pick<Campaign, 'candidate' | 'term' | 'preVote'>,
   sentAt: number,
+  responseMs: number,
 ): Asked | undefined {
   const alike = campaigns.filter(
     ({ candidate, term, preVote }) =>
@@ -200,7 +204,7 @@ function campaignAnswered<Asked extends Campaign>(
     preVote &&
     candidate === vote.candidate &&
     term < vote.term &&
-    Math.abs(sentAt - at) < LATE_MS;
+    Math.abs(sentAt - at) < responseMs;
   return alike.findLast(({ at }) => at <= sentAt) ?? alike[0] ?? campaigns.findLast(isJustAsked);
 }
 
@@ -211,8 +215,9 @@ function endOf(
 ): LeaderEnd | null {
   const { before, after, cause, items } = episode;
   if (before === null) return null;
+  const { electionMs } = durationsOf(episode.timing);
   // When all have died together, the election begins only after they are back.
-  const since = Math.min(episode.from - WITHIN_MS, cause?.kind === 'outage' ? cause.from : episode.from);
+  const since = Math.min(episode.from - electionMs, cause?.kind === 'outage' ? cause.from : episode.from);
   const isOlder = (item: FeedItem) =>
     item.source === 'node' && 'term' in item.event && item.event.term < before.term;
   const ends = [...(cause?.items ?? []), ...items].flatMap((item) =>
@@ -298,8 +303,6 @@ function alarmOf({ cause, items }: Episode, leaderId: NodeId, until: number): Al
   return last?.type === 'alarmRaised' ? last.alarm : null;
 }
 
-/** What happened to the leader longer before the election did not cause it. */
-const WITHIN_MS = 5000;
 /** When several things happened to the leader, the first of these is the reason. */
 const PRIORITY: readonly LeaderEnd['how'][] = [
   'died',

@@ -1,5 +1,7 @@
 // Sorts requests for votes, votes and the ends of leaders into elections. Leaders follow each other by their terms, and each
 // election is about one of them: once its successor is elected, nothing new is added to what was open under it.
+
+import { durationsOf, type NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId, RaftEvent } from '../../../engine/raft/types.ts';
 import type { FailoverGap, FeedItem } from '../model/cluster-view.ts';
 import {
@@ -11,17 +13,13 @@ import {
   hasEnded,
   isNear,
   type Leadership,
-  NEAR_MS,
 } from './episode-draft.ts';
-
-/** Requests for votes that are further apart belong to different elections. */
-const ASKS_APART_MS = 5000;
-/** Until a leader that is back has been heard, on a busy machine. */
-const HEARD_MS_MAX = 500;
 
 export class ElectionReader {
   /** In the order in which they began. */
   readonly all: ElectionDraft[] = [];
+  /** The cluster's timing at the item that is being read. */
+  timing: NodeTiming | undefined;
   readonly #begun: (election: Draft) => void;
   /** The elections in which each node has asked for each term, by `nodeId term`. */
   readonly #asked = new Map<string, ElectionDraft>();
@@ -54,18 +52,19 @@ export class ElectionReader {
 
   ask(item: FeedItem & { source: 'node' }, term: number): Draft {
     const { at, nodeId } = item;
+    const { electionMs, nearMs, contactMs } = durationsOf(this.timing);
     const isOpen = ({ isLost, candidates, from, to, cause }: ElectionDraft) => {
       if (isLost) return true;
       // Who goes on asking when a paused leader is back has a reason of its own.
       if (to !== null && cause !== null && !beginsTerm(item)) return false;
-      return to === null ? at - (candidates.get(nodeId) ?? from) < ASKS_APART_MS : at - to < NEAR_MS;
+      return to === null ? at - (candidates.get(nodeId) ?? from) < electionMs : at - to < nearMs;
     };
     // It has not heard yet that its term has a leader.
     const isJustWon = ({ winner, from, to }: ElectionDraft) =>
-      term <= (winner?.term ?? 0) && (at - from < ASKS_APART_MS || at - (to ?? at) < NEAR_MS);
+      term <= (winner?.term ?? 0) && (at - from < electionMs || at - (to ?? at) < nearMs);
     // Or that the leader is back, which it had missed.
     const isJustBack = ({ candidates, to, cause }: ElectionDraft) =>
-      cause !== null && to !== null && candidates.has(nodeId) && at - to < HEARD_MS_MAX;
+      cause !== null && to !== null && candidates.has(nodeId) && at - to < contactMs;
     // Candidates of one term compete in one election, however long step mode holds their messages.
     const isSameTerm = ({ items, to }: ElectionDraft) =>
       to === null && beginsTerm(item) && items.some((other) => beginsTerm(other) && termOf(other) === term);
@@ -115,11 +114,12 @@ export class ElectionReader {
 
   /** The present leader is lost, or about to be. */
   end(at: number): ElectionDraft {
+    const { effectiveTimeoutMs, nearMs, contactMs } = durationsOf(this.timing);
     // Others may have noticed a little earlier. Who has long been cut off asks for votes for another reason.
     const isThis = ({ to, isLost, from, items }: ElectionDraft) =>
       to === null
-        ? isLost || at - from < NEAR_MS || items.some(beginsTerm)
-        : at - to < HEARD_MS_MAX && items.some(beginsTerm);
+        ? isLost || at - from < Math.max(nearMs, effectiveTimeoutMs[1]) || items.some(beginsTerm)
+        : at - to < contactMs && items.some(beginsTerm);
     const election = this.#growing().findLast(isThis) ?? this.#begin(at);
     election.to = null;
     election.isLost = true;
@@ -132,7 +132,8 @@ export class ElectionReader {
     // What befalls it after it has stepped down or died is not why it did. But one that is told to stop hands over first.
     const end = election.items.find((item) => item.nodeId === leadership?.leaderId && endsLeadership(item));
     const hasLostQuorum = end?.source === 'node' && end.event.type === 'quorumLost';
-    const isStopping = how === 'stop' && !hasLostQuorum && at - (end?.at ?? at) < NEAR_MS;
+    const isStopping =
+      how === 'stop' && !hasLostQuorum && at - (end?.at ?? at) < durationsOf(this.timing).nearMs;
     const hasSteppedDown = hasEnded({ ...election, cause: null }, leadership?.leaderId ?? 0);
     if (this.#ended === leadership || (hasSteppedDown && !isStopping)) return;
     election.cause = outage;
@@ -199,7 +200,7 @@ export class ElectionReader {
   #begin(at: number, before = this.#leadership): ElectionDraft {
     const nodes = new Set(before === null ? [] : [before.leaderId]);
     const more = { before, isLost: before === null, candidates: new Map(), winner: null };
-    const election = { ...draft('election', at), nodes, ...more };
+    const election = { ...draft('election', at), nodes, timing: this.timing, ...more };
     this.all.push(election);
     this.#begun(election);
     return election;

@@ -1,10 +1,9 @@
 // An episode while the feed is being read: what it holds so far, and whether something still belongs to it.
+
+import { durationsOf, type NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
-
-/** Events that are closer together are related. Nodes report out of order by less, and effects follow sooner. */
-export const NEAR_MS = 1500;
 
 export type EpisodeKind = 'election' | 'outage' | 'fault' | 'members' | 'other';
 
@@ -16,6 +15,7 @@ export interface Draft {
   /** Null while it goes on. */
   to: number | null;
   cause: Draft | null;
+  timing?: NodeTiming | undefined;
 }
 
 export interface Leadership {
@@ -59,7 +59,9 @@ export function draft(kind: EpisodeKind, at: number): Draft {
 }
 
 export function isNear(other: Draft | null | undefined, at: number): other is Draft {
-  return other != null && at >= other.from - NEAR_MS && at <= (other.to ?? at) + NEAR_MS;
+  if (other == null) return false;
+  const { nearMs } = durationsOf(other.timing);
+  return at >= other.from - nearMs && at <= (other.to ?? at) + nearMs;
 }
 
 /** The leader before this election cannot go on, as one that was paused or out of reach could. */
@@ -91,7 +93,7 @@ export function lateOutage(
   const { before, to } = election;
   if (before === null || to === null || hasEnded(election, before.leaderId)) return null;
   const spokeAt = said.find(({ nodeId, at }) => nodeId === before.leaderId && at > to)?.at;
-  const until = Math.min(to + NEAR_MS, spokeAt ?? Number.POSITIVE_INFINITY);
+  const until = Math.min(to + durationsOf(election.timing).nearMs, spokeAt ?? Number.POSITIVE_INFINITY);
   const isDeath = (item: FeedItem) =>
     item.source === 'process' && item.nodeId === before.leaderId && item.process.state === 'crashed';
   return (
@@ -152,9 +154,10 @@ export function nearestDraft(item: FeedItem, drafts: readonly Draft[]): Draft | 
     if (draft.kind === 'fault' && item.at < draft.from) continue;
     if (nodes.length > 0 && !nodes.some((id) => draft.nodes.has(id))) continue;
     const apartMs = draft.items.reduce((least, { at }) => Math.min(least, Math.abs(at - item.at)), nearestMs);
-    if (nodes.length === 0 && apartMs >= NEAR_MS) continue;
+    const { nearMs } = durationsOf(draft.timing);
+    if (nodes.length === 0 && apartMs >= nearMs) continue;
     // What is near both a fault and the election that it caused belongs to the fault.
-    const handicapMs = draft.kind === 'election' && !namesPeer ? NEAR_MS / 2 : 0;
+    const handicapMs = draft.kind === 'election' && !namesPeer ? nearMs / 2 : 0;
     if (apartMs + handicapMs >= nearestMs) continue;
     nearest = draft;
     nearestMs = apartMs + handicapMs;

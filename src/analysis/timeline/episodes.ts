@@ -1,6 +1,8 @@
 // Groups the items of the feed into episodes: an election with the loss of the old leader, a node's outage until it is
 // back, a fault until it is healed, a change of members. Pure: the same feed gives the same episodes, and one that has
 // not ended grows with the feed.
+
+import type { NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
@@ -34,6 +36,8 @@ export interface Episode {
   after: Leadership | null;
   /** Only for an election: false while that leader leads, as far as is known, and some nodes only ask whether they could win. */
   isLost: boolean;
+  /** The cluster's timing during the episode, unless it is the default. */
+  timing?: NodeTiming;
   /** What was done to links while it lasted. */
   linkTroubles: readonly LinkTrouble[];
   /** Only for a fault: those that began with it, each time that a node told of them. */
@@ -92,6 +96,7 @@ function episodeOf(
     cause?.kind === 'outage' && cause.from - from > KILL_MS_MAX && cause.from <= (to ?? cause.from);
   return {
     ...{ id: Math.min(...items.map(({ id }) => id)), kind, nodes: [...nodes], cause },
+    ...(of.timing && { timing: of.timing }),
     from: isLate ? cause.from : from,
     ...{ to, items: inOrder, faults: 'own' in of ? ownFaults(of) : [] },
     linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),

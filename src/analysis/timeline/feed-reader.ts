@@ -1,5 +1,6 @@
 // Reads the feed in order of time and sorts it into episodes, by what begins and what ends one.
 import { ExitCode } from '../../../engine/protocol/control/control.ts';
+import { nodeTimingOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId, RaftEvent } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
 import { disablingFault } from './disabling-fault.ts';
@@ -15,7 +16,6 @@ import {
   isUndoing,
   type Leadership,
   lateOutage,
-  NEAR_MS,
   nearestDraft,
   type OutageDraft,
   silenceDuring,
@@ -24,6 +24,8 @@ import { isRecordedCut } from './link-faults.ts';
 
 /** Starts of nodes that are closer together belong to one episode. */
 const STARTS_APART_MS = 5000;
+/** One action reaches all of its nodes within this time, whatever the timing of the cluster. */
+const ACTION_MS = 1500;
 
 type NodeItem = FeedItem & { source: 'node' };
 type Event<Type extends RaftEvent['type']> = RaftEvent & { type: Type };
@@ -60,7 +62,10 @@ export class FeedReader {
     if (item.nodeId !== null) this.#seen.add(item.nodeId);
     if (item.source === 'node') this.#said.push(item);
     if (this.#isOldNews(item)) return true;
+    const { timing } = this.#elections;
+    this.#elections.timing = item.source === 'process' ? nodeTimingOf(item.process) : (item.timing ?? timing);
     const home = this.#read(item);
+    if (home !== null) home.timing = this.#elections.timing;
     home?.items.push(item);
     return home !== null;
   }
@@ -157,7 +162,7 @@ export class FeedReader {
   #outage(begin: OutageDraft['begin'], at: number): OutageDraft {
     const last = this.#outages.at(-1);
     const isTogether = ({ from, to, grownAt }: OutageDraft) =>
-      begin === 'start' ? at - from < STARTS_APART_MS : to === null && at - grownAt < NEAR_MS / 3;
+      begin === 'start' ? at - from < STARTS_APART_MS : to === null && at - grownAt < ACTION_MS / 3;
     if (last?.begin === begin && isTogether(last)) return Object.assign(last, { grownAt: at });
     const outage = { ...draft('outage', at), begin, grownAt: at, missing: new Map() };
     this.#all.push(outage);
@@ -217,7 +222,7 @@ export class FeedReader {
     if (added.length === 0) return old ?? null;
     const last = this.#faults.at(-1);
     // The links of a partition are cut one after the other.
-    const isNext = last !== undefined && (at - last.from < NEAR_MS || at - last.grownAt < NEAR_MS / 5);
+    const isNext = last !== undefined && (at - last.from < ACTION_MS || at - last.grownAt < ACTION_MS / 5);
     // A test changes its partitions many times a second, each of them in one step.
     const isPart = isNext && (!links.some(isRecordedCut) || at - last.grownAt < 1);
     const fault = isPart ? last : this.#fault(at);

@@ -2,6 +2,7 @@
 
 import type { Client } from '../../../engine/client/client-api.ts';
 import { sleep } from '../../../engine/client/timer.ts';
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
@@ -38,7 +39,8 @@ export class FailoverProbe {
     // etcd 3.4 drops a read that reaches a new leader before its first commit, and holds back all others for seven seconds.
     const term = leaderOf(view())?.status?.raft.currentTerm;
     if (term !== undefined && term !== this.#seen.term) this.#seen = { term, at: now() };
-    const mayRead = term === lostTerm || (term !== undefined && now() - this.#seen.at >= SETTLED_MS);
+    const settledMs = SETTLED_MS + durationsOf(view().nodes[0]?.process).roundTripMs;
+    const mayRead = term === lostTerm || (term !== undefined && now() - this.#seen.at >= settledMs);
     return Promise.any([this.#nextCommit(deadlineMs), ...(mayRead ? [this.#read(deadlineMs)] : [])]);
   }
 

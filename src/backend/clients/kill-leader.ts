@@ -15,12 +15,7 @@ import {
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { votingSides } from '../../analysis/model/membership.ts';
 import { confirmationOf } from '../../shared/console/confirmation.ts';
-import {
-  findingsWords,
-  killedNode,
-  killLeaderRefusal,
-  seriesRefusal,
-} from '../../shared/failover-experiment.ts';
+import { killedNode, killLeaderRefusal, seriesRefusal } from '../../shared/failover-experiment.ts';
 import type { FaultTracker } from '../faults/fault-tracker.ts';
 import { DEMO_RATE_PER_SECOND } from './demo-load.ts';
 import { RouteTracker } from './route-tracker.ts';
@@ -83,8 +78,8 @@ export class KillLeader {
       if (this.#run !== run) return;
       run.progress = null;
       this.#options.onChange(experiment);
-      if (experiment.stage === 'done')
-        this.#options.onRemark(Object.values(findingsWords(experiment)).join(' '));
+      if (experiment.stage === 'done' && experiment.lost > 0)
+        this.#options.onRemark(`Acknowledged writes lost: ${experiment.lost}.`);
       if (series && experiment.stage === 'stopped') this.#options.onRemark(experiment.why);
       void cleanUp(run);
     };
@@ -223,7 +218,7 @@ export class KillLeader {
       this.#options.onChange({
         ...progress,
         ...(series && { series }),
-        ...route.report(),
+        ...route.report(paceOf(this.#options.view())),
         acknowledged: writer.acknowledged,
       });
   }

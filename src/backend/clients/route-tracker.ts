@@ -1,9 +1,8 @@
 // Tracks which node acknowledges the requests of a group of clients.
 
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClientRoute } from '../../analysis/model/cluster-view.ts';
-
-const WAITING_MS_MIN = 500;
 
 export class RouteTracker {
   #nodeId: NodeId | null = null;
@@ -19,9 +18,10 @@ export class RouteTracker {
     this.#sentAt = null;
   }
 
-  report(): { route?: ClientRoute } {
+  report(pace = 1): { route?: ClientRoute } {
     if (this.#nodeId === null) return {};
-    const isWaiting = this.#sentAt !== null && performance.now() - this.#sentAt >= WAITING_MS_MIN;
+    const isWaiting =
+      this.#sentAt !== null && performance.now() - this.#sentAt >= durationsOf({ pace }).writeMs;
     return { route: { nodeId: this.#nodeId, isWaiting } };
   }
 }

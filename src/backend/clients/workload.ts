@@ -33,6 +33,8 @@ export interface WorkloadOptions {
   observe: (client: Client) => Client;
   /** Like Math.random: chooses keys, and between reading and writing. */
   random: () => number;
+  /** Returns the slowdown factor of the cluster. */
+  pace?: () => number;
   onStatus: (status: WorkloadStatus) => void;
   /** The keys to use instead of those of load-keys.ts. */
   keys?: readonly string[];
@@ -189,7 +191,7 @@ class Run {
     this.#options.onStatus({
       ...this.#request,
       ...this.#counts,
-      ...this.#route.report(),
+      ...this.#route.report(this.#options.pace?.()),
       running: this.#running,
     });
   }

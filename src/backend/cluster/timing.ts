@@ -1,10 +1,12 @@
 // How fast a cluster is. At pace 20 everything between its nodes takes twenty times longer, so that elections can be
 // watched: the settings with which they start, and a delay on every link.
 
+import { durationsOf, type NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import {
   DEFAULT_TIMING,
   describeTiming,
   type ElectionTiming,
+  GRACE_PERIOD_MS,
 } from '../../../engine/protocol/control/election-timing.ts';
 import type { LinkEffect, LinkFault, NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
@@ -21,6 +23,8 @@ export interface Timing {
   timeouts: Readonly<Record<NodeId, number>>;
   /** Absent for the default settings. */
   election?: ElectionTiming | undefined;
+  /** Whether the pace also multiplies the grace period. The stored expectations of lessons rely on that. */
+  scalesGracePeriod?: boolean;
 }
 
 export const USUAL_TIMING: Timing = { pace: 1, timeouts: {} };
@@ -31,10 +35,8 @@ const DELAY_MS_MAX = 60_000;
 /** Heartbeats are most of the CPU time that an idle cluster uses. */
 const IDLE_HEARTBEAT_MS = 200;
 
-export function timingSettings(
-  { pace, timeouts, election = DEFAULT_TIMING }: Timing,
-  nodeId: NodeId,
-): Partial<NodeConfigInput> {
+export function timingSettings(timing: Timing, nodeId: NodeId): Partial<NodeConfigInput> {
+  const { pace, timeouts, election = DEFAULT_TIMING } = timing;
   const usual = nodeConfigSchema.shape;
   const times = (ms: number) => ms * pace;
   const own = timeouts[nodeId];
@@ -46,14 +48,20 @@ export function timingSettings(
     fastFailover: election.fastDetection,
     // In slow mode, the heartbeats are there to be watched. An interval that the user has chosen also applies when idle.
     idleHeartbeatIntervalMs: pace === 1 && election === DEFAULT_TIMING ? IDLE_HEARTBEAT_MS : 0,
-    leaderPatienceMs: election.fastDetection ? times(usual.leaderPatienceMs.parse(undefined)) : 0,
+    leaderPatienceMs: durationsOf(reportedTiming(timing)).gracePeriodMs,
     requestTimeoutMs: times(usual.requestTimeoutMs.parse(undefined)),
   };
 }
 
+/** Returns the fields of a process report. The grace period covers a busy machine, which the pace does not slow. */
+export function reportedTiming({ pace, election, scalesGracePeriod }: Timing): NodeTiming {
+  const slowdown = scalesGracePeriod ? { pace } : { pace, gracePeriodMs: GRACE_PERIOD_MS };
+  return { ...(pace !== 1 && slowdown), ...(election && { timing: election }) };
+}
+
 /** Adds the settings that differ from the default to a process report. */
-export function withTiming(process: ProcessView, { pace, election }: Timing): ProcessView {
-  return { ...process, ...(pace !== 1 && { pace }), ...(election && { timing: election }) };
+export function withTiming(process: ProcessView, timing: Timing): ProcessView {
+  return { ...process, ...reportedTiming(timing) };
 }
 
 /** The same faults, and the delay of each message that this node sends. */

@@ -1,5 +1,6 @@
 // The console's commands that break, heal and change a cluster of the panel, through the supervisor.
 
+import { describeEffectiveTimeout } from '../../../engine/protocol/control/durations.ts';
 import {
   DEFAULT_TIMING,
   describeTiming,
@@ -19,7 +20,7 @@ import type { WorkloadRequest } from '../../shared/contract.ts';
 import { campaign } from '../cluster/campaign.ts';
 import { END_IT, type MemberChanges } from '../cluster/member-changes.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
-import type { Timing } from '../cluster/timing.ts';
+import { reportedTiming, type Timing } from '../cluster/timing.ts';
 import { type ClusterCommand, done, nodeOf } from './console.ts';
 import { memberLines } from './console-status.ts';
 import { performFault } from './fault-commands.ts';
@@ -271,11 +272,14 @@ export class ClusterCommands {
   }
 }
 
-function timingLines({ pace, timeouts, election = DEFAULT_TIMING }: Timing): ConsoleLine[] {
+function timingLines(timing: Timing): ConsoleLine[] {
+  const { pace, timeouts, election = DEFAULT_TIMING } = timing;
   const name = `${presetOf(election)?.label ?? 'Custom'} timing${pace === 1 ? '' : `, slowed ${pace} times`}`;
   const notes = Object.entries(timeouts).map(
     ([id, ms]) => `The lesson fixes the timeout of n${id} at ${ms} ms`,
   );
+  const effective = describeEffectiveTimeout(reportedTiming(timing));
+  if (effective !== null && notes.length === 0) notes.push(effective);
   const warning = timingWarning(election, pace);
   if (warning !== null) notes.push(`${warning} Run "timing default" to restore the default`);
   return [

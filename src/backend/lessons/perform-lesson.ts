@@ -223,9 +223,11 @@ function clientOf({ view, dial, judge, timing }: PerformLessonOptions): Client {
 }
 
 /** Returns the lesson's timing, which has the default election settings, or null if it is already in effect. */
-export function newTiming(lesson: Lesson, { pace, timeouts, election }: Timing): Timing | null {
+export function newTiming(lesson: Pick<Lesson, 'pace' | 'timeouts'>, active: Timing): Timing | null {
+  const { pace, timeouts, election, scalesGracePeriod } = active;
   const wanted = { pace: lesson.pace ?? pace, timeouts: lesson.timeouts };
-  return JSON.stringify(wanted) === JSON.stringify({ pace, timeouts, election }) ? null : wanted;
+  const isSame = JSON.stringify(wanted) === JSON.stringify({ pace, timeouts, election });
+  return isSame && (pace === 1 || scalesGracePeriod) ? null : { ...wanted, scalesGracePeriod: true };
 }
 
 function clusterRequests(

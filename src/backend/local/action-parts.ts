@@ -79,7 +79,8 @@ export function createActionParts(context: Context): ActionParts {
     reset: context.reset,
     heal: (repair) => steps.heal(repair),
     dismiss: () => context.faults.dismiss(),
-    setTiming: (timing) => setTiming(context, timing),
+    setTiming: (timing) =>
+      setTiming(context, { ...timing, scalesGracePeriod: recorder.view().lesson?.ended === null }),
   });
   const panelConsole: PanelConsole = new PanelConsole({
     sendRedis: clients.sendRedis,
@@ -134,6 +135,7 @@ function createLoads(
     dial: context.platform.dial,
     observe: judge.observe,
     random: randomOf(options, 'load'),
+    pace: () => supervisor.timing.pace,
     onStatus: (workload) => recorder.add({ type: 'workload', workload }),
     onAcknowledged: (ack) => stopwatch.acknowledged(ack),
   };

@@ -9,6 +9,7 @@
 // and is a little too short, unless a write that was waiting shows its real length. `measuredFrom` says so.
 
 import type { Timer } from '../../../engine/client/timer.ts';
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import { eventReasonText } from '../../../engine/protocol/control/reason-text.ts';
@@ -86,6 +87,8 @@ export class FailoverStopwatch {
   #outage: Outage | null = null;
   /** An outage that has ended before its cause was known. */
   #unexplained: { outage: Outage; ack: Acknowledgement; timer: Timer } | null = null;
+  /** The delay that a slowed cluster adds to a forwarded request. It extends each limit that covers messages. */
+  #delayMs = 0;
   #gapsCount = 0;
   #probesInFlight = 0;
   #timer: Timer | null = null;
@@ -188,7 +191,9 @@ export class FailoverStopwatch {
   }
 
   /** To be called when the state of a node's process has changed. */
-  process({ nodeId, state, exit }: ProcessView): void {
+  process(process: ProcessView): void {
+    const { nodeId, state, exit } = process;
+    this.#delayMs = 2 * durationsOf(process).roundTripMs;
     const outage = this.#outage;
     if (outage?.pause === 'paused' && outage.from.nodeId === nodeId && state === 'running') {
       outage.pause = 'resumed';
@@ -292,12 +297,15 @@ export class FailoverStopwatch {
   ): Outage {
     const now = this.#options.now();
     const isDisrupted =
-      this.#disruption?.nodeId === from.nodeId && now - this.#disruption.at <= DISRUPTION_MS_MAX;
+      this.#disruption?.nodeId === from.nodeId &&
+      now - this.#disruption.at <= DISRUPTION_MS_MAX + this.#delayMs;
     const struckAt = isDisrupted ? this.#disruption?.at : undefined;
     const lostAt = this.#withoutMajority.get(from.nodeId);
     const since = Math.min(struckAt ?? noticedAt, lostAt ?? noticedAt, noticedAt);
     const silentMs = since - this.#lastAcknowledgedAt;
-    const isWriting = this.#options.isLoaded?.() ? Number.isFinite(silentMs) : silentMs <= RECENT_MS_MAX;
+    const isWriting = this.#options.isLoaded?.()
+      ? Number.isFinite(silentMs)
+      : silentMs <= RECENT_MS_MAX + this.#delayMs;
     this.#waiting.gapBegins(since);
     return {
       ...how,
@@ -405,7 +413,8 @@ export class FailoverStopwatch {
   /** The longer it lasts, the less often it asks: a cluster without a majority may stay so for hours. */
   #scheduleProbe(outage: Outage): void {
     const elapsedMs = this.#options.now() - outage.since;
-    const deadlineMs = Math.min(PROBE_DEADLINE_MS_MAX, Math.max(PROBE_DEADLINE_MS_MIN, elapsedMs));
+    const deadlineMs =
+      this.#delayMs + Math.min(PROBE_DEADLINE_MS_MAX, Math.max(PROBE_DEADLINE_MS_MIN, elapsedMs));
     const intervalMs = Math.max(PROBE_INTERVAL_MS_MIN, deadlineMs / PROBES_IN_FLIGHT_MAX);
     const probesMax = outage.certain ? PROBES_IN_FLIGHT_MAX : PROBES_SUSPECTED_MAX;
     if (!this.#isPaused && this.#probesInFlight < probesMax) this.#probe(deadlineMs, outage.from.term);

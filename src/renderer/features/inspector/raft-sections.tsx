@@ -1,5 +1,6 @@
 // The Raft state of a node, grouped as in Figure 2 of the paper.
 
+import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
 import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
 import type {
   FollowerProgress,
@@ -125,6 +126,7 @@ function FollowerRow({ follower }: { follower: FollowerProgress }) {
   const silent = !follower.recentActive;
   const isKnown = follower.matchIndex > 0;
   const lag = useView((view) => entriesBehind(view, follower));
+  const lateMs = useView(({ nodes }) => LATE_MS + durationsOf(nodes[0]?.process).roundTripMs);
   const behind = follower.lagMs > 0 ? ` · ${milliseconds(follower.lagMs)}` : '';
   return (
     <>
@@ -138,7 +140,7 @@ function FollowerRow({ follower }: { follower: FollowerProgress }) {
         <td className="font-medium">{isKnown ? count(follower.matchIndex) : UNKNOWN}</td>
         <td title={count(follower.nextIndex)}>{nextWords(follower)}</td>
         <td>{follower.inflightMessages === 0 ? UNKNOWN : count(follower.inflightMessages)}</td>
-        <td className={follower.lagMs > LATE_MS ? 'font-medium text-warn' : 'text-dim'}>
+        <td className={follower.lagMs > lateMs ? 'font-medium text-warn' : 'text-dim'}>
           {lag === null ? UNKNOWN : (lag < LONG ? count : shortCount)(lag)}
         </td>
       </tr>

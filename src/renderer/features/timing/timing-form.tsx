@@ -1,8 +1,10 @@
 // Edits the speed and the election settings, and applies them with one restart. Step mode needs no restart.
 import { useState } from 'react';
+import { describeEffectiveTimeout } from '../../../../engine/protocol/control/durations.ts';
 import {
   DEFAULT_TIMING,
   type ElectionTiming,
+  GRACE_PERIOD_MS,
   isSameTiming,
   timingError,
   timingWarning,
@@ -34,6 +36,11 @@ export function TimingForm({ onDone }: { onDone: () => void }) {
   const defaultObstacle = useObstacle(commandOf(DEFAULT_TIMING, 1));
   const slowFactor = activePace > 1 ? activePace : SLOW_FACTOR;
   const showsStep = isStepping && !differs(timing, pace);
+  const activeTimeout = useView(({ nodes }) => describeEffectiveTimeout(nodes[0]?.process));
+  const isLesson = useView(({ lesson }) => lesson?.ended === null);
+  const effectiveTimeout = differs(timing, pace)
+    ? describeEffectiveTimeout({ pace, timing, ...(!isLesson && { gracePeriodMs: GRACE_PERIOD_MS }) })
+    : activeTimeout;
 
   const apply = async (settings: ElectionTiming, factor: number): Promise<void> => {
     onDone();
@@ -85,7 +92,10 @@ export function TimingForm({ onDone }: { onDone: () => void }) {
       {support?.code === 'UNSUPPORTED' ? (
         <p>{support.reason}.</p>
       ) : (
-        <ElectionFields timing={timing} onChange={setTiming} />
+        <>
+          <ElectionFields timing={timing} onChange={setTiming} />
+          {effectiveTimeout && !showsStep && !timingError(timing, pace) ? <p>{effectiveTimeout}</p> : null}
+        </>
       )}
       <footer>
         <p>A change restarts all nodes and clears faults.{error === null && ' Data is kept.'}</p>

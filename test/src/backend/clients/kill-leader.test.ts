@@ -5,7 +5,6 @@ import type { ClusterItem, ClusterView, FailoverGap } from '../../../../src/anal
 import { initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { KillLeader } from '../../../../src/backend/clients/kill-leader.ts';
 import type { WriteCheckerClient } from '../../../../src/backend/clients/write-checker.ts';
-import { findingsWords } from '../../../../src/shared/failover-experiment.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { batchOf, sampleProcess, sampleStatus } from '../sample-values.ts';
 
@@ -99,9 +98,7 @@ test('it says who leads, for how long writes stopped, and that nothing was lost;
   const { experiment } = view();
   expect(experiment).toMatchObject({ stage: 'done', victim: 1, successor: 2, writesStoppedMs: 71, lost: 0 });
   expect(experiment?.stage === 'done' && experiment.acknowledged).toBeGreaterThan(10);
-  expect(remarks).toEqual([
-    expect.stringMatching(/^n2 took over as leader\. No acknowledged write was lost\. Writes /),
-  ]);
+  expect(remarks).toEqual([]);
   expect([...keys]).toEqual([['mine', 'stays']]);
 });
 
@@ -178,23 +175,4 @@ test('it does not begin where the leader’s death would cost the majority, and 
   const { runner, happen } = sampleCluster();
   happen({ type: 'process', process: sampleProcess(3, 'crashed') });
   expect(() => runner.start()).toThrow('restart n3');
-});
-
-test('the findings in words', () => {
-  const findings = {
-    failoverId: 1,
-    victim: 1,
-    successor: 2,
-    writesStoppedMs: 71.4,
-    acknowledged: 214,
-    lost: 0,
-  };
-  expect(findingsWords({ ...findings, unknown: { count: 0, written: 0 } })).toEqual({
-    headline: 'n2 took over as leader. No acknowledged write was lost.',
-    detail: 'Writes were unavailable for 71 ms.',
-  });
-  expect(findingsWords({ ...findings, lost: 3, unknown: { count: 2, written: 1 } })).toEqual({
-    headline: 'n2 took over as leader. Acknowledged writes lost: 3.',
-    detail: 'Writes were unavailable for 71 ms. Writes that timed out: 2, of which 1 committed.',
-  });
 });
