@@ -184,7 +184,9 @@ function laneShapes(spans: readonly LaneSpan[], y: number, scale: LaneScale): Sh
     const barFrom = (x: number): Shape => ({ kind: 'line', points: [x, y, right, y], colour, ...stroke });
     const text = ROLE_NAMES[role] ?? role;
     const textEnd = left + scale.measure(text, size) + size;
-    if (textEnd > right) return [barFrom(left)];
+    // Between thin lanes, a repeated name would cover the messages.
+    const isRepeated = barHeight < size && role === 'follower' && position > 0 && changes[0]?.role === role;
+    if (textEnd > right || isRepeated) return [barFrom(left)];
     const name: Shape = { kind: 'text', x: left + size * 0.4, y, text, colour, size, isBold: true };
     if (isDashed || barHeight < size) return [barFrom(textEnd), name];
     return [barFrom(left), { ...name, colour: 'surface', background: colour }];

@@ -84,7 +84,7 @@ function missingIn(
 function laneOf(election: Election, nodeId: NodeId, all: readonly OutlineSpan[], endAt: number): LaneSpan[] {
   const { episode, originAt, steps, polledIds } = election;
   let spans: LaneSpan[] = all.filter((span) => span.nodeId === nodeId);
-  const loss = steps.find((step) => step.nodeId === nodeId && ['killed', 'crashed'].includes(step.kind));
+  const loss = steps.find((step) => step.nodeId === nodeId && step.kind === 'died');
   const next = spans.find(({ at }) => at >= (loss?.at ?? originAt));
   if (polledIds.includes(nodeId)) {
     // A poll fails only after a timeout, so the old leader's last response says nothing about the election.

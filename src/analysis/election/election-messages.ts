@@ -145,7 +145,9 @@ function foldAppends(
   isFaint: boolean,
 ): DrawnMessage[] {
   const answer = replies.find(({ body }) => Number(body.matchIndex) >= firstIndex) ?? replies.at(-1);
-  const folded = { requests: requests.length, hadRejection: replies.some(({ reply }) => !reply?.isAccepted) };
+  // A request that was repeated while the reply was in flight does not count.
+  const needed = answer?.reply ? requests.indexOf(answer.reply.request) + 1 : requests.length;
+  const folded = { requests: needed, hadRejection: replies.some(({ reply }) => !reply?.isAccepted) };
   if (answer?.reply) return [answer.reply.request, { ...answer, folded }];
   const request = requests.find(({ lost }) => !lost) ?? requests[0];
   return request ? [{ ...request, isFaint, folded }] : [];

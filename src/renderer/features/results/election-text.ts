@@ -47,9 +47,9 @@ export function electionTitle(election: Election, content: ElectionContent | nul
     return `${tally}: ${obstacleText(state.obstacle, election.polledIds)}`;
   }
   const [loss] = steps;
-  if (state.kind === 'campaigning' || occasion !== null || loss === undefined || loss.kind === 'transfer')
+  if (state.kind === 'campaigning' || occasion !== null || loss === undefined || loss.kind === 'handedOver')
     return `Election ${subject}, in progress`;
-  const isDown = ['killed', 'crashed', 'stopped'].includes(loss.kind);
+  const isDown = ['died', 'stopped'].includes(loss.kind);
   const fault = loss.kind === 'fault' && episode.cause ? troubleWords(episode.cause) : null;
   const event = isDown ? 'went down' : fault;
   const hasFollower = content?.lanes.some(({ spans }) => spans.at(-1)?.role === 'follower') ?? true;
@@ -107,10 +107,12 @@ export function electionCaptions(
 function stepLabel(step: ElectionStep): string {
   const name = nodeName(step.nodeId);
   if (step.kind === 'elected') return `${name} elected${step.votes > 1 ? ` with ${step.votes} votes` : ''}`;
+  if (step.kind === 'died') return `${name} ${step.isKilled ? 'killed' : 'crashed'}`;
   const labels: Partial<Record<ElectionStep['kind'], string>> = {
-    transfer: 'Transfer started',
+    handedOver: 'Transfer started',
     fault: 'Fault injected',
-    steppedDown: `${name} stepped down`,
+    deposed: `${name} deposed by a higher term`,
+    lostQuorum: `${name} stepped down`,
     connectionClosed: 'Connection closed',
     timedOut: `${name} timed out`,
     firstCommit: 'First commit',
