@@ -9,7 +9,13 @@ import { type Campaign, type ElectionFacts, electionFacts, winsIn } from '../tim
 import type { Leadership } from '../timeline/episode-draft.ts';
 import type { Episode } from '../timeline/episodes.ts';
 import type { Election, ElectionState } from './election.ts';
-import { leadingCampaigns, roundsOf, supportersOf, winningCampaigns } from './election-rounds.ts';
+import {
+  contestedCampaigns,
+  leadingCampaigns,
+  roundsOf,
+  supportersOf,
+  winningCampaigns,
+} from './election-rounds.ts';
 import { stepsOf } from './election-steps.ts';
 
 /** The messages of more campaigns are not legible in one drawing. */
@@ -92,7 +98,7 @@ function electionOf(episode: Episode, episodes: readonly Episode[], context: Ele
     after &&
     (winsIn(episode)[0] ?? { at: to ?? from, leaderId: after.leaderId, firstIndex: undefined, votes: [] });
   const majority = win && win.votes.length > 1 ? win.votes.length : context.majority;
-  const all = facts.campaigns.filter(({ at, term }) => at <= (win?.at ?? at) && term > (before?.term ?? 0));
+  const all = contestedCampaigns(episode, facts);
   const campaigns = all.slice(-CAMPAIGNS_MAX);
   const isTruncated = all.length > CAMPAIGNS_MAX;
   const path = after
@@ -104,7 +110,8 @@ function electionOf(episode: Episode, episodes: readonly Episode[], context: Ele
   const occasion = occasionOf(episode, episodes);
   const first = all.find(({ candidate }) => candidate === path[0]?.candidate);
   const steps = stepsOf(episode, facts.end, first, win, occasion);
-  const starts = [...steps, ...facts.campaigns.slice(0, 1)].map(({ at }) => at);
+  const isDeposed = steps.some(({ kind }) => kind === 'deposed');
+  const starts = [...steps, ...(isDeposed ? all : facts.campaigns).slice(0, 1)].map(({ at }) => at);
   const originAt = starts.length > 0 ? Math.min(...starts) : from;
   const endedAt = win && Math.max(win.at, facts.failover?.firstAcknowledgedAt ?? 0);
   // No event marks the first commit. It takes about as long as the votes did, at any pace and in step mode.

@@ -1,12 +1,39 @@
 // Divides the campaigns of an election into the rounds that failed and those of the best candidate.
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { Campaign } from '../timeline/election-facts.ts';
+import type { Campaign, ElectionFacts } from '../timeline/election-facts.ts';
 import type { Episode } from '../timeline/episodes.ts';
-import type { ElectionRound, RoundFailure } from './election.ts';
+import type { ElectionRound, FailedTerm, RoundFailure } from './election.ts';
+import { deposalOf } from './election-steps.ts';
 
 /** More failed rounds than this are folded into one. */
 const FAILED_ROUNDS_MAX = 2;
 const CANDIDATES_MAX = 2;
+
+/** Returns the campaigns until the win. An isolated node's campaigns before it deposed the leader were no election yet. */
+export function contestedCampaigns(episode: Episode, { campaigns, end, wonAt }: ElectionFacts): Campaign[] {
+  const { before, after, to } = episode;
+  const until = after && (wonAt ?? to);
+  const deposedAt = deposalOf(episode, end)?.at;
+  return campaigns
+    .filter(({ at, term }) => at <= (until ?? at) && term > (before?.term ?? 0))
+    .filter(({ at, term, answers }) => at >= (deposedAt ?? at) || answers.length > 0 || term === after?.term);
+}
+
+/** Returns the terms below `nextTerm` in which votes were requested, in ascending order. */
+export function failedTermsOf(
+  campaigns: readonly Campaign[],
+  nextTerm: number,
+  majority: number,
+): FailedTerm[] {
+  const votes = campaigns.filter(({ preVote, term }) => !preVote && term < nextTerm);
+  return [...new Set(votes.map(({ term }) => term))]
+    .sort((a, b) => a - b)
+    .map((term) => {
+      const ofTerm = votes.filter((each) => each.term === term);
+      const chosen = ofTerm.find((each) => supportersOf([each]).length >= majority);
+      return { term, campaigns: ofTerm, majorityFor: chosen?.candidate ?? null };
+    });
+}
 
 /** Returns the candidate of the campaigns, and the voters that had granted one of them by `until`. */
 export function supportersOf(own: readonly Campaign[], until = Number.POSITIVE_INFINITY): NodeId[] {
@@ -64,13 +91,17 @@ export function roundsOf(
   const [head] = path;
   if (head === undefined) return [];
   const earlier = campaigns.slice(0, campaigns.indexOf(head));
-  const failed = [...new Set(earlier.map(({ term }) => term))]
-    .flatMap((term) => {
-      const ofTerm = [...earlier, head].filter((each) => each.term === term);
-      const isOver = term < head.term && !path.some((each) => each.term === term);
-      return failedRounds(ofTerm, isOver, majority);
-    })
-    .sort((a, b) => a.at - b.at);
+  const preVotes = [...new Set(earlier.map(({ term }) => term))]
+    .flatMap((term) => repeatedPreVotes([...earlier, head], term))
+    .filter((each) => supportersOf([each]).length < majority)
+    .map((each) => failedRound(each, 'preVoteFailed'));
+  // A round that a majority granted has not failed, even if it was abandoned.
+  const votes = failedTermsOf(campaigns, head.term, majority)
+    .filter(({ term, majorityFor }) => majorityFor === null && !path.some((each) => each.term === term))
+    .flatMap(({ campaigns: [first, rival] }) =>
+      first && earlier.includes(first) ? failedRound(first, rival ? 'splitVote' : 'noWinner') : [],
+    );
+  const failed = [...preVotes, ...votes].sort((a, b) => a.at - b.at);
   const folded: ElectionRound = {
     kind: 'folded',
     at: failed[0]?.at ?? head.at,
@@ -86,22 +117,15 @@ export function roundsOf(
   return rounds.map((round, position) => ({ ...round, until: rounds[position + 1]?.at ?? wonAt }));
 }
 
-/** Returns the failed rounds of one term. A round that a majority granted has not failed, even if it was abandoned. */
-function failedRounds(
-  campaigns: readonly Campaign[],
-  isOver: boolean,
-  majority: number,
-): (ElectionRound & { kind: 'failed' })[] {
-  const round = ({ at, term }: Campaign, failure: RoundFailure) =>
-    ({ kind: 'failed', failure, term, at, until: null }) as const;
-  const lacksMajority = (each: Campaign): boolean => supportersOf([each]).length < majority;
-  // Candidates repeat their pre-votes side by side, so only those of the most persistent one are counted.
-  const [repeated = []] = [...new Set(campaigns.map(({ candidate }) => candidate))]
-    .map((id) => campaigns.filter(({ candidate, preVote }) => preVote && candidate === id).slice(0, -1))
+function failedRound({ at, term }: Campaign, failure: RoundFailure): ElectionRound & { kind: 'failed' } {
+  return { kind: 'failed', failure, term, at, until: null };
+}
+
+/** Candidates repeat their pre-votes side by side, so only those of the most persistent one are returned. */
+function repeatedPreVotes(campaigns: readonly Campaign[], term: number): Campaign[] {
+  const preVotes = campaigns.filter((each) => each.preVote && each.term === term);
+  const [repeated = []] = [...new Set(preVotes.map(({ candidate }) => candidate))]
+    .map((id) => preVotes.filter(({ candidate }) => candidate === id).slice(0, -1))
     .sort((a, b) => b.length - a.length);
-  const rounds = repeated.filter(lacksMajority).map((each) => round(each, 'preVoteFailed'));
-  const votes = campaigns.filter(({ preVote }) => !preVote);
-  if (isOver && votes[0] && votes.every(lacksMajority))
-    rounds.push(round(votes[0], votes.length > 1 ? 'splitVote' : 'noWinner'));
-  return rounds;
+  return repeated;
 }

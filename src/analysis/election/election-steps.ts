@@ -1,4 +1,5 @@
 // Reduces an election to its recorded steps and their times.
+import type { NodeId } from '../../../engine/raft/types.ts';
 import type { TimedItem } from '../model/recording-line.ts';
 import type { Campaign, LeaderEnd, Win } from '../timeline/election-facts.ts';
 import { CLOCK_MS } from '../timeline/entry-timings.ts';
@@ -13,13 +14,28 @@ export function stepsOf(
   win: Win | null,
   occasion: Election['occasion'],
 ): ElectionStep[] {
-  const loss = lossOf(episode, end);
+  const deposal = deposalOf(episode, end);
+  const loss = deposal ?? lossOf(episode, end);
   const steps: (ElectionStep | null)[] = [
     loss && occasion === 'timing' ? { ...loss, kind: 'stopped' } : loss,
     triggerOf(first),
     win && { kind: 'elected', nodeId: win.leaderId, at: win.at, votes: win.votes.length },
   ];
-  return steps.filter((step) => step !== null);
+  const known = steps.filter((step) => step !== null);
+  // The winner's own request can depose the leader.
+  return deposal ? known.sort((a, b) => a.at - b.at) : known;
+}
+
+/** Returns the step in which a working leader received a higher term, with its sender, if that caused the election. */
+export function deposalOf(
+  { before, cause, to }: Episode,
+  end: LeaderEnd | null,
+): (ElectionStep & { from: NodeId }) | null {
+  if (before === null || end?.how !== 'deposed' || end.cause?.code !== 'laterTerm') return null;
+  const { at } = end;
+  const wasImpaired = cause !== null && (cause.to === null || cause.to > at);
+  if (wasImpaired || at > (to ?? at)) return null;
+  return { kind: end.how, nodeId: before.leaderId, at, from: end.cause.from };
 }
 
 /** Returns what happened to the old leader, or null if it is unknown. */
@@ -28,15 +44,14 @@ function lossOf({ before, cause }: Episode, end: LeaderEnd | null): ElectionStep
   const nodeId = before.leaderId;
   switch (end?.how) {
     case 'died':
-      return { kind: end.isKilled ? 'killed' : 'crashed', nodeId, at: end.at };
+      return { kind: end.how, isKilled: end.isKilled, nodeId, at: end.at };
     case 'stopped':
     case 'paused':
-      return { kind: end.how, nodeId, at: end.at };
     case 'handedOver':
-      return { kind: 'transfer', nodeId, at: end.at };
+      return { kind: end.how, nodeId, at: end.at };
     default:
       if (cause?.kind === 'fault') return { kind: 'fault', nodeId, at: cause.from };
-      return end?.how === 'lostQuorum' ? { kind: 'steppedDown', nodeId, at: end.toldAt } : null;
+      return end?.how === 'lostQuorum' ? { kind: end.how, nodeId, at: end.toldAt } : null;
   }
 }
 

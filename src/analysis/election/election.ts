@@ -1,7 +1,7 @@
 // An election as far as it is known. It holds typed values only. All times are Unix times in milliseconds.
 import type { NodeId, Reason } from '../../../engine/raft/types.ts';
 import type { Obstacle } from '../model/quorum.ts';
-import type { Campaign, Win } from '../timeline/election-facts.ts';
+import type { Campaign, LeaderEnd, Win } from '../timeline/election-facts.ts';
 import type { Episode } from '../timeline/episodes.ts';
 import type { TapeMessage } from '../timeline/messages.ts';
 import type { OutlineSpan } from '../timeline/outline.ts';
@@ -42,14 +42,22 @@ export interface Election {
   range: { from: number; to: number | null };
 }
 
-type LeaderLoss = 'killed' | 'crashed' | 'stopped' | 'paused' | 'transfer' | 'fault' | 'steppedDown';
-
 export type ElectionStep = { nodeId: NodeId; at: number } & (
-  | { kind: LeaderLoss | 'connectionClosed' | 'timedOut' | 'firstCommit' }
+  | { kind: LeaderEnd['how']; isKilled?: boolean | undefined }
+  | { kind: 'fault' | 'connectionClosed' | 'timedOut' | 'firstCommit' }
   | { kind: 'elected'; votes: number }
 );
 
 export type RoundFailure = 'splitVote' | 'noWinner' | 'preVoteFailed';
+
+/** A term of an election in which votes were requested, but no leader was recorded. */
+export interface FailedTerm {
+  term: number;
+  /** One for each candidate. */
+  campaigns: readonly Campaign[];
+  /** A candidate for which a majority voted. It may have won, and crashed before it reported the win. */
+  majorityFor: NodeId | null;
+}
 
 /** `until` is null while the round lasts. */
 export type ElectionRound = { at: number; until: number | null } & (

@@ -1,6 +1,11 @@
 // Derives the phase of an incident, and the elections, outages and failovers that belong to it.
 import { type ClusterView, outagesOf } from './cluster-view.ts';
-import type { FaultResult, IncidentCourse } from './fault-result.ts';
+import {
+  type FaultObservation,
+  type FaultResult,
+  type IncidentCourse,
+  OBSERVATIONS_MAX,
+} from './fault-result.ts';
 import { leaderOf } from './leader.ts';
 import { quorumState } from './quorum.ts';
 
@@ -20,6 +25,19 @@ export function withCourse(result: Observed | FaultResult, view: View): FaultRes
     outages: outagesOf(view).filter(({ to }) => isDuring(to)),
     failoverIds: view.failovers.filter((gap) => isDuring(gap.firstAcknowledgedAt)).map(({ id }) => id),
   };
+}
+
+/** Drops one observation if there are too many: preferably the oldest that was repeated, and never a recent election. */
+export function trimObservations(all: FaultObservation[]): FaultObservation[] {
+  if (all.length <= OBSERVATIONS_MAX) return all;
+  const elections: FaultObservation[] = all
+    .filter(({ kind }) => kind === 'leaderElected')
+    .slice(-OBSERVATIONS_MAX / 2);
+  const others = all.filter((each) => !elections.includes(each));
+  const repeated = others.find(
+    (each) => each !== all.findLast(({ kind, nodeId }) => kind === each.kind && nodeId === each.nodeId),
+  );
+  return all.filter((each) => each !== (repeated ?? others[0]));
 }
 
 function phaseOf({ endedAt, faults, observations }: Observed, view: View): IncidentCourse['phase'] {

@@ -16,16 +16,16 @@ import {
 } from '../../analysis/model/cluster-view.ts';
 import { isCovered } from '../../analysis/model/covered-damage.ts';
 import { exitCause } from '../../analysis/model/exit-cause.ts';
-import {
-  type DamagedEntry,
-  type FaultAction,
-  type FaultObservation,
-  type FaultResult,
-  type IncidentCourse,
-  type IncidentSetup,
-  type InjectedFault,
-  OBSERVATIONS_MAX,
+import type {
+  DamagedEntry,
+  FaultAction,
+  FaultObservation,
+  FaultResult,
+  IncidentCourse,
+  IncidentSetup,
+  InjectedFault,
 } from '../../analysis/model/fault-result.ts';
+import { trimObservations } from '../../analysis/model/incident-course.ts';
 import { entriesBehind } from '../../analysis/model/lag.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import type { PowerCutLoss } from '../../cluster/local/power-cut-report.ts';
@@ -210,7 +210,7 @@ export class Incident {
   }
 
   #observe<Observation extends FaultObservation>(observation: Observation): Observation {
-    this.#observations = [...this.#observations, observation].slice(-OBSERVATIONS_MAX);
+    this.#observations = trimObservations([...this.#observations, observation]);
     if (observation.kind !== 'lagging') this.revision += 1;
     return observation;
   }

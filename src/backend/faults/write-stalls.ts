@@ -1,5 +1,6 @@
 // Measures outages: the periods in which the app's clients attempted writes and none was acknowledged. It combines the
 // gaps of the failover stopwatch with the waits of the writes. A known obstacle can only make a shorter wait count too.
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import {
   type ClusterView,
   FAILOVERS_MAX,
@@ -106,9 +107,10 @@ export class WriteStalls {
     const gaps = outagesOf({ failovers: view.failovers.filter((gap) => this.#wasAttempted(gap, now)) });
     const open = this.#isStalled ? [{ from: this.#waitingSince ?? now, to: null }] : [];
     // The stopwatch is more precise, so its gap replaces a stall that covers about the same period.
+    const marginMs = STALL_MS_MIN + durationsOf({ pace: paceOf(view) ?? 1 }).roundTripMs;
     const stalls = [...this.#stalls, ...open].filter(
       ({ from, to }) =>
-        !gaps.some((gap) => gap.from - STALL_MS_MIN <= from && (to ?? now) <= (gap.to ?? now) + STALL_MS_MIN),
+        !gaps.some((gap) => gap.from - marginMs <= from && (to ?? now) <= (gap.to ?? now) + marginMs),
     );
     this.outages = this.#whileRunning(merge([...gaps, ...stalls])).slice(-FAILOVERS_MAX);
   }

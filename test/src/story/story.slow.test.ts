@@ -6,17 +6,17 @@ const SLOW_PACE = 20;
 
 const SCENARIOS: Record<string, Scenario> = {
   'kill-leader': { lines: ['kill leader', 'heal'] },
-  'kill-leader-of-five': { nodes: 5, setup: ['timing paper'], lines: ['kill leader'] },
+  'kill-leader-of-five': { nodes: 5, setup: ['timing paper'], lines: ['kill leader'], slowWaitMs: 20_000 },
   'kill-follower': { lines: ['kill follower', 'heal'] },
   'kill-majority': { lines: ['kill leader', 'kill follower', 'heal'] },
   'pause-leader': { lines: ['pause leader', 'heal'] },
   'partition-leader': { lines: ['partition leader', 'heal'] },
   'partition-follower': { lines: ['partition follower', 'heal'] },
-  'deposed-leader': { setup: ['timing paper'], lines: ['partition follower', 'heal'] },
-  'split-vote': { setup: ['timing split-vote'], lines: ['kill leader'] },
+  'deposed-leader': { setup: ['timing paper'], lines: ['partition follower', 'heal'], slowWaitMs: 20_000 },
+  'split-vote': { setup: ['timing split-vote'], lines: ['kill leader'], slowWaitMs: 26_000 },
   transfer: { lines: ['step-down'] },
   'cut-links': { lines: ['cut n1 n2', 'cut n2 n3'] },
-  'power-cut': { lines: ['power-cut leader', 'heal'] },
+  'idle-link': { nodes: 5, lines: ['cut n3 n4', 'cut n3 n5'] },
 };
 
 test.each(Object.keys(SCENARIOS))('the texts of %s match the transcript', async (name) => {

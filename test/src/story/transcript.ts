@@ -18,15 +18,21 @@ import { inVirtualTime } from '../window/virtual-time.ts';
 const SEED = 1;
 /** The time after each command in real time. It covers an election, the catch-up and the read-back. */
 const WAIT_MS = 2000;
+const SLOW_WAIT_MS = 12_000;
 
 export interface Scenario {
   nodes?: number;
   /** Commands whose effect is not printed. */
   setup?: readonly string[];
   lines: readonly string[];
+  /** The time after each command in Slow, for elections of several rounds. */
+  slowWaitMs?: number;
 }
 
-export function transcriptOf({ nodes = 3, setup = [], lines }: Scenario, pace: number): Promise<string> {
+export function transcriptOf(
+  { nodes = 3, setup = [], lines, slowWaitMs = SLOW_WAIT_MS }: Scenario,
+  pace: number,
+): Promise<string> {
   return inVirtualTime(SEED, async () => {
     const window = new HeadlessWindow();
     const host = await persistentMemoryCluster(nodes, {}, SEED).launch();
@@ -51,7 +57,7 @@ export function transcriptOf({ nodes = 3, setup = [], lines }: Scenario, pace: n
     const output = [`=== ${[pace === 1 ? 'Real time' : 'Slow', ...setup].join(', ')}`];
     const printed = new Set<string>();
     for (const line of lines) {
-      await run(line, WAIT_MS * pace);
+      await run(line, pace === 1 ? WAIT_MS : slowWaitMs);
       const { view } = window;
       output.push('', `> ${line}`, resultText(view));
       for (const text of [drawingText(view, items, outline), ...eventTexts(view, since)]) {

@@ -90,11 +90,29 @@ function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
     case 'partition':
       return partitionClause(fault.groups, isOver);
     case 'link': {
-      const { peer, direction, effect } = fault.fault;
-      const arrow = { both: '–', outbound: '→', inbound: '←' }[direction];
-      return `Link ${nodeName(fault.nodeId)}${arrow}${nodeName(peer)} ${is} ${effect.kind === 'loss' ? 'lossy' : linkEffectWords(effect)}`;
+      const { effect } = fault.fault;
+      return `Link ${locationOf(fault)} ${is} ${effect.kind === 'loss' ? 'lossy' : linkEffectWords(effect)}`;
     }
   }
+}
+
+/** Names the link or the node of a fault. */
+function locationOf(fault: InjectedFault): string {
+  if (fault.kind !== 'link') return nodeName(fault.nodeId);
+  const arrow = { both: '–', outbound: '→', inbound: '←' }[fault.fault.direction];
+  return `${nodeName(fault.nodeId)}${arrow}${nodeName(fault.fault.peer)}`;
+}
+
+/** Describes a fault that awaits its trigger, and names its location if the incident has several. */
+export function untriggeredSentence(
+  fault: InjectedFault,
+  awaits: FaultTrigger,
+  all: readonly InjectedFault[],
+): string {
+  const location = all.every((each) => locationOf(each) === locationOf(fault))
+    ? ''
+    : ` on ${locationOf(fault)}`;
+  return `${UNTRIGGERED[awaits]}${location}${fault.endedAt === null ? ' yet' : ''}.`;
 }
 
 /** Returns what the nodes did, oldest first, followed by what is true now. */
@@ -283,8 +301,7 @@ function diskEffects({ faults }: FaultResult, view: ClusterView): string[] {
     const name = nodeName(fault.nodeId);
     const damage = fault.kind === 'corrupt' ? `entry ${count(fault.index)}` : 'the damage';
     if (fault.outlook) return `${describeOutlook(fault.outlook, name, damage)}.`;
-    if (fault.awaits && fault.awaits !== 'restart')
-      return `${UNTRIGGERED[fault.awaits]}${fault.endedAt === null ? ' yet' : ''}.`;
+    if (fault.awaits && fault.awaits !== 'restart') return untriggeredSentence(fault, fault.awaits, faults);
     if (fault.kind !== 'disk' || fault.fault.effect.kind !== 'delay') return [];
     if (fault.endedAt !== null) return `${name}'s disk is no longer delayed.`;
     if (view.nodes.some(({ process }) => process.isSimulated)) return [];

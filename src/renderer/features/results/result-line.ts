@@ -1,12 +1,23 @@
 // The result's one line: a fault and its effect while it lasts, and the recovery afterwards.
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { deposalOf } from '../../../analysis/election/election-steps.ts';
 import { assess, stalledSince } from '../../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { type FaultResult, pendingFault } from '../../../analysis/model/fault-result.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
+import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
+import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { isDown, isUp, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
-import { entries, entryRange, faultSentences, subject, UNTRIGGERED } from './fault-text.ts';
+import { deposalText } from '../../model/text/episodes.ts';
+import {
+  entries,
+  entryRange,
+  faultSentences,
+  subject,
+  UNTRIGGERED,
+  untriggeredSentence,
+} from './fault-text.ts';
 
 /** A longer line does not fit beside the verdicts. */
 export const LINE_CHARS_MAX = 80;
@@ -15,7 +26,7 @@ export function resultLine(result: FaultResult, view: ClusterView): string {
   const causes = result.phase === 'ended' ? [] : causesOf(result, view);
   const outcome =
     unavailability(result, view) ??
-    (causes.length > 0 ? effectOf(result, view, causes.length === 1) : recoveryOf(result));
+    (causes.length > 0 ? effectOf(result, view, causes.length === 1) : recoveryOf(result, view));
   // A repair implies that its fault has ended.
   if (result.phase === 'ended' && nodesWith(result, 'repaired').length > 0) return outcome;
   const active = result.faults.filter(({ endedAt }) => endedAt === null).length;
@@ -64,10 +75,8 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
   if (damage && hasOneCause)
     return `${nodeName(damage.nodeId)} ${damage.state === 'undetected' ? 'has not read it yet' : 'is restoring its log'}.`;
   const pending = pendingFault(result);
-  if (pending?.awaits && pending === result.faults.at(-1)) {
-    const isOnlyNode = result.faults.every(({ nodeId }) => nodeId === pending.nodeId);
-    return `${UNTRIGGERED[pending.awaits]}${isOnlyNode ? '' : ` on ${nodeName(pending.nodeId)}`} yet.`;
-  }
+  if (pending?.awaits && pending === result.faults.at(-1))
+    return untriggeredSentence(pending, pending.awaits, result.faults);
   if (result.needsWrites) return `${UNTRIGGERED.write} yet.`;
   if (leader === null) return 'There is no leader.';
   const name = nodeName(leader.process.nodeId);
@@ -75,14 +84,18 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
   const election = result.elections.at(-1);
   if (election?.winner === leader.process.nodeId && election.at >= (fault?.at ?? 0)) {
     const former = formerLeader(result);
-    if (former === undefined) return `${name} was elected.`;
+    if (former === undefined) return deposalSentence(result, view) ?? `${name} was elected.`;
     // Without a name, the node of the preceding sentence would seem to be the former leader.
     const isImplied = hasOneCause && (fault?.nodeId ?? former) === former;
     return `${name} took over${isImplied ? '' : ` from ${nodeName(former)}`}.`;
   }
   if (fault?.kind === 'disk' && nodesWith(result, 'snapshotFailed').includes(fault.nodeId))
     return `${nodeName(fault.nodeId)} aborted a snapshot and kept its log.`;
-  const isBehind = fault !== undefined && nodesWith(result, 'lagging').includes(fault.nodeId);
+  const isBehind =
+    fault !== undefined &&
+    result.observations.some(
+      ({ kind, nodeId, at }) => kind === 'lagging' && nodeId === fault.nodeId && at >= fault.at,
+    );
   return isBehind ? `${nodeName(fault.nodeId)} fell behind.` : `${name} is still the leader.`;
 }
 
@@ -104,7 +117,7 @@ function endingOf(result: FaultResult): string {
   return `${nodeName(winner)} ${former === undefined ? 'was elected' : `took over from ${nodeName(former)}`}.`;
 }
 
-function recoveryOf(result: FaultResult): string {
+function recoveryOf(result: FaultResult, view: ClusterView): string {
   const { phase, faults, observations, elections } = result;
   const returned = nodesWith(result, 'restarted', 'resumed');
   const caughtUp = nodesWith(result, 'caughtUp');
@@ -123,6 +136,8 @@ function recoveryOf(result: FaultResult): string {
   if (covered) return `A snapshot covers the damage on ${nodeName(covered.nodeId)}.`;
   if (faults.every(({ awaits }) => awaits)) return 'The fault was not tested.';
   if (faults.some(({ awaits }) => awaits)) return 'Not every fault was tested.';
+  const deposal = deposalSentence(result, view);
+  if (deposal) return deposal;
   const back = returned.filter((nodeId) => caughtUp.includes(nodeId));
   if (back.length > 0) return `${subject(back, 'is back and has', 'are back and have')} caught up.`;
   const truncated = observations.findLast((each) => each.kind === 'truncated');
@@ -130,6 +145,15 @@ function recoveryOf(result: FaultResult): string {
     return `${nodeName(truncated.nodeId)} discarded ${entries(truncated.entries, 'uncommitted ')}.`;
   if (caughtUp.length > 0) return `${subject(caughtUp, 'has', 'have')} caught up.`;
   return elections.length > 0 ? 'The cluster has recovered.' : 'No election was needed.';
+}
+
+/** Describes the incident's last election if a higher term caused it. */
+function deposalSentence({ elections }: FaultResult, { feed }: ClusterView): string | null {
+  const last = elections.at(-1);
+  const episode = last && episodesIn(feed).findLast(({ after }) => after?.term === last.term);
+  const deposal = episode && deposalOf(episode, electionFacts(episode).end);
+  if (!deposal) return null;
+  return `${deposalText(deposal)}. ${nodeName(last.winner)} was ${last.winner === deposal.nodeId ? 're-' : ''}elected.`;
 }
 
 /** Returns the leader before the last election, unless it is unknown or has won that election. */

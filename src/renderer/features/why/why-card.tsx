@@ -10,7 +10,7 @@ import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
 import { describeObstacle } from '../../model/text/obstacle.ts';
 import { explain } from '../../model/why/explain.ts';
-import type { Explanation, Question } from '../../model/why/explanation.ts';
+import { type Explanation, type Question, timingKnownSince } from '../../model/why/explanation.ts';
 import { useCluster, useIsSimulated, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { WhySteps } from './why-steps.tsx';
 
@@ -40,6 +40,7 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   const feed = useView((view) => view.feed);
   const experiment = useView((view) => view.experiment);
   const writeCount = useView(killLeaderCount);
+  const knownSince = useView(timingKnownSince);
   const standstill = useView(useShallow(describeObstacle));
   const judged = useView((view) => view.judgement?.broken ?? null);
   const broken = useTape(({ recording }) => recording?.broken) ?? judged;
@@ -56,7 +57,7 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   if (kept !== null && at < kept.at) return kept;
   const explanation = explain(
     { ...asked, episode },
-    { episodes, experiment, writeCount, standstill, broken, isSimulated },
+    { episodes, experiment, writeCount, standstill, broken, isSimulated, timingKnownSince: knownSince },
   );
   last.current = { asked, at, episode, explanation };
   return last.current;

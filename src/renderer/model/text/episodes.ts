@@ -85,6 +85,10 @@ export function endWords(end: LeaderEnd, cause: Episode | null): string {
   }
 }
 
+export function deposalText({ nodeId, from }: { nodeId: NodeId; from: NodeId }): string {
+  return `${nodeName(from)}’s higher term deposed ${nodeName(nodeId)}`;
+}
+
 /** What a fault did to a leader that then heard no majority. Goes on after its name. */
 export function troubleWords({ faults }: Episode): string {
   const kinds = faults.flatMap(({ links }) => links.map(({ effect }) => effect.kind));

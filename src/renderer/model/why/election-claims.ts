@@ -2,6 +2,7 @@
 // the simulator's trace.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { contestedCampaigns, failedTermsOf } from '../../../analysis/election/election-rounds.ts';
 import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import type { Leadership } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
@@ -16,11 +17,12 @@ export function electionClaims(
   { episodes }: Context,
 ): ElectionClaims {
   const rival = rivalOf(winner, episode, race);
-  const since = race.campaigns[0]?.at ?? episode.from;
+  const since = raceStart(rival, race.campaigns[0]?.at ?? episode.from, episodes);
   const [own, other] = [race.logEnds.get(winner), race.logEnds.get(rival ?? 0)];
   const ahead = own && other ? compareLogs(own, other) : 0;
   const newer = ahead === 0 ? null : ahead > 0 ? winner : rival;
-  const terms = race.campaigns.flatMap((campaign) => (campaign.preVote ? [] : campaign.term));
+  const majority = race.votes.length > 1 ? race.votes.length : Number.POSITIVE_INFINITY;
+  const failedTerms = failedTermsOf(contestedCampaigns(episode, race), term, majority);
   return {
     winner,
     term,
@@ -29,23 +31,22 @@ export function electionClaims(
     since,
     order: rival === null ? 'unknown' : campaignOrder(winner, rival, { ...race, since }, episodes),
     logs: own && other ? { winner: own, rival: other, newer } : null,
-    failedTerms: [...new Set(terms)]
-      .filter((each) => each < term && !episodes.some(({ after }) => after?.term === each))
-      .sort((left, right) => left - right)
-      .map((each) => ({ term: each, majorityFor: majorityIn(each, race) })),
+    failedTerms: failedTerms.filter((each) => !episodes.some(({ after }) => after?.term === each.term)),
   };
 }
 
-/** Returns the candidate for which as many nodes voted in `term` as later elected the winner. */
-function majorityIn(term: number, { campaigns, votes }: ElectionFacts): NodeId | null {
-  if (votes.length < 2) return null;
-  const chosen = campaigns
-    .filter((campaign) => !campaign.preVote && campaign.term === term)
-    .find(({ answers }) => {
-      const voters = new Set(answers.flatMap(({ voter, granted }) => (granted ? voter : [])));
-      return voters.size + 1 >= votes.length;
-    });
-  return chosen?.candidate ?? null;
+/** Returns `firstAt`, or the start of an earlier campaign that the rival was still running then. */
+function raceStart(rival: NodeId | null, firstAt: number, episodes: readonly Episode[]): number {
+  const last = episodes
+    .flatMap(({ items }) => items)
+    .filter(({ nodeId, at }) => nodeId === rival && at < firstAt)
+    .sort((a, b) => a.at - b.at || a.id - b.id)
+    .findLast((item) =>
+      item.source === 'node'
+        ? ['electionStarted', 'roleChanged'].includes(item.event.type)
+        : item.source === 'process',
+    );
+  return last?.source === 'node' && last.event.type === 'electionStarted' ? last.at : firstAt;
 }
 
 /** Reads all episodes, because a campaign of the same period may be listed under a fault or another election. */

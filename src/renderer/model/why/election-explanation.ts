@@ -1,7 +1,9 @@
 // Explains why this node became leader and not another one, from the votes and the logs.
 
+import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
 import { type DiskFault, diskFaultCost } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { deposalOf } from '../../../analysis/election/election-steps.ts';
 import {
   type ElectionFacts,
   electionFacts,
@@ -9,10 +11,9 @@ import {
   isHandingOver,
   winsIn,
 } from '../../../analysis/timeline/election-facts.ts';
-import { NEAR_MS } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { nodeName } from '../text/appearance.ts';
-import { headlineOf, isChallenge, outageBegin } from '../text/episodes.ts';
+import { deposalText, headlineOf, isChallenge, outageBegin } from '../text/episodes.ts';
 import { count, listed } from '../text/format.ts';
 import { clientsWords } from './clients-text.ts';
 import { explainDoubleElection } from './double-election.ts';
@@ -26,7 +27,7 @@ import { remarkSteps } from './remarks.ts';
 
 export function explainElection(episode: Episode, context: Context): Explanation {
   const facts = electionFacts(episode);
-  const steps = electionSteps(episode, facts);
+  const steps = electionSteps(episode, facts, context);
   const all = [
     ...steps,
     ...troubleSteps(episode, { ...facts, firstAt: steps[0]?.at ?? episode.from }, context),
@@ -55,10 +56,12 @@ function explainResult(
   const unable = [...hindered.full, ...hindered.hung, ...hindered.gone];
   const claims = electionClaims(episode, episode.after, { ...race, unable }, context);
   const { rival } = claims;
+  const deposal = deposalOf(episode, facts.end);
   const hadLies = liesBefore(episode.from, context) !== null;
   return {
     question: questionOf(episode, facts, rival, context),
     answer: [
+      ...(deposal ? [`${deposalText(deposal)}.`] : []),
       decisive(claims, race),
       ...cutOffWords(episode, race, rival),
       ...withoutVoteWords(race),
@@ -136,7 +139,12 @@ function brokenSteps(episode: Episode, context: Context): readonly Step[] {
   const { broken } = context;
   const { from } = episode;
   const to = winsIn(episode).at(-1)?.at ?? episode.to;
-  if (broken === null || broken.to < from || broken.to > (to ?? broken.to) + NEAR_MS) return [];
+  if (
+    broken === null ||
+    broken.to < from ||
+    broken.to > (to ?? broken.to) + durationsOf(episode.timing).nearMs
+  )
+    return [];
   // It is told with the last election that had begun by then.
   if (
     context.episodes.some(

@@ -1,12 +1,13 @@
 // Explains why the winner of an election won and its rival did not.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { FailedTerm } from '../../../analysis/election/election.ts';
 import type { Answer, Campaign, ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
+import { counted } from '../../../shared/console/counted.ts';
 import { nodeName } from '../text/appearance.ts';
 import { count, listed } from '../text/format.ts';
 import { compareLogs, moreWords, refusalWords } from './election-steps.ts';
 import type { ElectionClaims, Explanation } from './explanation.ts';
-import { failedTerm } from './failed-term.ts';
 
 const hasLostEntries = (rule: string): boolean => rule === 'E11' || rule === 'E14';
 
@@ -47,8 +48,14 @@ export function decisive(claims: ElectionClaims, facts: ElectionFacts): string {
     const wasEarlier = order !== 'rivalFirst' && order !== 'unknown';
     return `${wasEarlier ? `${orderWords(claims)} ` : ''}${more}${otherRefusalWords(rival, campaigns)}`;
   }
-  const failed = failedTerm(claims, campaigns);
-  if (failed !== null) return `${failed} ${name} was the first to collect a majority.`;
+  const [failed, ...further] = claims.failedTerms;
+  if (failed) {
+    const others =
+      further.length === 0
+        ? ''
+        : `, and no leader was recorded in ${counted(further.length, 'further term')}`;
+    return `In term ${failed.term} ${failureText(failed)}${others}. ${name} was the first to collect a majority.`;
+  }
   if (yielded !== null && logs?.newer === null && winner < (rival ?? 0))
     return `${yielded}: their logs were equally up to date, and ${name} has the lower ID.`;
   const inVain = campaigns.filter(
@@ -68,6 +75,14 @@ export function decisive(claims: ElectionClaims, facts: ElectionFacts): string {
       : `${rivals}’s log was more up to date, but a majority voted without it.`;
   if (order !== 'rivalFirst') return `${compared} ${orderWords(claims)}`;
   return `${compared} ${rivals} campaigned first, but ${setbackWords(winner, rival, facts)}.`;
+}
+
+function failureText({ campaigns, majorityFor }: FailedTerm): string {
+  if (majorityFor !== null) return `a majority voted for ${nodeName(majorityFor)}, but no win was recorded`;
+  const names = [...new Set(campaigns.map(({ candidate }) => nodeName(candidate)))];
+  if (names.length > 1) return `the votes were split between ${listed(names)}`;
+  const voters = campaigns.at(-1)?.answers.flatMap(({ voter, granted }) => (granted ? [] : nodeName(voter)));
+  return `${names[0]} did not reach a majority${voters?.length ? ` and was rejected by ${listed(voters)}` : ''}`;
 }
 
 function orderWords({ winner, rival, order }: ElectionClaims): string {

@@ -1,5 +1,7 @@
 // Describes an election step by step: how the old leader was lost, who asked for votes, what the others answered, and who won.
 
+import { describeEffectiveTimeout } from '../../../../engine/protocol/control/durations.ts';
+import { messageDelayMs } from '../../../../engine/protocol/control/pace.ts';
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
 import {
@@ -15,7 +17,7 @@ import { nodeName } from '../text/appearance.ts';
 import { endWords, spanWords, troubleWords } from '../text/episodes.ts';
 import { sentenceOf } from '../text/events.ts';
 import { count, listed } from '../text/format.ts';
-import type { Step } from './explanation.ts';
+import type { Context, Step } from './explanation.ts';
 
 const RULES_OF_ENDS: Partial<Record<LeaderEnd['how'], string>> = {
   handedOver: 'E10',
@@ -26,7 +28,7 @@ const RULES_OF_ENDS: Partial<Record<LeaderEnd['how'], string>> = {
 /** Only the first step with such a delay includes this sentence. */
 const UNEXPLAINED = ' The cause of the delay is unknown.';
 
-export function electionSteps(episode: Episode, facts: ElectionFacts): readonly Step[] {
+export function electionSteps(episode: Episode, facts: ElectionFacts, context: Context): readonly Step[] {
   const { before, after, cause } = episode;
   const { end, campaigns } = facts;
   const wins = winsIn(episode);
@@ -54,11 +56,13 @@ export function electionSteps(episode: Episode, facts: ElectionFacts): readonly 
     steps.push({ at: end.at, nodeId: null, text, rules: rule === undefined ? [] : [rule] });
   }
   const isShortened = episode.items.some(({ isAfterGap }) => isAfterGap);
+  const slowMs = messageDelayMs(episode.timing?.pace);
+  const notes = timingNotes(episode, facts, context);
   for (const { campaign, times } of folded(campaigns)) {
     const win = wins.find(({ leaderId }) => campaign.candidate === leaderId && campaign.term === after?.term);
-    steps.push(
-      campaignStep(campaign, isShortened && times > 1 ? Number.POSITIVE_INFINITY : times, win?.votes ?? []),
-    );
+    const repeats = isShortened && times > 1 ? Number.POSITIVE_INFINITY : times;
+    const step = campaignStep(campaign, repeats, win?.votes ?? [], slowMs);
+    steps.push(campaign === campaigns[0] ? { ...step, text: [step.text, ...notes].join(' ') } : step);
   }
   for (const { at, leaderId, votes } of wins) {
     // Members of clusters elsewhere do not tell who voted for them.
@@ -71,6 +75,25 @@ export function electionSteps(episode: Episode, facts: ElectionFacts): readonly 
   steps.sort((one, other) => one.at - other.at);
   const first = steps.find(({ text }) => text.includes(UNEXPLAINED));
   return steps.map((step) => (step === first ? step : { ...step, text: step.text.replace(UNEXPLAINED, '') }));
+}
+
+/** Explains how long the first candidate waited, and how long the messages take in Slow. */
+function timingNotes(
+  { timing, before }: Episode,
+  { end, campaigns: [first] }: ElectionFacts,
+  context: Context,
+): string[] {
+  const isKnown = first !== undefined && first.at >= (context.timingKnownSince ?? Number.POSITIVE_INFINITY);
+  // With fast detection, followers do not wait for a leader that has exited.
+  const wasSilent =
+    timing?.timing?.fastDetection === false || (end?.how !== 'died' && end?.how !== 'stopped');
+  const hasFollowerTimedOut =
+    first?.cause?.code === 'electionTimeout' && first.candidate !== before?.leaderId;
+  const slowMs = messageDelayMs(timing?.pace);
+  return [
+    isKnown && wasSilent && hasFollowerTimedOut ? describeEffectiveTimeout(timing) : null,
+    slowMs > 0 ? `Slow delays each message by ${spanWords(slowMs)}.` : null,
+  ].filter((note) => note !== null);
 }
 
 function transferSteps({ items }: Episode): Step[] {
@@ -113,7 +136,7 @@ function folded(campaigns: readonly Campaign[]): readonly Folded[] {
 }
 
 /** `votes`: those that made the candidate leader; empty when they did not. */
-function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[]): Step {
+function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[], slowMs: number): Step {
   const { at, candidate, term, preVote, answers, rule, logEnd } = campaign;
   const name = nodeName(candidate);
   // Who is cut off goes on asking, also when this is long over.
@@ -138,7 +161,7 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
   if (gaveUp !== '' && campaign.gaveUp !== null) rules.push(campaign.gaveUp.rule);
   return {
     ...{ at, nodeId: null, rules: [...new Set(rules)] },
-    text: `${why} ${what}. ${answersWords(campaign, votes)}${slowWords(campaign)}${gaveUp}`,
+    text: `${why} ${what}. ${answersWords(campaign, votes)}${slowWords(campaign, slowMs)}${gaveUp}`,
   };
 }
 
@@ -168,16 +191,18 @@ function inVainWords(name: string, answers: readonly Answer[]): string {
 const SOON_MS = 100;
 
 /** The events do not show whether a disk, the network, a busy machine or step mode delayed a request. */
-function slowWords({ at, answers, isForeign }: Campaign): string {
+function slowWords({ at, answers, isForeign }: Campaign, slowMs: number): string {
   const firsts = answers.filter((answer) => answers.find(({ voter }) => voter === answer.voter) === answer);
   const last = firsts.at(-1);
-  if (last === undefined || last.at - at <= SOON_MS) return '';
+  if (last === undefined || last.at - at <= slowMs + SOON_MS) return '';
   const [whom, later] = [
     firsts.length === 1 ? nodeName(last.voter) : 'the last voter',
     spanWords(last.at - at),
   ];
   // Other programs may record an answer only when it is back.
   if (isForeign) return ` The response from ${whom} was recorded ${later} later.`;
+  if (slowMs > 0 && last.delayMs === 0)
+    return ` The request was processed by ${whom} ${later} later, of which Slow accounts for ${spanWords(slowMs)}.`;
   const cause = last.delayMs > 0 ? ' The link had an injected delay.' : UNEXPLAINED;
   return ` The request was processed by ${whom} ${later} later.${cause}`;
 }

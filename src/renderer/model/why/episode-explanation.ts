@@ -1,9 +1,10 @@
 // Explains an outage, a fault or a change of members: what followed from it, and why the others could go on.
 
+import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { deposalOf } from '../../../analysis/election/election-steps.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
-import { NEAR_MS } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { isDown, nodeName } from '../text/appearance.ts';
 import {
@@ -69,7 +70,7 @@ function whoTookOver(
   // A leader that is stopped hands over first.
   const isIts = ({ before, cause, to }: Episode) =>
     episode.nodes.includes(before?.leaderId ?? 0) &&
-    (cause?.id === episode.id || Math.abs(episode.from - (to ?? 0)) < NEAR_MS);
+    (cause?.id === episode.id || Math.abs(episode.from - (to ?? 0)) < durationsOf(episode.timing).nearMs);
   const { before, after } = episodes.findLast((other) => other.after !== null && isIts(other)) ?? {};
   if (!before || !after) return null;
   const answer = `${nodeName(after.leaderId)} was ${after.leaderId === before.leaderId ? 're-elected' : 'elected'} in term ${after.term}.`;
@@ -131,7 +132,9 @@ function howItEnded(
   if (started?.source !== 'node' || started.event.type !== 'started' || nodes.length > 1)
     return { question, answer: span };
   const hasWon = episodes.some((other) => other.after?.leaderId === started.nodeId && other.to === to);
-  const then = hasWon ? 'was elected with that log' : catchUpWords(started, to, episodes);
+  const then = hasWon
+    ? 'was elected with that log'
+    : catchUpWords(started, to + durationsOf(episode.timing).electionMs, episodes);
   return {
     question,
     answer: `${span} It had ${logWords(started.event.lastIndex)} on disk and ${then}.${repairWords(started.nodeId, episode, episodes)}`,
@@ -152,13 +155,11 @@ function repairWords(nodeId: NodeId, { items }: Episode, episodes: readonly Epis
     : ' It detected a corrupt record at startup. No repair was recorded after that start.';
 }
 
-/** A snapshot that a node takes over so soon after it has found its leader is one that it lacked when it started. */
-const CATCH_UP_MS = 5000;
-
-function catchUpWords(started: FeedItem, backAt: number, episodes: readonly Episode[]): string {
+/** A snapshot that the node installs by `until` is one that it lacked when it started. */
+function catchUpWords(started: FeedItem, until: number, episodes: readonly Episode[]): string {
   for (const item of episodes.flatMap(({ items }) => items)) {
     if (item.source !== 'node' || item.event.type !== 'snapshotInstalled') continue;
-    if (item.nodeId !== started.nodeId || item.at < started.at || item.at > backAt + CATCH_UP_MS) continue;
+    if (item.nodeId !== started.nodeId || item.at < started.at || item.at > until) continue;
     const { from, index } = item.event;
     return `received a snapshot from ${nodeName(from)} up to entry ${count(index)}, because that node had already compacted the missing entries`;
   }
@@ -217,13 +218,14 @@ function faultOutcome(episode: Episode, context: Context): string {
   const effects = effectsOf(episode, context);
   if (effects.length > 0) return told(effects);
   const elections = episodesDuring(episode, context).filter(({ kind }) => kind === 'election');
+  for (const election of elections) {
+    const deposal = deposalOf(election, electionFacts(election).end);
+    if (deposal && episode.nodes.includes(deposal.from)) return told([election]);
+  }
   if (elections.length > 0)
     return `The fault overlapped with an election. The recording does not show that the fault caused it. ${told(elections.slice(-1))}`;
   if (episode.to === null && context.standstill !== null) return 'No other leader has been elected.';
-  const so =
-    episode.to === null
-      ? 'No election has started during the fault so far'
-      : 'No election started during the fault';
+  const so = `No new leader ${episode.to === null ? 'has been' : 'was'} elected during the fault`;
   const disk =
     faultyIn([episode], 'disk').length === 0
       ? ''

@@ -1,6 +1,7 @@
 // What a card says: a question of this case, the answer, what happened with its figures, and the rules at work.
 
 import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
+import type { FailedTerm } from '../../../analysis/election/election.ts';
 import type { ClusterView, FeedItem, Judgement } from '../../../analysis/model/cluster-view.ts';
 import { endsLeadership } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
@@ -41,11 +42,7 @@ export interface ElectionClaims {
   order: CampaignOrder;
   /** The log ends that both nodes last reported before the win. `newer` is null if they are equal. */
   logs: { winner: LogEnd; rival: LogEnd; newer: NodeId | null } | null;
-  /**
-   * The earlier terms of this election without a recorded leader, in ascending order. `majorityFor` is a candidate for which a
-   * majority voted: it may have won and crashed before it reported the win.
-   */
-  failedTerms: readonly { term: number; majorityFor: NodeId | null }[];
+  failedTerms: readonly FailedTerm[];
 }
 
 export interface Explanation {
@@ -68,12 +65,19 @@ export interface Explanation {
 export interface Context {
   /** Set if the nodes are simulated, so that no command-line tool applies to them. */
   isSimulated?: boolean;
+  /** See `timingKnownSince`. */
+  timingKnownSince?: number | undefined;
   episodes: readonly Episode[];
   standstill: ObstacleText | null;
   experiment: ClusterView['experiment'];
   /** The count of the experiment's incident. */
   writeCount?: { acknowledged: number; lost: number } | null;
   broken: Judgement['broken'];
+}
+
+/** Returns the start of the current incident if it recorded the timing. Lessons and other programs use their own timeouts. */
+export function timingKnownSince({ faultResult }: ClusterView): number | undefined {
+  return faultResult?.setup?.timing ? faultResult.startedAt : undefined;
 }
 
 /** An election is wanted from its leader's end on, though nobody may be able to ask for votes then. */

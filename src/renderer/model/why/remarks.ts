@@ -1,6 +1,6 @@
 // What the `fault` and `action` lines of another program's tape say about the time before an election. They are its writer's
 // own words: a card quotes them, and does not call them the cause.
-import { NEAR_MS } from '../../../analysis/timeline/episode-draft.ts';
+import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import type { Context, Step } from './explanation.ts';
 
@@ -8,7 +8,8 @@ import type { Context, Step } from './explanation.ts';
 const REMARKS_MAX = 5;
 
 /** The faults since the election before that were not over, and what somebody did just before. */
-export function remarkSteps({ id, from, to }: Episode, { episodes }: Context): readonly Step[] {
+export function remarkSteps({ id, from, to, timing }: Episode, { episodes }: Context): readonly Step[] {
+  const { nearMs } = durationsOf(timing);
   const items = episodes.flatMap((episode) => episode.items);
   // What is done to Quorumlab's own nodes, which give reasons, is told by what came of it.
   const isOwn = items.some(
@@ -22,12 +23,12 @@ export function remarkSteps({ id, from, to }: Episode, { episodes }: Context): r
   const isOver = (text: string, nodeId: number | null, since: number) =>
     remarks.some(
       (other) =>
-        other.ends === text && other.nodeId === nodeId && since <= other.at && other.at < from - NEAR_MS,
+        other.ends === text && other.nodeId === nodeId && since <= other.at && other.at < from - nearMs,
     );
   return remarks
     .filter(
       ({ at, text, nodeId, isFault, ends }) =>
-        at >= from - NEAR_MS || (isFault && ends === undefined && !isOver(text, nodeId, at)),
+        at >= from - nearMs || (isFault && ends === undefined && !isOver(text, nodeId, at)),
     )
     .slice(-REMARKS_MAX)
     .map(({ at, nodeId, text }) => ({ at, nodeId, text: `“${text}”`, rules: [] }));

@@ -10,7 +10,6 @@ import { App } from '../../../../../src/renderer/app.tsx';
 import { EventsPanel } from '../../../../../src/renderer/features/events/events-panel.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { openRecording } from '../../../../../src/renderer/store/recording.ts';
-import { findingsWords } from '../../../../../src/shared/failover-experiment.ts';
 import { recordedFeed } from '../../../analysis/recorded-feed.ts';
 import { MemoryBridge } from '../../memory-bridge.ts';
 import { openPanel } from '../../open-panel.tsx';
@@ -80,10 +79,9 @@ test('what belongs together is one row, which unfolds; what is said again stands
   expect(rows()).toEqual(folded);
 });
 
-test.each([0, 1])('the summary of Kill leader has a row only for a loss: %i lost', async (lost) => {
+test.each([0, 1])('an old Kill leader summary has a row only for a loss: %i lost', async (lost) => {
   const { happen, rows } = await openEvents('leader-killed');
-  const findings = { failoverId: 1, victim: 3, successor: 1, writesStoppedMs: 9, acknowledged: 9, lost };
-  const text = findingsWords({ ...findings, unknown: { count: 0, written: 0 } }).headline;
+  const text = `n1 took over as leader. ${lost ? 'Acknowledged writes lost: 1' : 'No acknowledged write was lost'}.`;
   happen({ type: 'userAction', at: START, nodeId: null, text });
   expect(rows().filter((row) => row === text)).toHaveLength(lost);
 });

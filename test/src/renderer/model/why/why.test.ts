@@ -208,7 +208,7 @@ test('who was cut off asks in vain before the leader dies, and loses for what it
   ]);
   const episode = episodes.find(({ after }) => after?.leaderId === 3) as Episode;
   const explanation = explain({ episode, item: null }, { ...CALM, episodes });
-  expect(explanation?.answer).toBe('n3 campaigned, and n2 did not. n3 had 2 entries, which n2 lacked.');
+  expect(explanation?.answer).toBe('n3 had 2 entries, which n2 lacked.');
   expect(explanation?.steps.find(({ text }) => text.startsWith('n1, the leader of'))?.at).toBe(17_000);
 });
 
