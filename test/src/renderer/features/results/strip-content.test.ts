@@ -324,3 +324,10 @@ test.each([
     story: [],
   });
 });
+
+test('a lag from before a kill is not described as its effect', () => {
+  const faults = [{ kind: 'kill', nodeId: 3, at: START, wasLeader: false, endedAt: null }];
+  const observations = [{ kind: 'lagging', nodeId: 3, at: START - 500, entries: 9 }];
+  const view = viewAfter(node(3, killed(3)), incident({ endedAt: null, faults, observations }));
+  expect(stripOf(view).headline).toMatch(/^n3 was killed\. n\d is still the leader\.$/);
+});
