@@ -22,6 +22,8 @@ test('the buttons of the timeline play, stand still and step, and Messages leads
   const leader = page.locator('[data-testid^="node-"][data-role="leader"]');
   await expect(leader).toHaveAttribute('data-term', '1');
   await page.getByRole('tab', { name: 'Messages' }).click();
+  // The recording opens among the messages of its failover.
+  for (const key of ['Shift+ArrowLeft', 'Shift+ArrowLeft']) await page.getByTestId('timeline').press(key);
   await button('Go to the next election').click();
   await expect(page.getByText(/no messages/i)).toBeHidden();
   await expect(leader).toHaveAttribute('data-term', '2');
