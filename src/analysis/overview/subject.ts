@@ -53,7 +53,10 @@ export function chooseSubject(
   const choice = choiceOf(action.kind === 'fault' ? faultSubject : action.kind, action.at);
   if (election === null) return choice;
 
-  const { from, before } = election.episode;
+  const { before } = election.episode;
+  // An isolated node campaigns long before it deposes the leader, which it can do before all of its links have healed.
+  const deposal = election.steps.find(({ kind }) => kind === 'deposed');
+  const from = deposal ? deposal.at + LINK_REPORTS_MS : election.episode.from;
   const hadWaitingWrite = writes.some(
     ({ sentAt, outcome }) => sentAt <= from && from <= (outcome?.at ?? from),
   );

@@ -104,7 +104,7 @@ function locationOf(fault: InjectedFault): string {
 }
 
 /** Describes a fault that awaits its trigger, and names its location if the incident has several. */
-export function untriggeredSentence(
+export function untriggeredClause(
   fault: InjectedFault,
   awaits: FaultTrigger,
   all: readonly InjectedFault[],
@@ -112,7 +112,7 @@ export function untriggeredSentence(
   const location = all.every((each) => locationOf(each) === locationOf(fault))
     ? ''
     : ` on ${locationOf(fault)}`;
-  return `${UNTRIGGERED[awaits]}${location}${fault.endedAt === null ? ' yet' : ''}.`;
+  return `${UNTRIGGERED[awaits]}${location}`;
 }
 
 /** Returns what the nodes did, oldest first, followed by what is true now. */
@@ -301,7 +301,8 @@ function diskEffects({ faults }: FaultResult, view: ClusterView): string[] {
     const name = nodeName(fault.nodeId);
     const damage = fault.kind === 'corrupt' ? `entry ${count(fault.index)}` : 'the damage';
     if (fault.outlook) return `${describeOutlook(fault.outlook, name, damage)}.`;
-    if (fault.awaits && fault.awaits !== 'restart') return untriggeredSentence(fault, fault.awaits, faults);
+    if (fault.awaits && fault.awaits !== 'restart')
+      return `${untriggeredClause(fault, fault.awaits, faults)}${fault.endedAt === null ? ' yet' : ''}.`;
     if (fault.kind !== 'disk' || fault.fault.effect.kind !== 'delay') return [];
     if (fault.endedAt !== null) return `${name}'s disk is no longer delayed.`;
     if (view.nodes.some(({ process }) => process.isSimulated)) return [];

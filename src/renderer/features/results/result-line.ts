@@ -16,7 +16,7 @@ import {
   faultSentences,
   subject,
   UNTRIGGERED,
-  untriggeredSentence,
+  untriggeredClause,
 } from './fault-text.ts';
 
 /** A longer line does not fit beside the verdicts. */
@@ -76,7 +76,7 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
     return `${nodeName(damage.nodeId)} ${damage.state === 'undetected' ? 'has not read it yet' : 'is restoring its log'}.`;
   const pending = pendingFault(result);
   if (pending?.awaits && pending === result.faults.at(-1))
-    return untriggeredSentence(pending, pending.awaits, result.faults);
+    return `${untriggeredClause(pending, pending.awaits, result.faults)} yet.`;
   if (result.needsWrites) return `${UNTRIGGERED.write} yet.`;
   if (leader === null) return 'There is no leader.';
   const name = nodeName(leader.process.nodeId);
