@@ -1,5 +1,6 @@
 // The space-time diagram: time to the right, a line for each node, an arrow for each message from where it was sent to
 // where it arrived, and below them what clients asked for. Pure: returns shapes, which the window or a file draws.
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { OutlineSpan } from '../timeline/outline.ts';
 import { cross, rectangle, type Shape } from './drawing.ts';
@@ -51,8 +52,6 @@ export function drawSpaceTime(input: SpaceTimeInput): SpaceTime {
 
 type Text = Extract<Shape, { kind: 'text' }>;
 
-/** Longer than between two heartbeats, also in a cluster that was slowed down. */
-const UNTOLD_MS_MIN = 3000;
 const SILENT: readonly OutlineSpan['role'][] = ['paused', 'dead', 'gone'];
 
 /**
@@ -64,7 +63,10 @@ function untoldWords(input: SpaceTimeInput, scale: Scale, arrows: readonly Arrow
   const { measure, nodes, outline, from, to, end } = input;
   const text = 'not recorded';
   const room = measure(text, LABEL_SIZE);
-  const emptyPxMin = Math.max(room + 16, scale.xOf(UNTOLD_MS_MIN) - scale.xOf(0));
+  const { contactMs, nearMs } = durationsOf(outline.spans.findLast(({ at }) => at <= to)?.timing);
+  // The pause between two heartbeats is not a gap in the recording.
+  const emptyMsMin = Math.max(contactMs, 2 * nearMs);
+  const emptyPxMin = Math.max(room + 16, scale.xOf(emptyMsMin) - scale.xOf(0));
   const begin = Math.max(from, outline.spans[0]?.at ?? from);
   const right = scale.xOf(Math.min(to, end));
   const timeAt = (x: number) => from + shareAt(x, input.width) * (to - from);

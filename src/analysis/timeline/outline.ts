@@ -1,6 +1,7 @@
 // A summary of the whole tape: the roles of all nodes over time, what happened, and when clients could not write. Small
 // enough to be kept for hours and sent at once.
 
+import { durationsOf, type NodeTiming, nodeTimingOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
@@ -17,6 +18,8 @@ export interface OutlineSpan {
   /** `gone`: it was removed, and its process has ended. */
   role: Role | 'starting' | 'paused' | 'dead' | 'gone';
   term: number;
+  /** Absent for the default timing in real time. */
+  timing?: NodeTiming;
 }
 
 /** Something worth going back to. */
@@ -60,15 +63,14 @@ export function wonElections(spans: readonly OutlineSpan[]): OutlineSpan[] {
   });
 }
 
-/** Whoever hears of a leader later was not there yet. */
-const HEARD_MS_MAX = 1000;
-
 /** When everybody had heard of the first leader, in milliseconds since 1970; null where nobody led. */
 export function firstLedAt(spans: readonly OutlineSpan[]): number | null {
   const won = spans.find(({ role }) => role === 'leader');
   if (won === undefined) return null;
   const end = spans.find(({ nodeId, at }) => nodeId === won.nodeId && at > won.at)?.at;
-  const until = Math.min(end ?? Number.POSITIVE_INFINITY, won.at + HEARD_MS_MAX);
+  // A node that learns of the leader later than this was not running yet.
+  const heardMsMax = 2 * durationsOf(won.timing).responseMs;
+  const until = Math.min(end ?? Number.POSITIVE_INFINITY, won.at + heardMsMax);
   const heard = new Map<NodeId, number>();
   for (const { nodeId, term, at } of spans) {
     if (term === won.term && at < until && !heard.has(nodeId)) heard.set(nodeId, at);
@@ -92,6 +94,7 @@ export class OutlineBuilder {
   #version = 0;
   /** The present span of each node. */
   readonly #now = new Map<NodeId, OutlineSpan>();
+  readonly #timings = new Map<NodeId, NodeTiming | undefined>();
 
   constructor(outline: Outline) {
     this.#from = outline.from;
@@ -100,7 +103,10 @@ export class OutlineBuilder {
     this.#marks = [...outline.marks];
     this.#gaps = [...outline.gaps];
     this.#outages = outline.outages;
-    for (const span of outline.spans) this.#now.set(span.nodeId, span);
+    for (const span of outline.spans) {
+      this.#now.set(span.nodeId, span);
+      this.#timings.set(span.nodeId, span.timing);
+    }
   }
 
   static from(view: ClusterView, at = view.at): OutlineBuilder {
@@ -127,6 +133,7 @@ export class OutlineBuilder {
   /** The tape goes on with this picture. Nothing is known of the time from `endedAt` to it. */
   afterCut(view: ClusterView, { endedAt, at }: { endedAt: number; at: number }): void {
     for (const [nodeId, { role }] of this.#now) if (role !== 'gone') this.#gone(nodeId, endedAt);
+    for (const { process } of view.nodes) this.#timings.set(process.nodeId, nodeTimingOf(process));
     for (const span of OutlineBuilder.from(view, at).#now.values()) this.#span(span);
     this.#gaps = this.#gaps.map((gap) => {
       if (gap.to !== null) return gap;
@@ -227,6 +234,7 @@ export class OutlineBuilder {
 
   #process(process: ProcessView, at: number): void {
     const { nodeId, state } = process;
+    this.#timings.set(nodeId, nodeTimingOf(process));
     const before = this.#now.get(nodeId);
     if (state === 'running') {
       // Its status tells its role soon. A node that was paused still has the role from before.
@@ -259,7 +267,9 @@ export class OutlineBuilder {
     if (before?.role !== role || before.term !== term) this.#span({ at, nodeId, role, term });
   }
 
-  #span(span: OutlineSpan): void {
+  #span(change: OutlineSpan): void {
+    const timing = this.#timings.get(change.nodeId);
+    const span = timing === undefined ? change : { ...change, timing };
     this.#version += 1;
     this.#now.set(span.nodeId, span);
     this.#spans.push(span);

@@ -1,6 +1,7 @@
 // What the animations of the topology need, and the ClusterView does not keep: each node's last two statuses, when the newest one
 // was sent, and the rates on its links.
 import { createStore, type StoreApi } from 'zustand/vanilla';
+import type { NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import { momentOf } from '../../analysis/model/recording-line.ts';
@@ -16,11 +17,12 @@ export interface NodeActivity extends StatusPair {
 export type ActivityState = Readonly<Record<NodeId, NodeActivity>>;
 
 export function createActivityStore(
-  cluster: Pick<ClusterFeed, 'onItems' | 'onJump' | 'shownTime'>,
+  cluster: Pick<ClusterFeed, 'onItems' | 'onJump' | 'shownTime' | 'store'>,
 ): StoreApi<ActivityState> {
   const store = createStore<ActivityState>(() => ({}));
   const take = (state: ActivityState, items: readonly ClusterItem[]) => {
-    const next = nextActivity(state, items, cluster.shownTime());
+    const timing = cluster.store.getState().view?.nodes[0]?.process;
+    const next = nextActivity(state, items, cluster.shownTime(), timing);
     if (next !== store.getState()) store.setState(next, true);
   };
   cluster.onItems((items) => take(store.getState(), items));
@@ -33,6 +35,7 @@ export function nextActivity(
   state: ActivityState,
   items: readonly ClusterItem[],
   now: number,
+  timing?: NodeTiming,
 ): ActivityState {
   let next: Record<NodeId, NodeActivity> | null = null;
   for (const item of items) {
@@ -45,6 +48,7 @@ export function nextActivity(
         previous === null ? new Map() : (before?.lanes ?? new Map()),
         previous,
         status,
+        timing,
       );
       next[status.nodeId] = { previous, latest: status, saidAt: momentOf(item, now), lanes };
     } else if (item.type === 'process' && item.process.state !== 'running' && state[item.process.nodeId]) {

@@ -1,5 +1,6 @@
 // Which moments the diagram shows: an election from its cause to its leader's first words, or the surroundings of the
 // cursor, until somebody looks elsewhere. Times are milliseconds since 1970.
+import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
 import type { FindingView } from '../../../analysis/model/finding-view.ts';
 import { type Outline, type OutlineSpan, wonElections } from '../../../analysis/timeline/outline.ts';
 import type { Edges } from '../../model/playback/time-range.ts';
@@ -9,10 +10,6 @@ export interface ShownRange extends Edges {
   origin: number;
 }
 
-/** An election that takes longer shows its end. */
-const ELECTION_MS_MAX = 3000;
-/** The death of a leader that is its cause is no further away. */
-const CAUSE_MS_MAX = 500;
 /** A slow replay goes on until clients write again. So long the election stays in view, and the diagram grows with the cursor. */
 const AFTER_ELECTION_MS = 150;
 /** A longer wait for a leader is shown page by page. */
@@ -27,7 +24,9 @@ const SPAN_MS_MAX = 120_000;
 export function electionAround(outline: Outline, at: number | null): ShownRange | null {
   const won = wonElections(outline.spans);
   const near =
-    at === null ? won.slice(-1) : won.filter((span) => Math.abs(span.at - at) < 2 * ELECTION_MS_MAX);
+    at === null
+      ? won.slice(-1)
+      : won.filter((span) => Math.abs(span.at - at) < 2 * durationsOf(span.timing).electionMs);
   const elections = near.map((span) => electionOf(outline, span));
   if (at === null) return elections.at(-1) ?? null;
   const last = elections.findLast(({ from }) => from <= at);
@@ -56,12 +55,14 @@ function silenceAround(outline: Outline, at: number): ShownRange | null {
 }
 
 function electionOf({ spans }: Outline, won: OutlineSpan): ShownRange {
-  const before = spans.filter(({ at }) => won.at - ELECTION_MS_MAX < at && at < won.at);
+  const { electionMs, contactMs } = durationsOf(won.timing);
+  // Only the end of a longer election is shown.
+  const before = spans.filter(({ at }) => won.at - electionMs < at && at < won.at);
   // Another leader in between had an election of its own.
   const campaigns = before.slice(before.findLastIndex(({ role }) => role === 'leader') + 1);
   const asked = campaigns.find(({ role }) => role === 'candidate' || role === 'preCandidate') ?? won;
   // The others may miss a leader before its end is known.
-  const death = before.findLast(({ role, at }) => role === 'dead' && Math.abs(at - asked.at) < CAUSE_MS_MAX);
+  const death = before.findLast(({ role, at }) => role === 'dead' && Math.abs(at - asked.at) < contactMs);
   const from = Math.min(asked.at, death?.at ?? asked.at);
   const length = Math.max(5, won.at - from);
   // The first words of the new leader, and not yet all that is written under it.

@@ -1,8 +1,9 @@
 // How fast things move along each link, from the counters in two statuses of the same process.
+import { durationsOf, type NodeTiming } from '../../../../engine/protocol/control/durations.ts';
 import type { LinkStatus, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 
-/** One direction of a link, smoothed over about a second. */
+/** One direction of a link, smoothed over about a second, or longer if heartbeats are rare. */
 export interface LaneTraffic {
   entriesPerSecond: number;
   bytesPerSecond: number;
@@ -22,14 +23,18 @@ export const SILENT: LaneTraffic = {
   droppedPerSecond: 0,
 };
 
-const SMOOTHING_MS = 700;
+const SMOOTHING_MS_MIN = 700;
+/** A lane with fewer messages per smoothing period is silent. Otherwise, its rate would never reach zero. */
+const MESSAGES_MIN = 0.14;
 
 /** Rates of everything that `latest`'s node sends, by peer. `before` are its smoothed rates so far. */
 export function laneTraffic(
   before: ReadonlyMap<NodeId, LaneTraffic>,
   previous: NodeStatus | null,
   latest: NodeStatus,
+  timing?: NodeTiming,
 ): Map<NodeId, LaneTraffic> {
+  const smoothingMs = Math.max(SMOOTHING_MS_MIN, durationsOf(timing).contactMs);
   const rates = new Map<NodeId, LaneTraffic>();
   const passedMs = previous === null ? 0 : latest.process.uptimeMs - previous.process.uptimeMs;
   const samePid = previous?.process.pid === latest.process.pid;
@@ -41,7 +46,7 @@ export function laneTraffic(
     }
     const now = ratesBetween(earlier, link, passedMs);
     const old = before.get(link.peer) ?? now;
-    rates.set(link.peer, blend(old, now, 1 - Math.exp(-passedMs / SMOOTHING_MS)));
+    rates.set(link.peer, blend(old, now, passedMs, smoothingMs));
   }
   return rates;
 }
@@ -59,11 +64,11 @@ function ratesBetween(earlier: LinkStatus, later: LinkStatus, passedMs: number):
   };
 }
 
-function blend(old: LaneTraffic, now: LaneTraffic, share: number): LaneTraffic {
+function blend(old: LaneTraffic, now: LaneTraffic, passedMs: number, smoothingMs: number): LaneTraffic {
+  const share = 1 - Math.exp(-passedMs / smoothingMs);
   const mix = (key: keyof LaneTraffic) => {
     const value = old[key] + (now[key] - old[key]) * share;
-    // Smaller values are not visible. Without this, the animation of an idle link would never end.
-    return value < 0.2 ? 0 : value;
+    return (value * smoothingMs) / 1000 < MESSAGES_MIN ? 0 : value;
   };
   return {
     entriesPerSecond: mix('entriesPerSecond'),

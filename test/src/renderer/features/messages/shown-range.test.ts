@@ -1,13 +1,17 @@
 // @vitest-environment node
 // Which moments the diagram of the messages shows by itself, and where one gets by hand.
 import { expect, test } from 'vitest';
-import type { Outline, OutlineSpan } from '../../../../../src/analysis/timeline/outline.ts';
+import {
+  type Outline,
+  OutlineBuilder,
+  type OutlineSpan,
+} from '../../../../../src/analysis/timeline/outline.ts';
 import {
   automaticRange,
   movedRange,
   zoomedRange,
 } from '../../../../../src/renderer/features/messages/shown-range.ts';
-import { START } from '../../sample-view.ts';
+import { killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 
 function span(at: number, nodeId: number, role: OutlineSpan['role'], term = 1): OutlineSpan {
   return { at: START + at, nodeId, role, term };
@@ -29,6 +33,18 @@ function shown(at: number | null) {
 
 test('live it is the last election, from the death that was its cause', () => {
   expect(shown(null)).toEqual([9970, 10_224, 10_000]);
+});
+
+test('a long election in Slow is shown from the death of the leader', () => {
+  const backend = OutlineBuilder.from(viewAfter(), START);
+  backend.add({ type: 'process', process: killed(2) }, START + 10);
+  backend.add({ type: 'process', process: { ...processOf(2), pace: 20 } }, START + 20);
+  // The window continues the outline that it receives.
+  const builder = new OutlineBuilder(backend.outline());
+  builder.add({ type: 'process', process: killed(1) }, START + 30_000);
+  builder.add(statusItem(2, { raft: { role: 'candidate' } }), START + 31_000);
+  builder.add(statusItem(2, { raft: { role: 'leader' } }), START + 38_000);
+  expect(automaticRange(builder.outline(), null).origin).toBe(START + 30_000);
 });
 
 test('a leader that wakes from a pause is no election', () => {

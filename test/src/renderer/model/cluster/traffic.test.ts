@@ -31,6 +31,15 @@ test('after the traffic stops, the lane falls silent and does not fade for ever'
   expect(rates.get(2)?.entriesPerSecond).toBe(0);
 });
 
+test('a lane of a slowed cluster does not fall silent between two heartbeats', () => {
+  const statusAt = (ms: number) => said(START + ms, 0, { heartbeats: Math.ceil(ms / 2500) });
+  let rates = new Map<number, LaneTraffic>();
+  for (let ms = 0; ms < 60_000; ms += 100) {
+    rates = laneTraffic(rates, statusAt(ms), statusAt(ms + 100), { pace: 50 });
+    expect(rates.get(2)?.heartbeatsPerSecond).toBeGreaterThan(0);
+  }
+});
+
 test('a new process counts from zero: no rate is made of two processes', () => {
   const rates = laneTraffic(new Map(), said(START, 9000), said(START + 100, 10, { pid: 77 }));
   expect(rates.get(2)?.entriesPerSecond).toBe(0);
