@@ -147,6 +147,8 @@ export interface TapeLine extends NodeState {
   event?: NodeEvent['event'];
   /** The number of the event. Each node counts its own. */
   sequence?: number;
+  /** The event happened this long before `t`, which the parser has raised to the time of the preceding frame. */
+  lateMs?: number;
   nodeProcess?: ProcessView;
   /** A client: the line is a call or a reply, as docs/reference/history-format.md has them. */
   process?: string | number;

@@ -296,7 +296,8 @@ export class TapeParser {
     const t = Math.max(line.t, this.#frameTime);
     this.#isOrdered &&= t >= this.#lastTime;
     this.#lastTime = t;
-    return { number: this.#number, line: t === line.t ? line : { ...line, t } };
+    if (t === line.t) return { number: this.#number, line };
+    return { number: this.#number, line: { ...line, t, ...(line.event && { lateMs: t - line.t }) } };
   }
 
   /** Begins the next tape of the file, as when `cat` has joined those of several nodes. */

@@ -136,7 +136,8 @@ export class TapeReader {
   #node(nodeId: NodeId, line: TapeLine, at: number): ClusterItem[] {
     if (line.nodeProcess !== undefined) return [this.#keepProcess(line.nodeProcess)];
     if (line.event !== undefined) {
-      const event: NodeEvent = { nodeId, sequence: line.sequence ?? 0, at, event: line.event };
+      const lateMs = typeof line.lateMs === 'number' ? line.lateMs : 0;
+      const event: NodeEvent = { nodeId, sequence: line.sequence ?? 0, at: at - lateMs, event: line.event };
       return [{ type: 'event', event }];
     }
     const known = this.#statuses.get(nodeId);

@@ -34,6 +34,17 @@ test('the pictures of its moments are those of the whole', () => {
   }
 });
 
+test('an event that is reported after a newer frame keeps its time', () => {
+  const frame = initialView({ clusterId: 'c', at: 1140, processes: [] });
+  const rows = [
+    { tape: 1, nodes: ['1'], startedAt: 1000 },
+    { t: 140, frame },
+    { t: 127, n: '1', sequence: 9, event: { type: 'electionStarted', term: 3, preVote: true } },
+  ];
+  const { items } = new Playback(readTape(rows.map((row) => JSON.stringify(row)).join('\n')));
+  expect(items).toMatchObject([{ at: 1140, item: { event: { at: 1127 } } }]);
+});
+
 test('a leader that is dead at the cut does not lead when it starts again', () => {
   const tape = [
     '{"tape":1,"nodes":["1","2"],"startedAt":1000}',
