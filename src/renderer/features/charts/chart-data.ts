@@ -1,5 +1,6 @@
 // Converts samples into the rows that the charts draw.
 
+import { durationsOf, type NodeTiming } from '../../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { RateSample } from '../../../analysis/model/cluster-view.ts';
 import type { Outage } from '../../../analysis/model/fault-result.ts';
@@ -100,9 +101,19 @@ function mean(values: readonly number[]): number | null {
 
 /**
  * Adds rows that take the write rate to zero during each gap. A sample is a mean over 500 ms, which would hide a gap of 50 ms.
- * The added rows repeat the other metrics of the preceding sample.
+ * The added rows repeat the other metrics of the preceding sample. `timing` is that of the cluster.
  */
-export function withWriteGaps(rows: readonly ChartRow[], gaps: readonly Outage[]): readonly ChartRow[] {
+export function withWriteGaps(
+  rows: readonly ChartRow[],
+  gaps: readonly Outage[],
+  timing?: NodeTiming,
+): readonly ChartRow[] {
+  const { roundTripMs, writeMs } = durationsOf(timing);
+  // In a slowed cluster, the sampler waits for another burst, and then repeats the rate of the last one.
+  const staleMs = roundTripMs === 0 ? 0 : 2 * writeMs + roundTripMs;
+  const isStale = ({ at }: ChartRow): boolean =>
+    gaps.some(({ from, to }) => from <= at && at < from + staleMs && at <= (to ?? at));
+  const corrected = rows.map((row) => (isStale(row) ? { ...row, writes: 0 } : row));
   return gaps.reduce((current, { from, to }) => {
     const before = current.findLast(({ at }) => at < from);
     const after = current.filter(({ at }) => at >= from);
@@ -119,7 +130,7 @@ export function withWriteGaps(rows: readonly ChartRow[], gaps: readonly Outage[]
         : [{ ...(during.at(-1) ?? before), at: to, writes: 0 }]),
       ...after.slice(during.length),
     ];
-  }, rows);
+  }, corrected);
 }
 
 export function nodesOfSeries(rows: readonly ChartRow[], series: NodeSeries): NodeId[] {
@@ -145,9 +156,11 @@ export function chartSpanMs(wantedMs: number, recordedMs: number | null): number
 export function currentRow({
   rows,
   gaps,
+  timing,
 }: {
   rows: readonly ChartRow[];
   gaps: readonly Outage[];
+  timing?: NodeTiming | undefined;
 }): ChartRow | undefined {
-  return withWriteGaps(rows, gaps).at(-1);
+  return withWriteGaps(rows, gaps, timing).at(-1);
 }

@@ -57,7 +57,7 @@ export function Plot(props: PlotProps) {
   const [pointerX, setPointerX] = useState<number | null>(null);
   const { width, height } = size;
   const hasWrites = series.some(({ key }) => key === 'writes');
-  const rows = hasWrites ? withWriteGaps(data.rows, gaps) : data.rows;
+  const rows = hasWrites ? withWriteGaps(data.rows, gaps, data.timing) : data.rows;
   const highest = Math.max(axisMin, ...series.flatMap(({ key }) => rows.map((row) => row[key] ?? 0)));
   const ticks = valueTicks(highest);
   const left = Math.max(32, ...ticks.map((tick) => axisFormat(tick).length * 6.5 + 6));

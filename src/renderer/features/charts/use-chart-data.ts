@@ -1,6 +1,7 @@
 // Selects the data that a group of charts shares.
 
 import { useMemo } from 'react';
+import type { NodeTiming } from '../../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import type { Outage } from '../../../analysis/model/fault-result.ts';
@@ -28,6 +29,7 @@ export interface ChartData {
   /** The markers that get a label. The tooltip names the others. */
   labelled: readonly ChartMarker[];
   gaps: readonly Outage[];
+  timing?: NodeTiming | undefined;
   /** The text to show while there are too few rows for a line. */
   empty: string | null;
 }
@@ -66,6 +68,7 @@ export function useChartData(wantedMs: number, { keepsIncident = false } = {}): 
     const waiting =
       pastAt === null ? 'Waiting for the first samples…' : 'No samples were recorded up to this time.';
     const visible = markers.filter(({ at }) => at >= from && at <= to);
+    const timing = view?.nodes[0]?.process;
     return {
       from,
       to,
@@ -74,7 +77,8 @@ export function useChartData(wantedMs: number, { keepsIncident = false } = {}): 
       markers: visible,
       labelled: currentMarkers(visible, startedAt),
       gaps,
-      current: currentRow({ rows: chartRows(samples.slice(-2), since), gaps }),
+      timing,
+      current: currentRow({ rows: chartRows(samples.slice(-2), since), gaps, timing }),
       down: view?.nodes.flatMap(({ process }) => (process.state === 'crashed' ? process.nodeId : [])) ?? [],
       empty: rows.length < 2 ? waiting : null,
     };

@@ -179,6 +179,13 @@ test('the current write rate is zero during an outage, although the sample count
   expect(currentRow({ rows, gaps: [{ from: START + 250, to: START + 300 }] })?.writes).toBe(103);
 });
 
+test('in Slow, the repeated rate of the last burst is not shown during an outage', () => {
+  const rows = chartRows([sample(START + 1500, 10), sample(START + 2000, 10)], 0);
+  const rate = (to: number | null) =>
+    currentRow({ rows, gaps: [{ from: START, to }], timing: { pace: 20 } })?.writes;
+  expect([rate(null), rate(START + 1000)]).toEqual([0, 10]);
+});
+
 test('a change of speed gets one marker, and a later kill gets its own', () => {
   const exit = { code: null, signal: 'SIGKILL', reason: `killed ${TIMING_RESTART}`, at: START };
   const restarts = ['crashed', 'starting', 'running'].flatMap((state) =>
