@@ -84,7 +84,7 @@ export class Watchdog {
     alarms.set(
       'noQuorum',
       isLong,
-      () => 'no leader has been elected: a majority is unreachable or is rejecting vote requests',
+      () => 'this node knows no leader: a majority is unreachable or is rejecting vote requests',
     );
   }
 

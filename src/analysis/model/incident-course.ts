@@ -15,7 +15,7 @@ type View = Pick<ClusterView, 'nodes' | 'failovers' | 'outages'>;
 /** Completes a result as the backend publishes it, or as it is read from a recording that lacks the course. */
 export function withCourse(result: Observed | FaultResult, view: View): FaultResult {
   if ('phase' in result) return result;
-  const isDuring = (end: number | null): boolean => end === null || end > result.startedAt;
+  const isDuring = (end: number | null): boolean => end === null || end >= result.startedAt;
   return {
     ...result,
     phase: phaseOf(result, view),

@@ -117,7 +117,7 @@ export class WriteStalls {
 
   /** Summarizes the outages of the incident that began at `startedAt`. */
   measure({ failovers }: View, startedAt: number): WriteAvailability {
-    const isDuring = ({ to }: Outage): boolean => to === null || to > startedAt;
+    const isDuring = ({ to }: Outage): boolean => to === null || to >= startedAt;
     const [outages, gaps] = [this.outages.filter(isDuring), outagesOf({ failovers }).filter(isDuring)];
     const periods = merge([...outages, ...this.#whileRunning(gaps)]);
     const totalMs = totalMsOf(periods);
