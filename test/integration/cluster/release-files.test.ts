@@ -59,6 +59,14 @@ test.each(lessonsToRun)('$name of $release runs the same steps', async ({ releas
   expect(await runLesson(runHere, path)).toEqual(readExpected(release, name));
 });
 
+/** Lines of a replay that the release derived wrongly, with their corrections. */
+const CORRECTIONS = {
+  // The release moved a campaign to the next frame, after its vote, and so omitted that recorded vote.
+  '1c445716/recording-faults': {
+    '  n1 RequestVote term 3 [E6]': '  n1 RequestVote term 3 [E6], n3 granted [E3]',
+  },
+};
+
 test.each(findFixtures('.tape.jsonl.br'))(
   '$name of $release has the same verdict and replay',
   async ({ release, name, path }) => {
@@ -67,7 +75,10 @@ test.each(findFixtures('.tape.jsonl.br'))(
     await writeFile(file, text);
     const { replay, ...report } = readExpected<{ replay?: object }>(release, name);
     expect(await checkRecording(runHere, file)).toMatchObject(report);
-    if (replay !== undefined) return expect(summarizeReplay(text)).toEqual(replay);
+    if (replay !== undefined) {
+      const episodes = replay.episodes.map((line) => CORRECTIONS[`${release}/${name}`]?.[line] ?? line);
+      return expect(summarizeReplay(text)).toEqual({ ...replay, episodes });
+    }
 
     // A fixture without a summary is a recording of one failover.
     const playback = new Playback(readTape(text));
