@@ -61,7 +61,7 @@ test.each(lessonsToRun)('$name of $release runs the same steps', async ({ releas
 
 /** Lines of a replay that the release derived wrongly, with their corrections. */
 const CORRECTIONS = {
-  // The release moved a campaign to the next frame, after its vote, and so omitted that recorded vote.
+  // The release moved a vote to the time of the preceding frame, after the win, and so omitted it.
   '1c445716/recording-faults': {
     '  n1 RequestVote term 3 [E6]': '  n1 RequestVote term 3 [E6], n3 granted [E3]',
   },
@@ -76,8 +76,8 @@ test.each(findFixtures('.tape.jsonl.br'))(
     const { replay, ...report } = readExpected<{ replay?: object }>(release, name);
     expect(await checkRecording(runHere, file)).toMatchObject(report);
     if (replay !== undefined) {
-      const episodes = replay.episodes.map((line) => CORRECTIONS[`${release}/${name}`]?.[line] ?? line);
-      return expect(summarizeReplay(text)).toEqual({ ...replay, episodes });
+      const incidents = replay.incidents.map((line) => CORRECTIONS[`${release}/${name}`]?.[line] ?? line);
+      return expect(summarizeReplay(text)).toEqual({ ...replay, incidents });
     }
 
     // A fixture without a summary is a recording of one failover.
