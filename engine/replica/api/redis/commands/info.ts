@@ -49,6 +49,7 @@ const SECTIONS: Readonly<
     return {
       connected_clients: connections,
       maxclients: node.limits.connectionsMax,
+      blocked_clients: 0,
       resp_clients: sessions.size,
       clients_in_transaction: [...sessions.values()].filter((session) => session.transaction !== null).length,
       watching_clients: watching,
