@@ -1,6 +1,7 @@
 // Starts the window: the bridge to the host, the stores, and React.
 // The first style sheet fixes the order of the CSS layers, so this one precedes those that components import.
 import './styles/index.css';
+import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { toast } from 'sonner';
 import type { Bridge } from '../shared/contract.ts';
@@ -73,7 +74,11 @@ function showCluster(isPresenting: boolean): void {
     setClockOrigin(null);
     toast.dismiss();
     carryWhatIfOver();
-    showCluster(panel.ui.getState().isPresenting);
+    flushSync(() => showCluster(panel.ui.getState().isPresenting));
+    if (panel.ui.getState().waitingLines > 0) {
+      panel.actions.forgetLines();
+      notify('The remaining lines were not run', 'The window switched to another cluster. Paste them again.');
+    }
   });
   // A new key discards the state of all components.
   reactRoot.render(
