@@ -74,11 +74,9 @@ function showCluster(isPresenting: boolean): void {
     setClockOrigin(null);
     toast.dismiss();
     carryWhatIfOver();
+    // The new window must exist before it can show a notice.
     flushSync(() => showCluster(panel.ui.getState().isPresenting));
-    if (panel.ui.getState().waitingLines > 0) {
-      panel.actions.forgetLines();
-      notify('The remaining lines were not run', 'The window switched to another cluster. Paste them again.');
-    }
+    panel.actions.dropLines('The window switched to another cluster.');
   });
   // A new key discards the state of all components.
   reactRoot.render(

@@ -43,9 +43,14 @@ export function createActions(options: ActionsOptions) {
     };
     ui.setState({ warning: { ...warning, onConfirm } });
   };
+  const dropLines = (reason: string): void => {
+    if (ui.getState().waitingLines > 0)
+      notify('The remaining lines were not run', `${reason} Paste them again.`);
+    lines.forgetLines();
+  };
   const send = async (command: ConsoleCommand, answer: Confirmed = {}): Promise<boolean> => {
     let isDone = false;
-    if (command.type === 'reset') lines.forgetLines();
+    if (command.type === 'reset') dropLines('The cluster was reset.');
     await ask('run the command', 'command', { command, ...answer }, (reply) => {
       // The backend may know of damage that the window does not show yet.
       if (reply.warning) return warn(reply.warning, () => send(command, { confirmed: true }));
@@ -96,6 +101,7 @@ export function createActions(options: ActionsOptions) {
     cancelSearch: () => bridge.call('whatIf:cancel', undefined),
     /** Sends a command, or opens its confirmation. Resolves to true if it has succeeded. */
     perform,
+    dropLines,
     ...lines,
     ...keyActions({ bridge, ui, permit, attached, clusterId }),
     ...attachActions(ask, bridge, attached),

@@ -1,4 +1,4 @@
-// Puts the lines of watches into the console, at the entry that began the watch. They may arrive a moment before its reply.
+// Puts the lines of watches into the console, below the latest command. They may arrive a moment before the watch's reply.
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 import { type ConsoleEntry, type InterfaceStore, WATCH_LINES_MAX } from './interface-store.ts';
@@ -18,7 +18,7 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
   const stopWatches = cluster.onWatched((watched, missed) => {
     const entries = ui.getState().consoleEntries;
     const running = entries.flatMap(({ reply }) => reply?.watchId ?? []).filter((id) => !ended.has(id));
-    if (missed) for (const watchId of running) add(watchId, [MISSED]);
+    if (missed) for (const watchId of new Set(running)) add(watchId, [MISSED]);
     for (const { watchId, lines, ended: isLast } of watched) {
       if (isLast) ended.add(watchId);
       if (lines.length > 0) add(watchId, lines);
@@ -34,13 +34,20 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
   };
 }
 
-/** For a watch whose entry is gone: cleared, pushed out by later ones, or left behind by a reload. */
-function goingOn(watchId: number): ConsoleEntry {
+/** The IDs of commands are positive. */
+let continuationId = 0;
+
+/** Returns an entry for a watch whose own entry is above later commands, or is gone. */
+function continuation(watchId: number): ConsoleEntry {
   const lines = [
-    { tone: 'note', text: `Watch ${watchId} was started earlier. Run unwatch ${watchId} to stop it.` },
+    { tone: 'note', text: `Watch ${watchId} continues. Run unwatch ${watchId} to stop it.` },
   ] as const;
   const reply = { ok: true, lines, receipt: null, watchId };
-  return { id: -watchId, line: 'watch', reply, watched: [], forgotten: 0 };
+  return { id: --continuationId, line: 'watch', reply, watched: [], forgotten: 0, isQuiet: true };
+}
+
+export function isCommand({ id }: ConsoleEntry): boolean {
+  return id > 0;
 }
 
 function hand(
@@ -49,28 +56,22 @@ function hand(
   ended: ReadonlySet<number>,
 ): void {
   const known = ui.getState().consoleEntries;
-  // A reply that is under way may be theirs.
-  const unclaimed = [...early.keys()].filter((id) =>
-    known.every(({ reply }) => reply !== null && reply.watchId !== id),
-  );
-  // The result of a request that a lesson or a button sent has no console entry, and there is no watch to stop.
-  for (const id of unclaimed) if (ended.has(id)) early.delete(id);
-  const entries = [...known, ...unclaimed.filter((id) => !ended.has(id)).map(goingOn)];
-  const ready = new Map<number, readonly ConsoleLine[]>();
-  for (const { reply } of entries) {
-    const lines = reply?.watchId === undefined ? undefined : early.get(reply.watchId);
-    if (reply?.watchId === undefined || lines === undefined) continue;
-    ready.set(reply.watchId, lines);
-    early.delete(reply.watchId);
+  let entries = known;
+  for (const [watchId, lines] of early) {
+    const position = entries.findLastIndex(({ reply }) => reply?.watchId === watchId);
+    const entry = entries[position];
+    // A pending reply may be that of this watch.
+    if (entry === undefined && entries.some(({ reply }) => reply === null)) continue;
+    early.delete(watchId);
+    // The result of a request belongs to its entry. A request that a lesson or a button sent has none.
+    if (entry && (ended.has(watchId) || position >= entries.findLastIndex(isCommand)))
+      entries = entries.with(position, withLines(entry, lines));
+    else if (!ended.has(watchId)) entries = [...entries, withLines(continuation(watchId), lines)];
   }
-  if (ready.size === 0) return;
-  ui.setState({
-    consoleEntries: entries.map((entry) => withLines(entry, ready.get(entry.reply?.watchId ?? 0))),
-  });
+  if (entries !== known) ui.setState({ consoleEntries: entries });
 }
 
-function withLines(entry: ConsoleEntry, lines: readonly ConsoleLine[] | undefined): ConsoleEntry {
-  if (lines === undefined) return entry;
+function withLines(entry: ConsoleEntry, lines: readonly ConsoleLine[]): ConsoleEntry {
   const all = [...entry.watched, ...lines];
   const watched = all.slice(-WATCH_LINES_MAX);
   return { ...entry, watched, forgotten: entry.forgotten + all.length - watched.length };

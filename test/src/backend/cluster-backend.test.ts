@@ -84,6 +84,17 @@ it('the console gives keys an end, does transactions, and watches what happens',
   await expect(run(`unwatch ${watch.watchId}`)).rejects.toThrow(/There is no watch/);
 });
 
+it("a bare watch hides the app's keys and says so once", async () => {
+  const { watchId } = await host.call('console:execute', { line: 'watch' });
+  for (const key of ['quorumlab:a', 'quorumlab:b', 'own']) await run(`set ${key} 1`);
+  const seen = () =>
+    batches.flatMap(({ items }) => items).flatMap((item) => (item.watchId === watchId ? item.lines : []));
+  await waitUntil('the change is listed', () => seen().some(({ text }) => text.includes('own')));
+  expect(seen().map(({ tone }) => tone)).toEqual(['note', 'table']);
+  await run('unwatch');
+  for (const key of ['quorumlab:a', 'quorumlab:b', 'own']) await run(`del ${key}`);
+});
+
 it('a receipt names the leader, the term, and an index that rises', async () => {
   const first = await host.call('console:execute', { line: 'set k 1' });
   const second = await host.call('console:execute', { line: 'set k 2' });

@@ -101,6 +101,17 @@ test('the lines of many batches are drawn at once', async () => {
   expect([draws, shown()?.length]).toEqual([1, 50]);
 });
 
+test('a watch continues below a later command', async () => {
+  const { bridge, host, ui } = await watching();
+  const command = { id: 2, line: 'set a 1', reply: null, watched: [], forgotten: 0 };
+  ui.setState(({ consoleEntries }) => ({ consoleEntries: [...consoleEntries, command] }));
+  for (const number of [1, 2]) {
+    bridge.push(change(number));
+    await host.pass(WATCHED_MS);
+  }
+  expect(ui.getState().consoleEntries.map(({ watched }) => watched.length)).toEqual([0, 0, 2]);
+});
+
 test('a watch whose entry is gone goes on in a new one', async () => {
   const { bridge, host, ui, shown } = await watching();
   ui.setState({ consoleEntries: [] });

@@ -5,6 +5,7 @@ import { parseConsoleLine } from '../../../shared/console/grammar.ts';
 import { modeRefusalOf } from '../../../shared/console/refusal.ts';
 import { modeOf } from '../../../shared/mode.ts';
 import { useActions, useCluster, useInterface } from '../../store/panel-context.tsx';
+import { isCommand } from '../../store/watch-lines.ts';
 import { ConsoleEntryView } from './console-entry.tsx';
 
 const QUERIES = ['status', 'scan', 'watch', 'help'];
@@ -48,7 +49,7 @@ export function ConsolePanel() {
   useLayoutEffect(() => {
     // A new command scrolls to the end, even if the user was reading earlier output.
     const last = entries.at(-1);
-    const id = last?.id ?? 0;
+    const id = entries.findLast(isCommand)?.id ?? 0;
     if (id !== lastId.current) stick.current = true;
     lastId.current = id;
     isHelpPending.current = last?.reply != null && isHelp(last.line);

@@ -81,6 +81,8 @@ function document(spec: RespCommandSpec, version: resp.RespVersion): ByteString 
     [resp.bulk('summary'), resp.bulk(`${spec.summary}.`)],
     [resp.bulk('since'), resp.bulk(spec.since)],
     [resp.bulk('group'), resp.bulk(spec.group)],
+    // Arguments are not described. Without this field, the help of redis-cli prints "(null)".
+    [resp.bulk('arguments'), resp.array([])],
   ];
   if (spec.subcommands.length > 0) {
     const subs = spec.subcommands.map((sub) => [resp.bulk(sub.name), document(sub, version)] as const);
