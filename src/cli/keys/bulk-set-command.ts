@@ -22,6 +22,7 @@ export function addBulkSet(program: Command): void {
     withWriteOptions(
       program
         .command('bulk-set')
+        .alias('bulk_set')
         .description('set several keys atomically')
         .argument('[items...]', 'key=value pairs'),
     ),
@@ -98,6 +99,9 @@ async function itemsFromFile(file: string, flags: BulkFlags): Promise<BulkItem[]
 
 function itemFromArgument(argument: string, flags: ValueFlags): BulkItem {
   const equals = argument.indexOf('=');
-  if (equals < 1) throw new UsageError(`invalid item "${argument}": expected key=value`);
+  if (equals < 1)
+    throw new UsageError(
+      `invalid item "${argument}": expected key=value, as in "quorumlab bulk-set a=1 b=2"`,
+    );
   return [argument.slice(0, equals), parseValue(argument.slice(equals + 1), flags)];
 }

@@ -112,8 +112,8 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: ['?'],
     group: 'cluster',
     arguments: [{ name: 'command', kind: 'choice', optional: true }],
-    summary: 'List all commands, or describe one.',
-    examples: ['help', 'help cas'],
+    summary: 'Show examples, or describe one command or all.',
+    examples: ['help', 'help cas', 'help all'],
   },
   {
     name: 'kill',

@@ -81,7 +81,7 @@ function commandNames(typed: string): string[] {
 function optionsFor(words: readonly Word[], index: number, context: CompletionContext): readonly string[] {
   const command = findAnyCommand(words[0]?.text ?? '');
   if (command === null) return [];
-  if (command.name === 'help') return COMMAND_HELP.map((help) => help.name);
+  if (command.name === 'help') return [...COMMAND_HELP.map((help) => help.name), 'all', 'redis'];
   const active = activeArgument(command, index - 1);
   const due = active === null ? undefined : command.arguments[active];
   // Options may come in any order, so all the remaining ones are offered.

@@ -2,7 +2,8 @@
 import { refuse } from './arguments.ts';
 import type { CommandHelp, ConsoleCommand } from './command.ts';
 import { findCommand } from './commands.ts';
-import { parseJsonRequest } from './json-request.ts';
+import { NO_OPEN_TRANSACTION, NO_TABLES } from './equivalents.ts';
+import { parseJsonBatch } from './json-request.ts';
 import { parseOperationCommand } from './key-grammar.ts';
 import type { Word } from './line.ts';
 import { optionArguments, SET_OPTIONS } from './options.ts';
@@ -54,6 +55,11 @@ export function parseDialect([first, ...words]: readonly Word[]): ConsoleCommand
   if (advice !== undefined && words.some(({ text, quoted }) => !quoted && text === '--prefix'))
     refuse(`${name} has no --prefix option. ${advice}`);
   if (ownName === 'bulk-set' && words.length === 1 && words[0]?.json === 'valid')
-    return parseJsonRequest(`{"command":"bulk_set","items":${words[0].text}}`);
+    return parseJsonBatch(words[0].text);
+  // Malformed JSON such as {a: 1} must not be stored as a key and a value.
+  if (ownName === 'bulk-set' && words[0]?.json === undefined && words.every(({ json }) => json !== 'invalid'))
+    return parseRedisCommand('mset', words);
+  if (name === 'start' && /^transaction;?$/i.test(words[0]?.text ?? '')) refuse(NO_OPEN_TRANSACTION);
+  if (name === 'drop' && /^table$/i.test(words[0]?.text ?? '')) refuse(NO_TABLES);
   return parseRedisCommand(name, words);
 }

@@ -1,10 +1,15 @@
-// Names the equivalents of Redis and etcdctl commands that the console does not run, or not in every mode.
+// Names the equivalents of SQL, Redis and etcdctl commands that the console does not run, or not in every mode.
 import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
+
+export const NO_OPEN_TRANSACTION =
+  'No transaction is open: each write commits on its own and cannot be rolled back. For atomic writes, use one line: "txn set a 1; set b 2".';
+export const NO_TABLES = 'There is one database, with keys instead of tables. Use "scan" to list them.';
 
 /** Each row has the command names, the console command that the advice requires, and the advice. */
 const EQUIVALENTS: readonly [names: string, requires: string, advice: string][] = [
   ['info role raft cluster endpoint alarm', 'status', 'Use "status".'],
-  ['multi exec discard eval evalsha fcall', 'txn', 'Use a transaction, such as "txn then incr a; incr b".'],
+  ['begin commit rollback abort savepoint multi exec discard', 'txn', NO_OPEN_TRANSACTION],
+  ['eval evalsha fcall', 'txn', 'Use a transaction, such as "txn incr a; incr b".'],
   [
     'rename renamenx',
     'txn',
@@ -25,7 +30,9 @@ const EQUIVALENTS: readonly [names: string, requires: string, advice: string][] 
   ['move-leader failover', 'step-down', 'Use "step-down leader [successor]".'],
   ['save bgsave compact compaction defrag', 'snapshot', 'Use "snapshot <node>".'],
   ['shutdown', 'stop', 'Use "stop <node>".'],
-  ['select', 'scan', 'There is one database. Use a key prefix and "scan <prefix>".'],
+  ['select', 'scan', `${NO_TABLES} Use "get color" to read one.`],
+  ['show describe use create alter truncate', 'scan', NO_TABLES],
+  ['insert update upsert', 'set', 'Use "set color blue" to create or change a key.'],
   ['redis-cli etcdctl quorumlab', 'get', 'Omit the program name and its options, as in "get color".'],
   [
     'hset hmset lpush rpush sadd zadd xadd json.set',

@@ -26,7 +26,7 @@ import type { CommandHelp, ConsoleCommand, NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { FAULT_CHOICES, findCommand, LOAD_DEFAULTS } from './commands.ts';
 import { curlyQuoteIn } from './copy-damage.ts';
-import { parseDialect } from './dialects.ts';
+import { findAnyCommand, parseDialect } from './dialects.ts';
 import { EXACT_PREFIX, exactCommand, refuseCopyDamage } from './exact-lines.ts';
 import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
@@ -92,6 +92,9 @@ function parseOtherForms(line: string, words: readonly Word[]): ConsoleCommand {
   const help = findCommand(words[0]?.text ?? '');
   const inner = help?.name === 'at' ? words.slice(2) : words;
   const start = inner[0]?.start ?? line.length;
+  const name = inner[0]?.text ?? '';
+  // An unknown command is reported before its quotes, which in SQL follow other rules.
+  if (/^[a-z]+$/i.test(name) && findAnyCommand(name) === null) refuse(unknownCommand(name));
   const command =
     line[start] === '{' ? parseJsonRequest(line.slice(start)) : parseDialect(checkWords(line, inner));
   if (command === null) return parseWords(checkWords(line, words));

@@ -17,10 +17,7 @@ export const GROUPS: Record<CommandHelp['group'], string> = {
 /** A longer signature gets a row of its own, so that the description has room beside it in a narrow window. */
 const SIGNATURE_CHARS_MAX = 32;
 
-const DIALECT_NOTE: ConsoleLine = {
-  tone: 'table',
-  text: `${'help redis'.padEnd(SIGNATURE_CHARS_MAX)}  List the accepted Redis, etcdctl and JSON forms.`,
-};
+const DIALECT_NOTE = tableRow('help redis', 'List the accepted Redis, etcdctl and JSON forms.');
 const DIALECT_EXAMPLES = [
   'set lock me NX EX 30',
   'mset a 1 b 2',
@@ -30,11 +27,23 @@ const DIALECT_EXAMPLES = [
   '{"command": "get", "key": "user"}',
 ];
 
-/** All commands, or one with its examples. */
+const EXAMPLES: readonly [line: string, effect: string][] = [
+  ['set color blue', 'Write a key.'],
+  ['get color', 'Read it.'],
+  ['bulk-set a 1 b 2', 'Write several keys atomically.'],
+  ['txn if a = 1 then incr b', 'Run a transaction.'],
+  ['scan', 'List the keys.'],
+  ['delete color', 'Delete a key.'],
+  ['kill leader', 'Kill the leader to cause an election.'],
+  ['heal', 'Clear all faults.'],
+];
+
+/** Returns the help for a topic, or examples if there is none. A lab passes its own `commands`, which are listed instead. */
 export function helpLines(topic: string | null, commands = COMMAND_HELP): ConsoleLine[] {
   const hasDialects = commands === COMMAND_HELP;
   if (hasDialects && /^(redis|etcd(ctl)?|json)$/i.test(topic ?? '')) return dialectLines();
-  if (topic !== null) {
+  if (hasDialects && topic === null) return overviewLines();
+  if (topic !== null && topic.toLowerCase() !== 'all') {
     const known = hasDialects ? [...commands, ...DIALECT_HELP] : commands;
     const help = known.find(({ name }) => name === findAnyCommand(topic)?.name);
     if (help === undefined) return [{ tone: 'error', text: unknownCommand(topic, commands) }];
@@ -51,6 +60,17 @@ export function helpLines(topic: string | null, commands = COMMAND_HELP): Consol
   ]);
 }
 
+function overviewLines(): ConsoleLine[] {
+  return [
+    { tone: 'note', text: 'Examples' },
+    ...EXAMPLES.map(([line, effect]) => tableRow(line, effect)),
+    { tone: 'note', text: 'More help' },
+    tableRow('help all', 'List all commands: keys, nodes, partitions, disk faults and step mode.'),
+    tableRow('help txn', 'Describe one command, with examples.'),
+    DIALECT_NOTE,
+  ];
+}
+
 function dialectLines(): ConsoleLine[] {
   return [
     { tone: 'note', text: 'Redis and etcdctl commands' },
@@ -62,7 +82,10 @@ function dialectLines(): ConsoleLine[] {
 
 function rowsOf(help: CommandHelp): ConsoleLine[] {
   const signature = signatureOf(help);
-  const isLong = signature.length > SIGNATURE_CHARS_MAX;
-  const row = `${(isLong ? '' : signature).padEnd(SIGNATURE_CHARS_MAX)}  ${help.summary}`;
-  return (isLong ? [signature, row] : [row]).map((text) => ({ tone: 'table', text }));
+  if (signature.length <= SIGNATURE_CHARS_MAX) return [tableRow(signature, help.summary)];
+  return [{ tone: 'table', text: signature }, tableRow('', help.summary)];
+}
+
+function tableRow(command: string, description: string): ConsoleLine {
+  return { tone: 'table', text: `${command.padEnd(SIGNATURE_CHARS_MAX)}  ${description}` };
 }

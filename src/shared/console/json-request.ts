@@ -80,6 +80,33 @@ export function parseJsonRequest(json: string): ConsoleCommand {
   }
 }
 
+/** Parses the valid JSON argument of bulk-set: an array of items, or an object that maps keys to values. */
+export function parseJsonBatch(json: string): ConsoleCommand {
+  const items = json.startsWith('{') ? objectAsPairs(json) : json;
+  return parseJsonRequest(`{"command":"bulk_set","items":${items}}`);
+}
+
+/** Rewrites `{"a":1,"b":2}` as `[["a",1],["b",2]]`. It edits the text, because parsing would round large numbers. */
+function objectAsPairs(json: string): string {
+  const fields: Record<string, unknown> = JSON.parse(json);
+  if (Object.keys(fields).length === 0) return '[]';
+  if (('key' in fields && 'value' in fields) || Array.isArray(fields.items))
+    refuse(
+      'An object with "key" and "value", or with "items", is ambiguous. Use an array, as in: bulk-set [["a", 1], ["b", 2]]',
+    );
+  let depth = 0;
+  let isInString = false;
+  const pairs = json.slice(1, -1).replace(/\\.|["{}[\]:,]/g, (token) => {
+    if (token === '"') isInString = !isInString;
+    else if (isInString) return token;
+    else if (token === '{' || token === '[') depth++;
+    else if (token === '}' || token === ']') depth--;
+    else if (depth === 0) return token === ':' ? ',' : '],[';
+    return token;
+  });
+  return `[[${pairs}]]`;
+}
+
 function single(operation: Operation): ConsoleCommand {
   return { type: 'operations', operations: [operationOf(operation)] };
 }

@@ -45,7 +45,7 @@ export const OPERATION_COMMANDS: readonly CommandHelp[] = [
     group: 'keys',
     arguments: [{ name: 'key=value', kind: 'text', repeated: true }],
     summary: 'Set several keys atomically, in one log entry.',
-    examples: ['bulk-set a=1 b=2 c="three words here"'],
+    examples: ['bulk-set a=1 b=2 c="three words here"', 'bulk-set a 1 b 2', 'bulk-set {"a": 1, "b": 2}'],
   },
   {
     name: 'incr',
@@ -109,15 +109,15 @@ export const KEY_COMMANDS: readonly CommandHelp[] = [
         name: 'if conditions then operations else operations',
         kind: 'text',
         repeated: true,
-        syntax: '[if <conditions>] then <operations> [else <operations>]',
+        syntax: '[if <conditions> then] <operations> [else <operations>]',
       },
     ],
     summary:
-      'Run a conditional transaction atomically. Join conditions with "and": k = v, k != v, k < v, k > v, k exists, k missing, k revision = 12. Separate operations with semicolons. Unquoted numbers are compared numerically. When pasting several lines, indent the continuation lines.',
+      'Run a transaction atomically. Join conditions with "and": k = v, k != v, k < v, k > v, k exists, k missing, k revision = 12. Separate operations with semicolons. Unquoted numbers are compared numerically. When pasting several lines, indent the continuation lines.',
     examples: [
       'txn if lock missing then set lock me --ttl 30s; incr holders else get lock',
       'txn if a = 1 and b exists then set a 2; delete b',
-      'txn then incr x; incr y',
+      'txn incr x; incr y',
     ],
   },
   {

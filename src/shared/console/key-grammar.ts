@@ -216,7 +216,7 @@ export function parseWatch(help: CommandHelp, words: readonly Word[]): ConsoleCo
   return { type: 'watch', ...which, fromRevision: options.from ?? null };
 }
 
-/** Parses `[if CONDITION and CONDITION …] then OPERATION; OPERATION … [else OPERATION; …]`. */
+/** Parses `[if CONDITION and CONDITION …] then OPERATION; OPERATION … [else OPERATION; …]`. Without `if`, `then` is optional. */
 export function parseTransaction(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   const parts = words.reduce(
     (sum, { text, quoted }) => sum + (quoted ? 0 : text.split(';', PARTS_MAX).length - 1),
@@ -226,17 +226,20 @@ export function parseTransaction(help: CommandHelp, words: readonly Word[]): Con
     wrongArguments(help, `The transaction is too long: it must have fewer than ${PARTS_MAX} operations.`);
   const tokens = words.flatMap(splitSemicolons);
   const clauses = new Map<string, Word[]>();
-  let clause: Word[] | null = null;
+  let clause: Word[] | null = findCommand(tokens[0]?.text ?? '') === null ? null : [];
+  if (clause !== null) clauses.set('then', clause);
   for (const word of tokens) {
     const name = word.quoted ? '' : word.text.toLowerCase();
     if (beginsClause(name, clauses)) {
       clause = [];
       clauses.set(name, clause);
     } else if (clause === null)
-      locatedAt(word, () => wrongArguments(help, 'A transaction must start with "if" or "then".'));
+      locatedAt(word, () =>
+        wrongArguments(help, 'A transaction must start with "if", "then" or an operation.'),
+      );
     else clause.push(word);
   }
-  if (!clauses.has('then'))
+  if (clauses.has('if') && !clauses.has('then'))
     wrongArguments(help, 'A transaction requires "then", followed by its operations.');
   const isAnd = (word: Word) => !word.quoted && word.text.toLowerCase() === 'and';
   const conditions = clauses.get('if') ?? [];
@@ -334,5 +337,6 @@ function conditionOf(help: CommandHelp, words: readonly Word[]): TransactionCond
 }
 
 function relationOf(text: string | undefined): '=' | '!=' | '<' | '>' | null {
+  if (text === '==') return '=';
   return text === '=' || text === '!=' || text === '<' || text === '>' ? text : null;
 }

@@ -95,7 +95,8 @@ function placeAfter({ text, quoted }: Word, place: Place): Place {
   if (!isTransaction) {
     // Behind `at` and its node comes another command.
     if (command !== null) return command === 'at' ? { command: null, isTransaction } : place;
-    return { command: named(text), isTransaction: named(text) === 'txn' };
+    const name = named(text);
+    return name === 'txn' ? { command: null, isTransaction: true } : { command: name, isTransaction };
   }
   if (!quoted && (/^(then|else)$/i.test(text) || text.endsWith(';'))) return { command: null, isTransaction };
   const semicolon = quoted ? -1 : text.lastIndexOf(';');

@@ -7,7 +7,7 @@ const SHOWN_CHARS_MAX = 100;
 
 export function unknownCommand(name: string, commands = COMMAND_HELP): string {
   const names = commands.map((help) => help.name);
-  const equivalent = equivalentOf(name.toLowerCase(), names);
+  const equivalent = equivalentOf(name.toLowerCase().replace(/;$/, ''), names);
   if (equivalent !== null) return `"${name}" is not a console command. ${equivalent}`;
   const near = names
     .filter((known) => Math.abs(known.length - name.length) <= 2)
@@ -17,7 +17,7 @@ export function unknownCommand(name: string, commands = COMMAND_HELP): string {
   const isNear = near !== undefined && near.distance <= Math.min(2, name.length / 2);
   const suggestion = isNear ? ` Did you mean "${near.known}"?` : '';
   const shown = name.length > SHOWN_CHARS_MAX ? `${name.slice(0, SHOWN_CHARS_MAX)}…` : name;
-  return `Unknown command "${shown}".${suggestion} Type help to list the commands.`;
+  return `Unknown command "${shown}".${suggestion} Type help all to list the commands.`;
 }
 
 /** Returns the edit distance, in which one swap of two letters counts as a single edit. */

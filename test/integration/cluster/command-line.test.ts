@@ -67,9 +67,9 @@ test('txn takes the words of the console', async () => {
   const text = "if door missing then set door 'held by me'; incr holders else get door";
   expect(await quorumlab(['txn', text])).toMatchObject({ code: 0, stdout: 'then\n  OK\n  1\n' });
   expect(await quorumlab(['txn'], `${text}\n`)).toMatchObject({ code: 1, stdout: 'else\n  held by me\n' });
-  expect(await quorumlab(['txn', 'set door you'])).toMatchObject({
+  expect(await quorumlab(['txn', 'door you'])).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('A transaction must start with "if" or "then".'),
+    stderr: expect.stringContaining('A transaction must start with "if", "then" or an operation.'),
   });
 });
 

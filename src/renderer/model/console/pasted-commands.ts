@@ -83,17 +83,19 @@ function placeOf(line: Line, command: readonly Line[]): 'inside' | 'behind' | 'u
 function inOneLine(lines: readonly string[]): string {
   const text = lines.join('\n');
   if (lines.length === 1) return text;
+  const bodyStart = splitWords(TRANSACTION.exec(text)?.[0] ?? '').length;
   let line = '';
   let end = 0;
   let hasOperations = false;
   let endsPart = true;
-  for (const word of splitWords(text)) {
+  for (const [at, word] of splitWords(text).entries()) {
     const raw = text.slice(word.start, word.end);
     const isClause = /^(then|else)$/i.test(raw);
     const apart = hasOperations && !endsPart && !isClause ? '; ' : ' ';
     line += (word.beginsLine ? apart : text.slice(end, word.start)) + raw;
     end = word.end;
-    hasOperations ||= isClause;
+    // Without a condition, the operations directly follow `txn`.
+    hasOperations ||= isClause || (at === bodyStart && !/^if$/i.test(raw));
     endsPart = isClause || raw.endsWith(';');
   }
   return line;

@@ -220,7 +220,7 @@ describe('a refused line names the way out', () => {
   const cases: [string, RegExp][] = [
     ['sett k v', /Did you mean "set"\?.*help/],
     ['gte color', /Did you mean "get"\?/],
-    ['txn', /Usage: txn \[if <conditions>\] then <operations> \[else <operations>\]\./],
+    ['txn', /Usage: txn \[if <conditions> then\] <operations> \[else <operations>\]\./],
     ['frobnicate', /Unknown command "frobnicate"\. Type help/],
     ['set k', /Usage: set <key> <value>/],
     ['set k 1 EX', /Options start with --.*--ttl/],
@@ -263,8 +263,8 @@ describe('a refused line names the way out', () => {
     ['watch --depth 2', /Unknown option --depth/],
     ['watch --from x', /--from expects an integer/],
     ['watch a --key b', /Unexpected argument "b"/],
-    ['txn', /requires "then"/],
-    ['txn set a 1', /must start with "if" or "then"/],
+    ['txn if a = 1', /requires "then"/],
+    ['txn a = 1 then get a', /must start with "if", "then" or an operation/],
     ['txn then', /at least one operation/],
     ['txn then frob x', /"frob" is not allowed in a transaction\. Allowed operations: delete, .*set/],
     ['txn then kill n1', /"kill" is not allowed in a transaction/],
@@ -328,7 +328,7 @@ describe('completion', () => {
     expect(complete('kill lead now', 7)).toEqual({ from: 5, to: 9, candidates: ['leader'] });
   });
   it('offers every command, its options and its topic, and every command is in help', () => {
-    const all = helpLines(null).map(({ text }) => text);
+    const all = helpLines('all').map(({ text }) => text);
     for (const help of COMMAND_HELP) {
       expect(complete(help.name.slice(0, -1)).candidates, help.name).toContain(help.name);
       expect(complete(`help ${help.name.slice(0, -1)}`).candidates, help.name).toContain(help.name);

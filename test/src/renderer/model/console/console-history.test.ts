@@ -89,3 +89,10 @@ test('pasted JSON of several lines is one command', () => {
     '{ "command": "ping" }',
   ]);
 });
+
+test('pasted operations are separated without a condition, and the lines of a condition are not', () => {
+  expect(pastedCommands('txn\n  set a 1\n  set b 2')).toEqual(['txn set a 1; set b 2']);
+  expect(pastedCommands('at n1 txn if a = 1\n  and b = 2\n  then get a')).toEqual([
+    'at n1 txn if a = 1 and b = 2 then get a',
+  ]);
+});
