@@ -4,7 +4,7 @@ import { type Command, Help } from 'commander';
 /** The headings and their commands, in the order of the help. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Visualize and learn:': ['panel', 'lesson', 'what-if', 'playground', 'attach', 'recording'],
-  'Run a cluster:': ['cluster', 'serve', 'status', 'member'],
+  'Run a cluster:': ['cluster', 'serve', 'status', 'member', 'bench'],
   'Read and write keys:': [
     'get',
     'set',

@@ -7,9 +7,10 @@ import { Argument, type Command, InvalidArgumentError } from 'commander';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { findEtcd } from '../../cluster/find-etcd.ts';
 import { compare, SHAPES } from '../../harness/bench/comparison.ts';
-import { measureFailovers } from '../../harness/bench/failover.ts';
+import { type FailoverOptions, measureFailovers } from '../../harness/bench/failover.ts';
 import { measureLab } from '../../harness/bench/lab.ts';
 import { measureLogPages } from '../../harness/bench/log-pages.ts';
+import { measureLostKeys } from '../../harness/bench/lost-keys.ts';
 import { median } from '../../harness/bench/median.ts';
 import { measureProfile } from '../../harness/bench/profile.ts';
 import { measureRecovery, recoveryItem } from '../../harness/bench/recovery.ts';
@@ -23,7 +24,13 @@ import { integer } from '../common/client-options.ts';
 import { CliExitCode, UnavailableError } from '../common/exit-code.ts';
 import { findNodeEntry } from '../common/node-entry.ts';
 import { printJson, remark } from '../common/terminal.ts';
-import { type BenchFigures, type FailoverFigures, printBench } from './bench-report.ts';
+import {
+  type BenchFigures,
+  benchExitCode,
+  type FailoverFigures,
+  printBench,
+  type QuickFigures,
+} from './bench-report.ts';
 
 interface BenchFlags {
   seconds: number;
@@ -43,6 +50,7 @@ interface BenchFlags {
 const OPERATIONS = { writes: 'set', reads: 'get', mixed: 'mixed' } as const;
 const TOPICS = [
   'all',
+  'quick',
   'writes',
   'reads',
   'mixed',
@@ -57,13 +65,14 @@ const TOPICS = [
 ] as const;
 type Topic = (typeof TOPICS)[number];
 const VALUE_BYTES = 100;
+const QUICK_KILLS = 5;
 const CALM_MS = 4_000;
 
 export function addBench(program: Command): void {
   program
-    .command('bench', { hidden: true })
+    .command('bench')
     .addArgument(new Argument('[what]').choices(TOPICS).default('all'))
-    .description('benchmark a local three-node cluster against etcd and Redis')
+    .description('benchmark a local three-node cluster')
     .option('--seconds <n>', 'duration of each workload', positiveInteger, 3)
     .option(
       '--rounds <n>',
@@ -90,6 +99,7 @@ use the same load generator, and a store that is not installed is skipped. The w
 equally between writes and reads. For volume, it uses 200 clients and is repeated for each value size.
 For tls, it uses only writes.
 
+  quick                  about a minute: JSON writes, lost keys, failover; exits with 1 if a key is lost (not in "all")
   writes, reads, mixed   throughput and latency by number of clients
   failover               gap between acknowledged writes when the leader is killed, for Quorumlab and etcd
   recovery               restart time from the log and from a snapshot, write latency during a snapshot, memory use
@@ -101,6 +111,7 @@ For tls, it uses only writes.
   disk                   time to read the newest records of a 50 MB and a 500 MB log (not in "all")
 
 Examples:
+  quorumlab bench quick
   quorumlab bench writes --seconds 5
   quorumlab bench writes --stores ours,redis --rounds 5
   quorumlab bench writes --stores ours --before ../yesterday --rounds 9
@@ -112,7 +123,10 @@ Examples:
       for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
         process.once(signal, () => process.exit(CliExitCode.interrupted));
       }
+      if (topic === 'all')
+        remark('This takes about 20 minutes by default. "quorumlab bench quick" takes about one.');
       const figures = await measure(topic, flags);
+      process.exitCode = benchExitCode(figures);
       if (flags.json === true) printJson(figures);
       else printBench(figures);
       if (flags.out === undefined) return;
@@ -195,6 +209,7 @@ async function measure(topic: Topic, flags: BenchFlags): Promise<BenchFigures> {
       onStep: remark,
     });
   }
+  if (topic === 'quick') figures.quick = await measureQuick(entry, flags);
   if (topic === 'profile') figures.profile = await measureProfile({ entry, durationMs, onStep: remark });
   if (topic === 'disk') figures.disk = await measureLogPages(rounds, remark);
   if (topic === 'lab') {
@@ -211,6 +226,26 @@ async function measure(topic: Topic, flags: BenchFlags): Promise<BenchFigures> {
   return figures;
 }
 
+async function measureQuick(entry: string, { rounds, seconds, warmUp }: BenchFlags): Promise<QuickFigures> {
+  const shapes = [1, 64].map(
+    (connections) => ({ operation: 'set', connections, pipeline: 1, valueBytes: 256 }) as const,
+  );
+  return {
+    writes: await compare({
+      entry,
+      stores: ['ours-json'],
+      shapes,
+      rounds,
+      durationMs: seconds * 1000,
+      warmUpMs: warmUp * 1000,
+      onStep: remark,
+    }),
+    keys: await measureLostKeys(entry, QUICK_KILLS, remark),
+    killedLeader: await measureFailover('quorumlab', entry, QUICK_KILLS),
+    hungLeader: await measureFailover('quorumlab', entry, QUICK_KILLS, 'hang'),
+  };
+}
+
 async function isEtcdInstalled(): Promise<boolean> {
   return findEtcd().then(
     () => true,
@@ -225,10 +260,11 @@ async function measureFailover(
   engine: ClusterEngine,
   entry: string,
   kills: number,
+  fault: FailoverOptions['fault'] = 'kill',
 ): Promise<FailoverFigures> {
   const onGap = (gapMs: number, kill: number) =>
-    remark(`${engine}, kill ${kill} of ${kills}: ${gapMs.toFixed(0)} ms`);
-  const gapsMs = await measureFailovers({ engine, entry, kills, onGap });
+    remark(`${engine}, ${fault} ${kill} of ${kills}: ${gapMs.toFixed(0)} ms`);
+  const gapsMs = await measureFailovers({ engine, entry, kills, fault, onGap });
   const sorted = [...gapsMs].sort((a, b) => a - b);
   const nearestRank = (percent: number): number => sorted[Math.ceil((kills * percent) / 100) - 1] ?? 0;
   return { kills, medianMs: median(gapsMs), p99Ms: nearestRank(99), worstMs: nearestRank(100), gapsMs };

@@ -2,6 +2,7 @@
 import type { Comparison, ComparisonRow } from '../../harness/bench/comparison.ts';
 import type { LabResult } from '../../harness/bench/lab.ts';
 import type { LogPageResult } from '../../harness/bench/log-pages.ts';
+import type { LostKeys } from '../../harness/bench/lost-keys.ts';
 import type { ProfileRow } from '../../harness/bench/profile.ts';
 import { STAGES } from '../../harness/bench/profile-stages.ts';
 import type { RecoveryResult } from '../../harness/bench/recovery.ts';
@@ -9,12 +10,14 @@ import type { StoreName } from '../../harness/bench/stores.ts';
 import type { TlsResult, TlsSample } from '../../harness/bench/tls.ts';
 import type { VolumeResult } from '../../harness/bench/volume.ts';
 import type { WatchedResult } from '../../harness/bench/watched.ts';
+import { CliExitCode } from '../common/exit-code.ts';
 import { type Cell, plainTable } from '../common/plain-table.ts';
 import { printLine, remark } from '../common/terminal.ts';
 
 const MIB = 1024 * 1024;
 
 export function printBench(figures: BenchFigures): void {
+  if (figures.quick !== undefined) printQuick(figures.quick);
   if (figures.comparison !== undefined) printComparison(figures.comparison);
   if (figures.volume !== undefined) printVolume(figures.volume);
   if (figures.lab !== undefined) printLab(figures.lab);
@@ -25,6 +28,30 @@ export function printBench(figures: BenchFigures): void {
   for (const row of figures.profile ?? []) printProfile(row);
   const { cores, model, node } = figures.machine;
   remark(`${cores} cores, ${model}, Node.js ${node}`);
+}
+
+export interface QuickFigures {
+  writes: Comparison;
+  keys: LostKeys;
+  killedLeader: FailoverFigures;
+  hungLeader: FailoverFigures;
+}
+
+export function benchExitCode({ quick }: { quick?: { keys: LostKeys } }): number {
+  return quick !== undefined && quick.keys.lost > 0 ? CliExitCode.negative : CliExitCode.ok;
+}
+
+function printQuick({ writes, keys, killedLeader, hungLeader }: QuickFigures): void {
+  const rows: Cell[][] = [
+    ...writes.rows.map(({ shape, figures }) => [
+      shape,
+      `${figures['ours-json']?.perSecond.toFixed(0)} writes/s`,
+    ]),
+    [`acknowledged keys lost, ${keys.kills} SIGKILLs of all nodes`, `${keys.lost} of ${keys.acknowledged}`],
+    ['median failover, killed leader', `${killedLeader.medianMs.toFixed(0)} ms`],
+    ['median failover, hung leader', `${hungLeader.medianMs.toFixed(0)} ms`],
+  ];
+  printLine(plainTable(['3 nodes, JSON protocol', 'result'], rows));
 }
 
 function printLogPages(results: readonly LogPageResult[]): void {
@@ -268,6 +295,7 @@ function watchedFacts({ watched }: BenchFigures): Cell[][] {
 
 /** Topics that were not measured are missing. */
 export interface BenchFigures {
+  quick?: QuickFigures;
   machine: { cores: number; model: string; node: string };
   at: string;
   comparison?: Comparison;

@@ -14,41 +14,63 @@ export interface FailoverOptions {
   /** The built program of a node, `engine-node.js`. */
   entry: string;
   kills: number;
+  /** A hung leader is paused, so its connections stay open. */
+  fault: 'kill' | 'hang';
   onGap: (gapMs: number, kill: number) => void;
 }
 
 /** Each writer always has one write in flight. */
 const WRITERS = 4;
 const LOAD_BEFORE_KILL_MS = 500;
-const READY_MS = 30_000;
+export const READY_MS = 30_000;
+
+/** Runs `measure` on a temporary cluster of three nodes. */
+export async function withCluster<Result>(
+  engine: ClusterEngine,
+  entry: string,
+  measure: (cluster: LocalCluster) => Promise<Result>,
+): Promise<Result> {
+  const launcher = createChildProcessLauncher({ entryPath: entry });
+  const cluster = await startLocalCluster({ nodes: 3, engine, launcher });
+  return measure(cluster).finally(() => cluster.close());
+}
 
 /**
  * Resolves to the gaps in milliseconds, one for each kill. The killed node restarts only after the measurement, and the
  * load pauses until that node has caught up, so that its recovery affects no gap.
  */
-export async function measureFailovers({ engine, entry, kills, onGap }: FailoverOptions): Promise<number[]> {
-  const launcher = createChildProcessLauncher({ entryPath: entry });
-  const cluster = await startLocalCluster({ nodes: 3, engine, launcher });
-  const client = createClient({ addresses: cluster.addresses, deadlineMs: READY_MS });
-  try {
-    const gapsMs: number[] = [];
-    for (let kill = 1; kill <= kills; kill++) {
-      await cluster.startAll();
-      await cluster.untilWhole(READY_MS);
-      const gapMs = await measureKill(cluster, client);
-      gapsMs.push(gapMs);
-      onGap(gapMs, kill);
+export async function measureFailovers({
+  engine,
+  entry,
+  kills,
+  fault,
+  onGap,
+}: FailoverOptions): Promise<number[]> {
+  return withCluster(engine, entry, async (cluster) => {
+    const client = createClient({ addresses: cluster.addresses, deadlineMs: READY_MS });
+    try {
+      const gapsMs: number[] = [];
+      for (let kill = 1; kill <= kills; kill++) {
+        await cluster.startAll();
+        await cluster.untilWhole(READY_MS);
+        const gapMs = await measureKill(cluster, client, fault);
+        gapsMs.push(gapMs);
+        onGap(gapMs, kill);
+      }
+      return gapsMs;
+    } finally {
+      client.close();
+      await cluster.stopAll();
     }
-    return gapsMs;
-  } finally {
-    client.close();
-    await cluster.stopAll();
-    await cluster.close();
-  }
+  });
 }
 
-/** Kills the leader under load. Each writer stops when a write that it began after the leader's exit is acknowledged. */
-async function measureKill(cluster: LocalCluster, client: Client): Promise<number> {
+/** Kills or pauses the leader under load. A writer stops when a write begun after the leader's exit is acknowledged. */
+async function measureKill(
+  cluster: LocalCluster,
+  client: Client,
+  fault: FailoverOptions['fault'],
+): Promise<number> {
   const times: KillTimes = { killedAt: Number.POSITIVE_INFINITY, exitedAt: Number.POSITIVE_INFINITY };
   const writes: AcknowledgedWrite[] = [];
   const write = async (writer: number): Promise<void> => {
@@ -64,6 +86,16 @@ async function measureKill(cluster: LocalCluster, client: Client): Promise<numbe
     await pause(LOAD_BEFORE_KILL_MS);
     const leader = cluster.node((await cluster.untilLeader(READY_MS)).nodeId);
     times.killedAt = performance.now();
+    if (fault === 'hang') {
+      leader.pause();
+      // The old leader is killed only after its successor has acknowledged a write.
+      await cluster.until(
+        'a new leader',
+        () => cluster.leader !== null && cluster.leaderId !== leader.nodeId,
+        READY_MS,
+      );
+      await client.set('failover-probe', '');
+    }
     leader.kill();
     await leader.gone();
     times.exitedAt = performance.now();
