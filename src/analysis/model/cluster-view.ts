@@ -43,7 +43,16 @@ export interface WorkloadStatus {
   unknown: number;
   /** Absent before the first acknowledgement, and in older recordings. */
   route?: ClientRoute;
+  /** Present while the load stays below its rate. */
+  shortfall?: LoadShortfall;
+  /** The last load that the user started in this launch, unless that was the demo load. */
+  lastRequest?: Pick<WorkloadStatus, 'ratePerSecond' | 'valueBytes' | 'clients' | 'writeRatio'>;
 }
+
+/** The measured rate of a load, and what limits it. */
+export type LoadShortfall =
+  | { ratePerSecond: number; limit: 'errors' | 'stalled' | 'pacing' }
+  | { ratePerSecond: number; limit: 'latency'; latencyMs: number };
 
 /** What a client saw during a failover. All times in milliseconds since the epoch, main's clock. */
 export interface FailoverGap {

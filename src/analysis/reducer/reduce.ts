@@ -268,7 +268,8 @@ function applyMemberChange(draft: Draft, change: MemberChangeView): void {
 function applyNewCluster(draft: Draft, clusterId: string): void {
   draft.clusterId = clusterId;
   draft.changes = [];
-  draft.workload = IDLE_WORKLOAD;
+  const { lastRequest } = draft.workload;
+  draft.workload = lastRequest ? { ...IDLE_WORKLOAD, lastRequest } : IDLE_WORKLOAD;
   draft.failovers = [];
   draft.experiment = null;
   draft.faultResult = undefined;

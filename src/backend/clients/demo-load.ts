@@ -47,12 +47,14 @@ export class DemoLoad {
   #leadIn: Promise<void> | null = null;
   #pendingCommands = 0;
   #evenUntil = 0;
+  #writeCount = 0;
 
   constructor(options: DemoLoadOptions) {
     this.#options = options;
     this.#workload = new Workload({
       ...options,
       keys: KEYS,
+      nextValue: () => `write ${++this.#writeCount} `.padEnd(REQUEST.valueBytes, '.'),
       // A group reaches the leader in one read, and so in one batch.
       connections: 1,
       onStatus: (status) => {

@@ -13,6 +13,7 @@ import type { WorkloadRequest } from '../../shared/contract.ts';
 import { loadKey, loadKeysCount } from './load-keys.ts';
 import type { OwnCluster } from './panel-clients.ts';
 import { RouteTracker } from './route-tracker.ts';
+import { ShortfallMeter } from './shortfall-meter.ts';
 
 /** Clients beyond so many share connections: the panel's process has one thread for all of them. */
 const CONNECTIONS_MAX = 8;
@@ -38,6 +39,8 @@ export interface WorkloadOptions {
   onStatus: (status: WorkloadStatus) => void;
   /** The keys to use instead of those of load-keys.ts. */
   keys?: readonly string[];
+  /** Returns the value of the next write. By default, all values are equal. */
+  nextValue?: () => string;
   /** The number of connections that the clients share. By default, each has its own, up to a limit. */
   connections?: number;
   /** Each acknowledged write. */
@@ -137,6 +140,7 @@ class Run {
   readonly #request: WorkloadRequest;
   readonly #clients: Client[];
   readonly #value: string;
+  readonly #meter: ShortfallMeter;
   #paceTimer: Timer | undefined;
   readonly #reportTimer: Timer;
   #running = true;
@@ -153,6 +157,7 @@ class Run {
   constructor(options: WorkloadOptions, request: WorkloadRequest, isGrouped: boolean) {
     this.#options = options;
     this.#request = request;
+    this.#meter = new ShortfallMeter(request);
     this.#value = 'v'.repeat(request.valueBytes);
     this.#clients = Array.from(
       { length: options.connections ?? Math.min(request.clients, CONNECTIONS_MAX) },
@@ -192,6 +197,7 @@ class Run {
       ...this.#request,
       ...this.#counts,
       ...this.#route.report(this.#options.pace?.()),
+      ...(this.#running ? this.#meter.report() : {}),
       running: this.#running,
     });
   }
@@ -223,12 +229,13 @@ class Run {
     const number = Math.floor(random() * (keys?.length ?? loadKeysCount(this.#request.valueBytes)));
     const key = keys?.[number] ?? loadKey(number);
     this.#route.sent();
+    this.#meter.sent();
     if (random() >= this.#request.writeRatio) {
       this.#route.acknowledged((await client.get(key)).receipt.nodeId);
       return;
     }
     const startedAt = wallClockMs();
-    const { receipt } = await client.set(key, this.#value);
+    const { receipt } = await client.set(key, this.#options.nextValue?.() ?? this.#value);
     this.#route.acknowledged(receipt.nodeId);
     if (receipt.term !== null && receipt.term > this.#term) {
       this.#term = receipt.term;
@@ -245,6 +252,7 @@ class Run {
 
   #count(outcome: 'acknowledged' | 'failed' | 'unknown'): void {
     this.#counts[outcome] += 1;
+    this.#meter.ended(outcome === 'acknowledged');
     // After the stop there are no regular reports, but operations that were under way still count.
     if (!this.#running) this.#report();
   }

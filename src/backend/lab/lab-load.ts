@@ -1,6 +1,8 @@
 // Starts and stops the load on a user's programs, and keeps `workload` in the cluster view current.
+
 import { IDLE_WORKLOAD, sameJson } from '../../analysis/reducer/reduce.ts';
 import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
+import { LOAD_DEFAULTS } from '../../shared/console/commands.ts';
 import { LAB_RATE_MAX } from '../../shared/lab.ts';
 import type { Recorder } from '../recorder/recorder.ts';
 
@@ -25,7 +27,8 @@ export class LabLoad {
       throw new Error(`The load on these nodes needs a rate of 1 to ${LAB_RATE_MAX} operations per second.`);
     this.#cluster.setLoad(ratePerSecond);
     this.#countsAtStart = this.#cluster.counts;
-    this.#publish({ running: true, ratePerSecond, writeRatio: WRITE_RATIO });
+    const lastRequest = { ...LOAD_DEFAULTS, ratePerSecond };
+    this.#publish({ running: true, ratePerSecond, writeRatio: WRITE_RATIO, lastRequest });
   }
 
   stop(): void {

@@ -6,7 +6,7 @@ import { isUndisturbed } from '../../analysis/model/assessment.ts';
 import { needsRepair, survivesRestart } from '../../analysis/model/quorum.ts';
 import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
-import type { AppInfo } from '../../shared/contract.ts';
+import type { AppInfo, WorkloadRequest } from '../../shared/contract.ts';
 import { modeOf } from '../../shared/mode.ts';
 import { DemoLoad } from '../clients/demo-load.ts';
 import { KeyBrowser } from '../clients/key-browser.ts';
@@ -130,13 +130,15 @@ function createLoads(
   context: Context,
 ): Pick<ActionParts, 'workload' | 'demoLoad'> & Pick<ClusterCommandsOptions, 'loads'> {
   const { options, cluster, supervisor, judge, recorder, stopwatch, clients } = context;
+  let lastRequest: WorkloadRequest | undefined;
   const common: WorkloadOptions = {
     cluster: () => ownCluster(supervisor, cluster.folder),
     dial: context.platform.dial,
     observe: judge.observe,
     random: randomOf(options, 'load'),
     pace: () => supervisor.timing.pace,
-    onStatus: (workload) => recorder.add({ type: 'workload', workload }),
+    onStatus: (status) =>
+      recorder.add({ type: 'workload', workload: lastRequest ? { ...status, lastRequest } : status }),
     onAcknowledged: (ack) => stopwatch.acknowledged(ack),
   };
   const workload = new Workload(common);
@@ -159,10 +161,12 @@ function createLoads(
   const loads: ClusterCommandsOptions['loads'] = {
     start(request) {
       checkWorkload(request);
+      if (!hasLesson()) lastRequest = request;
       replaceDemo();
       workload.start(request);
     },
     startDemo() {
+      if (!hasLesson()) lastRequest = undefined;
       workload.stop();
       demoLoad.switchOn();
     },

@@ -1,22 +1,28 @@
 // The load switch of the top bar, and the button that opens the load settings.
 import { Switch } from 'radix-ui';
+import { useShallow } from 'zustand/react/shallow';
 import { Hint } from '../../components/hint.tsx';
+import { startLoadCommand } from '../../model/actions/cluster-actions.ts';
 import { useActions, useInterface, useMode, useRefusal, useView } from '../../store/panel-context.tsx';
 import { LoadPopover } from './load-popover.tsx';
+import { shortfallText } from './shortfall-text.ts';
 
 export function LoadControl() {
   const actions = useActions();
   const isPresenting = useInterface((state) => state.isPresenting);
   const isOn = useView(({ workload }) => workload.running || workload.isDemo === true);
-  const startHint =
+  const start = useView(useShallow(({ workload }) => startLoadCommand(workload)));
+  const shortfall = useView(useShallow(({ workload }) => shortfallText(workload)));
+  const demoHint =
     useMode().cluster !== 'lab'
       ? 'Start the demo load. It deletes its keys when it is switched off.'
       : 'Start clients that send read, write and cas requests';
-  const command = { type: isOn ? 'loadStop' : 'loadDemo' } as const;
+  const startHint = start.type === 'load' ? 'Repeat the last load' : demoHint;
+  const command = isOn ? ({ type: 'loadStop' } as const) : start;
   const refusal = useRefusal(command);
   if (refusal?.code === 'UNSUPPORTED') return null;
   return (
-    <div className="flex items-center">
+    <div className="relative flex items-center">
       <Hint text={refusal?.reason ?? (isOn ? 'Stop the load' : startHint)}>
         <span className="flex">
           <Switch.Root
@@ -31,6 +37,16 @@ export function LoadControl() {
         </span>
       </Hint>
       {isPresenting ? <span className="px-2 text-dim">Load</span> : <LoadPopover />}
+      {shortfall === null ? null : (
+        <span
+          className="absolute top-1/2 right-0 z-10 mt-4 rounded-sm border bg-raised px-1 whitespace-nowrap text-[11px] text-warn leading-3"
+          title={shortfall.detail}
+          translate="no"
+          data-testid="load-shortfall"
+        >
+          {shortfall.label}
+        </span>
+      )}
     </div>
   );
 }

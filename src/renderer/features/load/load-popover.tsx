@@ -3,6 +3,7 @@ import { ChevronDown, Play, Square } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { useId, useState } from 'react';
 import type { WorkloadStatus } from '../../../analysis/model/cluster-view.ts';
+import { LOAD_DEFAULTS } from '../../../shared/console/commands.ts';
 import type { WorkloadRequest } from '../../../shared/contract.ts';
 import { LAB_RATE_MAX } from '../../../shared/lab.ts';
 import { ActionButton } from '../../components/action-button.tsx';
@@ -17,6 +18,10 @@ import {
   useRefusal,
   useView,
 } from '../../store/panel-context.tsx';
+import { shortfallText } from './shortfall-text.ts';
+
+/** No rate limit, and enough clients to fill the leader's batches. */
+const MAXIMUM: WorkloadRequest = { ...LOAD_DEFAULTS, ratePerSecond: 0, clients: 512 };
 
 export function LoadPopover() {
   const { ui, cluster } = usePanel();
@@ -26,7 +31,7 @@ export function LoadPopover() {
   /** A load that runs may have been started elsewhere, in the console for one: the form starts from it. */
   const onOpenChange = (open: boolean) => {
     const workload = cluster.store.getState().view?.workload;
-    if (!open || isLab || !workload?.running) return;
+    if (!open || isLab || !workload?.running || workload.isDemo) return;
     const { ratePerSecond, valueBytes, clients, writeRatio } = workload;
     ui.setState({ loadRequest: { ratePerSecond, valueBytes, clients, writeRatio } });
   };
@@ -110,6 +115,14 @@ function LoadForm() {
           linearizability.
         </p>
       )}
+      {lab === null ? (
+        <Popover.Close asChild>
+          <div className="mb-3 flex gap-2">
+            <ActionButton command={{ type: 'loadDemo' }}>Demo</ActionButton>
+            <ActionButton command={{ type: 'load', ...MAXIMUM }}>As fast as possible</ActionButton>
+          </div>
+        </Popover.Close>
+      ) : null}
       <div className="grid gap-2">
         {(lab === null ? FIELDS : LAB_FIELDS).map((field) => (
           <LoadField
@@ -125,6 +138,7 @@ function LoadForm() {
         ))}
       </div>
       {workload.running || workload.acknowledged > 0 ? <LoadResult workload={workload} /> : null}
+      <p className="mt-2 text-warn empty:hidden">{shortfallText(workload)?.detail}</p>
       <div className="mt-4 flex justify-end gap-2">
         <Button
           type="submit"

@@ -121,6 +121,9 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
             {card.metricCount > 2 ? fittingName(process.nodeId) : briefName(process.nodeId)}
           </button>
           <span className="node-role">{word}</span>
+          {!isStepping && (card.density === 'full' || card.density === 'wide') ? (
+            <ProcessLabel node={node} />
+          ) : null}
           {lastTerm === null ? null : (
             <span className="node-term" title={`Term ${count(lastTerm)}`}>
               {isWide ? 'term ' : 'T'}
@@ -139,6 +142,17 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
         <NodeBadges node={node} content={content} walledPeers={walledPeers} />
       </article>
     </MenuArea>
+  );
+}
+
+function ProcessLabel({ node }: { node: NodeView }) {
+  const { pid, clientAddress, isSimulated } = node.process;
+  const port = /:(\d+)$/.exec(clientAddress)?.[1];
+  const parts = [pid !== 0 && !isDown(node) && `PID ${pid}`, port && `port ${port}`].filter(Boolean);
+  return isSimulated || parts.length === 0 ? null : (
+    <p className="node-process">
+      <span>{parts.join('\n')}</span>
+    </p>
   );
 }
 

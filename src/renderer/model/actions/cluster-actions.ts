@@ -1,6 +1,6 @@
 // The actions on the whole cluster, and the list of all actions.
 
-import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import type { ClusterView, WorkloadStatus } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
 import { membersOf } from '../../../analysis/model/membership.ts';
 import type { Mode } from '../../../shared/mode.ts';
@@ -36,6 +36,11 @@ export function allActions(mode: Mode, view: ClusterView, platform?: string): Ac
   return actionsIn(offered(entries, mode, view));
 }
 
+/** Returns the command that repeats this launch's last load, which at first is the demo load. */
+export function startLoadCommand({ lastRequest }: WorkloadStatus): Action['command'] {
+  return lastRequest ? { type: 'load', ...lastRequest } : { type: 'loadDemo' };
+}
+
 function clusterActions(mode: Mode, { step, workload }: ClusterView): Action[] {
   const isLab = mode.cluster === 'lab';
   const isHolding = isLab ? step?.holds?.all === true : step !== undefined;
@@ -56,7 +61,7 @@ function clusterActions(mode: Mode, { step, workload }: ClusterView): Action[] {
     { label: 'Heal all', command: HEAL_ALL },
     workload.running
       ? { label: 'Stop load', command: { type: 'loadStop' } }
-      : { label: 'Start load', command: { type: 'loadDemo' } },
+      : { label: 'Start load', command: startLoadCommand(workload) },
   ];
 }
 

@@ -54,6 +54,15 @@ it('is replaced by the load command', async () => {
   expect(await status()).not.toHaveProperty('isDemo');
 });
 
+it('keeps the last load for the switch, until the demo load starts', async () => {
+  const { host, show, status } = await open(clusterIn(temporaryDirectory()));
+  await show();
+  for (const line of ['load 7', 'load stop']) await host.call('console:execute', { line });
+  expect(await status()).toMatchObject({ running: false, lastRequest: { ratePerSecond: 7 } });
+  await host.call('console:execute', { line: 'load demo' });
+  expect(await status()).not.toHaveProperty('lastRequest');
+});
+
 it('does not start by itself on a cluster of an earlier release, which has no demo-load file', async () => {
   const dataDir = temporaryDirectory();
   const cluster = clusterIn(dataDir);
