@@ -3,7 +3,7 @@
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { prefixOptionHint } from '../../shared/console/dialects.ts';
+import { keywordAsKeyHint } from '../../shared/console/dialects.ts';
 import { storedLineOf } from '../../shared/console/exact-lines.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { modeRefusalOf } from '../../shared/console/refusal.ts';
@@ -23,7 +23,7 @@ export function commandHandlers(perform: Perform): CallHandlers<'command' | 'con
     'console:execute': (source) =>
       performLine(source.line, 'typed', async (command) => {
         const reply = await perform(command, { ...source, line: storedLineOf(source.line, command) });
-        const text = reply.ok ? prefixOptionHint(command) : null;
+        const text = keywordAsKeyHint(command);
         return text === null ? reply : { ...reply, lines: [...reply.lines, { tone: 'note', text }] };
       }),
   };

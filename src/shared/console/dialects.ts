@@ -32,11 +32,14 @@ const PREFIX_ADVICE: Readonly<Record<string, string>> = {
   delete: 'List the keys with "scan <prefix>", then use "delete <key> …".',
 };
 
-/** Returns a hint for `get --prefix foo`, which is a valid read of two keys, and null for other commands. */
-export function prefixOptionHint(command: ConsoleCommand): string | null {
-  if (command.type === 'at') return prefixOptionHint(command.command);
+/** Returns a hint for `get --prefix foo` and `delete from foo`, which each name two keys, and null for other commands. */
+export function keywordAsKeyHint(command: ConsoleCommand): string | null {
+  if (command.type === 'at') return keywordAsKeyHint(command.command);
   const [first, second] = command.type === 'operations' ? command.operations : [];
-  if (second === undefined || first?.command !== 'get' || first.key !== '--prefix') return null;
+  if (second === undefined) return null;
+  if (first?.command === 'delete' && /^from$/i.test(String(first.key)))
+    return `Here ${first.key} is a key, because there are no tables. Use "delete color" to delete one key.`;
+  if (first?.command !== 'get' || first.key !== '--prefix') return null;
   return `Here --prefix is a key, because get has no such option. ${PREFIX_ADVICE.get}`;
 }
 

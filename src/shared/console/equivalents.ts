@@ -31,8 +31,8 @@ const EQUIVALENTS: readonly [names: string, requires: string, advice: string][] 
   ['save bgsave compact compaction defrag', 'snapshot', 'Use "snapshot <node>".'],
   ['shutdown', 'stop', 'Use "stop <node>".'],
   ['select', 'scan', `${NO_TABLES} Use "get color" to read one.`],
-  ['show describe use create alter truncate', 'scan', NO_TABLES],
-  ['insert update upsert', 'set', 'Use "set color blue" to create or change a key.'],
+  ['show describe use create alter truncate \\dt .tables', 'scan', NO_TABLES],
+  ['insert update upsert replace', 'set', 'Use "set color blue" to create or change a key.'],
   ['redis-cli etcdctl quorumlab', 'get', 'Omit the program name and its options, as in "get color".'],
   [
     'hset hmset lpush rpush sadd zadd xadd json.set',
@@ -43,6 +43,11 @@ const EQUIVALENTS: readonly [names: string, requires: string, advice: string][] 
     'hget hmget hgetall lrange lpop rpop smembers zrange json.get',
     'get',
     'Only strings and JSON are stored. Use "get <key>".',
+  ],
+  [
+    'hdel lrem srem zrem json.del',
+    'delete',
+    'Only strings and JSON are stored. Use "delete color" to delete a whole key.',
   ],
 ];
 
@@ -57,8 +62,8 @@ export function equivalentOf(name: string, available: readonly string[]): string
   const row = EQUIVALENTS.find(
     ([names, requires]) => names.split(' ').includes(name) && available.includes(requires),
   );
-  // Lab programs, which have no ping, do not serve the Redis protocol.
-  const isServed = RESP_COMMANDS.has(name) && available.includes('ping');
+  // Lab programs, which have no ping, do not serve the Redis protocol. SELECT would be mistaken for that of SQL.
+  const isServed = name !== 'select' && RESP_COMMANDS.has(name) && available.includes('ping');
   const served = isServed ? `Quorumlab nodes accept ${name.toUpperCase()} from redis-cli.` : '';
   return `${row?.[2] ?? ''} ${served}`.trim() || null;
 }

@@ -125,7 +125,8 @@ export const KEY_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'keys',
     arguments: [{ name: 'prefix', kind: 'text', optional: true }, ...optionArguments(WATCH_OPTIONS)],
-    summary: 'Print changes to keys in commit order, until unwatch.',
+    summary:
+      'Print changes to keys in commit order, until unwatch. Without a prefix, quorumlab: keys are hidden.',
     examples: ['watch', 'watch user:', 'watch greeting --key', 'watch user: --from 120'],
   },
   {

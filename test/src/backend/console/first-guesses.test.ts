@@ -10,7 +10,7 @@ beforeAll(async () => {
   await allUp();
 });
 beforeEach(async () => {
-  await run('bulk-set a=0 b=0');
+  await run('bulk-set a=0 b=0 color=red');
 });
 afterAll(() => host.close());
 
@@ -38,6 +38,10 @@ const GUESSES: { line: string; named?: string; b?: number }[] = [
   { line: "INSERT INTO kv VALUES ('b', '1');", named: 'set color blue' },
   { line: "UPDATE kv SET v = '1', w = 2 WHERE k = 'b';", named: 'set color blue' },
   { line: 'HSET user name Ada', named: 'set user {"name": "Ada"}' },
+  { line: 'REPLACE INTO kv VALUES (1)', named: 'set color blue' },
+  { line: '\\dt', named: 'scan' },
+  { line: 'HDEL user name', named: 'delete color' },
+  { line: 'DELETE FROM users;', named: 'delete color' },
   { line: 'INFO', named: 'status' },
   { line: 'endpoint health', named: 'status' },
   { line: 'etcdctl get color', named: 'get color' },
@@ -47,8 +51,13 @@ test.each(GUESSES)('$line works, or names a line that works', async ({ line, nam
   const reply = await host.call('console:execute', { line });
   expect(reply.ok).toBe(named === undefined);
   if (named !== undefined) {
-    expect(reply.lines[0].text).toContain(named);
+    expect(reply.lines.at(-1)?.text).toContain(named);
     expect(await host.call('console:execute', { line: named })).toMatchObject({ ok: true });
   }
   expect(await run('get b')).toMatch(new RegExp(`^"?${b}\\b`));
+});
+
+test('the advice for an SQL query does not claim that the nodes accept it', async () => {
+  const reply = await host.call('console:execute', { line: 'SELECT * FROM kv;' });
+  expect(reply.lines[0].text).not.toContain('accept SELECT');
 });
