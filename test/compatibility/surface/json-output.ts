@@ -35,6 +35,7 @@ const CLIENT_COMMANDS = [
   'persist k',
   'txn {"then":[{"command":"incr","key":"k"},{"command":"get","key":"k"}]}',
   'bulk-set x=1 y=2',
+  'bulk_set x=1 y=2',
   'watch k --from 1 --count 1',
   'delete k',
   'delete k',
