@@ -102,7 +102,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
 }
 
 function appInfo(
-  { version, host, runtime, isStandIn, sandbox }: PanelHostOptions,
+  { version, host, runtime, isStandIn, isSearchDisabled, sandbox }: PanelHostOptions,
   { cluster: { folder, isInMemory }, system }: Environment,
 ): AppInfo {
   return {
@@ -115,6 +115,7 @@ function appInfo(
     ephemeral: folder.ephemeral,
     ...(isStandIn && { isStandIn }),
     ...(sandbox && { isSandbox: true }),
+    ...(isSearchDisabled && { isSearchDisabled }),
     ...(isInMemory && { isInMemory }),
     engine: folder.engine,
     attached: null,

@@ -57,6 +57,8 @@ export interface AppInfo {
   isSandbox?: true;
   /** Set if the nodes, their disks and their network are simulated in memory. `dataDir` is empty. */
   isInMemory?: true;
+  /** Set in a page without solutions, where What if could find them. */
+  isSearchDisabled?: true;
   /** Set if the nodes are the user's own programs. `command` is for display: no call accepts a command. */
   lab?: { command: string; ratePerSecond: number };
   /** The engine of a local cluster. The default is `quorumlab`. */

@@ -37,7 +37,7 @@ export type LinkTarget = { work?: string | undefined } & (
 );
 
 const content = z.tuple([z.int()], z.string());
-const savedMoves = z.array(z.string().transform(parseMove)).max(MOVES_MAX);
+const savedMoves = z.array(z.string().transform(parseMove));
 export const choiceSchema = z.union([z.int().min(1), z.array(z.int().min(1)).min(1).readonly()]);
 /** A step of the lesson file, from 1. */
 const stepKey = z.string().regex(/^[1-9]\d{0,5}$/);
@@ -53,7 +53,15 @@ const lessonWork = z.object({
   version: z.string(),
   /** Keeps the work of two readers apart when one window opens both links. */
   id: z.int(),
-  answers: z.record(stepKey, z.object({ choice: choiceSchema.nullable(), wasSkipped: z.boolean() })),
+  answers: z.record(
+    stepKey,
+    z.object({
+      choice: choiceSchema.nullable(),
+      wasSkipped: z.boolean(),
+      /** The result of `optionChecksums` when the choice was made. */
+      options: z.string().optional(),
+    }),
+  ),
   goals: z.record(stepKey, goalWork),
   /** The moves in effect at the link's stop. */
   current: z.union([z.literal('solution'), savedMoves]),
@@ -116,7 +124,15 @@ export function encodeWork(work: LessonWork): string {
 }
 
 export function decodeWork(link: string): LessonWork {
-  return decode(link, ['1'], lessonWork);
+  const work = decode(link, ['1'], lessonWork);
+  for (const { moves } of Object.values(work.goals)) checkMoveCount(moves.length);
+  if (work.current !== 'solution') checkMoveCount(work.current.length);
+  return work;
+}
+
+function checkMoveCount(count: number): void {
+  if (count > MOVES_MAX)
+    throw new Error(`The link has ${count} moves, but a sandbox holds at most ${MOVES_MAX}.`);
 }
 
 /** Returns the fragment of a link that opens at a counterexample's first move, with its summary. */
@@ -160,8 +176,7 @@ export function decodeSandbox(link: string): SandboxLink {
   const { min, max } = SANDBOX_NODES;
   if (nodes < min || nodes > max)
     throw new Error(`The link asks for ${nodes} nodes, but a sandbox has ${min} to ${max}.`);
-  if (lines.length > MOVES_MAX)
-    throw new Error(`The link has ${lines.length} moves, but a sandbox holds at most ${MOVES_MAX}.`);
+  checkMoveCount(lines.length);
   return { kind: link.startsWith('2.') ? 'paper' : true, nodes, moves: lines.map(parseMove) };
 }
 

@@ -5,6 +5,9 @@ import { crc32 } from '../../engine/protocol/bytes/crc32.ts';
 export const DAMAGED = 'The link is truncated or damaged. Ask its sender for the complete link.';
 
 const ENCODINGS_MAX = 4;
+const LINK_START = /(?<!&)(?=(?:lesson|sandbox)=)/;
+/** Also matches a value that has lost its parameter name. */
+const WORK_START = /(?=\bwork=)|(?<!work=)(?=\d\.[0-9a-f]{8}\.eyJ2)/;
 
 /** Returns the fragment in its canonical form. Throws if it has a trace of work that cannot be read. */
 export function repairFragment(fragment: string): string {
@@ -19,6 +22,39 @@ export function repairFragment(fragment: string): string {
     return fragment;
   const parameters = Object.entries({ sandbox, summary, lesson, step, work }).filter(([, value]) => value);
   return parameters.map(([name, value]) => `${name}=${value}`).join('&');
+}
+
+/** Returns the distinct links in the texts, including damaged ones. Each key is a part of its link that identifies it. */
+export function distinctLinks(texts: readonly string[]): Map<string, string> {
+  const links = new Map<string, string>();
+  for (const link of texts.flatMap(splitLinks)) {
+    // The checksum identifies work. Other links have no detectable end, because whitespace has been removed.
+    const patterns = [/work=\d\.[0-9a-f]{8}/, /sandbox=\d\.[0-9a-f]{8}/, /step=\d+(?:&w)?|&w/, /lesson=/];
+    const key = patterns.map((pattern) => pattern.exec(unescaped(link))?.[0]).find(Boolean) ?? link;
+    if (!links.has(key) || findValue(unescaped(link), 'ey') !== null) links.set(key, link);
+  }
+  return links;
+}
+
+/** Returns a text with at most one link unchanged. */
+function splitLinks(text: string): string[] {
+  const parts = unescaped(text).split(LINK_START);
+  const links = parts.flatMap((part) => {
+    // A chat shows a shortened copy beside the complete link.
+    const shown = /^([\w=&.-]+?)(?:…|\.{3})/.exec(part)?.[1];
+    if (
+      shown &&
+      parts.some(
+        (other) => other.startsWith(shown) && /[\w=&.-]\w/.test(other.slice(shown.length, shown.length + 3)),
+      )
+    )
+      return [];
+    const [head = '', ...works] = part.split(WORK_START);
+    if (works.length > 0) return works.map((work) => `${head}&work=${work.replace(/^work=/, '')}`);
+    // The address of the next link would hide a cut in "&work".
+    return /lesson=|sandbox=/.test(head) ? [head.replace(/&w.*/, '&w')] : [];
+  });
+  return links.length > 1 ? links : [text];
 }
 
 function unescaped(fragment: string): string {

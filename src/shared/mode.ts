@@ -12,6 +12,8 @@ export interface Mode {
   engine: ClusterEngine;
   /** False if the app was started only to attach to a cluster. */
   hasOwnCluster: boolean;
+  /** Whether the window offers What if. */
+  hasSearch: boolean;
 }
 
 /** The position on the timeline. `at` is null in the present. */
@@ -37,6 +39,7 @@ export function modeOf(
     host: info?.host ?? 'page',
     engine: info?.attached?.engine ?? info?.engine ?? 'quorumlab',
     hasOwnCluster: info?.attached?.canDetach !== false,
+    hasSearch: (cluster === 'own' || cluster === 'sandbox') && !info?.isSearchDisabled,
   };
 }
 

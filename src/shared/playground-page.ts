@@ -10,6 +10,8 @@ export interface PlaygroundLesson {
   text: string;
   /** Set for a lesson that is not built in. */
   isAdded?: true;
+  /** False if the text has no solutions. */
+  solutions?: boolean;
 }
 
 /** The JSON in the page's element with the id `playground`. */

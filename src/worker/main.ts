@@ -37,6 +37,7 @@ async function startHost(lessons: readonly PlaygroundLesson[]): Promise<WindowHo
     version: VERSION,
     runtime: 'Web Worker',
     system: 'browser',
+    isSearchDisabled: lessons.some(({ solutions }) => solutions === false),
     lessons: {
       names: async () => lessons.map(({ name }) => name),
       read: async (wanted) => lessons.find(({ name }) => name === wanted)?.text ?? '',

@@ -20,6 +20,7 @@ export interface PanelHostOptions {
   runtime: string;
   /** Set for a temporary cluster that is shown in place of the user's. It does not start the demo load. */
   isStandIn?: true;
+  isSearchDisabled?: boolean;
   /** Decides what faults hit and which keys a load uses; absent: chance. */
   seed?: number;
   /** How far the tape reaches back. */

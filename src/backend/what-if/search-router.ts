@@ -41,6 +41,7 @@ export class SearchRouter {
   }
 
   async #search(wanted: WhatIfRequest): Promise<WhatIfReport | null> {
+    if (this.#current().info.isSearchDisabled) throw new Error('A page without solutions has no search.');
     const start = this.#start;
     if (start === undefined) throw new Error('This window cannot search. Run "quorumlab what-if" instead.');
     const request = searchRequestOf(wanted);

@@ -10,11 +10,12 @@ import { hasOtherTitle, readWork } from '../../backend/lessons/work-record.ts';
 import { createMemoryBackend } from '../../backend/memory-backend.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { areOptionsReordered } from '../../shared/lessons/option-checksums.ts';
 import { type LessonWork, parseFragment } from '../../shared/link-format.ts';
-import { DAMAGED } from '../../shared/link-repair.ts';
+import { DAMAGED, distinctLinks } from '../../shared/link-repair.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
-import { CliExitCode } from '../common/exit-code.ts';
+import { CliExitCode, reportError } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
 
 interface AnswerResult {
@@ -32,7 +33,7 @@ const ANSWER_TEXT = {
   unanswered: 'Not answered',
   skipped: 'Not counted, because a link to a later step skipped the question',
 };
-const OTHER_TITLE = 'Warning: the link was made for a lesson with the same steps, but another title.';
+const OTHER_TITLE = 'the link was made for a lesson with the same steps, but another title.';
 const GOAL_TEXT: Record<GoalResult['result'], string> = {
   reached: 'Reached',
   assisted: 'Not counted',
@@ -48,21 +49,52 @@ const SOLUTION_TEXT: Record<GoalResult['solution'], string> = {
   skipped: 'solution played by a link to a later step',
 };
 
-export async function checkLink(
+/** Reports each distinct link in `texts`, and sets the highest of their exit codes. */
+export async function checkLinks(
+  name: string,
+  lesson: Lesson,
+  texts: readonly string[],
+  flags: { json?: true; lessonsDir: string },
+): Promise<void> {
+  const links = [...distinctLinks(texts)];
+  const exitCodes: number[] = [];
+  for (const [index, [key, link]] of links.entries()) {
+    const label = links.length > 1 ? key : undefined;
+    if (label !== undefined && !flags.json)
+      printLine(`${index > 0 ? '\n' : ''}Link ${index + 1} of ${links.length} (${printable(label)})`);
+    try {
+      exitCodes.push(await checkLink(name, lesson, link, { ...flags, label }));
+    } catch (cause) {
+      if (label === undefined) throw cause;
+      const { exitCode, ...error } = reportError(cause);
+      if (flags.json) printJson({ link: label, error, exitCode });
+      else printLine(`${pc.red('error:')} ${error.message}`);
+      exitCodes.push(exitCode);
+    }
+  }
+  process.exitCode = Math.max(...exitCodes);
+}
+
+/** Prints the result of one link and returns its exit code. */
+async function checkLink(
   name: string,
   lesson: Lesson,
   link: string,
-  flags: { json?: true; lessonsDir: string },
-): Promise<void> {
+  flags: { json?: true; lessonsDir: string; label: string | undefined },
+): Promise<number> {
   const work = workIn(link, name, lesson);
   const answers = answerResults(lesson, work);
   const goals = await goalResults(lesson, work, flags);
   const correct = answers.filter(({ result }) => result === 'correct').length;
   const reached = goals.filter(({ result }) => result === 'reached').length;
   const passed = goals.length > 0 && reached === goals.length;
-  if (!passed) process.exitCode = CliExitCode.negative;
-  if (flags.json)
-    return printJson({ lesson: name, event: 'work', hasWork: work !== null, passed, answers, goals });
+  const exitCode = passed ? CliExitCode.ok : CliExitCode.negative;
+  const warnings = work === null ? [] : warningsOf(work, lesson);
+  if (flags.json) {
+    const result = { lesson: name, event: 'work', hasWork: work !== null, passed, answers, goals };
+    printJson({ ...result, link: flags.label, ...(warnings.length > 0 && { warnings }) });
+    return exitCode;
+  }
   printLine(pc.bold(lesson.title));
   for (const each of [...answers, ...goals].sort((left, right) => left.step - right.step)) {
     const mark = ['correct', 'reached'].includes(each.result) ? pc.green('✓') : pc.red('✗');
@@ -71,13 +103,23 @@ export async function checkLink(
   }
   printLine('');
   if (work === null) printLine('The link contains no work. Ask for a link that was copied after the lesson.');
-  if (work !== null && hasOtherTitle(work, lesson)) printLine(OTHER_TITLE);
+  for (const warning of warnings) printLine(`Warning: ${warning}`);
   if (answers.length > 0) printLine(`${correct} of ${counted(answers.length, 'first answer')} correct.`);
   printLine(
     goals.length === 0
       ? 'The lesson has no goals, so nothing was replayed.'
       : `${reached} of ${counted(goals.length, 'goal')} reached by the student's own moves.`,
   );
+  return exitCode;
+}
+
+function warningsOf(work: LessonWork, lesson: Lesson): string[] {
+  const reordered = lesson.steps.flatMap(({ question, line }, index) =>
+    areOptionsReordered(work.answers[index + 1]?.options, question?.options ?? [])
+      ? `the student saw the options of the step in line ${line} in another order, and answers are graded by position. Restore that order.`
+      : [],
+  );
+  return hasOtherTitle(work, lesson) ? [OTHER_TITLE, ...reordered] : reordered;
 }
 
 /** Returns null for a plain link to a lesson. */

@@ -14,7 +14,7 @@ export function addPlayground(program: Command): void {
       ...files,
       file,
     ])
-    .option('--no-solutions', 'omit the solutions, answers and explanations of the added lessons')
+    .option('--no-solutions', "omit What if, and the added lessons' solutions, answers and explanations")
     .addHelpText(
       'after',
       `

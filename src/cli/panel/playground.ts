@@ -40,6 +40,10 @@ export async function writePlayground(flags: PlaygroundFlags): Promise<void> {
   await writeOutput('', out, page);
   remark(`${out}, ${Math.ceil(Buffer.byteLength(page) / 1024)} KiB, ${lessons.length} lessons`);
   if (!solutions) remark('Warning: hints and later steps remain in the page and can reveal an answer.');
+  if (lessons.some((lesson) => lesson.solutions === false))
+    remark(
+      'Warning: this page has no What if, but other copies of Quorumlab do, and its search can solve a goal.',
+    );
 }
 
 async function readAddedLesson(file: string, solutions: boolean): Promise<PlaygroundLesson> {
@@ -59,5 +63,5 @@ async function readAddedLesson(file: string, solutions: boolean): Promise<Playgr
       `${file}: "${name}" cannot be a lesson name in a link. Rename the file with up to 60 lowercase letters, digits and hyphens, such as week-3.lesson.yaml.`,
     );
   }
-  return { name, text, isAdded: true };
+  return { name, text, isAdded: true, solutions: parseLesson(text).solutions !== false };
 }

@@ -29,10 +29,9 @@ export function addRehearse(program: Command): void {
     .addOption(new Option('--tape <file>', 'alias of --recording').hideHelp())
     .option('--report <page>', 'save the same run as an HTML report with its steps and recording')
     .addOption(
-      new Option(
-        '--link <link>',
-        "report the answers and replay the moves in a student's playground link",
-      ).conflicts(['all', 'repeat', 'pace', 'seed', 'engine', 'recording', 'tape', 'report']),
+      new Option('--link <link>', "report the answers and replay the moves in a student's playground link")
+        .argParser((link: string, links: string[] = []) => [...links, link])
+        .conflicts(['all', 'repeat', 'pace', 'seed', 'engine', 'recording', 'tape', 'report']),
     )
     .option('--json', 'print one line of JSON per event')
     .addHelpText(
@@ -55,7 +54,8 @@ Exit codes:
   2  the lesson or an option is invalid, or the recording could not be written
   3  the cluster did not start, or accepted no writes before the first step
 
-With --link, 0 means that the lesson has goals and the student's own moves reach all of them.`,
+With --link, 0 means that the lesson has goals and the student's own moves reach all of them.
+Several links get one result each, and the highest exit code.`,
     )
     .action(async (name: string | undefined, { recording, ...flags }: LessonFlags) => {
       const { rehearse } = await import('./rehearse.ts');

@@ -30,7 +30,7 @@ import { findNodeEntry } from '../common/node-entry.ts';
 import { whenNpmEnds } from '../common/stop-signals.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';
 import { isSameFile } from '../recordings/write-output.ts';
-import { checkLink } from './check-link.ts';
+import { checkLinks } from './check-link.ts';
 import { RehearsalFiles } from './rehearsal-files.ts';
 
 /** A recording begins so long before the first step, and ends so long after the last one. */
@@ -45,7 +45,7 @@ export interface RehearseFlags {
   engine?: ClusterEngine;
   tape?: string | undefined;
   report?: string;
-  link?: string;
+  link?: string[];
   json?: true;
   /** The folder of the built-in lessons. */
   lessonsDir: string;
@@ -60,7 +60,7 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
   if (flags.link !== undefined) {
     if (name === undefined)
       throw new UsageError('--link needs a lesson. Run "quorumlab lesson FILE --link LINK".');
-    return checkLink(name, await load(name, flags), flags.link, flags);
+    return checkLinks(name, await load(name, flags), flags.link, flags);
   }
   const names = flags.all ? await lessonNames(flags.lessonsDir) : name === undefined ? [] : [name];
   if (names.length === 0) return list(flags);

@@ -17,6 +17,7 @@ import { LessonError, parseYaml } from './lesson-yaml.ts';
 import { NAMES, sampleText, unknownName } from './texts.ts';
 import { vacuousChecks } from './vacuous-checks.ts';
 import {
+  ambiguousAnswer,
   commentAfter,
   hasOpenCurlyQuote,
   isFolded,
@@ -237,17 +238,10 @@ class Reader {
         map.get('answer', true) ?? map,
         `"answer" must be the number of the correct option, from 1 to ${options.length}, or a list such as [1, 2]`,
       );
-    if (isSeq(value)) return optionsOf(numbers);
-    const namesake = options.findIndex((option) => option !== '' && Number(option) === answer) + 1;
-    if (
-      namesake > 0 &&
-      Number(options[answer - 1]) !== answer &&
-      commentAfter(map.get('answer', true) as Scalar, this.#source) === null
-    )
-      this.#warn(
-        `line ${this.#at(map.get('answer', true)).line}: "answer: ${answer}" selects option ${answer}, which is "${printable(options[answer - 1] ?? '')}". To select "${printable(options[namesake - 1] ?? '')}", write "answer: ${namesake}". To confirm either choice, add a comment such as "answer: ${namesake} # by position"`,
-      );
-    return answer;
+    const node = map.get('answer', true);
+    const warning = ambiguousAnswer(node, numbers, options, this.#source);
+    if (warning !== null) this.#warnAt(node, warning);
+    return isSeq(value) ? optionsOf(numbers) : answer;
   }
 
   #command(text: string, place: Place): string {

@@ -1,5 +1,5 @@
 // Detects YAML that does not mean what the author of a lesson probably intended, or that is too costly to parse.
-import { isCollection, isMap, isScalar, Lexer, Parser, type Scalar } from 'yaml';
+import { isCollection, isMap, isScalar, isSeq, Lexer, Parser, type Scalar } from 'yaml';
 
 /** A valid lesson has four levels. */
 export const DEPTH_MAX = 32;
@@ -19,6 +19,26 @@ export function tooDeepAt(source: string): number | null {
 export function commentAfter({ type, range }: Scalar, source: string): string | null {
   if (type !== 'PLAIN' || !range) return null;
   return /^[ \t]*(#.*)/.exec(source.slice(range[1]))?.[1] ?? null;
+}
+
+/** Returns a warning if the positions in `answer` are also the texts of other options, unless a comment confirms them. */
+export function ambiguousAnswer(
+  node: Scalar | undefined,
+  positions: readonly number[],
+  options: readonly string[],
+  source: string,
+): string | null {
+  const [start, end] = node?.range ?? [0, 0];
+  const hasComment = source.slice(start, end).includes('#') || /^[ \t]*#/.test(source.slice(end));
+  const values = options.map(Number);
+  const byText = positions.map((each) => (values[each - 1] === each ? each : values.indexOf(each) + 1));
+  if (hasComment || byText.includes(0) || byText.every((each) => positions.includes(each))) return null;
+  const field = (list: readonly number[]): string =>
+    `answer: ${isSeq(node) ? `[${list.join(', ')}]` : list[0]}`;
+  const texts = (list: readonly number[]): string =>
+    list.map((each) => `"${options[each - 1]}"`).join(' and ');
+  const [noun, verb] = positions.length > 1 ? ['options', 'are'] : ['option', 'is'];
+  return `"${field(positions)}" selects ${noun} ${positions.join(' and ')}, which ${verb} ${texts(positions)}. To select ${texts(byText)}, write "${field(byText)}". To confirm either choice, add a comment such as "${field(byText)} # by position"`;
 }
 
 /** Whether YAML joined several lines of the file into one. */

@@ -1,10 +1,11 @@
 // The What if panel in the playground, from an edited rule to a link with its counterexample.
 import { execFile } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from '@playwright/test';
-import { encodeSandbox } from '../../../src/shared/link-format.ts';
+import { counterexampleFragment, encodeSandbox } from '../../../src/shared/link-format.ts';
 import { PanelPage } from '../panel-page.ts';
 
 const CLI = resolve(import.meta.dirname, '../../../out/main/cli.js');
@@ -50,4 +51,22 @@ test('the counterexample of an edited rule plays, and reopens from a link', asyn
   await verdict.locator('li button').last().click();
   await expect(violation).toHaveText('1 violation');
   await expect.poll(() => panel.cards()).toEqual(cards);
+});
+
+test('a page without solutions has no search, even from a link to a counterexample', async ({
+  page,
+}, testInfo) => {
+  const [file, lesson] = [testInfo.outputPath('raft.html'), testInfo.outputPath('week.yaml')];
+  await writeFile(lesson, 'title: Week\nsteps:\n  - say: Hello\n');
+  const flags = ['--out', file, '--no-solutions', '--lesson', lesson];
+  const { stderr } = await promisify(execFile)(process.execPath, [CLI, 'playground', ...flags]);
+  expect(stderr).toContain('other copies of Quorumlab');
+  const link = encodeSandbox({ kind: 'paper', nodes: 3, moves: [{ line: 'rule one-vote off', ok: true }] });
+  const summary = { headline: 'Two leaders', detail: '', settings: '', setupMoves: 1, steps: [] };
+  await page.goto(
+    `${pathToFileURL(file)}#${counterexampleFragment({ ...summary, verdict: 'unsafe', link })}`,
+  );
+  await expect(page.getByTestId('move-count')).toContainText('1', SLOW);
+  await expect(page.getByText('Safety rules')).toBeVisible();
+  await expect(page.getByRole('button', { name: /What if|Try to break it/ })).toHaveCount(0);
 });

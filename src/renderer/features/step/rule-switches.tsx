@@ -62,7 +62,8 @@ function SafetySwitch({ rule, rules, isLocked }: RuleSwitchProps & { rule: Safet
   const panel = usePanel();
   const edit = useView(({ step }) => (isEditable(rule) ? step?.edits?.[rule] : undefined));
   const hasLesson = useOpenLesson() !== null;
-  const canSearch = useMode().time !== 'past' && !hasLesson;
+  const { hasSearch, time } = useMode();
+  const canSearch = hasSearch && time !== 'past' && !hasLesson;
   if (!hasSwitch(rule) && edit === undefined) return null;
   return (
     <>

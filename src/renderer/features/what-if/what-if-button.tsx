@@ -13,9 +13,9 @@ export function closeWhatIf(): void {
 }
 
 export function useCanOpenWhatIf(): boolean {
-  const { cluster } = useMode();
+  const { hasSearch } = useMode();
   const isInLesson = useView(({ lesson }) => lesson?.ended === null);
-  return (cluster === 'own' || cluster === 'sandbox') && !isInLesson;
+  return hasSearch && !isInLesson;
 }
 
 export function WhatIfButton() {

@@ -38,7 +38,7 @@ export function RightColumn() {
   const hasSelectedFinding = useSelectedFinding() !== undefined;
   const isTest = useTape(({ recording }) => recording?.isTest === true);
   const step = useView((view) => view.step);
-  const hasWhatIf = useWhatIf(({ isOpen }) => isOpen);
+  const hasWhatIf = useWhatIf(({ isOpen }) => isOpen) && mode.hasSearch;
   const { upper, lower } = layoutOf(mode, {
     inspected,
     isSandbox,

@@ -54,3 +54,10 @@ steps:
   await expect.poll(promptKind).toBe('challenge');
   await expect(host.call('whatIf:search', REQUEST)).rejects.toThrow('during a challenge');
 });
+
+test('a page without solutions rejects a search', async () => {
+  const { host: own } = await openSandbox();
+  own.info.isSearchDisabled = true;
+  const host = createSwitchableHost({ own, attach: vi.fn(), startSearch: vi.fn() });
+  await expect(host.call('whatIf:search', REQUEST)).rejects.toThrow('has no search');
+});

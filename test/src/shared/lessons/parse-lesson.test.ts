@@ -115,6 +115,22 @@ it.each([
 });
 
 it.each([
+  ['[3, 4]', 1],
+  ['\n      - 3\n      - 4', 1],
+  ['[3, 4] # by position', 0],
+  ['[1, 2]', 0],
+])('the options 2 to 5 with the answer %j give %i warnings', (answer, count) => {
+  const warnings: string[] = [];
+  const text = `title: T\nsteps:\n  - ask: Q\n    options: [2, 3, 4, 5]\n    answer: ${answer}\n    because: B\n`;
+  parseLesson(text, (warning) => warnings.push(warning));
+  expect(warnings).toEqual(
+    Array(count).fill(
+      expect.stringContaining('are "4" and "5". To select "3" and "4", write "answer: [2, 3]"'),
+    ),
+  );
+});
+
+it.each([
   ['```yaml\ntitle: T\nsteps:\n  - say: Hi\n```', 'Markdown code fence'],
   ['title:\u00a0T\nsteps:\n  - say: Hi', 'line 1, column 7: a no-break space'],
 ])('names what pasting added to %j', (text, message) => {
