@@ -9,8 +9,8 @@ steps:
   - expect: [writes within 60s, nothing lost within 60s]
     happened: $former raised an alarm, and $leader took over in term $term. Writes continue because two of the three disks have free space.
   - show: $former
-    ask: Raft does not cover full disks; a Quorumlab node keeps running and retries. After space is freed, what must an operator do before the node replicates again?
-    options: [Restart the node, Empty its data directory, Nothing]
+    ask: Raft does not cover full disks. After space is freed, what should an operator do so that this Quorumlab node replicates again?
+    options: [Restart the node, Empty its data directory, Do nothing]
     answer: 3
     because: >-
       The node retries the failed write and clears the alarm when the write succeeds. Raft does not specify this

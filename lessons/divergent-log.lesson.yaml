@@ -19,7 +19,7 @@ steps:
     happened: >-
       n3 leads term 3 and sent entry 3. The request also names the entry before it: prevLogIndex 2 and prevLogTerm 2.
   - ask: On n1, the entry at index 2 has term 1. What will n1 do with entry 3?
-    options: [Append it, Reject the request, Send its own entry 2 to the leader]
+    options: [Append the entry, Reject the request, Send back its entry 2]
     answer: 2
     because: >-
       A follower accepts entries only if its log has an entry with prevLogTerm at prevLogIndex. This is the consistency
@@ -34,7 +34,7 @@ steps:
       n3 decremented its nextIndex for n1, the index of the next entry to send. It sent entries 2 and 3, with
       prevLogIndex 1.
   - ask: The logs agree at index 1, so the check will pass. What will n1 do with its own entry 2?
-    options: [Replace it with the leader's entry, Keep it, Move it to index 3]
+    options: [Replace it with the leader's, Keep it at index 2, Move it to index 3]
     answer: 1
     because: >-
       A follower deletes an entry that conflicts with the leader's, and all entries after it (§5.3). The deleted entry
@@ -61,7 +61,7 @@ steps:
       n1 appended entry 3 and reported success. Two logs now share an entry but differ before it, which violates Log
       Matching (Figure 3).
   - ask: When will the leader repair entry 2 on n1?
-    options: [With the next heartbeat, When entry 3 is committed, Never]
+    options: [With the next heartbeat, When entry 3 is committed, It will never repair it]
     answer: 3
     because: >-
       The leader takes a successful reply as proof that the logs agree up to the new entry (§5.3). Without the check,

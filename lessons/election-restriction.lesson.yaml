@@ -14,8 +14,8 @@ steps:
     expect: [n1 is dead, n3 campaigns, n3 has term 2, n2 has commit index 0]
     happened: >-
       n3 is a candidate in term 2. Its RequestVote describes the end of its log: lastLogIndex 0 and lastLogTerm 0.
-  - ask: n2 has not voted in term 2, and does not know that entry 1 is committed. Will it vote for n3?
-    options: ["Yes, n3 has the higher term", "Yes, n3 asked first", "No, its own log is more up to date"]
+  - ask: n2 has not voted in term 2, and does not know that entry 1 is committed. What will it do with its vote?
+    options: ["Grant it, as n3 has the higher term", "Grant it, as n3 asked first", "Deny it, as the log of n3 is behind"]
     answer: 3
     because: >-
       The log whose last entry has the later term is more up to date; with equal terms, the longer log is. Every
@@ -47,7 +47,7 @@ steps:
     expect: [n3 has log 2, n2 has log 1, n3 sends AppendEntries to n2]
     happened: n3 appended the write at index 1 and sent it to n2.
   - ask: What will happen to the acknowledged entry on n2?
-    options: [It is overwritten, n3 copies it from n2, It moves to index 2]
+    options: [n3 overwrites it, n3 copies it, n2 moves it to index 2]
     answer: 1
     because: >-
       Entries flow only from the leader to its followers, and a follower deletes entries that conflict with the

@@ -78,8 +78,8 @@ steps:
     happened: >-
       Of the followers, only n4 and n5 have an entry of term 6 at index 10, so only they can pass the
       consistency check.
-  - ask: n4 and n5 also have entries after index 10, which n1 lacks. Will this request delete them?
-    options: ["No, nothing conflicts with them yet", "Yes, the logs must equal the leader's"]
+  - ask: n4 and n5 also have entries after index 10, which n1 lacks. What will they do with them on this request?
+    options: ["Keep them, as nothing conflicts", "Delete them, as logs must match"]
     answer: 1
     because: A follower deletes an entry only when the leader sends a different entry for the same index (Figure 2).
     do: deliver all

@@ -29,7 +29,7 @@ steps:
     expect: [n1 n2 n3 have log 1 2 4, n4 has log 1, n5 has log 1 3, n1 has commit index 0]
     happened: This is panel (e). A majority stores an entry of the leader's own term.
   - ask: Which entries will n1 commit when the replies arrive?
-    options: ["None", Only entry 3, All entries up to entry 3]
+    options: [None of the entries, Only entry 3, All entries up to entry 3]
     answer: 3
     because: >-
       A leader commits an entry of its own term by counting replicas. By Log Matching, each of those replicas also has
@@ -42,7 +42,7 @@ steps:
     expect: [n1 is dead, n5 campaigns, n5 has term 5]
     happened: n5 is a candidate in term 5, as in panel (d). Its log ends in term 3.
   - ask: Can n5 win this election?
-    options: ["Yes, as in panel (d)", "No"]
+    options: ["Yes, it wins as in panel (d)", "No, too few nodes vote for it"]
     answer: 2
     because: >-
       The logs of n2 and n3 now end in term 4, so they are more up to date than the log of n5. Every majority includes

@@ -46,7 +46,7 @@ steps:
     expect: [n1 is dead, n5 campaigns, n5 has term 5, n5 has log 1 3]
     happened: n5 is a candidate in term 5. It lacks the entry of term 2 that a majority stores.
   - ask: Can n5 win this election?
-    options: ["Yes", "No, the election restriction prevents it"]
+    options: ["Yes, its log is recent enough", "No, its log is too far behind"]
     answer: 1
     because: >-
       Voters compare only the last entries of the logs (§5.4.1). The log of n5 ends in term 3, and the logs of n2, n3
@@ -59,7 +59,7 @@ steps:
     expect: [n2 n3 have log 1 2, n4 has log 1, n5 has log 1 3, n5 sends AppendEntries to n2]
     happened: n5 decremented nextIndex to 2 for n2, n3 and n4. Its own entry 2, of term 3, is in flight.
   - ask: What will n2 and n3 do with their entry 2?
-    options: ["Keep it, because a majority stores it", Replace it]
+    options: ["Keep it, as a majority stores it", "Replace it, as it conflicts"]
     answer: 2
     because: >-
       A follower replaces any entry that conflicts with the leader's. This is safe here, because n1 never committed the
@@ -92,8 +92,8 @@ steps:
     do: [at n1 set x 4, drop all, kill n1, restart n5, timeout n5, drop all, timeout n5]
     expect: [n1 is dead, n5 campaigns, n5 has term 5, n1 has log 1 2 4, n2 n3 have log 1 2]
     happened: The logs are those of panel (c), but entry 2 of term 2 is committed.
-  - ask: Does the commit keep n5 from winning?
-    options: ["Yes", "No"]
+  - ask: How does the commit affect this election?
+    options: [The commit keeps n5 from winning, The commit does not stop n5]
     answer: 2
     because: >-
       Voters compare only the last entries of the logs, which are the same as before. A leader without a committed entry

@@ -1,5 +1,5 @@
 title: A first election
-about: A follower times out, collects votes and becomes the leader (§5.1, §5.2).
+about: A follower times out, collects votes and becomes the leader (Raft paper §5.1, §5.2).
 sandbox: paper
 earlier-checksums: ["069ea5c5"]
 steps:
@@ -8,7 +8,8 @@ steps:
     expect: [n1 follows, n2 follows, n3 follows, n1 n2 n3 have term 0]
     happened: >-
       All three nodes are followers in term 0. Terms number Raft's elections, and each term has at most one leader. In
-      this simulation, time stops between the steps.
+      this simulation, time stops between the steps. Sections (§) and figures refer to the Raft paper, "In Search of an
+      Understandable Consensus Algorithm" (extended version).
   - say: The election timer of n1 expires, because n1 has not heard from a leader.
     do: timeout n1
     expect: [

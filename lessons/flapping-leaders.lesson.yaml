@@ -14,7 +14,7 @@ steps:
     expect: [n1 leads, n1 n2 n3 have term 1]
     happened: The heartbeat reached only n2. n1 and n2 are a majority, and n2 can still reach both other nodes.
   - ask: The election timer of n3 is about to expire. n2 has a working leader. Will it vote for n3?
-    options: ["Yes", "No, it has just heard from n1"]
+    options: ["Yes, n3 will have a higher term", "No, it has just heard from n1"]
     answer: 1
     because: >-
       In Figure 2, a voter checks only the term, its own vote and the candidate's log. The term is new, and the logs are
@@ -42,8 +42,8 @@ steps:
     do: [sandbox reset, rule pre-vote on, timeout n1, settle, cut n1 n3, timeout n1, settle]
     expect: [n1 leads, n1 n2 n3 have term 1]
     happened: As before, n1 leads term 1, and its heartbeat reached only n2.
-  - ask: n3 is about to time out and ask n2 for a pre-vote. Will n2 grant it?
-    options: ["Yes, the logs are equal", "No, it has just heard from n1"]
+  - ask: n3 is about to time out and ask n2 for a pre-vote. What will n2 do?
+    options: ["Grant it, as the logs are equal", "Reject it, as n1 is active"]
     answer: 2
     because: >-
       A node grants a pre-vote only if it has not heard from a leader for an election timeout (dissertation §9.6).

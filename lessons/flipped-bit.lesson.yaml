@@ -8,10 +8,11 @@ steps:
     expect: writes within 60s
     happened: $dead is down, and one record of its log is corrupt. The other two nodes still accept writes.
   - show: log
-    ask: Basic Raft assumes reliable disks; Quorumlab adds checksums and log repair. What does the node do with the corrupt record when it restarts?
-    options: [It fetches the entries from the leader, It applies the record, It fails to start]
+    ask: Basic Raft assumes reliable disks. What does a Quorumlab node do with the corrupt record when it restarts?
+    options: [It fetches the leader's copy, It applies the record as it is, It fails to start]
     answer: 1
     because: >-
+      Quorumlab adds checksums and log repair to Raft.
       The checksum exposes the corruption. The node keeps the entries before that record and fetches the rest from the
       leader. It does not vote until the repair is complete, because its vote could elect a node that lacks a
       committed entry.

@@ -12,7 +12,7 @@ steps:
       The client has its result. Each node called fsync, which forces data onto the disk, before its copy counted.
       Figure 2 requires stable storage before a node replies.
   - ask: All nodes are about to lose power and restart. What will their logs contain?
-    options: [The entry, Nothing, Only the leader has the entry]
+    options: [The entry on every node, The entry on no node, The entry on n1 only]
     answer: 1
     because: >-
       A power cut erases memory, including data that the operating system has not yet written to the disk. Data that was
@@ -28,8 +28,8 @@ steps:
     do: [sandbox reset, rule fsync-before-reply off, timeout n1, settle, at n1 set x 1, settle]
     expect: [n1 n2 n3 have log 1, n1 has commit index 1, nothing pending, no violation]
     happened: The client has its result, as before. But all three copies of the entry are only in memory.
-  - ask: All three nodes have a copy of the entry. Will it survive the power cut?
-    options: ["Yes, one copy is enough", "No, no copy is on a disk"]
+  - ask: All three nodes have a copy of the entry. What happens to it in a power cut?
+    options: ["It survives, as one copy is enough", "It is lost, as no copy is on a disk"]
     answer: 2
     because: Replication does not help when all copies are in memory and fail together.
     do: [power-cut all, restart n1, restart n2, restart n3]

@@ -21,7 +21,7 @@ steps:
     happened: n4 has the whole log.
   - ask: >-
       C_new is n2, n3 and n4. Suppose that each node switched directly to C_new, at its own time. What could go wrong?
-    options: [Nothing, Two leaders could be elected in one term, n4 could lose its log]
+    options: [Nothing could go wrong, A term could have two leaders, n4 could lose its log]
     answer: 2
     because: >-
       n1 and n2 are a majority of C_old, and n3 and n4 are a majority of C_new. Each pair could elect a leader. Figure 10
@@ -52,7 +52,7 @@ steps:
     expect: [n1 n2 have log 1 1 1 1, n1 has commit index 3, n1 leads, pending]
     happened: n1 and n2 store entry 4, but it is not committed.
   - ask: n4 acknowledges entry 4 too. What does n1 do?
-    options: [It commits the entry and steps down, It remains the leader]
+    options: [It commits and steps down, It continues as the leader]
     answer: 1
     because: >-
       Once C_new is committed, its nodes can always elect a leader among themselves. A leader outside C_new steps down at

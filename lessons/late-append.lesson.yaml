@@ -4,6 +4,7 @@ sandbox: paper
 earlier-checksums: ["9ac12f1e"]
 steps:
   - show: log
+    introduce: [nodes, roles, terms, controls, messages, logs, indexes, progress]
     say: n1 is elected and receives two writes.
     do: [timeout n1, settle, at n1 set x 1, at n1 set x 2]
     expect: [n1 leads, n1 has log 1 1, n2 n3 have an empty log]
@@ -21,7 +22,7 @@ steps:
     expect: [n1 n2 have log 1 1, n3 has an empty log, n1 has commit index 2, nothing pending]
     happened: n1 and n2 store both entries. n1 committed them, and the client received both results.
   - ask: The late copy carries only entry 1, and its term is still current. What will n2 do with entry 2?
-    options: [Keep it, "Delete it, because the request ends at entry 1"]
+    options: ["Keep it, as nothing conflicts", "Delete it, as the request lacks it"]
     answer: 1
     because: >-
       A follower deletes entries only at a conflict: the same index with a different term (Figure 2). It ignores entries

@@ -37,7 +37,7 @@ steps:
     expect: [n2 leads, n2 has log 1 1 2, n2 has commit index 1, n2 sends AppendEntries to n3, pending]
     happened: n2 appended a no-op of term 2 as entry 3, and sent it to n3. The read is pending.
   - ask: What will n2 commit when n3 has stored the no-op and replied?
-    options: [The write of x and the no-op, Only the no-op]
+    options: [The no-op and the write, The no-op but not the write]
     answer: 1
     because: >-
       The no-op has the leader's own term, so a majority commits it, together with all entries before it (§5.4.2).

@@ -33,7 +33,7 @@ steps:
       ]
     happened: n2 stored entry 1, and its reply is in flight. The commit index of n1 is still 0.
   - ask: The log of n3 is still empty. Will the client receive its result when the reply from n2 arrives?
-    options: ["Yes", "No, n3 must store the entry first"]
+    options: ["Yes, two of three nodes are enough", "No, n3 must store the entry first"]
     answer: 1
     because: >-
       An entry of the leader's own term is committed when a majority stores it. A slow minority does not delay a write

@@ -4,10 +4,7 @@ earlier-checksums: ["a32a9300", "7dbfee60"]
 steps:
   - show: members
     ask: Suppose that a cluster switched directly from three nodes to five, and each node learned of it at a different time. What could go wrong?
-    options:
-      - Two leaders are elected in one term
-      - Nothing
-      - Committed entries are applied twice
+    options: [A term could have two leaders, Nothing could go wrong, Entries could be applied twice]
     answer: 1
     because: >-
       Two nodes are a majority of the old configuration, and the other three are a majority of the new one, so each

@@ -8,10 +8,7 @@ steps:
     expect: [writes within 60s, no election for 1s]
     happened: $leader is the leader, and the load is running.
   - ask: All nodes are about to lose power. Data that was not fsynced will be lost, and the last record may be torn. Which writes can be missing afterward?
-    options:
-      - The newest, even if acknowledged
-      - Only unacknowledged writes
-      - None
+    options: [Even acknowledged writes, Only unacknowledged writes, No writes at all]
     answer: 2
     because: >-
       A write is acknowledged only after a majority has fsynced it. A write that was still in flight has an unknown

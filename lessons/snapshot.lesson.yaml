@@ -13,7 +13,7 @@ steps:
     expect: [n1 has log 1 1 1 1 1 1, n1 has commit index 5, n2 has log 1 1 1 1 1, n1 stores x = 0, n1 stores y = 9]
     happened: n1 has six entries, of which five are committed. Its state is x = 0 and y = 9.
   - ask: n1 takes a snapshot. Which entries can it discard?
-    options: ["Only entry 1, which every node has", Entries 1 to 5, All six entries]
+    options: [Only entry 1, Entries 1 to 5, Entries 1 to 6]
     answer: 2
     because: >-
       A snapshot holds the state after the last applied entry, so it covers only committed entries. Each node takes its
@@ -44,7 +44,7 @@ steps:
     expect: [n3 has snapshot index 5, n3 has an empty log, n3 has commit index 5, n3 stores x = 0, n3 stores y = 9]
     happened: n3 has x = 0 and y = 9, although it never received entries 2 to 5.
   - ask: Entry 6 comes next, with prevLogIndex 5. n3 has no entry 5. Does the consistency check pass?
-    options: ["Yes", "No, n3 needs another snapshot"]
+    options: ["Yes, the snapshot is sufficient", "No, n3 needs another snapshot"]
     answer: 1
     because: A snapshot keeps the index and term of its last entry for exactly this check (§7).
   - do: [deliver n3 n1, deliver n3 n1, deliver n1 n3, deliver n3 n1]

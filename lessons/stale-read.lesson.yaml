@@ -18,7 +18,7 @@ steps:
     expect: [n2 has commit index 2, nothing pending, n2 stores x = new, n1 stores x = old]
     happened: n2 committed the write and replied to its client. On n1, x is still "old".
   - ask: A client is about to ask n1 for x. What will n1 do?
-    options: [Contact the other nodes first, Return "old", Return "new"]
+    options: [Contact the others first, Return "old" immediately, Return "new" immediately]
     answer: 1
     because: >-
       A read adds no log entry, so replication does not protect it. Before it answers, a leader must confirm with a
@@ -42,10 +42,7 @@ steps:
     expect: [n2 stores x = new, nothing pending, n1 leads, n1 stores x = old, no violation]
     happened: As before, n2 has acknowledged the write of "new", and n1 still acts as a leader.
   - ask: If n1 answers a read from its own state, which guarantee will it break?
-    options:
-      - Election Safety, which allows one leader per term
-      - Log Matching, which keeps logs consistent
-      - Linearizability, which makes a read see every completed write
+    options: [Election Safety (one leader per term), Log Matching (consistent logs), Linearizability (up-to-date reads)]
     answer: 3
     because: >-
       The two leaders have different terms, and their logs do not conflict. But the read began after the write of "new"

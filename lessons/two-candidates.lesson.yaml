@@ -5,6 +5,7 @@ nodes: 4
 earlier-checksums: ["b67d561a"]
 steps:
   - show: stage
+    introduce: [nodes, roles, terms, controls, messages, votes]
     expect: no leader
     happened: This cluster has four nodes, so a majority is three. It has no leader yet.
   - say: The election timers of n1 and n2 expire at the same moment.
@@ -15,22 +16,22 @@ steps:
     do: [deliver n1 n3, deliver n2 n4]
     expect: [n1 n3 voted for n1, n2 n4 voted for n2]
     happened: n3 voted for n1, and n4 voted for n2.
-  - ask: Next, n3 and n4 each receive the request of the other candidate. Will they grant it?
-    options: ["No, they have already voted in term 1", "Yes, both candidates have the same term"]
+  - ask: Next, n3 and n4 each receive the request of the other candidate. What will they do?
+    options: ["Reject it, as they have voted", "Grant it, as the terms are equal"]
     answer: 1
     because: A node votes for at most one candidate per term, in the order in which the requests arrive (§5.2).
     do: [deliver n2 n3, deliver n1 n4]
     expect: [n3 voted for n1, n4 voted for n2]
     happened: n3 and n4 rejected the second request.
   - ask: The remaining messages are about to arrive. Which node will lead term 1?
-    options: ["n1, which has the lower ID", Both n1 and n2, No node]
+    options: [The one with the lower ID, Both n1 and n2, Neither n1 nor n2]
     answer: 3
     because: Each candidate has two votes and needs three. This is a split vote, and term 1 has no leader (§5.2).
     do: settle
     expect: [no leader, n1 campaigns, n2 campaigns, n1 n3 voted for n1, n2 n4 voted for n2]
     happened: n1 and n2 are still candidates.
   - ask: The candidates will try again when their timers expire. What makes another tie unlikely?
-    options: [Randomized election timeouts, The lower node ID wins, The voters switch sides]
+    options: [Timeouts are random, The lower node ID wins, The voters switch sides]
     answer: 1
     because: >-
       Each candidate draws a new random timeout for every election, so one node usually collects its votes before
@@ -51,7 +52,7 @@ steps:
     expect: [n3 voted for n2, n4 voted for n1, violates oneVoteATerm]
     happened: n3 and n4 have each voted for both candidates. Their replies are in flight.
   - ask: Which node will lead term 1 when these replies arrive?
-    options: ["n1, which has the lower ID", Both n1 and n2, No node]
+    options: [The one with the lower ID, Both n1 and n2, Neither n1 nor n2]
     answer: 2
     because: >-
       Any two majorities share a node, but that prevents a second leader only if the shared node votes once. Two leaders

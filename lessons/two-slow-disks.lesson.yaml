@@ -6,7 +6,7 @@ steps:
     say: Every fsync on n1 and n2 is about to take 100 ms longer. Under a light load, one slow disk would have no effect, because the other two nodes are a majority.
     do: [fault n1 sync-delay 100, fault n2 sync-delay 100]
   - ask: Quorumlab nodes send and answer heartbeats without waiting for the disk. What will happen to writes under a light load?
-    options: [They wait for the second-fastest disk, They stop, They trigger repeated elections]
+    options: [They wait for the second-fastest disk, They stop completely, They trigger repeated elections]
     answer: 1
     because: >-
       Every majority includes at least one slow disk, so each commit waits for a slow fsync. Heartbeats continue, so

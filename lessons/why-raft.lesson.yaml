@@ -27,7 +27,7 @@ steps:
   - ask: >-
       Two requests are about to arrive: set x to 20, and set x to 30. If each server ran both in an order of its own,
       would the copies agree?
-    options: ["Yes, they ran the same requests", "No, x could be 20 on one and 30 on another"]
+    options: ["Yes, they ran the same requests", "No, x could be 20 or 30"]
     answer: 2
     because: The last request determines x. Copies agree only if they use the same order, so the leader chooses it for all.
     do: [at n2 set x 20, at n2 set x 30]
@@ -68,4 +68,5 @@ steps:
     expect: [n3 leads, n1 n2 n3 have log 2 2 4, n1 stores x = 30, n1 stores y = 40, keys equal, no violation]
     happened: >-
       After two crashes, every server has x = 30 and y = 40. Only x←10 is gone, and it never received an OK. That is Raft:
-      a leader orders the requests, and a majority stores each one before it counts.
+      a leader orders the requests, and a majority stores each one before it counts. The next lessons follow the Raft
+      paper, by Ongaro and Ousterhout.

@@ -13,8 +13,16 @@ export interface LessonSource {
 const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   Introduction: ['why-raft'],
   'Leader election': ['first-election', 'two-candidates'],
-  'Log replication': ['log-replication', 'late-append', 'divergent-log', 'figure-7'],
-  Safety: ['election-restriction', 'longest-log', 'figure-8', 'figure-8-e', 'leader-noop', 'fsync'],
+  'Log replication': ['log-replication', 'divergent-log', 'figure-7'],
+  Safety: [
+    'election-restriction',
+    'longest-log',
+    'late-append',
+    'figure-8',
+    'figure-8-e',
+    'leader-noop',
+    'fsync',
+  ],
   Clients: ['stale-read', 'retried-write'],
   'Snapshots and membership': ['snapshot', 'joint-consensus'],
   Availability: ['pre-vote', 'flapping-leaders'],
@@ -48,10 +56,12 @@ const FIRST = [...COURSE, ...FAILURES];
 /** The short path through the course, with the safety rule whose challenge follows a lesson. */
 const PATH: Readonly<Record<string, SafetyRule | null>> = {
   'why-raft': null,
-  'first-election': 'one-vote',
-  'log-replication': 'truncation',
+  'first-election': null,
+  'two-candidates': 'one-vote',
+  'log-replication': null,
   'divergent-log': 'consistency-check',
   'election-restriction': 'election-restriction',
+  'late-append': 'truncation',
   'figure-8': 'current-term-commit',
   fsync: 'fsync-before-reply',
   'stale-read': 'read-confirmation',

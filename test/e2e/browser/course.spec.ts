@@ -16,15 +16,15 @@ test('a lesson leads to its challenge, and a reload restores the moves of its ow
   const button = (name: string) => page.getByRole('button', { name, exact: true });
   const tabWork = () => page.evaluate('history.state?.lesson?.work');
   await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.goto(`${pathToFileURL(file)}#lesson=first-election&step=10`);
-  await expect(page.getByTestId('lesson')).toHaveAttribute('data-stop', '10');
+  await page.goto(`${pathToFileURL(file)}#lesson=two-candidates&step=13`);
+  await expect(page.getByTestId('lesson')).toHaveAttribute('data-stop', '13');
   await expect(page.getByRole('tab', { name: 'Console' })).toBeVisible();
   await expect(page.getByTestId('log')).toBeHidden();
   await button('Show everything').click();
   await expect(page.getByTestId('log')).toBeVisible();
 
-  await button('Continue').click();
-  await expect.poll(() => page.evaluate('history.state?.lesson?.step')).toBe(11);
+  await page.getByRole('button', { name: 'Both n1 and n2' }).click();
+  await expect.poll(() => page.evaluate('history.state?.lesson?.step')).toBe(14);
   await page.reload();
   await button('Start the challenge').click();
   await expect(button('Show me')).toBeVisible();

@@ -24,8 +24,9 @@ export function LessonList() {
     <Modal onClose={close} className="lesson-list" translate="yes">
       <Dialog.Title className="text-figure font-semibold">Lessons</Dialog.Title>
       <Dialog.Description className="mt-1 text-dim">
-        The course follows the Raft paper in a simulated sandbox. Storage and failures run mostly on{' '}
-        {isPage ? 'simulated nodes in real time' : 'real nodes'}, in a temporary cluster.
+        The course follows the extended Raft paper, by Ongaro and Ousterhout, in a simulated sandbox. Storage
+        and failures run mostly on {isPage ? 'simulated nodes in real time' : 'real nodes'}, in a temporary
+        cluster.
       </Dialog.Description>
       <Lessons close={close} />
     </Modal>
