@@ -16,10 +16,6 @@ const VALUE_CHARS_MAX = 200;
 /** The command replies after this time even if no node serves the watch yet. The watch begins later. */
 const START_MS_MAX = 2000;
 const APP_PREFIX = 'quorumlab:';
-const APP_KEYS_HIDDEN: ConsoleLine = {
-  tone: 'note',
-  text: `Keys that start with ${APP_PREFIX} are hidden. Run "watch ${APP_PREFIX}" to see them.`,
-};
 
 export interface ConsoleWatchesOptions {
   client: () => Client;
@@ -98,15 +94,11 @@ export class ConsoleWatches {
   }
 
   async #read(watchId: number, running: Running, hidesAppKeys: boolean): Promise<void> {
-    let hasHiddenKeys = false;
     let last: ConsoleLine = { tone: 'note', text: 'The watch has ended' };
     try {
       for await (const event of running.watch) {
-        if (hidesAppKeys && typeof event.key === 'string' && event.key.startsWith(APP_PREFIX)) {
-          if (hasHiddenKeys) continue;
-          hasHiddenKeys = true;
-          running.waiting.push(APP_KEYS_HIDDEN);
-        } else if (running.waiting.length < LINES_MAX) running.waiting.push(eventLine(event));
+        if (hidesAppKeys && typeof event.key === 'string' && event.key.startsWith(APP_PREFIX)) continue;
+        if (running.waiting.length < LINES_MAX) running.waiting.push(eventLine(event));
         else running.skipped += 1;
         running.timer ??= setTimeout(() => this.#flush(watchId, running, []), STEP_MS);
       }

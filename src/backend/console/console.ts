@@ -94,7 +94,8 @@ export class PanelConsole {
 
   async #watch(command: Extract<ConsoleCommand, { type: 'watch' }>): Promise<ConsoleReply> {
     const { watchId, from } = await this.#options.watches.begin(command);
-    const what = command.key ?? (command.prefix === null ? 'every key' : `${command.prefix}*`);
+    const what =
+      command.key ?? (command.prefix === null ? 'every key except quorumlab:*' : `${command.prefix}*`);
     const since = from === null ? 'waiting for a leader' : `from revision ${from}`;
     const star = what.endsWith('**')
       ? '. The trailing * of the prefix is literal; omit it to watch more keys'

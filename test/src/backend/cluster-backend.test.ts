@@ -84,13 +84,14 @@ it('the console gives keys an end, does transactions, and watches what happens',
   await expect(run(`unwatch ${watch.watchId}`)).rejects.toThrow(/There is no watch/);
 });
 
-it("a bare watch hides the app's keys and says so once", async () => {
-  const { watchId } = await host.call('console:execute', { line: 'watch' });
+it("a bare watch hides the app's keys and says so", async () => {
+  const { watchId, lines } = await host.call('console:execute', { line: 'watch' });
+  expect(lines[0].text).toContain('except quorumlab:*');
   for (const key of ['quorumlab:a', 'quorumlab:b', 'own']) await run(`set ${key} 1`);
   const seen = () =>
     batches.flatMap(({ items }) => items).flatMap((item) => (item.watchId === watchId ? item.lines : []));
   await waitUntil('the change is listed', () => seen().some(({ text }) => text.includes('own')));
-  expect(seen().map(({ tone }) => tone)).toEqual(['note', 'table']);
+  expect(seen().map(({ tone }) => tone)).toEqual(['table']);
   await run('unwatch');
   for (const key of ['quorumlab:a', 'quorumlab:b', 'own']) await run(`del ${key}`);
 });

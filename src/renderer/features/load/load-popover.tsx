@@ -107,7 +107,7 @@ function LoadForm() {
       {lab === null ? (
         <p className="mb-3 text-dim">
           Real clients read and write keys named <code>load:N</code> over TCP. These keys remain after the
-          load stops.
+          load stops. The demo has its own keys, and deletes them.
         </p>
       ) : (
         <p className="mb-3 text-dim">
