@@ -231,7 +231,7 @@ function consoleActions(
 }
 
 /** Skips long lines, which may have millions of characters. */
-function shortCommandOf(line: string): ConsoleCommand | null {
+export function shortCommandOf(line: string): ConsoleCommand | null {
   const parsed = line.trim().length > 1000 ? null : parseConsoleLine(line);
   return parsed?.ok ? parsed.command : null;
 }

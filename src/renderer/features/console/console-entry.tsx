@@ -12,6 +12,7 @@ import { copyText } from '../../store/clipboard.ts';
 import type { ConsoleEntry } from '../../store/interface-store.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { WriteLink } from '../write/write-link.tsx';
+import { TemporaryWriteNote } from './temporary-write-note.tsx';
 
 export const TONES: Record<ConsoleLine['tone'], string> = {
   value: 'text-text',
@@ -42,6 +43,7 @@ export const ConsoleEntryView = memo(function ConsoleEntryView({ entry }: { entr
         <span className="min-w-0 flex-1 break-all whitespace-pre-wrap">
           <LongText text={line} charsMax={SHOWN_CHARS_MAX} />
         </span>
+        <TemporaryWriteNote entry={entry} />
         {reply?.receipt?.write && <WriteLink receipt={reply.receipt} />}
         {reply?.receipt == null ? null : <Receipt receipt={reply.receipt} />}
       </div>

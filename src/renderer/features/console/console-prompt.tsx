@@ -8,6 +8,7 @@ import { useActions, useInterface, useMode, usePanel } from '../../store/panel-c
 import { WriteLink } from '../write/write-link.tsx';
 import { CONSOLE_INPUT_ID } from './focus-console.ts';
 import { ReplyLine } from './reply-line.tsx';
+import { TemporaryWriteNote } from './temporary-write-note.tsx';
 import { type Prompt, usePrompt } from './use-prompt.ts';
 
 const CANDIDATES_SHOWN = 12;
@@ -98,8 +99,9 @@ export function ConsolePrompt() {
             else prompt.runAll(commands);
           }}
         />
-        <div aria-live="polite" className="flex min-w-0">
+        <div aria-live="polite" className="flex min-w-0 items-center gap-1">
           {latest && <ReplyLine entry={latest} />}
+          {latest && <TemporaryWriteNote entry={latest} />}
         </div>
         {latest?.reply?.receipt && <WriteLink receipt={latest.reply.receipt} />}
       </div>

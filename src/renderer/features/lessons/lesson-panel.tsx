@@ -8,6 +8,8 @@ import { focusInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { SimulatedNote } from '../../components/simulated-note.tsx';
+import { useHiddenParts } from '../../components/use-open-lesson.ts';
+import { messagesNamedIn } from '../../model/text/held-messages.ts';
 import { rememberLesson, rememberTabLesson, useUnsavedWork } from '../../store/lesson-progress.ts';
 import { useIsMotionPlaying } from '../../store/motion-store.ts';
 import {
@@ -65,8 +67,8 @@ function Column({ lesson }: { lesson: LessonView }) {
         <div aria-live="polite" className="lesson-parts" data-testid="lesson-step">
           <StopContent lesson={lesson} steps={steps} />
         </div>
+        {isChallenge || isExploring ? null : <ScriptMessages stop={stop} />}
         {stop.hidden?.length && prompt.kind !== 'challenge' && !isExploring ? <ShowEverything /> : null}
-        {isChallenge || isExploring ? null : <ScriptMessages />}
       </ScrollRegion>
       {isChallenge || isExploring ? (
         <Messages hasMoves={isExploring || (isChallenge && prompt.moves.length > 0)} />
@@ -210,11 +212,15 @@ function Messages({ hasMoves }: { hasMoves: boolean }) {
 }
 
 /** The held messages during the script. They follow the text, so that they never displace it. */
-function ScriptMessages() {
-  const held = useView(({ step }) => step?.held) ?? [];
+function ScriptMessages({ stop: { happened, prompt } }: { stop: LessonStop }) {
+  const all = useView(({ step }) => step?.held) ?? [];
+  const text = [happened, ...Object.values(prompt)].join(' ');
+  const held = useHiddenParts().includes('details') ? messagesNamedIn(text, all) : all;
   return (
     <details className="lesson-in-flight" translate="no" open hidden={held.length === 0} data-keeps-motion>
-      <summary>Messages in flight ({held.length})</summary>
+      <summary>
+        Messages in flight ({held.length < all.length ? `${held.length} of ${all.length}` : all.length})
+      </summary>
       <MessageList held={held} hasButtons={false} />
     </details>
   );

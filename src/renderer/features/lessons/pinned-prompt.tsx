@@ -1,4 +1,4 @@
-// On a phone, repeats the question or the goal above the lesson's buttons while the original is below the screen.
+// On a phone, leads to the question, the options or the goal while they are below the screen.
 import { ChevronDown } from 'lucide-react';
 import { type RefObject, useEffect, useState } from 'react';
 import type { LessonPrompt } from '../../../analysis/model/lesson-view.ts';
@@ -7,7 +7,10 @@ import { useLayout } from '../../components/use-layout.ts';
 
 /** The height of the lesson's buttons, which cover the bottom of the screen. */
 const FOOT_HEIGHT = 57;
+/** The height of this prompt with one line. It repeats a question that it would cover. */
+const PROMPT_HEIGHT = 46;
 const ORIGINAL = '.lesson-question legend, .lesson-lead';
+const LAST_OPTION = '.lesson-question .lesson-option:last-of-type';
 
 interface PinnedPromptProps {
   prompt: LessonPrompt;
@@ -16,13 +19,17 @@ interface PinnedPromptProps {
 
 export function PinnedPrompt({ prompt, column }: PinnedPromptProps) {
   const text = useLayout() === 'stacked' ? taskOf(prompt) : null;
-  const [isBelow, setBelow] = useState(false);
+  const [below, setBelow] = useState<'task' | 'options' | null>(null);
   useEffect(() => {
     const workspace = column.current?.closest('.workspace');
     if (text === null || !workspace) return;
+    const isBelow = (selector: string, margin = 0): boolean => {
+      const bottom = column.current?.querySelector(selector)?.getBoundingClientRect().bottom ?? 0;
+      return bottom + margin > window.innerHeight - FOOT_HEIGHT;
+    };
     const measure = (): void => {
-      const bottom = column.current?.querySelector(ORIGINAL)?.getBoundingClientRect().bottom ?? 0;
-      setBelow(bottom > window.innerHeight - FOOT_HEIGHT);
+      if (isBelow(LAST_OPTION)) setBelow(isBelow(ORIGINAL, PROMPT_HEIGHT) ? 'task' : 'options');
+      else setBelow(isBelow(ORIGINAL) ? 'task' : null);
     };
     const observer = new ResizeObserver(measure);
     for (const element of [workspace, ...workspace.children]) observer.observe(element);
@@ -32,15 +39,15 @@ export function PinnedPrompt({ prompt, column }: PinnedPromptProps) {
       workspace.removeEventListener('scroll', measure);
     };
   }, [text, column]);
-  if (text === null || !isBelow) return null;
+  if (text === null || below === null) return null;
   const reveal = (): void => {
     const part = column.current?.querySelector(ORIGINAL)?.closest('.lesson-part');
-    scrollInPage(part);
+    scrollInPage(below === 'task' ? part : part?.querySelector(LAST_OPTION));
     focusInPage(part?.closest<HTMLElement>('.lesson-step'));
   };
   return (
     <button key={text} type="button" className="pinned-prompt" data-testid="pinned-prompt" onClick={reveal}>
-      <span>{text}</span>
+      <span key={below}>{below === 'task' ? text : 'Show all options'}</span>
       <small>
         <span>{prompt.kind === 'question' ? 'Answer' : 'Goal'}</span>
         <ChevronDown size={14} />

@@ -5,6 +5,7 @@ import { type Choice, optionsOf } from '../../../analysis/model/choice.ts';
 import { BEFORE_FIRST_STOP, type LessonStop, type LessonView } from '../../../analysis/model/lesson-view.ts';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-store.ts';
 import { useActions, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
+import { CONSOLE_INPUT_ID } from '../console/focus-console.ts';
 import { pause } from '../step/play.ts';
 import { isTaken } from '../top-bar/shortcuts.ts';
 
@@ -134,7 +135,7 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, answer }: Steps): vo
       event.altKey ||
       event.ctrlKey ||
       event.metaKey ||
-      isTaken(event.target);
+      isTaken(passesPrompt(event) ? null : event.target);
     const onArrow = (event: KeyboardEvent) => {
       if (event.defaultPrevented || isIgnored(event) || isElsewhere(event.target)) return;
       if (event.key === 'ArrowRight' || event.key === 'PageDown') next();
@@ -156,6 +157,12 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, answer }: Steps): vo
       document.removeEventListener('keydown', onDigit, { capture: true });
     };
   });
+}
+
+/** The prompt keeps the focus after a command. While it is empty, it reserves only the arrow keys. */
+function passesPrompt({ target, key }: KeyboardEvent): boolean {
+  const isPrompt = target instanceof HTMLInputElement && target.id === CONSOLE_INPUT_ID;
+  return isPrompt && target.value === '' && !key.startsWith('Arrow');
 }
 
 /** Whether the target is in another part of the window that uses the arrow keys. */

@@ -8,6 +8,7 @@ import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { MenuButton } from '../../components/menu.tsx';
 import { useLayout } from '../../components/use-layout.ts';
+import { useHiddenParts } from '../../components/use-open-lesson.ts';
 import { sandboxActions } from '../../model/actions/cluster-actions.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -26,6 +27,11 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
   const sandboxes = useActionMenu(sandboxActions);
   const isInLesson = useView(({ lesson }) => lesson?.ended === null);
   const isStacked = useLayout() === 'stacked';
+  const isScripted = useView(
+    ({ lesson }) => lesson?.stop?.ownMoves === 0 && lesson.stop.prompt.kind !== 'challenge',
+  );
+  // Where a lesson hides the headline, a violation keeps the strip after later moves.
+  const hidesHeadline = useHiddenParts().includes('details') || (isStacked && isScripted);
   const [opened, open] = useState<'outcomes' | 'violations' | null>(null);
   const headline = useLessonHeadline(headlineOf(step, nodes), step.moves?.count ?? 0, isInLesson);
   if (holds !== undefined) return <HoldStrip holds={holds} />;
@@ -38,7 +44,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
     );
   return (
     <>
-      {headline?.kind === 'violation' ? (
+      {headline?.kind === 'violation' || (hidesHeadline && violations.length > 0) ? (
         <ViolationStrip violations={violations}>{details}</ViolationStrip>
       ) : (
         <div className="experiment step-outcome" data-testid="step-outcome" data-kind={headline?.kind}>

@@ -13,6 +13,12 @@ export function messageTitle({ type, from, to }: Pick<HeldMessage, 'type' | 'fro
   return `${REPLY_NAMES[type] ?? type.replace(/Response$/, ' reply')} ${nodeName(from)} → ${nodeName(to)}`;
 }
 
+/** Returns the messages that have a field named in the text. Plain words, such as `entries`, do not count. */
+export function messagesNamedIn(text: string, held: readonly HeldMessage[]): HeldMessage[] {
+  const names: string[] = text.match(/\b[a-z]+[A-Z]\w*/g) ?? [];
+  return held.filter(({ fields }) => names.some((name) => Object.hasOwn(fields, name)));
+}
+
 /** Returns the term and the other fields, such as `['term 3', 'voteGranted true']`. */
 export function messageFields({ term, fields }: HeldMessage): string[] {
   return Object.entries({ term, ...fields }).map(([name, value]) => `${name} ${value}`);

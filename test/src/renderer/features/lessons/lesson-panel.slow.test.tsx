@@ -102,6 +102,34 @@ test('the arrow key goes on once, and not from where it does something else', as
   expect(bridge.asked('lesson:next')).toHaveLength(1);
 });
 
+test('Page Down continues from the prompt only while it is empty', async () => {
+  const { bridge, happen } = await openPanel(<App />);
+  happen(lesson({ stop: stop(1, NOTE), waitsFor: 'next' }));
+  const input = screen.getByTestId('console-input');
+  fireEvent.keyDown(input, { key: 'ArrowRight' });
+  fireEvent.change(input, { target: { value: 'status' } });
+  fireEvent.keyDown(input, { key: 'PageDown' });
+  expect(bridge.asked('lesson:next')).toEqual([]);
+  fireEvent.change(input, { target: { value: '' } });
+  fireEvent.keyDown(input, { key: 'PageDown' });
+  expect(bridge.asked('lesson:next')).toHaveLength(1);
+});
+
+test.each([
+  ['set x 1', true, true],
+  ['get x', true, false],
+  ['kill n1', true, false],
+  ['set x 1', false, false],
+])('"%s" on a temporary cluster (%s) is marked as not kept: %s', async (line, ephemeral, isMarked) => {
+  const { ui, cluster } = await openPanel(<App />);
+  const reply = { ok: true, lines: [], receipt: null };
+  act(() => {
+    cluster.store.setState(({ info }) => ({ info: info && { ...info, ephemeral } }));
+    ui.setState({ consoleEntries: [{ id: 1, line, reply, watched: [], forgotten: 0 }] });
+  });
+  expect(screen.queryByText(/will not be kept/) !== null).toBe(isMarked);
+});
+
 test('back shows the question again once the cluster has begun to answer it', async () => {
   const { tape, happen } = await openPanel(<App />);
   const goTo = vi.spyOn(tape, 'goTo').mockResolvedValue();
