@@ -23,7 +23,7 @@ test('a lesson leads to its challenge, and a reload restores the moves of its ow
   await button('Show everything').click();
   await expect(page.getByTestId('log')).toBeVisible();
 
-  await page.getByRole('button', { name: 'Both n1 and n2' }).click();
+  await button('Continue').click();
   await expect.poll(() => page.evaluate('history.state?.lesson?.step')).toBe(14);
   await page.reload();
   await button('Start the challenge').click();
