@@ -50,4 +50,4 @@ steps:
     expect: [n3 voted for nobody, n3 has commit index 0, no leader, no violation]
     happened: >-
       n3 rejected n1, whose last term, 1, is older than 2. Is it enough to compare only the last terms? After this
-      lesson, choose "What if?" and try lastLogTerm >= myLastTerm.
+      lesson, try lastLogTerm >= myLastTerm in "What if?", if your page has it.
