@@ -1,13 +1,13 @@
 // The backend of a cluster that it runs itself, as processes or in memory. It uses no Node.js API.
 
 import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
+import type { GoalResult } from '../analysis/model/work-summary.ts';
 import type { ClusterHost } from '../cluster/local/cluster-host.ts';
 import type { AppInfo } from '../shared/contract.ts';
 import type { Lesson } from '../shared/lessons/lesson.ts';
 import type { LessonEvent } from '../shared/lessons/run-lesson.ts';
 import type { LessonWork } from '../shared/link-format.ts';
 import { answerCall, type WindowHost } from './backend.ts';
-import type { GoalResult } from './lessons/goal-result.ts';
 import type { LessonEnd } from './lessons/perform-lesson.ts';
 import type { FindingListener } from './lessons/rehearse-sandbox.ts';
 import { createHandlers } from './local/handlers.ts';

@@ -122,7 +122,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
     z.strictObject({ text: z.string(), ...lessonOptions }),
   ]),
   'lesson:next': z.strictObject({ choice: choiceSchema.optional() }),
-  'lesson:back': nothing,
+  'lesson:back': z.strictObject({ step: z.int().min(1) }).optional(),
   'lesson:restart': nothing,
   'lesson:return': nothing,
   'lesson:hint': nothing,

@@ -256,8 +256,8 @@ export interface Calls {
   'lesson:work': [{ kept: readonly string[] } | undefined, { key: string; work: string } | null];
   /** Undoes the reader's own moves and continues. `choice` answers a question, counted from 1. */
   'lesson:next': [{ choice?: Choice | undefined }, undefined];
-  /** Returns a sandbox lesson and its sandbox to the previous stop. See `canGoBack` in LessonStop. */
-  'lesson:back': [undefined, undefined];
+  /** Returns a sandbox lesson and its sandbox to the previous stop, or to the question or goal of `step`. See `canGoBack` in LessonStop. */
+  'lesson:back': [{ step: number } | undefined, undefined];
   /** Starts the lesson again, also after its end. */
   'lesson:restart': [undefined, undefined];
   /** Undoes the moves by which the reader has left the script. In an unsolved challenge, it returns to the start. */

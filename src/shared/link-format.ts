@@ -58,6 +58,8 @@ const lessonWork = z.object({
     z.object({
       choice: choiceSchema.nullable(),
       wasSkipped: z.boolean(),
+      /** The Unix time in milliseconds of a choice on a page without solutions, where the latest counts. */
+      chosenAt: z.number().optional(),
       /** The result of `optionChecksums` when the choice was made. */
       options: z.string().optional(),
     }),

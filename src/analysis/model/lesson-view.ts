@@ -4,6 +4,7 @@ import type { HeldMessage, SandboxRule, StepOutcome } from '../../../engine/prot
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Choice } from './choice.ts';
 import type { ConsoleReceipt } from './console-line.ts';
+import type { AnswerResult, GoalResult } from './work-summary.ts';
 
 /** The parts that `details` includes. */
 export const DETAIL_PARTS = ['controls', 'messages', 'votes', 'indexes', 'progress', 'fsync'] as const;
@@ -33,6 +34,10 @@ export interface LessonView {
   show?: { at: number; view: string } | undefined;
   /** Set while the reader can choose between Retry and Skip. */
   stall?: LessonStall | undefined;
+  /** The grade of the reader's work, at the end of the lesson. */
+  summary?: { answers: readonly AnswerResult[]; goals: readonly GoalResult[] } | undefined;
+  /** At a question, which answer counts and the choice that the work already has. `none`: it was skipped. */
+  answering?: { counts: 'first' | 'last' | 'none'; recorded: Choice | null } | undefined;
   /** Null while it goes on. `why`: a sentence, when it could not be taken to its end. */
   ended: {
     held: boolean;
@@ -41,7 +46,7 @@ export interface LessonView {
     /** Set if the lesson reached its end only because the reader skipped something. */
     hasSkips?: true;
     /** The number of goals that the reader has skipped and can still reach. Absent if there are none. */
-    skippedGoals?: number;
+    skippedGoals?: number | undefined;
   } | null;
 }
 

@@ -5,7 +5,7 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ChallengePrompt, ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { finishedBetween, type Reply } from '../../shared/lessons/replies.ts';
-import type { LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
+import type { LessonCluster, LessonRun, RunMemory } from '../../shared/lessons/run-lesson.ts';
 import type { Instruction } from '../../shared/lessons/script.ts';
 import type { MadeMove, MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
 import { compareMove, replyOf } from './compare-runs.ts';
@@ -17,6 +17,8 @@ export type ChallengeInstruction = Extract<Instruction, { type: 'challenge' }>;
 export interface Attempt {
   readonly instruction: ChallengeInstruction;
   readonly start: MovesMark;
+  /** The history at the start. */
+  readonly history: RunMemory['history'];
   /** The moves in effect since the start. */
   readonly moves: readonly MadeMove[];
   readonly solvedBy: 'reader' | 'solution' | null;

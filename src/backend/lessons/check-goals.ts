@@ -1,4 +1,6 @@
 // Replays a student's moves in each challenge of a lesson. The link's own claim that a goal was reached is ignored.
+
+import type { GoalResult } from '../../analysis/model/work-summary.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { type LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
 import { scriptOf } from '../../shared/lessons/script.ts';
@@ -11,7 +13,6 @@ import {
   reachesGoalWithRule,
   trivialGoalWarning,
 } from './challenge-attempt.ts';
-import type { GoalResult } from './goal-result.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 import { UNTOUCHED_GOAL } from './work-record.ts';
 

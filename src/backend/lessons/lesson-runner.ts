@@ -4,6 +4,7 @@ import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/e
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Choice } from '../../analysis/model/choice.ts';
 import type { LessonView } from '../../analysis/model/lesson-view.ts';
+import type { GoalResult } from '../../analysis/model/work-summary.ts';
 import type { CallArgument, CallResult, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { isStepping, type LessonEvent, type StallChoice } from '../../shared/lessons/run-lesson.ts';
@@ -14,7 +15,7 @@ import { lessonRefusal } from '../cluster/unsupported.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
 import { checkGoals } from './check-goals.ts';
 import { ClusterLesson, type ClusterLessonOptions, nodeIdsOf } from './cluster-lesson.ts';
-import type { GoalChecker, GoalResult } from './goal-result.ts';
+import type { GoalChecker } from './goal-result.ts';
 import {
   type LessonSource,
   lessonGroup,
@@ -80,6 +81,7 @@ export class NeedsNewCluster extends Error {
 export class LessonRunner {
   readonly #options: LessonRunnerOptions;
   #run: ClusterLesson | SandboxLesson | null = null;
+  #transcript: LessonTranscript | null = null;
   /** The open lesson. It stays set while the cluster is healed for a restart. */
   #started: Started | null = null;
   /** Resolves when the last lesson has healed the cluster and removed its keys. */
@@ -210,13 +212,17 @@ export class LessonRunner {
   }
 
   /** Returns the work for the window to keep, with the stop at which the lesson resumes. */
-  keptWork(kept: readonly string[] = []): CallResult<'lesson:work'> {
+  async keptWork(kept: readonly string[] = []): Promise<CallResult<'lesson:work'>> {
     if (this.#started === null) return null;
     const { lesson, linked, record } = this.#started;
-    const stored = findKeptWork(kept, lesson, linked);
-    if (stored !== undefined) record.absorb(stored);
+    const stored = findKeptWork(kept, lesson, record) ?? findKeptWork(kept, lesson, linked);
+    if (stored !== undefined && record.absorb(stored)) {
+      const [run, transcript] = [this.#run, this.#transcript];
+      if (transcript?.view.ended) await transcript.gradeGoals(this.#options.checkElsewhere);
+      if (run !== null && run === this.#run) transcript?.show({});
+    }
     // A look at another person's link must not replace the reader's own work.
-    else if (linked !== undefined && record.equals(linked)) return null;
+    if (stored === undefined && linked !== undefined && record.equals(linked)) return null;
     const work = this.#work(true);
     const stop = this.#run instanceof SandboxLesson ? this.#run.stopNumber : undefined;
     return work ? { key: `${work.version} ${work.id}`, work: encodeWork({ ...work, stop }) } : null;
@@ -274,6 +280,7 @@ export class LessonRunner {
     const { moves, record } = started;
     const transcript = new LessonTranscript(started.lesson, this.#options.onChange, started);
     this.#started = started;
+    this.#transcript = transcript;
     if (moves === null)
       this.#run = new ClusterLesson(started.lesson, this.#options, transcript, notice, firstStop, saved);
     else {

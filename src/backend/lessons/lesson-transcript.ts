@@ -7,17 +7,21 @@ import {
   type LessonStop,
   type LessonView,
 } from '../../analysis/model/lesson-view.ts';
+import { type GoalResult, isOpen } from '../../analysis/model/work-summary.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
 import type { LessonEvent, ScriptStop } from '../../shared/lessons/run-types.ts';
 import { countStops, hiddenAt, scriptOf } from '../../shared/lessons/script.ts';
 import type { LessonWork } from '../../shared/link-format.ts';
-import type { WorkRecord } from './work-record.ts';
+import type { GoalChecker } from './goal-result.ts';
+import { answerResults, type WorkRecord } from './work-record.ts';
 
 export class LessonTranscript {
   readonly #record: WorkRecord | undefined;
   readonly #onChange: (lesson: LessonView) => void;
+  readonly #lesson: Lesson;
+  #goals: readonly GoalResult[] = [];
   #view: LessonView;
   /** Whether the reader has seen the details, so that the next command replaces them. */
   #areDetailsSeen = false;
@@ -35,6 +39,7 @@ export class LessonTranscript {
     reader?: { name: string | null; record?: WorkRecord },
   ) {
     const { title, about, steps } = lesson;
+    this.#lesson = lesson;
     this.#onChange = onChange;
     this.#record = reader?.record;
     const nothing = { lines: [], waitsFor: null, ended: null };
@@ -109,17 +114,24 @@ export class LessonTranscript {
     if (unknown !== undefined)
       throw new Error(`There is no option ${unknown}. Choose one from 1 to ${prompt.options.length}.`);
     this.#openQuestions.delete(this.#view.step);
-    this.changeQuestion({ chosen: choice });
     this.#record?.addAnswer(this.#view.step, choice);
+    this.changeQuestion({ chosen: choice });
     return true;
   }
 
-  /** Answers the open question as in `saved`, or records that it was skipped. */
+  /** Passes the open question. While `saved` work is restored, it shows the recorded choice. */
   skipQuestion(saved: LessonWork | undefined): void {
     const { step, stop } = this.#view;
     this.#openQuestions.delete(step);
-    if (stop?.prompt.kind === 'question' && !this.accept(saved?.answers[step]?.choice ?? undefined))
-      this.#record?.addAnswer(step, null);
+    if (stop?.prompt.kind !== 'question') return;
+    this.#record?.skip(step, saved !== undefined);
+    if (saved) this.changeQuestion({ chosen: this.#record?.answering(step).recorded ?? null });
+  }
+
+  /** Runs the grader on the recorded moves. The next change of the view includes the results. */
+  async gradeGoals(check: GoalChecker | undefined): Promise<void> {
+    if (check && this.#lesson.steps.some(({ challenge }) => challenge))
+      this.#goals = await check(this.#lesson, this.#record?.save([])?.goals ?? {});
   }
 
   leaveStop(canGoBack = false): void {
@@ -171,9 +183,19 @@ export class LessonTranscript {
 
   show(changes: Partial<LessonView>, at = wallClockMs()): void {
     const hasOpenQuestion = this.#openQuestions.size > 0;
-    this.#view = { ...this.#view, ...changes, at, hasOpenQuestion };
+    this.#view = this.#withWork({ ...this.#view, ...changes, at, hasOpenQuestion });
     if (this.#hasSkips) this.#afterSkip.add(this.#view);
     if (!this.#isClosed) this.#onChange(this.#view);
+  }
+
+  /** Sets the fields that follow from the work record, which does not go back with the view. */
+  #withWork({ answering: _, ...view }: LessonView): LessonView {
+    const record = this.#record;
+    if (record && view.waitsFor === 'answer') return { ...view, answering: record.answering(view.step) };
+    if (!record || view.ended === null) return view;
+    const summary = { answers: answerResults(this.#lesson, record.save([])), goals: this.#goals };
+    const skippedGoals = this.#goals.filter(isOpen).length || undefined;
+    return { ...view, summary, ended: { ...view.ended, skippedGoals } };
   }
 
   /** `toldAt`: a line may tell of an earlier moment, but the lesson has it from now on. */

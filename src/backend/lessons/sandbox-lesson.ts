@@ -23,6 +23,7 @@ import {
   isStop,
   type Script,
   scriptOf,
+  taskPosition,
 } from '../../shared/lessons/script.ts';
 import type { LessonWork } from '../../shared/link-format.ts';
 import { errorWords } from '../cluster/error-text.ts';
@@ -62,6 +63,7 @@ export class SandboxLesson {
   readonly #run: LessonRun;
   readonly #record: WorkRecord;
   readonly #objectionTo: (attempt: Attempt) => Promise<string | null>;
+  readonly #check: GoalChecker | undefined;
   readonly #closing = new AbortController();
   #origin: Checkpoint | null = null;
   #stops: Checkpoint[] = [];
@@ -82,6 +84,7 @@ export class SandboxLesson {
     this.#moves = options.moves;
     this.#record = options.record;
     this.#transcript = options.transcript;
+    this.#check = options.checkElsewhere;
     this.#objectionTo = (attempt) => objectionTo(attempt, lesson, options.checkElsewhere);
     this.#cluster = sandboxCluster({ ...options, signal });
     this.#run = new LessonRun(this.#cluster, (event) => this.#transcript.add(plainEvent(event)), {
@@ -122,7 +125,7 @@ export class SandboxLesson {
       if (current.attempt?.solvedBy === null) {
         const goal = saved?.goals[current.attempt.instruction.step];
         if (goal?.isSolved) await this.#replay(goal.moves);
-        if (this.#current === current) await this.solve('skipped');
+        if (this.#current === current) await this.solve(saved ? 'restored' : 'skipped');
       } else await this.#inTurn(() => this.#leave(current));
     }
   }
@@ -140,10 +143,13 @@ export class SandboxLesson {
     return attempt?.solvedBy === 'reader' ? [...attempt.moves] : 'solution';
   }
 
-  /** Between two stops, it returns to the earlier one. */
-  back(): Promise<void> {
+  /** Returns to the question or goal of `step`, or else to the last stop before the present state. */
+  back(step?: number): Promise<void> {
     return this.#inTurn(async () => {
-      const index = this.#stops.length - (this.#current === null ? 1 : 2);
+      const index =
+        step === undefined
+          ? this.#stops.length - (this.#current === null ? 1 : 2)
+          : this.#stops.findIndex(({ position }) => position === taskPosition(this.#script, step));
       const stop = this.#stops[index];
       if (stop === undefined) throw new Error('The lesson has no earlier step.');
       this.#stops = this.#stops.slice(0, index + 1);
@@ -177,7 +183,7 @@ export class SandboxLesson {
   }
 
   /** Plays the solution. Without one, it skips the challenge and records nothing. */
-  solve(cause: 'shown' | 'skipped' = 'shown'): Promise<void> {
+  solve(cause: 'shown' | 'skipped' | 'restored' = 'shown'): Promise<void> {
     return this.#inTurn(() => {
       const { attempt, position } = this.#openChallenge();
       if (attempt.instruction.challenge.solution.length === 0) {
@@ -187,7 +193,8 @@ export class SandboxLesson {
           position: challengeEnd(this.#script, attempt.instruction.step),
         });
       }
-      this.#record.addSolution(attempt.instruction.step, cause);
+      if (cause === 'shown') this.#record.addSolution(attempt.instruction.step, cause);
+      else this.#record.skip(attempt.instruction.step, cause === 'restored');
       return this.#drive(async () => {
         await this.#playSolution(attempt);
         this.#attempt = {
@@ -283,30 +290,27 @@ export class SandboxLesson {
       if (!isStop(instruction)) continue;
       const stop = this.#run.stopAt(this.#script, position);
       this.#transcript.stopAt({ ...stop, prompt: prompt ?? stop.prompt }, this.#stops.length > 0);
-      if (instruction.type === 'end') this.#end();
+      if (instruction.type === 'end') this.#transcript.end({ held: true, why: null });
       const checkpoint = this.#checkpoint(position);
       this.#stops.push(checkpoint);
       return this.#waitAt(checkpoint);
     }
   }
 
-  #end(): void {
-    const skippedGoals = this.#script.filter(
-      (each) =>
-        each.type === 'challenge' &&
-        each.challenge.solution.length === 0 &&
-        !this.#record.isSolved(each.step),
-    ).length;
-    this.#transcript.end({ held: true, why: null, ...(skippedGoals > 0 && { skippedGoals }) });
-  }
-
   /** Resolves to the prompt of a stop that belongs to a challenge. */
   async #perform(instruction: Instruction): Promise<LessonPrompt | null> {
     if (instruction.type === 'challenge') {
       await this.#run.announce(instruction);
-      this.#attempt = { instruction, start: this.#moves.mark(), moves: [], solvedBy: null };
+      this.#attempt = {
+        instruction,
+        start: this.#moves.mark(),
+        history: this.#run.memory.history,
+        moves: [],
+        solvedBy: null,
+      };
       return this.#challengePrompt(this.#attempt);
     }
+    if (instruction.type === 'end') await this.#transcript.gradeGoals(this.#check);
     await this.#run.perform(instruction);
     const attempt = this.#attempt;
     if (!attempt?.solvedBy) return null;
@@ -328,8 +332,9 @@ export class SandboxLesson {
     };
   }
 
-  async #playSolution({ start, instruction: { step, challenge, expect } }: Attempt): Promise<void> {
+  async #playSolution({ start, history, instruction: { step, challenge, expect } }: Attempt): Promise<void> {
     await this.#moves.restore(start);
+    this.#run.rewindHistory(history);
     if (challenge.solution.length > 0)
       await this.#run.perform({ step, type: 'act', lines: challenge.solution, expect });
   }
@@ -349,6 +354,7 @@ export class SandboxLesson {
     const moves = this.#moves.madeSince(current.mark.position);
     if (current.attempt?.solvedBy !== null) return this.#update({ ...stop, ownMoves: moves.length });
     const attempt = { ...current.attempt, moves };
+    this.#run.rewindHistory(attempt.history, moves);
     const prompt = await this.#challengePrompt(attempt);
     if (moves.length === 0) return this.#update({ ...stop, prompt });
     const isReached = prompt.checks.every(({ held }) => held);

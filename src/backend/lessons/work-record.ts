@@ -1,9 +1,13 @@
 // Records a reader's work on a lesson. Going back, restarting or reopening the lesson removes nothing from it, because the
 // window keeps the record and passes it to the next start.
 import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
+import type { LessonView } from '../../analysis/model/lesson-view.ts';
+import { type AnswerResult, gradeChoice } from '../../analysis/model/work-summary.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { optionChecksums } from '../../shared/lessons/option-checksums.ts';
 import { checksumOf, decodeWork, type GoalWork, type LessonWork } from '../../shared/link-format.ts';
 
 export const UNTOUCHED_GOAL: GoalWork = { moves: [], isSolved: false, hints: 0, solution: 'unseen' };
@@ -61,7 +65,7 @@ export function readWork(link: string, lesson: Lesson): LessonWork {
 export function findKeptWork(
   kept: readonly string[],
   lesson: Lesson,
-  linked?: LessonWork,
+  linked?: Pick<LessonWork, 'id'>,
 ): LessonWork | undefined {
   const isQuiz = lesson.steps.every((step) => step.do.length + step.expect.length === 0);
   for (const text of kept) {
@@ -75,9 +79,22 @@ export function findKeptWork(
   return undefined;
 }
 
+export function answerResults({ steps }: Lesson, work: LessonWork | null): AnswerResult[] {
+  return steps.flatMap(({ question }, index) => {
+    if (question === null) return [];
+    const { ask, options, answer: correct } = question;
+    const { choice: chosen = null, wasSkipped = false } = work?.answers[index + 1] ?? {};
+    const result = wasSkipped ? 'skipped' : gradeChoice(chosen, correct);
+    return { step: index + 1, ask, options, chosen, correct, result };
+  });
+}
+
 export class WorkRecord {
   readonly version: string;
-  readonly id: number;
+  id: number;
+  readonly #lesson: Lesson;
+  /** The steps whose answer or solution was shown while work was restored. See `skip`. */
+  readonly #revealed = new Set<number>();
   #answers: LessonWork['answers'] = {};
   #goals: LessonWork['goals'] = {};
   /** The steps whose solution was withdrawn. */
@@ -85,16 +102,35 @@ export class WorkRecord {
 
   /** Continues the `earlier` work, oldest first. */
   constructor(lesson: Lesson, earlier: readonly LessonWork[]) {
+    this.#lesson = lesson;
     this.version = `${structureChecksum(lesson)}.${checksumOf(lesson.title)}`;
     this.id = earlier[0]?.id ?? Math.floor(Math.random() * 2 ** 32);
     for (const work of earlier) this.#merge(work);
   }
 
-  /** A `choice` of null means that the lesson has continued without an answer. */
-  addAnswer(step: number, choice: Choice | null): void {
-    const earlier = this.#answers[step];
-    if (earlier?.choice == null)
-      this.#answers[step] = { choice, wasSkipped: earlier !== undefined || choice === null };
+  addAnswer(step: number, choice: Choice): void {
+    const options = optionChecksums(this.#lesson.steps[step - 1]?.question?.options ?? []);
+    // The time increases even if the clock is behind that of the earlier answer.
+    const chosenAt = Math.max(Math.round(wallClockMs()), (this.#answers[step]?.chosenAt ?? 0) + 1);
+    const answer = { choice, wasSkipped: this.#revealed.has(step), options };
+    this.#mergeAnswer(step, this.#lesson.solutions === false ? { ...answer, chosenAt } : answer);
+  }
+
+  /**
+   * Records that a link has passed a question or goal and so revealed its solution. Restoring work must not change its
+   * grade, so in that case only a later attempt is marked.
+   */
+  skip(step: number, isRestoring: boolean): void {
+    if (this.#lesson.solutions === false) return;
+    if (isRestoring) this.#revealed.add(step);
+    else if (this.#lesson.steps[step - 1]?.challenge) this.addSolution(step, 'skipped');
+    else this.#mergeAnswer(step, { choice: null, wasSkipped: true });
+  }
+
+  answering(step: number): NonNullable<LessonView['answering']> {
+    const { choice: recorded = null, wasSkipped = this.#revealed.has(step) } = this.#answers[step] ?? {};
+    if (this.#lesson.solutions === false) return { counts: 'last', recorded };
+    return { counts: wasSkipped ? 'none' : 'first', recorded };
   }
 
   addHints(step: number, count: number): void {
@@ -111,8 +147,14 @@ export class WorkRecord {
 
   /** Keeps the first moves that reached the goal, or else the latest. */
   addMoves(step: number, moves: readonly SavedMove[], isSolved: boolean): void {
+    if (this.#revealed.has(step)) this.addSolution(step, 'skipped');
+    this.#mergeMoves(step, moves, isSolved);
+  }
+
+  #mergeMoves(step: number, moves: readonly SavedMove[], isSolved: boolean): void {
     const goal = this.#goal(step);
-    if (!goal.isSolved) this.#goals[step] = { ...goal, moves: [...moves], isSolved };
+    if (!goal.isSolved)
+      this.#goals[step] = { ...goal, moves: moves.map(({ line, ok }) => ({ line, ok })), isSolved };
   }
 
   /** Withdraws a solution that an earlier release has accepted wrongly, so that the reader can replace it. */
@@ -127,6 +169,7 @@ export class WorkRecord {
 
   /** Returns whether the solution was played before the reader had solved the challenge. */
   isAssisted(step: number): boolean {
+    if (this.#revealed.has(step) && !this.isSolved(step)) return true;
     return ['shown', 'skipped'].includes(this.#goals[step]?.solution ?? '');
   }
 
@@ -135,28 +178,35 @@ export class WorkRecord {
   }
 
   /** Returns whether the reader has added nothing to `work`. */
-  equals({ answers, goals }: LessonWork): boolean {
+  equals({ answers, goals }: Pick<LessonWork, 'answers' | 'goals'>): boolean {
     return sameJson([answers, goals], [this.#answers, this.#goals]);
   }
 
-  /** Merges the window's stored work, to which another tab may have added. */
-  absorb(kept: LessonWork): void {
+  /** Merges the window's stored work, to which another tab may have added. Returns whether that changed anything. */
+  absorb(kept: LessonWork): boolean {
     const own = { answers: this.#answers, goals: this.#goals };
     [this.#answers, this.#goals] = [{}, {}];
+    this.id = kept.id;
     this.#merge(kept);
     for (const step of this.#rejected) this.#goal(Number(step)).isSolved = false;
     this.#merge(own);
+    return !this.equals(own);
+  }
+
+  /** Keeps the latest of the choices that have a time, and otherwise the first. */
+  #mergeAnswer(step: number, answer: LessonWork['answers'][string]): void {
+    const earlier = this.#answers[step];
+    if (earlier === undefined || (answer.chosenAt ?? 0) > (earlier.chosenAt ?? 0))
+      this.#answers[step] = answer;
+    else if (earlier.choice === null) this.#answers[step] = { ...answer, wasSkipped: true };
   }
 
   #merge({ answers, goals }: Pick<LessonWork, 'answers' | 'goals'>): void {
-    for (const [step, { choice, wasSkipped }] of Object.entries(answers)) {
-      if (wasSkipped) this.addAnswer(Number(step), null);
-      this.addAnswer(Number(step), choice);
-    }
+    for (const [step, answer] of Object.entries(answers)) this.#mergeAnswer(Number(step), answer);
     for (const [step, { hints, solution, moves, isSolved }] of Object.entries(goals)) {
       this.addHints(Number(step), hints);
       this.addSolution(Number(step), solution);
-      if (isSolved || moves.length > 0) this.addMoves(Number(step), moves, isSolved);
+      if (isSolved || moves.length > 0) this.#mergeMoves(Number(step), moves, isSolved);
     }
   }
 

@@ -120,7 +120,7 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     'lesson:draft': () => parts.typed.lesson(),
     'lesson:work': (window) => parts.lessons.keptWork(window?.kept),
     'lesson:next': ({ choice }) => nothing(parts.lessons.next(choice)),
-    'lesson:back': () => nothing(parts.lessons.inSandbox().back()),
+    'lesson:back': (to) => nothing(parts.lessons.inSandbox().back(to?.step)),
     'lesson:restart': () => nothing(parts.lessons.restart()),
     'lesson:return': () => nothing(parts.lessons.inSandbox().returnToScript()),
     'lesson:hint': () => nothing(parts.lessons.inSandbox().hint()),

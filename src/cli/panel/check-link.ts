@@ -2,12 +2,16 @@
 
 import { basename } from 'node:path';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
-import { VERSION } from '../../../engine/protocol/control/version.ts';
-import { type Choice, choiceText, isCorrectChoice } from '../../analysis/model/choice.ts';
-import type { GoalResult } from '../../backend/lessons/goal-result.ts';
-import { lessonFiles } from '../../backend/lessons/lesson-files.ts';
-import { hasOtherTitle, readWork } from '../../backend/lessons/work-record.ts';
-import { createMemoryBackend } from '../../backend/memory-backend.ts';
+import { choiceText } from '../../analysis/model/choice.ts';
+import {
+  type AnswerResult,
+  answerText,
+  GOAL_TEXT,
+  type GoalResult,
+  SOLUTION_TEXT,
+} from '../../analysis/model/work-summary.ts';
+import { inGradingSandbox } from '../../backend/lessons/grading-sandbox.ts';
+import { answerResults, hasOtherTitle, readWork } from '../../backend/lessons/work-record.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { areOptionsReordered } from '../../shared/lessons/option-checksums.ts';
@@ -18,43 +22,14 @@ import { pc } from '../common/colours.ts';
 import { CliExitCode, reportError } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
 
-interface AnswerResult {
-  step: number;
-  ask: string;
-  options: readonly string[];
-  chosen: Choice | null;
-  correct: Choice;
-  result: keyof typeof ANSWER_TEXT;
-}
-
-const ANSWER_TEXT = {
-  correct: 'Correct',
-  wrong: 'Wrong',
-  unanswered: 'Not answered',
-  skipped: 'Not counted, because a link to a later step skipped the question',
-};
 const OTHER_TITLE = 'the link was made for a lesson with the same steps, but another title.';
-const GOAL_TEXT: Record<GoalResult['result'], string> = {
-  reached: 'Reached',
-  assisted: 'Not counted',
-  notReached: 'Not reached',
-  notAttempted: 'Not attempted',
-  invalid: 'Invalid moves',
-  notChecked: 'Not checked',
-};
-const SOLUTION_TEXT: Record<GoalResult['solution'], string> = {
-  unseen: 'Show me not used',
-  shown: 'Show me used',
-  shownAfter: 'Show me used afterwards',
-  skipped: 'solution played by a link to a later step',
-};
 
 /** Reports each distinct link in `texts`, and sets the highest of their exit codes. */
 export async function checkLinks(
   name: string,
   lesson: Lesson,
   texts: readonly string[],
-  flags: { json?: true; lessonsDir: string },
+  flags: { json?: true },
 ): Promise<void> {
   const links = [...distinctLinks(texts)];
   const exitCodes: number[] = [];
@@ -80,11 +55,11 @@ async function checkLink(
   name: string,
   lesson: Lesson,
   link: string,
-  flags: { json?: true; lessonsDir: string; label: string | undefined },
+  flags: { json?: true; label: string | undefined },
 ): Promise<number> {
   const work = workIn(link, name, lesson);
-  const answers = answerResults(lesson, work);
-  const goals = await goalResults(lesson, work, flags);
+  const answers = answerResults(lesson, work).filter(({ correct }) => correct !== null);
+  const goals = (await inGradingSandbox(lesson, (host) => host.checkGoals(lesson, work?.goals ?? {}))) ?? [];
   const correct = answers.filter(({ result }) => result === 'correct').length;
   const reached = goals.filter(({ result }) => result === 'reached').length;
   const passed = goals.length > 0 && reached === goals.length;
@@ -104,7 +79,10 @@ async function checkLink(
   printLine('');
   if (work === null) printLine('The link contains no work. Ask for a link that was copied after the lesson.');
   for (const warning of warnings) printLine(`Warning: ${warning}`);
-  if (answers.length > 0) printLine(`${correct} of ${counted(answers.length, 'first answer')} correct.`);
+  const noun = Object.values(work?.answers ?? {}).some(({ chosenAt }) => chosenAt)
+    ? 'answer'
+    : 'first answer';
+  if (answers.length > 0) printLine(`${correct} of ${counted(answers.length, noun)} correct.`);
   printLine(
     goals.length === 0
       ? 'The lesson has no goals, so nothing was replayed.'
@@ -137,40 +115,12 @@ function workIn(link: string, name: string, lesson: Lesson): LessonWork | null {
   throw new UsageError('--link: The link names no lesson. Choose Copy link while the lesson is open.');
 }
 
-function answerResults({ steps }: Lesson, work: LessonWork | null): AnswerResult[] {
-  return steps.flatMap(({ question }, index) => {
-    if (question === null || question.answer === null) return [];
-    const { ask, options, answer: correct } = question;
-    const { choice: chosen = null, wasSkipped = false } = work?.answers[index + 1] ?? {};
-    const result = chosen === null ? 'unanswered' : isCorrectChoice(chosen, correct) ? 'correct' : 'wrong';
-    return { step: index + 1, ask, options, chosen, correct, result: wasSkipped ? 'skipped' : result };
-  });
-}
-
-async function goalResults(
-  lesson: Lesson,
-  work: LessonWork | null,
-  flags: { json?: true; lessonsDir: string },
-): Promise<GoalResult[]> {
-  const { nodes, sandbox, steps } = lesson;
-  if (!sandbox || !steps.some(({ challenge }) => challenge)) return [];
-  const host = await createMemoryBackend({
-    nodes,
-    sandbox,
-    lessons: lessonFiles(flags.lessonsDir),
-    system: process.platform,
-    host: 'browser',
-    version: VERSION,
-    runtime: `Node.js ${process.versions.node}`,
-  });
-  return host.started.then(() => host.checkGoals(lesson, work?.goals ?? {})).finally(() => host.close());
-}
-
-function answerLines({ ask, options, chosen, correct, result }: AnswerResult): string[] {
+function answerLines(answer: AnswerResult): string[] {
+  const { ask, options, correct, result } = answer;
   return [
     `Question: ${ask}`,
-    `${ANSWER_TEXT[result]}${chosen === null ? '' : `: ${choiceText(chosen, options)}`}`,
-    ...(result === 'wrong' ? [`Expected: ${choiceText(correct, options)}`] : []),
+    answerText(answer),
+    ...(result === 'wrong' && correct !== null ? [`Expected: ${choiceText(correct, options)}`] : []),
   ];
 }
 

@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { withHistory } from '../../backend/lessons/grading-sandbox.ts';
 import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { readText } from '../../backend/read-lines.ts';
 import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
@@ -53,7 +54,7 @@ async function readAddedLesson(file: string, solutions: boolean): Promise<Playgr
   try {
     const warn = (warning: string): void => remark(`${file}: ${warning}`);
     const lesson = parseLesson(text, warn);
-    if (!solutions) text = removeSolutions(lesson, warn);
+    if (!solutions) text = removeSolutions(await withHistory(lesson), warn);
   } catch (error) {
     throw error instanceof LessonError ? new UsageError(`${file}: ${error.message}`) : error;
   }

@@ -53,7 +53,7 @@ export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
       track(ask('start the lesson', 'lesson:start', { ...which, kept: keptWork() })),
     /** Continues the lesson. `choice` answers a question, counted from 1. */
     nextInLesson: (choice?: Choice) => ask('continue', 'lesson:next', { choice }),
-    backInLesson: () => ask('go back', 'lesson:back', undefined),
+    backInLesson: (to?: CallArgument<'lesson:back'>) => ask('go back', 'lesson:back', to),
     restartLesson: () => ask('restart the lesson', 'lesson:restart', undefined),
     returnToLesson: () => ask('return to the lesson', 'lesson:return', undefined),
     revealHint: () => ask('show a hint', 'lesson:hint', undefined),

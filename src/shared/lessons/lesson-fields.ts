@@ -25,4 +25,5 @@ export const STEP_FIELDS = [
   ...CHALLENGE_FIELDS,
   'expect',
   'happened',
+  'history',
 ];

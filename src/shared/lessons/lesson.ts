@@ -61,7 +61,12 @@ export interface Step {
   introduce?: readonly LessonPart[];
   /** The reader makes the moves, until `expect` holds. */
   challenge?: Challenge;
+  /** The grader's history after the step's first reset, which a page without solutions cannot derive. */
+  history?: SavedHistory;
 }
+
+/** The fields of a NodeHistory. */
+export type SavedHistory = Record<'leader' | 'former' | 'newest', NodeId | null>;
 
 export interface Challenge {
   goal: string;

@@ -19,7 +19,7 @@ export class NodeHistory {
     return copy;
   }
 
-  observe(view: ClusterView): void {
+  observe(view: Pick<ClusterView, 'nodes'>): void {
     const leader = latestClaimant(view)?.process.nodeId;
     if (leader === undefined) this.former ??= this.leader;
     else if (leader !== this.leader) [this.former, this.leader] = [this.leader, leader];

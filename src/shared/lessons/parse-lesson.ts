@@ -147,7 +147,14 @@ class Reader {
       ...(happened !== null && { happened }),
       ...(challenge !== null && { challenge }),
       ...(introduce.length > 0 && { introduce }),
+      ...(map.has('history') && { history: this.#history(map.get('history', true)) }),
     };
+  }
+
+  #history(value: unknown): NonNullable<Step['history']> {
+    const map = this.#map(value, '"history"', ['leader', 'former', 'newest']);
+    const node = (field: string) => this.#whole(map, field, [1, Number.MAX_SAFE_INTEGER]);
+    return { leader: node('leader'), former: node('former'), newest: node('newest') };
   }
 
   #challenge(map: YAMLMap): Challenge | null {

@@ -1,8 +1,8 @@
 // Writes the version of a lesson that a teacher hands out.
 import { stringify } from 'yaml';
-import { parseConsoleLine } from '../console/grammar.ts';
 import type { Lesson, Step } from './lesson.ts';
 import { LessonError } from './lesson-yaml.ts';
+import { isReset } from './script.ts';
 
 /**
  * Returns a lesson file without solutions, answers and explanations. It is written from the parsed lesson, so that no
@@ -21,7 +21,8 @@ export function removeSolutions(lesson: Lesson, warn: (message: string) => void)
   return stringify(file, { aliasDuplicateObjects: false, lineWidth: 0 });
 }
 
-function stepFields({ line: _, question, challenge, ...rest }: Step): object {
+function stepFields({ line: _, question, challenge, history, ...step }: Step): object {
+  const rest = { ...step, history: withoutEmpty(history ?? {}) };
   return withoutEmpty({ ...rest, ...question, ...challenge, answer: null, because: null, solution: null });
 }
 
@@ -44,9 +45,4 @@ function checkResets({ steps }: Lesson, warn: (message: string) => void): void {
     }
     if (challenge !== undefined) goalLine = line;
   }
-}
-
-function isReset(line: string): boolean {
-  const parsed = parseConsoleLine(line);
-  return parsed.ok && (parsed.command?.type === 'sandboxReset' || parsed.command?.type === 'logs');
 }

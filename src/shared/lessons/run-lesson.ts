@@ -5,7 +5,7 @@ import { latestClaimant } from '../../analysis/model/leader.ts';
 import type { LessonPrompt } from '../../analysis/model/lesson-view.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { type Expectation, highestTerm, type Observation, parseExpectation } from './expectation.ts';
-import type { Lesson, Question } from './lesson.ts';
+import type { Lesson, Question, SavedHistory } from './lesson.ts';
 import { NodeHistory } from './node-history.ts';
 import { failureText } from './replied-lines.ts';
 import { finishedBetween, resultLines } from './replies.ts';
@@ -16,6 +16,7 @@ import {
   hiddenAt,
   type Instruction,
   isAboutNext,
+  isReset,
   isStop,
   type Script,
   scriptOf,
@@ -73,6 +74,7 @@ export class LessonRun {
   #since: Observation['since'];
   #reply: Observation['reply'] = null;
   #history = new NodeHistory();
+  #historyAfterReset: SavedHistory | undefined;
   /** The id of the last failover before the lesson, of which its texts say nothing. */
   readonly #gapBefore: number;
   #asked: RunMemory['asked'] = null;
@@ -137,6 +139,7 @@ export class LessonRun {
         break;
       case 'act':
         if (changesState(instruction)) this.#happened = null;
+        this.#historyAfterReset = instruction.history;
         return this.#act(instruction.lines, instruction.expect, step);
       case 'challenge':
         await this.announce(instruction);
@@ -164,6 +167,12 @@ export class LessonRun {
   /** Updates names such as `$former` after a move that the script has not made. */
   observe(): void {
     this.#observe();
+  }
+
+  /** Returns to an earlier history and applies `moves`, so that undone moves do not affect `$former`. */
+  rewindHistory(history: NodeHistory, moves: readonly { after: Pick<ClusterView, 'nodes'> }[] = []): void {
+    this.#history = history.copy();
+    for (const { after } of moves) this.#history.observe(after);
   }
 
   /** Checks expectations in step mode without reporting them. */
@@ -226,7 +235,15 @@ export class LessonRun {
       const text = own.map((each) => each.text).join(' ');
       this.#reply = { ok: reply.ok, text, finished: [...(this.#reply?.finished ?? []), ...finished] };
       const lines = [...reply.lines, ...resultLines(finished)];
-      await this.#tell({ step, type: 'done', at, line, ...reply, lines });
+      await this.#tell({
+        step,
+        type: 'done',
+        at,
+        line,
+        ...reply,
+        lines,
+        ...(isReset(line) && { history: this.#noteReset() }),
+      });
       // An invalid line, as when $former is nobody, was not rejected by the cluster.
       if (reply.ok || (mayBeRefused && parseConsoleLine(line).ok)) return true;
       if (this.#reader === undefined) return false;
@@ -235,6 +252,14 @@ export class LessonRun {
       this.#skippedStep = step;
       return true;
     }
+  }
+
+  /** Applies the step's `history` at its first reset, and returns the history in effect. */
+  #noteReset(): SavedHistory {
+    this.#observe();
+    const { leader, former, newest } = Object.assign(this.#history, this.#historyAfterReset);
+    this.#historyAfterReset = undefined;
+    return { leader, former, newest };
   }
 
   /** Reports each check once it has held or was skipped. */

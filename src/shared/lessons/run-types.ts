@@ -3,7 +3,7 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine, ConsoleReceipt } from '../../analysis/model/console-line.ts';
 import type { LessonStall, LessonStop } from '../../analysis/model/lesson-view.ts';
 import type { ClusterRequests, WriteReport } from './expectation.ts';
-import type { Question } from './lesson.ts';
+import type { Question, SavedHistory } from './lesson.ts';
 
 interface LineReply {
   ok: boolean;
@@ -31,7 +31,7 @@ export type LessonEvent = { step: number } & (
   /** The same question with its reasons, filled in from what has happened since. */
   | { type: 'answered'; question: Question & { answer: NonNullable<Question['answer']> } }
   /** `at`: when the command began. */
-  | ({ type: 'done'; at: number; line: string } & LineReply)
+  | ({ type: 'done'; history?: SavedHistory; at: number; line: string } & LineReply)
   /** `at`: when it was decided. `written`: as in the file, where `outcome.text` has its names filled in. */
   | { type: 'expected'; at: number; written: string; outcome: Outcome }
 );

@@ -2,7 +2,7 @@
 import { DETAIL_PARTS, LESSON_PARTS, type LessonPart } from '../../analysis/model/lesson-view.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { ruleLine } from '../console/step-grammar.ts';
-import type { Challenge, Lesson, Question } from './lesson.ts';
+import type { Challenge, Lesson, Question, Step } from './lesson.ts';
 
 /** `step` counts from 1. */
 export type Instruction = { step: number } & (
@@ -11,7 +11,13 @@ export type Instruction = { step: number } & (
   | { type: 'say' | 'happened'; text: string }
   | { type: 'ask'; question: Question }
   /** `isSetup`: it only turns off or edits the rule of a challenge. */
-  | { type: 'act'; lines: readonly string[]; expect: readonly string[]; isSetup?: true }
+  | {
+      type: 'act';
+      lines: readonly string[];
+      expect: readonly string[];
+      isSetup?: true;
+      history?: Step['history'];
+    }
   | { type: 'challenge'; challenge: Challenge; expect: readonly string[]; expression?: string }
   /** `pause` shows a result that would otherwise be replaced unseen. */
   | { type: 'answer' | 'pause' | 'end' }
@@ -41,6 +47,11 @@ export function changesState(instruction: Instruction): boolean {
   return instruction.type === 'act' && instruction.lines.length > 0 && !instruction.isSetup;
 }
 
+export function isReset(line: string): boolean {
+  const parsed = parseConsoleLine(line);
+  return parsed.ok && (parsed.command?.type === 'sandboxReset' || parsed.command?.type === 'logs');
+}
+
 export function scriptOf({ steps }: Lesson): Script {
   const script: Instruction[] = [];
   let isQuestionOpen = false;
@@ -59,7 +70,7 @@ export function scriptOf({ steps }: Lesson): Script {
   const lastActive = steps.findLastIndex((each) => each.do.length + each.expect.length > 0) + 1;
   for (const [
     position,
-    { show, say, question, do: lines, challenge, expect, happened, introduce },
+    { show, say, question, do: lines, challenge, expect, happened, introduce, history },
   ] of steps.entries()) {
     const step = position + 1;
     const isActive = lines.length + expect.length > 0;
@@ -78,7 +89,7 @@ export function scriptOf({ steps }: Lesson): Script {
     }
     if (challenge !== undefined)
       add({ step, type: 'challenge', challenge, expect, ...challengeEdit({ steps }, step) });
-    else if (isActive) add({ step, type: 'act', lines, expect });
+    else if (isActive) add({ step, type: 'act', lines, expect, history });
     if (happened !== undefined) add({ step, type: 'happened', text: happened });
     if (introduce && happened !== undefined) add({ step, type: 'introduce', parts: introduce });
     if (challenge !== undefined) {
@@ -104,6 +115,11 @@ export function challengeEdit({ steps }: Pick<Lesson, 'steps'>, step: number): {
     if (command?.type === 'rule' && command.rule === rule) expression = command.expression;
   }
   return expression === undefined ? {} : { expression };
+}
+
+/** Returns the position of the question or challenge in `step`. */
+export function taskPosition(script: Script, step: number): number {
+  return script.findIndex((each) => each.step === step && ['ask', 'challenge'].includes(each.type));
 }
 
 /** Returns the position of the last stop that belongs to the challenge in `step`. */

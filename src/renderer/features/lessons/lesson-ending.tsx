@@ -1,20 +1,26 @@
 // The end of a lesson: its result, the questions to review, and the next lesson of the course.
 
-import { ArrowRight, History } from 'lucide-react';
-import { useState } from 'react';
-import { choiceText, isCorrectChoice } from '../../../analysis/model/choice.ts';
+import { ArrowRight } from 'lucide-react';
+import { useEffect, useState } from 'react';
 import { tallyWords } from '../../../analysis/model/lesson-text.ts';
 import type { LessonView } from '../../../analysis/model/lesson-view.ts';
+import { isOpen } from '../../../analysis/model/work-summary.ts';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
 import { Prose } from '../../components/prose.tsx';
-import { useMode, usePanel } from '../../store/panel-context.tsx';
+import { usePanel } from '../../store/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
+import { Summary } from './lesson-summary.tsx';
 import { useLessons } from './use-lessons.ts';
 
-export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView }) {
-  const { tape, actions } = usePanel();
-  const isSandbox = useMode().cluster === 'sandbox';
+export function Ending({ lesson }: { lesson: LessonView }) {
+  const { name, ended, summary } = lesson;
+  const { actions } = usePanel();
+  // Another tab may have added to the work.
+  useEffect(() => {
+    window.addEventListener('focus', actions.keepWork);
+    return () => window.removeEventListener('focus', actions.keepWork);
+  }, [actions]);
   const { lessons } = useLessons();
   const following = followingLesson(lessons, name);
   const challenge = lessons.find(({ follows, refusal }) => follows && follows === name && refusal === null);
@@ -26,53 +32,13 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
       </Part>
     );
   }
-  const { skippedGoals } = ended;
-  const questions = lines.filter((line) => line.kind === 'question');
-  const wrong = questions.filter(
-    ({ chosen, answer }) => answer !== null && !isCorrectChoice(chosen, answer.option),
-  );
-  const hasAnswers = questions.some(({ answer }) => answer !== null);
-  const skipped = questions.filter(({ chosen }) => chosen === null).length;
-  // The first command after a question shows its answer.
-  const replay = (askedAt: number) =>
-    tape.goTo(lines.find(({ kind, at }) => kind === 'did' && at > askedAt)?.at ?? askedAt);
+  const hasOpenWork = ended.skippedGoals || summary?.answers.some(isOpen);
   return (
     <>
-      <Part {...(skippedGoals ? { label: 'End of the lesson' } : { label: 'Lesson complete', tone: 'good' })}>
-        {skippedGoals ? (
-          <Prose className="text-warn">
-            You skipped {skippedGoals === 1 ? '1 goal' : `${skippedGoals} goals`}. Use Back to return without
-            a penalty.
-          </Prose>
-        ) : null}
-        {!hasAnswers ? null : (
-          <Prose className="lesson-lead">
-            {questions.length - wrong.length} of {questions.length} correct
-            {skipped === 0 ? '' : `, ${skipped} not answered`}.
-          </Prose>
-        )}
+      <Part {...(hasOpenWork ? { label: 'End of the lesson' } : { label: 'Lesson complete', tone: 'good' })}>
+        <Summary lesson={lesson} />
         {ended.hasSkips ? <p className="lesson-aside">Some commands or checks were skipped.</p> : null}
         {ended.tally === undefined ? null : <Prose className="lesson-aside">{tallyWords(ended.tally)}</Prose>}
-        {wrong.map((question) => {
-          const number = questions.indexOf(question) + 1;
-          return (
-            <details key={number} className="lesson-aside">
-              <summary>Review question {number}</summary>
-              <Prose className="my-1">{question.ask}</Prose>
-              {question.answer === null ? null : (
-                <Prose className="lesson-because mb-1">
-                  <strong>{choiceText(question.answer.option, question.options)}.</strong>{' '}
-                  {question.answer.because}
-                </Prose>
-              )}
-              {isSandbox ? null : (
-                <Button onClick={() => void replay(question.at)}>
-                  <History size={13} /> Replay question {number}
-                </Button>
-              )}
-            </details>
-          );
-        })}
       </Part>
       {challenge === undefined ? null : (
         <Part label="Try it yourself">

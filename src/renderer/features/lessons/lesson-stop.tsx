@@ -12,6 +12,12 @@ import { Question } from './lesson-lines.tsx';
 import { Part } from './lesson-part.tsx';
 import type { Steps } from './use-steps.ts';
 
+const COUNTS_TEXT = {
+  first: 'Your first answer is final.',
+  last: 'Your last answer counts.',
+  none: 'This answer does not count, because a link skipped the question.',
+};
+
 export function StopContent({ lesson, steps }: { lesson: LessonView; steps: Steps }) {
   const { stop, isRunning } = steps;
   const { prompt, happened, ownMoves, number } = stop;
@@ -74,6 +80,14 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
             chosen={steps.choice}
             onChoose={steps.canAnswer ? steps.answer : undefined}
           />
+          {lesson.answering === undefined ? null : (
+            <Prose className="lesson-aside">
+              {COUNTS_TEXT[lesson.answering.counts]}
+              {lesson.answering.recorded === null
+                ? ''
+                : ` Recorded: ${choiceText(lesson.answering.recorded, prompt.options)}`}
+            </Prose>
+          )}
         </Part>
       );
     case 'answer':

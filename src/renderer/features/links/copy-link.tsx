@@ -8,12 +8,14 @@ import { useWhatIf } from '../../store/what-if-store.ts';
 import { showLinkDialog } from './link-dialog.tsx';
 
 /** Renders nothing outside the playground, or if there is nothing to link to. */
-export function CopyLink(props: ButtonProps) {
+export function CopyLink({ label, ...props }: ButtonProps & { label?: string }) {
   const actions = useActions();
   const { cluster, host } = useMode();
   const hasLesson = useCluster(({ view }) => view?.lesson?.name !== undefined);
   if (host !== 'page' || !(cluster === 'sandbox' || (cluster === 'own' && hasLesson))) return null;
   const createLink = async (): Promise<string> => {
+    // Another tab may have newer answers.
+    if (hasLesson) await actions.keepWork();
     const { report, loaded } = useWhatIf.getState();
     const isShown = report !== null && report.verdict !== 'nothingFound' && loaded?.link === report.link;
     return isShown ? counterexampleFragment(report) : actions.createLink();
@@ -21,8 +23,8 @@ export function CopyLink(props: ButtonProps) {
   const copy = (): Promise<void> =>
     createLink().then(offerLink, ({ message }: Error) => actions.notify('Could not create a link', message));
   return (
-    <Button aria-label="Copy link" title="Copy link" onClick={() => void copy()} {...props}>
-      <Link size={14} /> <span className="move-label">Copy link</span>
+    <Button aria-label={label ?? 'Copy link'} title="Copy link" onClick={() => void copy()} {...props}>
+      <Link size={14} /> {label ?? <span className="move-label">Copy link</span>}
     </Button>
   );
 }
@@ -43,7 +45,7 @@ async function offerLink(fragment: string): Promise<void> {
       ? 'It names a file on this computer. On another computer, append the part from "#" to the address of the playground.'
       : undefined;
   if (plainLink) {
-    const text = `The link contains your first answers, your moves, and your use of hints and Show me. ${description ?? ''}`;
+    const text = `The link contains your answers, your moves, and your use of hints and Show me. ${description ?? ''}`;
     return showLinkDialog({ title: 'Link copied', text, link, plainLink });
   }
   toast.success('Link copied', { id: 'link-copied', description });

@@ -1,0 +1,89 @@
+// Lists each question and goal of a finished lesson as it will be graded.
+import { History } from 'lucide-react';
+import { choiceText } from '../../../analysis/model/choice.ts';
+import type { LessonView } from '../../../analysis/model/lesson-view.ts';
+import {
+  type AnswerResult,
+  answerText,
+  GOAL_TEXT,
+  type GoalResult,
+  gradeChoice,
+  isOpen,
+  SOLUTION_TEXT,
+} from '../../../analysis/model/work-summary.ts';
+import { Button } from '../../components/button.tsx';
+import { deferred } from '../../components/deferred.tsx';
+import { Prose } from '../../components/prose.tsx';
+import { useMode, usePanel } from '../../store/panel-context.tsx';
+
+const CopyLink = deferred('CopyLink');
+
+export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) {
+  const { tape, actions } = usePanel();
+  const { cluster, time } = useMode();
+  const questions = lines.filter((line) => line.kind === 'question');
+  const answers = questions.map(({ ask, options, chosen, answer }, index): AnswerResult => {
+    const correct = answer?.option ?? null;
+    // Older recordings have no summary. Only the transcript has the texts with their variables filled in.
+    const graded = summary?.answers[index] ?? {
+      step: index,
+      chosen,
+      correct,
+      result: gradeChoice(chosen, correct),
+    };
+    return { ...graded, ask, options };
+  });
+  const items = [...answers, ...(summary?.goals ?? [])].sort((left, right) => left.step - right.step);
+  if (items.length === 0) return null;
+  const canReturn = cluster === 'sandbox' && time !== 'past';
+  // The first command after a question shows its answer.
+  const replay = (askedAt: number) =>
+    tape.goTo(lines.find(({ kind, at }) => kind === 'did' && at > askedAt)?.at ?? askedAt);
+  const review = (item: AnswerResult) => {
+    const number = answers.indexOf(item) + 1;
+    const question = questions[number - 1];
+    return item.result === 'correct' || !question?.answer ? null : (
+      <details className="lesson-aside">
+        <summary>Review question {number}</summary>
+        <Prose className="lesson-because my-1">
+          <strong>{choiceText(question.answer.option, question.options)}.</strong> {question.answer.because}
+        </Prose>
+        {cluster === 'sandbox' ? null : (
+          <Button onClick={() => void replay(question.at)}>
+            <History size={13} /> Replay question {number}
+          </Button>
+        )}
+      </details>
+    );
+  };
+  return (
+    <>
+      {answers.some(({ correct }) => correct !== null) ? (
+        <Prose className="lesson-lead">
+          {answers.filter(({ result }) => result === 'correct').length} of {answers.length} correct.
+        </Prose>
+      ) : null}
+      <ol className="my-1 grid gap-3" data-testid="lesson-summary">
+        {items.map((item) => (
+          <li key={item.step} data-result={item.result}>
+            <Prose className="lesson-aside">{'ask' in item ? item.ask : `Goal: ${item.goal}`}</Prose>
+            <Prose className={['correct', 'reached', 'recorded'].includes(item.result) ? '' : 'text-warn'}>
+              {'ask' in item ? answerText(item) : goalText(item)}
+            </Prose>
+            {'ask' in item ? review(item) : null}
+            {canReturn && (isOpen(item) || item.result === 'recorded') ? (
+              <Button size="small" onClick={() => void actions.backInLesson({ step: item.step })}>
+                {'ask' in item ? 'Return to the question' : 'Return to the goal'}
+              </Button>
+            ) : null}
+          </li>
+        ))}
+      </ol>
+      <CopyLink label="Copy the link to hand in" />
+    </>
+  );
+}
+
+function goalText({ result, solution }: GoalResult): string {
+  return solution === 'unseen' ? GOAL_TEXT[result] : `${GOAL_TEXT[result]}: ${SOLUTION_TEXT[solution]}`;
+}
