@@ -6,8 +6,8 @@ import { type ClusterView, paceOf } from '../../../analysis/model/cluster-view.t
 import { fittingName } from '../../model/text/appearance.ts';
 import { axisCount, count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { useIsSimulated, useView } from '../../store/panel-context.tsx';
+import { useStageView } from '../../store/use-stage-view.ts';
 import { fitted } from '../topology/card-content.ts';
-import { useStageView } from '../topology/use-stage-view.ts';
 import { Chart } from './chart.tsx';
 import { nodeSeries, READS, WRITES } from './series.ts';
 import { type ChartData, noLagReason, useChartData } from './use-chart-data.ts';

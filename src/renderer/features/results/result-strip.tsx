@@ -9,7 +9,7 @@ import { InInspector } from '../../components/inspector-slot.tsx';
 import { useNow } from '../../components/use-now.ts';
 import { useSelectedFinding } from '../../store/findings.ts';
 import { useCluster, useInterface, usePanel, useTape } from '../../store/panel-context.tsx';
-import { useStageView } from '../topology/use-stage-view.ts';
+import { useStageView } from '../../store/use-stage-view.ts';
 import { replayStripOf, type StripContent, stripOf } from './strip-content.ts';
 
 const ResultDetails = deferred('ResultDetails');

@@ -11,6 +11,7 @@ import { layoutWithClient } from '../../model/cluster/step-layout.ts';
 import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
+import { useStageView } from '../../store/use-stage-view.ts';
 import { lessonRequests } from '../lessons/lesson-requests.ts';
 import { ReplayStrip, ResultStrip } from '../results/result-strip.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
@@ -26,7 +27,6 @@ import { NodeCard } from './node-card.tsx';
 import { PartitionWalls } from './partition-walls.tsx';
 import { PastMessages } from './past-messages.tsx';
 import { StepClient } from './step-client.tsx';
-import { useStageView } from './use-stage-view.ts';
 
 const HeldLabels = deferred('HeldLabels');
 

@@ -4,9 +4,9 @@ import { deferred } from '../../components/deferred.tsx';
 import { useIsThirdParty } from '../../store/findings.ts';
 import type { StageView } from '../../store/interface-store.ts';
 import { useInterface, useMode, usePanel, useView } from '../../store/panel-context.tsx';
+import { useStageView } from '../../store/use-stage-view.ts';
 import { ReplayStrip, ResultStrip } from '../results/result-strip.tsx';
 import { Topology } from '../topology/topology.tsx';
-import { useStageView } from '../topology/use-stage-view.ts';
 
 const CallTable = deferred('CallTable');
 const MessagesPanel = deferred('MessagesPanel');

@@ -1,8 +1,8 @@
 // Limits how often the stage renders.
 import { useEffect, useState } from 'react';
-import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
-import { usePanel } from '../../store/panel-context.tsx';
-import { subscribeThrottled } from '../../store/view-updates.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { usePanel } from './panel-context.tsx';
+import { subscribeThrottled } from './view-updates.ts';
 
 /** Returns the view. Changes of state arrive immediately, and changes of metrics twice a second. */
 export function useStageView(): ClusterView {
