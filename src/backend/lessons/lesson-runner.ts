@@ -137,7 +137,9 @@ export class LessonRunner {
     const earlier = findKeptWork(kept, lesson, linked);
     const stops = countStops(scriptOf(lesson));
     const canResume = (isReload || (asked ?? linked) === undefined) && lesson.sandbox && 'name' in which;
-    const resumed = canResume && (earlier?.stop ?? stops) < stops ? earlier : undefined;
+    // A finished lesson starts again, except that a reload returns to its summary.
+    const lastResumable = isReload ? stops : stops - 1;
+    const resumed = canResume && (earlier?.stop ?? Infinity) <= lastResumable ? earlier : undefined;
     const [step, saved] = [resumed?.stop ?? asked ?? 1, resumed ?? linked];
     if (step > stops)
       throw new Error(`"${lesson.title}" has no step ${step}. Choose one from 1 to ${stops}.`);

@@ -139,6 +139,17 @@ test('a reload resumes the kept work although the address has an earlier link', 
   expect(await (await openPage(early, kept)).act()).toBe(early);
 });
 
+test('a reload of a finished lesson returns to its summary, and a new page starts it again', async () => {
+  const kept = new Map();
+  const first = await openPage(undefined, kept);
+  const early = await first.act('lesson:hint');
+  await first.act(...MOVES);
+  while ((await first.prompt())?.kind !== 'end') await first.act('lesson:next');
+  for (const address of [undefined, early])
+    expect(await (await openPage(address, kept, true)).prompt()).toMatchObject({ kind: 'end' });
+  expect(await (await openPage(undefined, kept)).prompt()).toMatchObject({ kind: 'challenge' });
+});
+
 test('Show me in a second tab is recorded, and the challenge says so', async () => {
   const kept = new Map();
   const [first, second] = [await openPage(undefined, kept), await openPage(undefined, kept)];
