@@ -10,7 +10,6 @@ import {
   type GoalResult,
   SOLUTION_TEXT,
 } from '../../analysis/model/work-summary.ts';
-import { inGradingSandbox } from '../../backend/lessons/grading-sandbox.ts';
 import { answerResults, hasOtherTitle, readWork } from '../../backend/lessons/work-record.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
@@ -21,6 +20,7 @@ import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode, reportError } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
+import { inGradingSandbox } from './grading-sandbox.ts';
 
 const OTHER_TITLE = 'the link was made for a lesson with the same steps, but another title.';
 

@@ -2,7 +2,6 @@
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { withHistory } from '../../backend/lessons/grading-sandbox.ts';
 import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { readText } from '../../backend/read-lines.ts';
 import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
@@ -11,6 +10,7 @@ import { type PlaygroundLesson, playgroundPage } from '../../shared/playground-p
 import { UsageError } from '../../shared/usage-error.ts';
 import { remark } from '../common/terminal.ts';
 import { isSameFile, writeOutput } from '../recordings/write-output.ts';
+import { withHistory } from './grading-sandbox.ts';
 
 interface PlaygroundFlags {
   out: string;

@@ -52,7 +52,8 @@ test('one file runs a failover and Figure 8, and its links restore a sandbox', a
     (column) => {
       if (column.textContent.includes('Lesson complete')) return true;
       const buttons = [...column.querySelectorAll<HTMLElement>('button:enabled')];
-      buttons.find(({ textContent }) => /Continue|Skip animation|Yes|Replace it/.test(textContent))?.click();
+      const forward = buttons.find(({ textContent }) => /Continue|Skip animation/.test(textContent));
+      (forward ?? buttons.find((button) => button.closest('fieldset, [role=group]')))?.click();
       return false;
     },
     await lesson.elementHandle(),

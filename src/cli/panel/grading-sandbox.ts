@@ -1,8 +1,8 @@
 // Runs a complete lesson in a sandbox of its own, as the grader does.
 import { VERSION } from '../../../engine/protocol/control/version.ts';
+import type { PanelHost } from '../../backend/cluster-backend.ts';
+import { createMemoryBackend } from '../../backend/memory-backend.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
-import type { PanelHost } from '../cluster-backend.ts';
-import { createMemoryBackend } from '../memory-backend.ts';
 
 /** Resolves to undefined for a lesson without goals. */
 export async function inGradingSandbox<Result>(
