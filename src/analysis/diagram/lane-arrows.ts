@@ -45,14 +45,15 @@ export function arrowOf(route: Route, scale: LaneScale): LaneArrow {
   const edge = Math.sign(lanes) * (barHeight / 2 + 1);
   const start = { x: xOf(route.startAt), y: yOf(route.from) + (route.startsOnLine ? 0 : edge) };
   const y = yOf(route.to) - (route.endsOnLine ? 0 : edge);
+  const halfLane = (Math.sign(lanes) * pitch) / 2;
   const end = {
     delivered: { x: xOf(route.endAt), y },
     unknown: { x: start.x + labelSize, y },
     inFlight: { x: scale.end, y: start.y + (y - start.y) * IN_FLIGHT_SHARE },
-    // A lost message ends before the next lane. Those to different receivers fan out.
+    // A lost message ends before the next lane, or if it is faint, before its receiver. Several such messages fan out.
     lost: {
       x: start.x + labelSize * (2.4 + Math.abs(lanes) * 0.9),
-      y: yOf(route.from) + (Math.sign(lanes) * pitch) / 2,
+      y: route.isFaint ? yOf(route.to) - halfLane : yOf(route.from) + halfLane,
     },
   }[delivery];
   const dash = delivery === 'inFlight' || delivery === 'unknown' ? [4, 3] : [];
