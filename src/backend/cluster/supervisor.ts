@@ -74,11 +74,10 @@ export class Supervisor {
       if (process.state === 'starting') this.#damage.starting(process.nodeId);
       this.stepper.processChanged(process);
       this.#report(process);
-      if (process.state === 'crashed' && process.exit?.code === ExitCode.powerCut)
-        this.#damage.powerCut(
-          process.nodeId,
-          this.#nodes.find(({ nodeId }) => nodeId === process.nodeId)?.lastPowerCut ?? null,
-        );
+      if (process.state !== 'crashed') return;
+      const node = this.#nodes.find(({ nodeId }) => nodeId === process.nodeId);
+      if (process.exit?.code === ExitCode.powerCut || node?.isLosingPower)
+        this.#damage.powerCut(process.nodeId, node?.lastPowerCut ?? null);
     };
     const onStatus = (status: NodeStatus): void => {
       this.#damage.observe(status);

@@ -71,6 +71,8 @@ interface Watcher extends Waiting {
 export class ManagedNode {
   /** What a power cut discarded when the last process exited, or null if it reported none. */
   lastPowerCut: PowerCutLoss | null = null;
+  /** Whether a power cut is in progress. It may have discarded data even if a signal then ends the process. */
+  isLosingPower = false;
   readonly nodeId: NodeId;
   readonly name: string;
   readonly #options: ManagedNodeOptions;
@@ -245,13 +247,16 @@ export class ManagedNode {
     this.mustAnswer();
     this.#ending = true;
     this.#struckAt ??= wallClockMs();
+    this.isLosingPower = true;
     await this.act({ kind: 'powerCut', seed }).catch((error: unknown) => {
       if (!this.alive) return;
       this.#ending = false;
       this.#struckAt = null;
+      this.isLosingPower = false;
       throw error;
     });
     await this.gone();
+    this.isLosingPower = false;
   }
 
   /** To be called when the folder of the stopped node was emptied. */

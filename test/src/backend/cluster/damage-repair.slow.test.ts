@@ -108,3 +108,14 @@ test('Repair starts a cluster that has lost every data directory', async () => {
   await write('e');
   expect(await present('a', 'e')).toEqual(['e']);
 });
+
+test('a kill during a power cut counts as a possible loss after a lying fsync', async () => {
+  const { supervisor, write } = await start();
+  await supervisor.faults.applyDisk(1, namedDiskFault('sync-lies'));
+  await write('e');
+  await Promise.all([supervisor.powerCut(1), supervisor.kill(1)]);
+  expect(supervisor.processes()[0]).toMatchObject({
+    exit: { signal: 'SIGKILL' },
+    damage: { isLost: true, isAssumed: true },
+  });
+});
