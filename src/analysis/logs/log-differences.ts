@@ -124,7 +124,10 @@ export function contains(range: EntryRange | null, index: number): boolean {
 }
 
 function namedEntries({ writes = [] }: ClusterView): NamedEntry[] {
-  return writes.slice(-NAMED_WRITES_MAX).flatMap(({ id, command, key, keyCount, value, attempts }) => {
+  return writes.slice(-NAMED_WRITES_MAX).flatMap((write) => {
+    const { id, command, key, keyCount, attempts, outcome } = write;
+    // The key did not receive the value if the write's condition failed.
+    const value = outcome?.type === 'acknowledged' && outcome.isUnchanged ? undefined : write.value;
     const accepted = attempts.filter((attempt) => attempt.type === 'accepted');
     return accepted.map((attempt) => {
       const { index, term, lives } = attempt;
