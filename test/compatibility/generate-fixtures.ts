@@ -53,6 +53,7 @@ import { backendOf, importRelease } from './release-sandbox.ts';
 import { analysisOf, summarizeReplay } from './replay-summary.ts';
 import { SCENARIOS, type Scenario, Workload } from './scenarios.ts';
 import { STORAGE_FILE, storageOver, storeWork } from './stored-work.ts';
+import { replayTypedWrites, TYPED_WRITES_RECORDING } from './typed-writes.ts';
 import { checkRecording, restoreBackup, runCli, runLesson } from './user-files.ts';
 
 const checkout = resolve(process.argv[2] ?? '');
@@ -143,8 +144,13 @@ async function generateReplay(name: string, record: (directory: string) => Promi
     const file = await record(directory);
     const bytes = readFileSync(file);
     writeFileSync(join(target, `${name}.tape.jsonl.br`), compress(bytes));
-    const replay = summarizeReplay(bytes.toString(), await analysisOf(checkout));
-    return { ...(await checkRecording(cli, file)), replay };
+    const analysis = await analysisOf(checkout);
+    const replay = summarizeReplay(bytes.toString(), analysis);
+    const expected = { ...(await checkRecording(cli, file)), replay };
+    if (name !== TYPED_WRITES_RECORDING) return expected;
+    const writes = replayTypedWrites(new analysis.Playback(analysis.readTape(bytes.toString())));
+    assert.ok(writes.length > 0, `${name} contains no typed writes.`);
+    return { ...expected, writes };
   });
 }
 
@@ -266,4 +272,8 @@ if (descendsFrom('1c445716')) {
   }
   const restarts = join(FIXTURES, '../partition-restart.lesson.yaml');
   await generate('partition-restart', () => writeLesson(restarts, 'partition-restart.yaml'));
+}
+if (descendsFrom('a24712fa')) {
+  const lesson = join(FIXTURES, '../typed-writes.lesson.yaml');
+  await generateReplay(TYPED_WRITES_RECORDING, (directory) => recordLesson(lesson, directory));
 }

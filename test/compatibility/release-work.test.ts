@@ -30,3 +30,27 @@ test.each(findFixtures(`exam--handout${WORK_SUFFIX}`))(
     );
   },
 );
+
+// Earlier releases stored no checksums of options.
+const handoutsWithChecksums = findFixtures(`exam--handout${WORK_SUFFIX}`).filter(
+  ({ release }) => release !== '1c445716',
+);
+
+test.each(handoutsWithChecksums)(
+  '$name of $release causes a warning only if the teacher reordered the options',
+  async ({ release, path }) => {
+    const directory = mkdtempSync(join(tmpdir(), 'quorumlab-release-work-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const original = join(FIXTURES, release, 'sandbox-custom-exam.yaml');
+    const reordered = join(directory, 'exam.lesson.yaml');
+    writeFileSync(
+      reordered,
+      readFileSync(original, 'utf8').replace('[One, Two, Three]', '[Two, One, Three]'),
+    );
+    const link = readFileSync(path, 'utf8').trim();
+    expect(await gradeWorkLink(runHere, original, link)).not.toHaveProperty('warnings');
+    expect(await gradeWorkLink(runHere, reordered, link)).toMatchObject({
+      warnings: [expect.stringContaining('in another order')],
+    });
+  },
+);

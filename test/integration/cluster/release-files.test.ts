@@ -73,7 +73,12 @@ test.each(findFixtures('.tape.jsonl.br'))(
     const text = brotliDecompressSync(await readFile(path)).toString();
     const file = join(directory, 'recording.tape.jsonl');
     await writeFile(file, text);
-    const { replay, ...report } = readExpected<{ replay?: object }>(release, name);
+    // release-typed-writes.test.ts compares the writes.
+    const {
+      replay,
+      writes: _,
+      ...report
+    } = readExpected<{ replay?: object; writes?: object }>(release, name);
     expect(await checkRecording(runHere, file)).toMatchObject(report);
     if (replay !== undefined) {
       const incidents = replay.incidents.map((line) => CORRECTIONS[`${release}/${name}`]?.[line] ?? line);
