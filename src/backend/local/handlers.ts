@@ -95,12 +95,15 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     return Object.fromEntries(guarded);
   };
   const intercepted = createInterceptor(info, () => recorder.windowView());
-  const perform: Perform = (command, source) =>
-    intercepted(command, source, () =>
+  const perform: Perform = (command, source) => {
+    // The window must show the state to which the reply or the confirmation refers.
+    recorder.resumeWindows();
+    return intercepted(command, source, () =>
       source.line === undefined
         ? parts.panelConsole.perform(command)
         : parts.typed.perform(command, source.line),
     );
+  };
   return {
     'app:info': () => info,
     'cluster:view': () => recorder.view(),

@@ -2,6 +2,7 @@
 
 import type { Client } from '../../../engine/client/client-api.ts';
 import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 import { paceOf } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
@@ -20,7 +21,7 @@ import { Recorder } from '../recorder/recorder.ts';
 import { TapeRing } from '../recorder/recording-ring.ts';
 import type { PanelHostOptions } from './options.ts';
 import type { BackendPlatform } from './platform.ts';
-import type { ProcessParts } from './process-parts.ts';
+import type { ProcessEvents, ProcessParts } from './process-parts.ts';
 
 const READ_BACK_DEADLINE_MS = 2000;
 
@@ -71,6 +72,7 @@ export function createObserverParts(
     platform.dial,
   );
   const tape = createTape(platform.recordings, options.history, { judge, recorder });
+  if (options.sandbox === undefined) deferDrawingDuringFailovers(events, recorder);
   const listener = pictureListener({ recorder, stopwatch, clients });
   events.on('process', listener.onProcess);
   events.on('status', listener.onStatus);
@@ -86,6 +88,21 @@ export function createObserverParts(
   events.on('events', (reported) => writes?.takeEvents(reported));
   events.on('status', (status) => writes?.takeStatus(status));
   return { recorder, judge, tape, clients, stopwatch, faults, writes };
+}
+
+/** Call this before the recorder receives the same events, so that its view still has the leader. */
+function deferDrawingDuringFailovers(events: ProcessEvents, recorder: Recorder): void {
+  const defer = (nodeId: NodeId): void => recorder.windows.defer(recorder.view(), nodeId);
+  events.on('fault', ({ kind, nodeId }) => {
+    if (kind === 'kill' || kind === 'powerCut' || kind === 'wipe') defer(nodeId);
+  });
+  // A leader can also die without a command. Its followers usually notice that before its parent does.
+  events.on('events', (reported) => {
+    for (const { event } of reported) if (event.type === 'peerDisconnected') defer(event.peer);
+  });
+  events.on('process', ({ nodeId, state }) => {
+    if (state === 'crashed') defer(nodeId);
+  });
 }
 
 /** A linearizable read shows that the leader has a quorum and has committed the entries of earlier terms. */
@@ -130,6 +147,7 @@ function createStopwatch(
     onFailover: (gap) => {
       const pace = paceOf(recorder.view());
       recorder.add({ type: 'failover', failover: pace === undefined ? gap : { ...gap, pace } });
+      if (gap.gapMs !== null) recorder.resumeWindows();
     },
   });
 }

@@ -16,6 +16,7 @@ import { inTime } from '../../analysis/model/recording-line.ts';
 import { RateSampler, SAMPLE_INTERVAL_MS } from '../../analysis/reducer/rate-sampler.ts';
 import { initialView, reduceBatch } from '../../analysis/reducer/reduce.ts';
 import { isRoutine, ROUTINE_MS } from '../../shared/routine-items.ts';
+import { WindowQueue } from './window-queue.ts';
 
 const FRAME_MS = 16;
 /** Statuses alone wait for those of the other nodes, which come at the same moments. Two rounds of them are one picture. */
@@ -40,12 +41,12 @@ export interface RecorderOptions {
 }
 
 export class Recorder {
+  readonly windows = new WindowQueue();
   readonly #now: () => number;
   readonly #frameMs: number;
   readonly #completeSample: NonNullable<RecorderOptions['completeSample']>;
   readonly #sampler = new RateSampler();
   readonly #listeners = new Set<(batch: ClusterBatch) => void>();
-  readonly #windows = new Set<(batch: ClusterBatch) => void>();
   /** Not null while the windows receive no batches: their view, and the resets that have happened meanwhile. */
   #held: { view: ClusterView; resets: ClusterItem[] } | null = null;
   #view: ClusterView;
@@ -78,8 +79,14 @@ export class Recorder {
 
   /** The same for a window: of a batch without news it needs only the last status of each node. */
   subscribeWindow(listener: (batch: ClusterBatch) => void): () => void {
-    this.#windows.add(listener);
-    return () => void this.#windows.delete(listener);
+    return this.windows.subscribe(listener);
+  }
+
+  /** Sends everything that a failover has deferred to the windows. */
+  resumeWindows(): void {
+    if (!this.windows.isDeferring) return;
+    this.flush();
+    this.windows.resume();
   }
 
   /** Returns the view that the windows have. It differs from `view()` between `hold` and `release`. */
@@ -106,8 +113,7 @@ export class Recorder {
 
   #sendView(view: ClusterView, resets: readonly ClusterItem[]): void {
     const { sequence, at } = view;
-    const batch: ClusterBatch = { sequence, at, dropped: 0, items: [...resets, { type: 'view', view }] };
-    for (const listener of [...this.#windows]) listener(batch);
+    this.windows.send({ sequence, at, dropped: 0, items: [...resets, { type: 'view', view }] });
   }
 
   add(said: ClusterItem): void {
@@ -177,7 +183,7 @@ export class Recorder {
     this.#view = reduceBatch(this.#view, batch);
     const hasNews = this.#frameDelayMs < ROUTINE_MS;
     if (this.#held !== null) this.#held.resets.push(...batch.items.filter(({ type }) => type === 'cluster'));
-    else for (const listener of [...this.#windows]) listener(hasNews ? batch : withLastStatuses(batch));
+    else this.windows.send(hasNews ? batch : withLastStatuses(batch));
     // A subscriber may flush again, so the windows come first. A window reloads its view if a batch is out of order.
     for (const listener of [...this.#listeners]) listener(batch);
   }
@@ -186,7 +192,7 @@ export class Recorder {
     clearInterval(this.#sampleTimer);
     this.flush();
     this.#listeners.clear();
-    this.#windows.clear();
+    this.windows.close();
   }
 
   /** When the last item is an older status of the same node, the new one replaces it. */
