@@ -128,10 +128,7 @@ export class Replica {
     this.#parts = parts;
     this.#startedAt = parts.startedAt;
     this.#limits = { ...CLIENT_LIMITS_DEFAULT, ...config.limits };
-    this.#events = new EventRecorder(config, clock, (events) => {
-      this.steps.observe(events);
-      parts.events(events);
-    });
+    this.#events = this.#createEvents();
     this.#alarms = new Alarms(this.#events);
     this.#entryTimes = new EntryTimes(clock, raft);
     this.#recovery = new RecoveryTracker(raft, listRecoverySteps(recovered));
@@ -237,6 +234,15 @@ export class Replica {
     this.#events.record(event);
   }
 
+  #createEvents(): EventRecorder {
+    const { config, clock } = this.#parts;
+    const deliver = (events: readonly NodeEvent[]): void => {
+      this.steps.observe(events);
+      this.#parts.events(events);
+    };
+    return new EventRecorder(config, clock, deliver, () => this.#loop.isTurnDue && !this.steps.isOn);
+  }
+
   #createJson(): JsonRequests {
     const { config, clock, raft, keyspace, turnLimits } = this.#parts;
     return new JsonRequests({
@@ -309,7 +315,9 @@ export class Replica {
       onDisconnected: (peer, reason, broken) => {
         this.#ticker.catchUp();
         this.record({ type: 'peerDisconnected', peer, reason });
+        const wasLeader = raft.leaderId === peer;
         if (broken && !this.#isSilent && !steps.isOn) raft.peerLost(peer);
+        if (wasLeader && raft.leaderId === 0) this.#json.statusWaiters.hold();
         this.#loop.wake();
       },
     };

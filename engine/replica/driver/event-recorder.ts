@@ -30,11 +30,19 @@ export class EventRecorder {
   readonly #clock: Clock;
   readonly #messages: MessageRecorder;
   readonly #deliver: (events: readonly NodeEvent[]) => void;
+  readonly #isTurnDue: () => boolean;
   #events: NodeEvent[] = [];
   #sequence = 0;
   #scheduled = false;
 
-  constructor(config: NodeConfig, clock: Clock, deliver: (events: readonly NodeEvent[]) => void) {
+  /** While `isTurnDue` returns true, the events wait for the `flush` with which that event-loop iteration ends. */
+  constructor(
+    config: NodeConfig,
+    clock: Clock,
+    deliver: (events: readonly NodeEvent[]) => void,
+    isTurnDue: () => boolean = () => false,
+  ) {
+    this.#isTurnDue = isTurnDue;
     this.#nodeId = config.nodeId;
     this.#clock = clock;
     this.#messages = new MessageRecorder(config.nodeId, clock, config.heartbeatIntervalMs);
@@ -53,7 +61,10 @@ export class EventRecorder {
     if (this.#events.length > EVENTS_MAX) this.#events.shift();
     if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#clock.soon(() => this.flush());
+    this.#clock.soon(() => {
+      // A report takes a millisecond or more, which would delay the node's response at each step of an election.
+      if (!this.#isTurnDue()) this.flush();
+    });
   }
 
   /** To be called after the transport was given them, with the monotonic time before: the other end may have them already. */

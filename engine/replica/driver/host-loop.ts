@@ -42,7 +42,7 @@ export interface HostLoopParts {
   time: Pick<ClusterTime, 'turnBegins' | 'tell' | 'heard' | 'admit'>;
   history: Pick<HistoryCheck, 'tell' | 'heard' | 'compare'>;
   entryTimes: Pick<EntryTimes, 'note' | 'noteReplication' | 'noteSynced' | 'happened'>;
-  events: Pick<EventRecorder, 'record' | 'recordSent' | 'recordReceived'>;
+  events: Pick<EventRecorder, 'record' | 'recordSent' | 'recordReceived' | 'flush'>;
   members: Pick<NodeMembers, 'follow'> & {
     requests: Pick<MemberRequests, 'handleEvents' | 'leadershipLost'>;
   };
@@ -104,6 +104,11 @@ export class HostLoop {
   stop(): void {
     this.#stopped = true;
     this.#writes.stop();
+  }
+
+  /** Whether an iteration is scheduled. It ends by delivering the recorded events. */
+  get isTurnDue(): boolean {
+    return this.#turnScheduled && !this.#stopped;
   }
 
   /** A turn is due, or a batch is not durable yet. */
@@ -175,6 +180,7 @@ export class HostLoop {
     entryTimes.note();
     clients.flush();
     this.#parts.ticker.plan();
+    this.#parts.events.flush();
   }
 
   #carryOut(ready: Ready): void {

@@ -43,6 +43,7 @@ import {
   refusalsOf,
   sendReply,
 } from './session.ts';
+import { StatusWaiters } from './status-waiters.ts';
 import { Watches } from './watches.ts';
 
 export interface JsonRequestsOptions {
@@ -80,6 +81,7 @@ const NO_ID: Identified = { id: null };
 
 export class JsonRequests {
   readonly watches: Watches;
+  readonly statusWaiters: StatusWaiters;
   readonly #auth: ClientAuth;
   readonly #backups: Backups;
   readonly #options: JsonRequestsOptions;
@@ -95,6 +97,7 @@ export class JsonRequests {
     this.#options = options;
     this.#auth = new ClientAuth(options.password, options.alternatePassword, options.counters);
     this.#backups = new Backups(keyspace, options.clock.random);
+    this.statusWaiters = new StatusWaiters(options.clock);
     this.#refusals = refusalsOf(requestTimeoutMs);
     this.watches = new Watches({
       keyspace,
@@ -132,7 +135,7 @@ export class JsonRequests {
         this.#takeData(request, to);
         return;
       case 'status':
-        sendReply(to, this.#options.statusReply(to.id));
+        this.statusWaiters.add(() => sendReply(to, this.#options.statusReply(to.id)));
         return;
       case 'ping':
         sendReply(to, pingReply(to.id));
@@ -237,6 +240,7 @@ export class JsonRequests {
 
   /** At the beginning of each turn: sends events to watches, and enqueues held requests whose turn has come. */
   goOn(): void {
+    if (this.#options.raft.leaderId !== 0) this.statusWaiters.release();
     this.watches.sendChanges();
     for (const session of this.#withHeld) {
       session.takeHeld();

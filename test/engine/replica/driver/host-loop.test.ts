@@ -57,6 +57,7 @@ function hosted(
       record: () => {},
       recordSent: () => {},
       recordReceived: () => {},
+      flush: () => {},
     },
     members: {
       follow: () => notes.push('members'),
