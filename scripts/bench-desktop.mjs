@@ -1,4 +1,4 @@
-// `npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--launch | --motion | --page | --used N]`:
+// `npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--failover | --launch | --motion | --page | --used N]`:
 // compares the cost of two builds of the desktop app, or with --page the startup of the app and the playground.
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -13,7 +13,7 @@ import { PlainError, runMain, step } from './lib/terminal.mjs';
 import { measureUsedApp } from './lib/used-app-cost.mjs';
 
 const USAGE =
-  'Usage: npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--launch | --motion | --page | --used N]';
+  'Usage: npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--failover | --launch | --motion | --page | --used N]';
 const LAUNCH_ROUNDS = '9';
 /** How long the first launch stays open. The app writes its code cache in this time. */
 const FIRST_USE_MS = 4000;
@@ -27,6 +27,7 @@ function readFlags() {
         before: { type: 'string' },
         seconds: { type: 'string', default: '10' },
         rounds: { type: 'string' },
+        failover: { type: 'boolean' },
         launch: { type: 'boolean' },
         motion: { type: 'boolean' },
         page: { type: 'boolean' },
@@ -98,8 +99,8 @@ runMain(async () => {
   const seconds = positiveInteger('--seconds', flags.seconds);
   const roundsCount = positiveInteger('--rounds', flags.rounds ?? (flags.launch ? LAUNCH_ROUNDS : '1'));
   const writes = flags.used === undefined ? null : positiveInteger('--used', flags.used);
-  if ([flags.launch, flags.motion, flags.page, writes].filter(Boolean).length > 1)
-    throw new PlainError(`Choose only one of --launch, --motion, --page and --used.\n${USAGE}`);
+  if ([flags.failover, flags.launch, flags.motion, flags.page, writes].filter(Boolean).length > 1)
+    throw new PlainError(`Choose only one of --failover, --launch, --motion, --page and --used.\n${USAGE}`);
   if (flags.page && flags.before !== undefined)
     throw new PlainError(`--page cannot be combined with --before.\n${USAGE}`);
   if (writes !== null && process.platform !== 'linux') throw new PlainError('--used needs Linux.');
@@ -123,9 +124,13 @@ runMain(async () => {
   else if (writes !== null)
     await alternate(builds, roundsCount, ({ root }) => measureUsedApp(root, seconds, writes));
   else
-    await alternate(builds, roundsCount, ({ name, root }) =>
-      name === 'page' ? measurePage(root) : measureDesktop(root, seconds, subject),
-    );
+    await alternate(builds, roundsCount, async ({ name, root }) => {
+      if (name === 'page') return measurePage(root);
+      const metrics = await measureDesktop(root, seconds, flags.failover ? 'failover' : subject);
+      if (flags.failover || subject !== 'cluster') return metrics;
+      // A user's first kill follows a launch, so the failovers need a launch of their own.
+      return new Map([...metrics, ...(await measureDesktop(root, seconds, 'failover'))]);
+    });
   printTable(builds);
   return 0;
 });

@@ -23,7 +23,8 @@ const FRAMES_MS = 4000;
 export const STARTUP = 'Launch to a leader on screen, ms';
 /** The settings of the demo load, without its groups and its shared connection. */
 const EVEN_LOAD = 'load 100 --clients 8 --bytes 32 --writes 100';
-const KILLS = 11;
+const KILLS = 6;
+const KILL_LEADER_MS = 2000;
 const KINDS = ['nodes', 'renderer', 'main', 'GPU', 'total'];
 
 /** @param {number[]} values */
@@ -37,7 +38,8 @@ export function median(values) {
  * Returns the metrics by their labels.
  * @param {string} root a built checkout
  * @param {number} seconds the length of each CPU measurement
- * @param {'cluster' | 'motion' | 'startup'} subject a cluster of real nodes, the motion in a sandbox, or only the launch
+ * @param {'cluster' | 'failover' | 'motion' | 'startup'} subject the cost of real nodes, their failovers, the motion in a
+ * sandbox, or only the launch
  */
 export async function measureDesktop(root, seconds, subject) {
   const dataDir = await mkdtemp(join(tmpdir(), 'quorumlab-bench-'));
@@ -50,6 +52,7 @@ export async function measureDesktop(root, seconds, subject) {
         await app.evaluate(({ BrowserWindow }, { width, height }) => {
           BrowserWindow.getAllWindows()[0]?.setContentSize(width, height);
         }, SIZE);
+        if (subject === 'failover') return await measureFailovers(page);
         if (subject === 'motion') return await measureMotion(page);
         return new Map([...(await measureWindow(app, page, seconds)), [STARTUP, startupMs]]);
       },
@@ -151,7 +154,6 @@ async function measureWindow(app, page, seconds) {
   if (hasDemo) await measureLoad('Demo load');
   metrics.set('Load: frames per second', await framesPerSecond(page));
   if (process.platform === 'linux') metrics.set('Load: memory (PSS), MiB', await memoryMiB(app));
-  metrics.set(`Failover, median of ${KILLS}, ms`, await failoverMs(page));
   return metrics;
 }
 
@@ -261,22 +263,30 @@ async function memoryMiB(app) {
   return reports.reduce((sum, report) => sum + Number(/^Pss:\s+(\d+)/m.exec(report)?.[1]), 0) / 1024;
 }
 
-/** Kills the leader under load and returns the median time without an acknowledged write. @param {Page} page */
-async function failoverMs(page) {
+/** Clicks Kill leader repeatedly. The first kill runs code for the first time, so it has its own metric. @param {Page} page */
+async function measureFailovers(page) {
+  await sleep(SETTLE_MS);
   const gaps = [];
   for (let kill = 0; kill < KILLS; kill++) {
-    const { nodeId, known } = await until(page, 'a healthy cluster', ({ nodes, failovers, samples }) => {
-      const leader = nodes.find(({ status }) => status?.raft.role === 'leader');
+    const known = await until(page, 'a healthy cluster', ({ nodes, failovers, samples }) => {
       const isHealthy =
-        nodes.every(({ status }) => status !== null) &&
+        nodes.every(({ status }) => status?.raft.leaderId) &&
         samples.at(-1)?.lag.every(({ entries }) => entries < 20);
-      return leader && isHealthy ? { nodeId: leader.process.nodeId, known: failovers.length } : undefined;
+      return isHealthy ? failovers.length : undefined;
     });
-    await execute(page, `kill n${nodeId}`);
-    gaps.push(await until(page, 'the failover', ({ failovers }) => failovers[known]?.gapMs ?? undefined));
-    await execute(page, `restart n${nodeId}`);
+    await page.getByRole('button', { name: 'Kill leader', exact: true }).click();
+    // The kill follows the click by about a second, and a request for the view must not compete with the election.
+    await sleep(KILL_LEADER_MS);
+    const { gapMs, fromLeader } = await until(page, 'the failover', ({ experiment, failovers }) =>
+      experiment?.stage === 'done' ? failovers[known] : undefined,
+    );
+    gaps.push(gapMs ?? Number.NaN);
+    await execute(page, `restart n${fromLeader}`);
   }
-  return median(gaps);
+  return new Map([
+    ['Failover, first kill, ms', gaps[0] ?? Number.NaN],
+    [`Failover, median of ${KILLS - 1} later kills, ms`, median(gaps.slice(1))],
+  ]);
 }
 
 /** @template T @param {Page} page @param {string} what @param {(view: ClusterView) => T | undefined} select */
