@@ -30,6 +30,8 @@ export interface ConsoleReply {
   watchId?: number;
   /** Set in step mode for a read or write that has reached its node and cannot finish yet. */
   isPending?: true;
+  /** Set if a write's outcome is unknown. It identifies the write in `ClusterView.writes`, which may show a later result. */
+  unknownWrite?: { id: number; sentAt: number };
   /** Null unless the command is on keys. */
   receipt: ConsoleReceipt | null;
 }

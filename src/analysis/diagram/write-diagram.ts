@@ -9,6 +9,7 @@ import { arrowLabels, arrowOf, type LaneArrow, type LaneScale } from './lane-arr
 export interface WriteLabels {
   /** Returns the texts for a stage, the longest first. */
   stage(stage: Stage): readonly string[];
+  role(lane: WriteLane): string;
   /** Returns the note at the end of a node's lane, or an empty string. */
   lane(lane: WriteLane): string;
   /** The note at the end of the client's lane. */
@@ -31,7 +32,7 @@ const NOTE_EM = 10.5;
 export function drawWrite(progress: WriteProgress, labels: WriteLabels, frame: LaneFrame): WriteDiagram {
   const { stages, commit, isGrowing } = progress;
   const { fontSize, height, measure } = frame;
-  const scale = scaleOf(progress, frame);
+  const scale = scaleOf(progress, labels, frame);
   const top = 1.3 * fontSize;
   const bars = stages.flatMap((stage) =>
     stage.from === stage.to ? barOf(stage, progress, labels, scale) : [],
@@ -40,6 +41,14 @@ export function drawWrite(progress: WriteProgress, labels: WriteLabels, frame: L
     stage.from === stage.to ? [] : messageOf(stage, progress, labels, scale),
   );
   const lanes = laneShapes(progress, labels, frame, scale);
+  lanes.push({
+    kind: 'text',
+    x: fontSize,
+    y: top / 2,
+    text: 'Not to scale',
+    colour: 'dim',
+    size: 0.85 * fontSize,
+  });
   const captions: PlacedCaption[] = [];
   if (isGrowing)
     lanes.push({ kind: 'line', points: [scale.end, top, scale.end, height], colour: 'faint', width: 1 });
@@ -55,15 +64,18 @@ export function drawWrite(progress: WriteProgress, labels: WriteLabels, frame: L
   const texts = arrowLabels(labelled, [...lanes, ...bars], scale, commitLine).filter(
     ({ text }, position, all) => all.findIndex((other) => other.text === text) === position,
   );
+  // An arrow that passed behind a bar would seem to start there. Texts are painted last.
+  const shapes = [...lanes, ...bars, ...arrows.flatMap((arrow) => arrow.shapes), ...texts];
   return {
-    shapes: [...lanes, ...arrows.flatMap(({ shapes }) => shapes), ...bars, ...texts],
+    shapes: shapes.sort((a, b) => Number(a.kind === 'text') - Number(b.kind === 'text')),
     arrows,
     captions,
   };
 }
 
-function scaleOf({ stages, commit, lanes, write, isGrowing }: WriteProgress, frame: LaneFrame): LaneScale {
-  const { width, height, fontSize, measure, nameOf } = frame;
+function scaleOf(progress: WriteProgress, labels: WriteLabels, frame: LaneFrame): LaneScale {
+  const { stages, commit, lanes, write, isGrowing } = progress;
+  const { width, height, fontSize, measure } = frame;
   const ids = [...(write === null ? [] : [CLIENT]), ...lanes.map(({ nodeId }) => nodeId)];
   // Without a client, the first lane has bars, which must stay below the caption.
   const top = (write === null ? 3.6 : 1.9) * fontSize;
@@ -79,8 +91,9 @@ function scaleOf({ stages, commit, lanes, write, isGrowing }: WriteProgress, fra
     if (kind === 'ack' && commit && endAt && endAt > commit.at)
       constraints.push({ at: endAt, gap: 2.2, after: commit.at });
   if (commit !== null) constraints.push({ at: commit.at, gap: 0.1 });
-  const left = 6 * fontSize + Math.max(0, ...lanes.map(({ nodeId }) => measure(nameOf(nodeId), fontSize)));
   const labelSize = Math.min(fontSize, 0.76 * pitch);
+  const roleWidths = lanes.map((lane) => measure(labels.role(lane), labelSize) + fontSize / 2);
+  const left = roleLeft(lanes, frame) + Math.max(4.4 * fontSize, ...roleWidths);
   return {
     ...causalAxis(
       constraints,
@@ -97,6 +110,10 @@ function scaleOf({ stages, commit, lanes, write, isGrowing }: WriteProgress, fra
   };
 }
 
+function roleLeft(lanes: readonly WriteLane[], { fontSize, measure, nameOf }: LaneFrame): number {
+  return 1.6 * fontSize + Math.max(0, ...lanes.map(({ nodeId }) => measure(nameOf(nodeId), fontSize)));
+}
+
 function laneShapes(
   { lanes, write }: WriteProgress,
   labels: WriteLabels,
@@ -111,14 +128,14 @@ function laneShapes(
     { kind: 'text', x: end + size / 2, y, text: note, colour, size, isBold: colour === 'text' },
   ];
   const nodes = lanes.flatMap((lane): Shape[] => {
-    const [x, y] = [left - 4.4 * frame.fontSize, yOf(lane.nodeId)];
+    const y = yOf(lane.nodeId);
     return [
       ...row(y, frame.nameOf(lane.nodeId), labels.lane(lane), lane.fault === null ? 'dim' : 'bad'),
       {
         kind: 'text',
-        x,
+        x: roleLeft(lanes, frame),
         y,
-        text: lane.role ?? '',
+        text: labels.role(lane),
         colour: lane.role === 'leader' ? 'leader' : 'follower',
         size,
       },
@@ -141,17 +158,16 @@ function barOf(
   const isSlow = isSlowFsync(stage, stages);
   const isFaint = endAt === null || (kind === 'fsync' && !isSlow && commit?.disks.includes(from) === false);
   const background = isSlow ? 'warn' : isFaint ? 'line' : colour;
-  const text =
-    labels.stage(stage).find((each) => scale.measure(each, size) + 0.7 * size <= right - left) ?? '';
-  // A leader can apply an entry during its own fsync, whose bar is then in the way.
-  const isRaised = kind === 'apply' && commit?.disks.includes(from) === false;
-  const middle = isRaised ? y - Math.min(scale.barHeight, scale.pitch) : y;
+  // A node can apply an entry during its own fsync, and then covers a part of that bar.
+  const apply = stages.find((each) => kind === 'fsync' && each.kind === 'apply' && each.from === from);
+  const room = Math.min(right, xOf(apply?.startAt ?? Infinity)) - left;
+  const text = labels.stage(stage).find((each) => scale.measure(each, size) + 0.7 * size <= room) ?? '';
   return [
-    { kind: 'line', points: [left, middle, right, middle], colour: background, width: scale.barHeight },
+    { kind: 'line', points: [left, y, right, y], colour: background, width: scale.barHeight },
     {
       kind: 'text',
       x: left + 0.3 * size,
-      y: middle,
+      y,
       text,
       size,
       background,

@@ -1,4 +1,5 @@
 // A write that the user typed in the console, from the request to its outcome. Times are milliseconds since 1970.
+// This is a stored format: recordings contain it. Add only optional fields, and check them in `isTypedWrite`.
 
 import type { EntryLife } from '../../../engine/protocol/control/entry-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -19,6 +20,8 @@ export interface AcceptedAttempt {
   lives: readonly { nodeId: NodeId; life: EntryLife }[];
   /** `replaced`: a different entry is committed at this index. Absent until a node reports either result. */
   fate?: 'committed' | 'replaced';
+  /** The follower that forwarded the request, and its term when it first reported the entry as committed. */
+  forwarder?: { nodeId: NodeId; commitTerm?: number };
 }
 
 /** An attempt that a node rejected without appending an entry. Repeated rejections keep only the first. */

@@ -4,6 +4,7 @@ import { isRecord } from '../model/message-body.ts';
 import { asName } from './normalize.ts';
 import { addCauses } from './old-reasons.ts';
 import type { Fields } from './row-object.ts';
+import { isTypedWrite } from './typed-write-shape.ts';
 
 const RESULTS: readonly unknown[] = ['passed', 'failed', 'unfinished'];
 
@@ -98,7 +99,7 @@ function readWait(value: unknown): Fields | undefined {
 }
 
 function readTypedWrite(value: unknown): unknown {
-  return isRecord(value) && isRecord(value.write) && Array.isArray(value.write.attempts) ? value : undefined;
+  return isRecord(value) && isTypedWrite(value.write) ? value : undefined;
 }
 
 const READERS = Object.entries<(value: unknown) => unknown>({

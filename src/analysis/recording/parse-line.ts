@@ -20,6 +20,7 @@ import { describeOtherFile } from './other-files.ts';
 import { pastLimit, quoted, RECORDING_LIMITS, TapeError } from './recording-error.ts';
 import { type Fields, parseObject } from './row-object.ts';
 import { headerFieldNamed } from './spellings.ts';
+import { isTypedWrite } from './typed-write-shape.ts';
 
 export { TapeError };
 
@@ -189,6 +190,8 @@ function completed(frame: ClusterView): ClusterView {
     return { ...node, status: whole(node.status), lastWords: whole(node.lastWords) };
   });
   if (view.faultResult) view.faultResult = withCourse(view.faultResult, { ...view, nodes });
+  if (view.writes !== undefined)
+    view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
   return { ...view, nodes };
 }
 

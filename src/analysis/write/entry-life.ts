@@ -2,6 +2,7 @@
 
 import type { EntriesRead, EntryMoment, EntryView } from '../../../engine/protocol/control/entry-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { CLOCK_ERROR_MS_MAX } from '../model/clock-error.ts';
 import type { NodeLife } from '../timeline/entry-timings.ts';
 
 export interface LifeRow {
@@ -89,7 +90,10 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
     if (row.nodeId !== sender?.nodeId) return row;
     return { ...row, sent: undefined, received: noLater(row.received, sent) };
   });
-  const committed = firstOf(said.map(({ life }) => life.committed));
+  const earliest = firstOf(said.map(({ life }) => life.committed));
+  // A follower whose clock is behind seems to learn of the commit before the leader.
+  const byLeader = sender?.life.committed;
+  const committed = byLeader && earliest && byLeader - earliest <= CLOCK_ERROR_MS_MAX ? byLeader : earliest;
   // Who came late knows when, although the others had it long before and have forgotten that.
   const isForgotten = said.some(
     ({ life }) => life.received === null && life.followers.some((follower) => follower.sent === null),

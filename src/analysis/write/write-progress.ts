@@ -13,6 +13,8 @@ export interface WriteLane {
   nodeId: NodeId;
   /** The node's role for this entry. Null without an entry or its leader, or if the node does not follow that leader. */
   role: 'leader' | 'follower' | 'learner' | null;
+  /** The entry's term, if this node was its leader and no longer is. */
+  pastTerm?: number;
   isStored: boolean;
   /** The node's present fault, if its part is unfinished. `partitioned` is relative to the entry's leader. */
   fault: 'down' | 'paused' | 'partitioned' | null;
@@ -33,28 +35,53 @@ export interface WriteProgress extends WriteStages {
   isGrowing: boolean;
 }
 
-/** Shows the attempt that committed, or else the latest that still can, or else the latest. */
-export function typedProgress(view: View, write: TypedWrite): WriteProgress {
-  const accepted = write.attempts.filter((each) => each.type === 'accepted');
-  const shown =
+/** Returns the attempt that committed, or else the latest that still can, or else the latest. */
+export function decisiveAttempt({ attempts }: TypedWrite): AcceptedAttempt | undefined {
+  const accepted = attempts.filter((each) => each.type === 'accepted');
+  return (
     accepted.findLast(({ fate }) => fate === 'committed') ??
     accepted.findLast(({ fate }) => fate === undefined) ??
-    accepted.at(-1);
-  const other = accepted.findLast((each) => each !== shown) ?? null;
-  return { ...entryProgress(view, shown ? timedEntry(shown) : null, write), other };
+    accepted.at(-1)
+  );
+}
+
+export function typedProgress(view: View, write: TypedWrite): WriteProgress {
+  const shown = decisiveAttempt(write);
+  const other =
+    write.attempts.filter((each) => each.type === 'accepted').findLast((each) => each !== shown) ?? null;
+  return { ...entryProgress(view, shown ? timedEntry(shown, write) : null, write), other };
 }
 
 export function hasEntry({ attempts }: TypedWrite, index: number, term: number): boolean {
   return attempts.some((each) => each.type === 'accepted' && each.index === index && each.term === term);
 }
 
-function timedEntry({ index, nodeId: leaderId, voters, fate, lives }: AcceptedAttempt): TimedEntry {
+function timedEntry(attempt: AcceptedAttempt, write: TypedWrite): TimedEntry {
+  const { index, term, nodeId: leaderId, voters, fate, lives } = attempt;
   // The messages and the commit of a later leader must not be attributed to this one.
   const own = lives.map(({ nodeId, life }) => ({
     nodeId,
     life: nodeId === leaderId ? life : { ...life, committed: undefined, followers: [] },
   }));
-  return { index, leaderId, voters, fate, history: historyOf(own) };
+  return {
+    index,
+    term,
+    leaderId,
+    voters,
+    fate,
+    history: historyOf(own),
+    forwarder: forwarderOf(attempt, write),
+  };
+}
+
+function forwarderOf(attempt: AcceptedAttempt, { attempts, outcome }: TypedWrite): TimedEntry['forwarder'] {
+  // An attempt that is known only from the reply, or from an older recording, names no forwarder.
+  const isAnswered =
+    outcome?.type === 'acknowledged' && attempt === attempts.findLast(({ type }) => type === 'accepted');
+  const nodeId = attempt.forwarder?.nodeId ?? (isAnswered ? outcome.nodeId : null);
+  if (nodeId === null || nodeId === attempt.nodeId) return undefined;
+  const learnedAt = attempt.lives.find((each) => each.nodeId === nodeId)?.life.committed;
+  return { nodeId, learnedAt, hasLaterLeader: (attempt.forwarder?.commitTerm ?? 0) > attempt.term };
 }
 
 export function entryProgress(view: View, entry: TimedEntry | null, write: TypedWrite | null): WriteProgress {
@@ -68,7 +95,7 @@ export function entryProgress(view: View, entry: TimedEntry | null, write: Typed
   ]);
   const lanes = [...nodeIds]
     .map((nodeId) => laneOf(view, nodeId, entry, showsFaults))
-    .sort((a, b) => Number(b.role === 'leader') - Number(a.role === 'leader') || a.nodeId - b.nodeId);
+    .sort((a, b) => a.nodeId - b.nodeId);
   const obstacle = showsFaults ? obstacleOf(view, entry?.leaderId ?? null) : null;
   return { ...writeStages(entry, write), state, write, entry, other: null, lanes, obstacle, isGrowing };
 }
@@ -92,6 +119,10 @@ function laneOf({ nodes }: View, nodeId: NodeId, entry: TimedEntry | null, shows
   if (entry?.leaderId === nodeId) lane.role = 'leader';
   else if (entry?.leaderId && entry.voters.includes(nodeId)) lane.role = follows ? 'follower' : null;
   else if (entry?.leaderId && entry.voters.length > 0 && row) lane.role = 'learner';
+  if (entry?.leaderId === nodeId) {
+    const hasLaterTerm = nodes.some(({ status }) => status !== null && status.raft.currentTerm > entry.term);
+    if (hasLaterTerm || node?.status?.raft.role !== 'leader') lane.pastTerm = entry.term;
+  }
   if (node === undefined || (!showsFaults && (isStored || entry === null))) return lane;
   if (node.process.state === 'paused') lane.fault = 'paused';
   else if (node.status === null) lane.fault = 'down';

@@ -6,9 +6,19 @@ import type { EntryHistory, LifeRow } from './entry-life.ts';
 /** The ID of the client's lane. */
 export const CLIENT: NodeId = -1;
 
-/** A message between two lanes, or work on one lane. Times are in causal order, so they can be later than measured. */
+/** A message between two lanes, or work on one lane. Times are in causal order, so they can differ from the measured ones. */
 export interface Stage {
-  kind: 'session' | 'request' | 'rejection' | 'send' | 'fsync' | 'ack' | 'apply' | 'reply';
+  kind:
+    | 'session'
+    | 'request'
+    | 'rejection'
+    | 'forward'
+    | 'send'
+    | 'fsync'
+    | 'ack'
+    | 'commit'
+    | 'apply'
+    | 'reply';
   from: NodeId;
   to: NodeId;
   startAt: number;
@@ -20,12 +30,15 @@ export interface Stage {
 
 export interface TimedEntry {
   index: number;
+  term: number;
   history: EntryHistory;
   /** The leader that appended the entry. Null if it is unknown. */
   leaderId: NodeId | null;
   /** Empty if the voters at that time are unknown. */
   voters: readonly NodeId[];
   fate: 'committed' | 'replaced' | undefined;
+  /** The follower that forwarded the request. `learnedAt`: when it learned of the commit, perhaps from a later leader. */
+  forwarder?: { nodeId: NodeId; learnedAt: LifeRow['sent']; hasLaterLeader: boolean } | undefined;
 }
 
 export interface WriteStages {
@@ -65,21 +78,61 @@ export function writeStages(entry: TimedEntry | null, write: TypedWrite | null):
   if (entry === null) return { stages: [...session, ...rejections(write, lastAt(session))], commit: null };
   const { leaderId, history } = entry;
   const leader = history.rows.find(({ nodeId }) => nodeId === leaderId);
-  const request = leader?.received
-    ? stage('request', [CLIENT, leader.nodeId], write?.sentAt, leader.received, lastAt(session))
-    : [];
-  const appendedAt = Math.max(lastAt(request), leader?.received ?? 0);
+  const appendedAt = leader?.received ?? 0;
+  const request = write && leader?.received ? requests(entry, leader, write.sentAt, lastAt(session)) : [];
+  // If the client's clock is ahead, its stages move back. Moving those of the nodes would reorder the leader's events.
+  const leadMs = request.length === 0 ? 0 : lastAt(request) - appendedAt;
+  const sending = [...session, ...request].map((each) => ({
+    ...each,
+    startAt: each.startAt - leadMs,
+    endAt: each.endAt && each.endAt - leadMs,
+  }));
   const copies = history.rows.flatMap((row) => replication(row, leaderId, appendedAt));
   const commit = commitOf(entry, copies);
-  const outcome = write?.outcome?.type === 'acknowledged' ? write.outcome : null;
-  const server = history.rows.find(({ nodeId }) => nodeId === (outcome?.nodeId ?? leaderId));
-  const stages = [...session, ...request, ...copies];
-  if (commit && server?.applied) {
-    const apply = stage('apply', [server.nodeId], history.committed, server.applied, commit.at + STEP_MS);
-    const reply = stage('reply', [server.nodeId, CLIENT], server.applied, outcome?.at ?? null, lastAt(apply));
-    stages.push(...apply, ...reply);
-  }
-  return { stages, commit };
+  return {
+    stages: [...sending, ...copies, ...(commit ? completion(entry, write, copies, commit.at) : [])],
+    commit,
+  };
+}
+
+/** Returns the path from the client to the leader. The time of arrival at a forwarding follower is not measured. */
+function requests({ forwarder }: TimedEntry, leader: LifeRow, sentAt: number, causeAt: number): Stage[] {
+  if (!forwarder) return stage('request', [CLIENT, leader.nodeId], sentAt, leader.received, causeAt);
+  const request = stage('request', [CLIENT, forwarder.nodeId], sentAt, sentAt, causeAt);
+  const forward = stage(
+    'forward',
+    [forwarder.nodeId, leader.nodeId],
+    sentAt,
+    leader.received,
+    lastAt(request),
+  );
+  return [...request, ...forward].map((each) => ({ ...each, durationMs: null }));
+}
+
+/** Returns the stages after the commit, on the node that received the request. */
+function completion(entry: TimedEntry, write: TypedWrite | null, copies: Stage[], commitAt: number): Stage[] {
+  const { leaderId, history, forwarder } = entry;
+  const server = history.rows.find(({ nodeId }) => nodeId === (forwarder?.nodeId ?? leaderId));
+  if (leaderId === null || !server?.applied) return [];
+  const { nodeId, applied } = server;
+  const learnedAt = forwarder ? forwarder.learnedAt : history.committed;
+  const receivedAt = copies.find(({ kind, from }) => kind === 'fsync' && from === nodeId)?.startAt ?? 0;
+  const notice =
+    forwarder && !forwarder.hasLaterLeader && learnedAt
+      ? stage('commit', [leaderId, nodeId], commitAt, Math.max(learnedAt, receivedAt))
+      : [];
+  const apply = stage(
+    'apply',
+    [nodeId],
+    learnedAt,
+    applied,
+    Math.max(commitAt + STEP_MS, receivedAt, lastAt(notice)),
+  );
+  const outcome = write?.outcome;
+  const repliedAt =
+    outcome?.type === 'acknowledged' && (outcome.nodeId ?? nodeId) === nodeId ? outcome.at : null;
+  const reply = stage('reply', [nodeId, CLIENT], applied, repliedAt, Math.max(commitAt, lastAt(apply)));
+  return [...notice, ...apply, ...reply];
 }
 
 /** Returns the latest rejected request and its reply, for which only one time is known. */

@@ -159,7 +159,7 @@ export function keyReply(
 
 async function replyOf(
   answer: () => Promise<Answer>,
-  { view, onAcknowledged }: ReplyOptions,
+  { view, writes, onAcknowledged }: ReplyOptions,
 ): Promise<ConsoleReply> {
   const calledAt = wallClockMs();
   try {
@@ -183,7 +183,15 @@ async function replyOf(
     };
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    return { ok: false, code: error.code, lines: errorLines(error, view()), receipt: null };
+    const reply: ConsoleReply = {
+      ok: false,
+      code: error.code,
+      lines: errorLines(error, view()),
+      receipt: null,
+    };
+    const write = writes?.writeFailedBy(error);
+    if (write?.outcome?.type === 'unknown') reply.unknownWrite = { id: write.id, sentAt: write.sentAt };
+    return reply;
   }
 }
 

@@ -19,12 +19,10 @@ export function progressKey(status: NodeStatus, index: number): string {
   return [termAt(status, index), ...reached.map((last) => last >= index)].join();
 }
 
-/** Adds reported times, moved by `offsetMs`. Known times remain, because a node loses them when it restarts. */
-export function mergeLife(known: EntryLife | undefined, reported: EntryLife, offsetMs: number): EntryLife {
-  const merge = (before: EntryMoment | undefined, now: EntryMoment | undefined): EntryMoment | undefined => {
-    if (before !== undefined) return before;
-    return typeof now === 'number' ? now + offsetMs : now;
-  };
+/** Adds reported times. Known times remain, because a restart loses them and a new clock offset would move them. */
+export function mergeLife(known: EntryLife | undefined, reported: EntryLife): EntryLife {
+  const merge = (before: EntryMoment | undefined, now: EntryMoment | undefined): EntryMoment | undefined =>
+    before === undefined ? now : before;
   const followers = new Map(known?.followers.map((follower) => [follower.id, follower]));
   for (const { id, sent, acknowledged } of reported.followers) {
     // A later leader lists every follower without times, whether or not it has the entry.

@@ -17,7 +17,7 @@ import {
   type WriteOutcome,
 } from '../../analysis/model/typed-write.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
-import { wallClockLeadMs, wallClockMs } from '../../cluster/local/wall-clock.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { fateIn, mergeLife, progressKey } from './entry-progress.ts';
 
@@ -53,6 +53,8 @@ interface Tracked {
   progress: Map<string, string>;
   /** Called when an attempt is recorded as committed. */
   onCommit?: () => void;
+  /** The client's error, if the write has failed. */
+  error?: unknown;
 }
 
 export class WriteTracker {
@@ -103,6 +105,7 @@ export class WriteTracker {
       },
       fail,
       rethrow: (error) => {
+        tracked.error = error;
         if (error instanceof ClientError)
           fail(error.outcome === 'definite' ? 'failed' : 'unknown', error.code);
         else fail('unknown', 'FAILED');
@@ -111,8 +114,12 @@ export class WriteTracker {
     };
   }
 
+  writeFailedBy(error: ClientError): TypedWrite | undefined {
+    return this.#tracked.find((each) => each.error === error)?.write;
+  }
+
   takeEvents(events: readonly NodeEvent[]): void {
-    for (const { at, event } of events) {
+    for (const { nodeId, at, event } of events) {
       if (event.type !== 'writeAccepted') continue;
       const { traceId, leaderId, index, term, voters } = event;
       const tracked = this.#tracked.find(({ write }) => write.id === traceId);
@@ -125,7 +132,8 @@ export class WriteTracker {
         voters,
         lives: [],
       };
-      if (tracked) this.#updateEntry(tracked, attempt, () => ({ nodeId: attempt.nodeId, at, voters }));
+      const route = { nodeId: attempt.nodeId, ...(nodeId !== leaderId && { forwarder: { nodeId } }) };
+      if (tracked) this.#updateEntry(tracked, attempt, () => ({ ...route, at, voters }));
     }
   }
 
@@ -138,6 +146,10 @@ export class WriteTracker {
         if (tracked.progress.get(key) === progress) continue;
         tracked.progress.set(key, progress);
         const fate = fateIn(status, attempt);
+        if (fate === 'committed' && attempt.forwarder?.nodeId === status.nodeId) {
+          const forwarder = { commitTerm: status.raft.currentTerm, ...attempt.forwarder };
+          this.#updateEntry(tracked, attempt, () => ({ forwarder }));
+        }
         if (fate && fate !== attempt.fate) void this.#recordFate(tracked, attempt, fate);
         else void this.#readTimes(tracked, attempt, status.nodeId);
       }
@@ -202,7 +214,7 @@ export class WriteTracker {
     if (entry === undefined) return;
     this.#updateEntry(tracked, attempt, ({ lives }) => {
       const known = lives.find((each) => each.nodeId === nodeId);
-      const merged = { nodeId, life: mergeLife(known?.life, entry.life, wallClockLeadMs()) };
+      const merged = { nodeId, life: mergeLife(known?.life, entry.life) };
       return { lives: known ? lives.with(lives.indexOf(known), merged) : [...lives, merged] };
     });
   }

@@ -1,7 +1,9 @@
 // Checks the drawing of each typed write after every report of seeded runs.
 import { expect, test } from 'vitest';
 import { Random } from '../../../engine/platform/random.ts';
+import type { EntryLife } from '../../../engine/protocol/control/entry-view.ts';
 import { drawWrite } from '../../../src/analysis/diagram/write-diagram.ts';
+import { CLOCK_ERROR_MS_MAX } from '../../../src/analysis/model/clock-error.ts';
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import type { TypedWrite } from '../../../src/analysis/model/typed-write.ts';
 import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
@@ -19,11 +21,38 @@ const FAULTS = [
   'pause leader',
   'partition leader',
   'partition follower',
+  'restart leader',
+  'restart follower',
   'fault follower sync-delay 200',
   'slow n1 n2 120ms 60\nlose n2 n3 40%',
 ];
 
 const acceptedOf = (write: TypedWrite) => write.attempts.filter((each) => each.type === 'accepted');
+
+/** Returns the write as it is reported if each node's clock differs from the client's by `errorMs`. */
+function withClockErrors(write: TypedWrite, errorMs: (nodeId: number) => number): TypedWrite {
+  const move = (life: EntryLife, byMs: number): EntryLife =>
+    JSON.parse(JSON.stringify(life), (key, value) =>
+      typeof value === 'number' && key !== 'id' ? value + byMs : value,
+    );
+  const attempts = write.attempts.map((each) =>
+    each.type === 'accepted'
+      ? {
+          ...each,
+          lives: each.lives.map(({ nodeId, life }) => ({ nodeId, life: move(life, errorMs(nodeId)) })),
+        }
+      : each,
+  );
+  return { ...write, attempts };
+}
+
+/** No error, and then every other node ahead or behind. */
+const CLOCK_ERRORS: ((nodeId: number) => number)[] = [
+  () => 0,
+  (nodeId) => (nodeId % 2) * CLOCK_ERROR_MS_MAX,
+  (nodeId) => (nodeId % 2) * -CLOCK_ERROR_MS_MAX,
+  (nodeId) => ((nodeId + 1) % 2) * -CLOCK_ERROR_MS_MAX,
+];
 
 const PROPERTIES: Record<string, (progress: WriteProgress, nodes: number) => boolean> = {
   'a commit has a majority of fsyncs, or its times are called missing': (progress, nodes) => {
@@ -40,16 +69,36 @@ const PROPERTIES: Record<string, (progress: WriteProgress, nodes: number) => boo
       const kinds = {
         request: ['session'],
         rejection: ['request'],
-        send: ['request'],
-        fsync: ['request', 'send'],
+        forward: ['request'],
+        send: ['request', 'forward'],
+        fsync: ['request', 'forward', 'send'],
+        apply: ['send', 'commit'],
         ack: ['fsync'],
         reply: ['apply'],
       }[kind];
       const causes = stages.filter((each) => kinds?.includes(each.kind) && each.to === from);
-      if (kind === 'apply' && startAt < commit.at) return false;
+      if ((kind === 'apply' || kind === 'commit') && startAt < commit.at) return false;
       if (kind === 'ack' && commit?.disks.includes(from) && endAt > commit.at) return false;
       return startAt < (endAt ?? Infinity) && causes.every((cause) => (cause.endAt ?? Infinity) <= startAt);
     }),
+  'an acknowledgement that followed the commit is drawn after it': ({ stages, commit, entry }) =>
+    commit === null ||
+    stages
+      .filter(({ kind, endAt }) => kind === 'ack' && endAt !== null && endAt < commit.at)
+      .every(
+        ({ from }) =>
+          entry.history.rows.find(({ nodeId }) => nodeId === from).acknowledged <=
+          entry.history.committed + 0.01,
+      ),
+  'the node that received the request applies the write and replies': ({ stages }) => {
+    const server = stages.find(({ kind }) => kind === 'request')?.to;
+    return stages.every(({ kind, from }) => !['forward', 'apply', 'reply'].includes(kind) || from === server);
+  },
+  'no bar covers an arrow': (progress) => {
+    const { shapes, arrows } = drawWrite(progress, writeLabels(progress, 1), FRAME);
+    const lastBar = shapes.findLastIndex((shape) => shape.kind === 'line' && shape.width > 5);
+    return arrows.every((arrow) => shapes.indexOf(arrow.shapes[0]) > lastBar);
+  },
   'a write with a committed attempt is shown as committed': ({ write, state }) =>
     state === 'committed' || acceptedOf(write).every(({ fate }) => fate !== 'committed'),
   'an fsync has the duration that its node reported': ({ write, entry, stages }) =>
@@ -81,7 +130,7 @@ function hasFalseFollower({ lanes, entry }: WriteProgress, { nodes }: ClusterVie
   });
 }
 
-/** Reports the first violation of each property, and returns the titles that occurred, one per line. */
+/** Reports the first violation of each property, and returns the titles and stages that occurred, one drawing per line. */
 async function check(plan: Plan): Promise<string> {
   const { first, batches } = await recordRun(plan);
   const violations: Record<string, string> = {};
@@ -92,13 +141,19 @@ async function check(plan: Plan): Promise<string> {
     view = reduceBatch(view, { sequence: view.sequence + 1, at, dropped: 0, items: [item] });
     // The stages of a write depend only on its own reports. The faults beside it depend on the nodes.
     const latest = item.type === 'status' || item.type === 'process' ? view.writes?.slice(-1) : [];
-    for (const write of item.type === 'typedWrite' ? [item.write] : (latest ?? [])) {
+    const writes =
+      item.type === 'typedWrite'
+        ? CLOCK_ERRORS.map((errorMs) => withClockErrors(item.write, errorMs))
+        : latest;
+    for (const write of writes ?? []) {
       const progress = typedProgress(view, write);
       const json = JSON.stringify(progress);
       if (hasFalseFollower(progress, view)) violations['a candidate is called a follower'] ??= json;
       if (seen.has(json)) continue;
       seen.add(json);
-      titles.add(`${writeTitle(progress)} ${writeNotes(progress)}`);
+      titles.add(
+        `${writeTitle(progress)} ${writeNotes(progress)} ${progress.stages.map(({ kind }) => kind).join()}`,
+      );
       for (const [name, holds] of Object.entries(PROPERTIES))
         if (!holds(progress, plan.nodes)) violations[name] ??= json;
     }
@@ -110,7 +165,13 @@ async function check(plan: Plan): Promise<string> {
 test.each(seedsFrom(SEED, 3 * VOLUME))('the drawing is true under random faults (%i)', async (seed) => {
   const { next } = new Random(seed);
   const fault = (): string => FAULTS[Math.floor(next() * FAULTS.length)];
-  const lines = ['set a 1', `${fault()}\nset b 2`, 'heal', `${fault()}\nset c 3\nheal`];
+  const lines = [
+    'set a 1',
+    'at follower set a 2',
+    `${fault()}\nset b 2`,
+    'heal',
+    `${fault()}\nat follower set c 3\nheal`,
+  ];
   expect(await check({ seed, nodes: [3, 5, 7][seed % 3], pace: 1, isLate: true, lines })).toMatch(
     /committed once/,
   );
@@ -121,6 +182,12 @@ test.each<[string, string[], RegExp]>([
     'an isolated leader',
     ['partition leader\nset b 2', 'heal'],
     /on 1 of the 2 disks.*cannot reach a majority.*committed once[^\n]*Retried[^\n]*never committed/s,
+  ],
+  ['a forwarded write', ['at follower set b 2'], /set b 2 became.*request,forward,.*commit,apply,reply/],
+  [
+    'a restart of every node',
+    ['set b 2\nrestart n1\nrestart n2\nrestart n3', 'set c 3'],
+    /set c 3 became.*committed once/,
   ],
   [
     'no quorum',

@@ -1,7 +1,8 @@
 // The latest reply, as one line beside the prompt. A click opens the Console tab, which has the whole reply.
 import { count, milliseconds } from '../../model/text/format.ts';
 import { type ConsoleEntry, openTab } from '../../store/interface-store.ts';
-import { useIsSimulated, usePanel } from '../../store/panel-context.tsx';
+import { useCluster, useIsSimulated, usePanel } from '../../store/panel-context.tsx';
+import { lateResultLine } from '../write/write-text.ts';
 import { TONES } from './console-entry.tsx';
 import { focusConsole } from './focus-console.ts';
 
@@ -10,7 +11,13 @@ const CHARS_MAX = 400;
 export function ReplyLine({ entry: { reply, watched } }: { entry: ConsoleEntry }) {
   const { ui } = usePanel();
   const isSimulated = useIsSimulated();
-  const lines = reply?.lines ?? [];
+  const write = useCluster(({ view }) =>
+    view?.writes?.find(
+      ({ id, sentAt }) => id === reply?.unknownWrite?.id && sentAt === reply.unknownWrite.sentAt,
+    ),
+  );
+  const lateResult = write && lateResultLine(write);
+  const lines = lateResult ? [lateResult] : (reply?.lines ?? []);
   // The first row of a table is less useful than its summary.
   const line =
     watched.at(-1) ??

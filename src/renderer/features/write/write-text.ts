@@ -1,7 +1,8 @@
 // The title and the labels of a write's drawing.
 import type { WriteLabels } from '../../../analysis/diagram/write-diagram.ts';
+import type { ConsoleLine } from '../../../analysis/model/console-line.ts';
 import type { TypedWrite } from '../../../analysis/model/typed-write.ts';
-import type { WriteProgress } from '../../../analysis/write/write-progress.ts';
+import { decisiveAttempt, type WriteProgress } from '../../../analysis/write/write-progress.ts';
 import { isSlowFsync, majorityOf, type Stage } from '../../../analysis/write/write-stages.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
@@ -57,6 +58,16 @@ function titleWithoutEntry(write: TypedWrite): string {
   return isUntraced ? `${command} is waiting for a reply.` : `No node has accepted ${command} yet.`;
 }
 
+/** Returns the result of a write that received no reply, once the nodes have reported it. */
+export function lateResultLine(write: TypedWrite): ConsoleLine | null {
+  const attempt = decisiveAttempt(write);
+  if (write.outcome?.type !== 'unknown' || attempt?.fate === undefined) return null;
+  const failure = write.outcome.code === 'TIMEOUT' ? 'Timed out' : 'No reply';
+  return attempt.fate === 'committed'
+    ? { tone: 'ok', text: `${failure}, but committed as entry ${count(attempt.index)}.` }
+    : { tone: 'error', text: `${failure}, and entry ${count(attempt.index)} was replaced.` };
+}
+
 /** Returns the sentences that follow the title. */
 export function writeNotes({ state, write, entry, other, obstacle, isGrowing }: WriteProgress): string {
   const notes: string[] = [];
@@ -64,6 +75,8 @@ export function writeNotes({ state, write, entry, other, obstacle, isGrowing }: 
     notes.push(
       `Retried: entry ${count(other.index)}${other.index === entry?.index ? ` of term ${count(other.term)}` : ''} ${OTHER_FATES[other.fate ?? 'pending']}.`,
     );
+  if (write?.outcome?.type === 'unknown' && entry?.fate)
+    notes.push('The client stopped waiting before it learned this.');
   if (state === 'replaced' && isGrowing) notes.push('The client is still trying.');
   if (write?.outcome?.type === 'acknowledged' && write.outcome.isUnchanged) notes.push('It changed nothing.');
   if (obstacle?.kind === 'noLeader') notes.push('There is no leader.');
@@ -81,6 +94,8 @@ export function writeLabels(progress: WriteProgress, waitedSeconds: number): Wri
     client: outcome ? `${result} after ${milliseconds(outcome.at - write.sentAt)}` : now,
     commit: `Committed: ${commit?.disks.length} of ${entry?.voters.length} disks`,
     stage: (stage) => stageTexts(stage, progress),
+    role: ({ role, pastTerm }) =>
+      pastTerm === undefined ? (role ?? '') : `leader in term ${count(pastTerm)}`,
     lane: ({ nodeId, fault, isStored }) => {
       if (fault === 'partitioned') return `partitioned from ${nodeName(entry?.leaderId ?? 0)}`;
       if (fault !== null) return fault;
@@ -99,9 +114,11 @@ function stageTexts(stage: Stage, { write, commit, other, stages }: WriteProgres
     session: [`opening a session ${time}`, 'new session', 'session'],
     request: [other === null ? 'request' : 'retry'],
     rejection: [ERRORS[code] ?? code],
+    forward: ['forwarded'],
     send: ['AppendEntries'],
     fsync: [`${isSlowFsync(stage, stages) ? 'slow ' : ''}fsync ${time}`, time, 'fsync'],
     ack: [commit !== null && endAt !== null && endAt > commit.at ? 'stored later' : 'stored'],
+    commit: ['commit index'],
     apply: ['apply'],
     reply: ['reply'],
   };

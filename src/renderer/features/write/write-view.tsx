@@ -48,7 +48,7 @@ function EntryWrite({ index, term }: { index: number; term: number }) {
     if (history.committed !== undefined) fate ??= 'committed';
     const voters = hasSameVotersSince(view, index) ? logs.voters : [];
     const leaderId = timedLeader(history, author);
-    return JSON.stringify(entryProgress(view, { index, history, leaderId, voters, fate }, null));
+    return JSON.stringify(entryProgress(view, { index, term, history, leaderId, voters, fate }, null));
   });
   if (json !== null) return <WriteDrawing json={json} />;
   if (entry === undefined) return null;

@@ -64,7 +64,10 @@ it('describes each kind of write, and no read', async () => {
     ['{"command":"set","key":"j","value":1}', { key: 'j' }],
     [
       `at n${followers()[0]} set d 1`,
-      { attempts: [{ nodeId: leaderId() }], outcome: { nodeId: followers()[0] } },
+      {
+        attempts: [{ nodeId: leaderId(), forwarder: { nodeId: followers()[0] } }],
+        outcome: { nodeId: followers()[0] },
+      },
     ],
   ] as const;
   for (const [line, expected] of cases) {
@@ -93,7 +96,8 @@ it('follows a retry after an isolated leader has accepted the write', async () =
 it('reports a rejection, and a commit after an unknown outcome', async () => {
   const [leader, others] = [leaderId(), followers()];
   for (const id of others) await type(`pause n${id}`);
-  await type(`at n${leader} set a 1`);
+  const { unknownWrite } = await type(`at n${leader} set a 1`);
+  expect(unknownWrite).toEqual({ id: last().id, sentAt: last().sentAt });
   expect([last().outcome.type, entries()[0].fate]).toEqual(['unknown', undefined]);
   await type(`at n${leader} set b 1`);
   expect(last()).toMatchObject({

@@ -1,0 +1,57 @@
+// Checks that a value from a recording has the shape of a `TypedWrite`. Unknown fields are allowed.
+
+import { isRecord } from '../model/message-body.ts';
+
+type Check = (value: unknown) => boolean;
+
+function shape(fields: Record<string, Check>): Check {
+  return (value) => isRecord(value) && Object.entries(fields).every(([name, check]) => check(value[name]));
+}
+
+function listOf(check: Check): Check {
+  return (value) => Array.isArray(value) && value.every(check);
+}
+
+/** Accepts any of the given constants, and any value that passes one of the given checks. */
+function oneOf(...choices: (Check | string | null | undefined)[]): Check {
+  return (value) => choices.some((each) => (typeof each === 'function' ? each(value) : each === value));
+}
+
+const text: Check = (value) => typeof value === 'string';
+const integer: Check = Number.isSafeInteger;
+const time: Check = Number.isFinite;
+const moment = oneOf(time, null, undefined);
+
+const life = shape({
+  received: moment,
+  synced: moment,
+  committed: moment,
+  applied: moment,
+  followers: listOf(shape({ id: integer, sent: moment, acknowledged: moment })),
+});
+const accepted = shape({
+  type: oneOf('accepted'),
+  nodeId: oneOf(integer, null),
+  at: time,
+  index: integer,
+  term: integer,
+  voters: listOf(integer),
+  lives: listOf(shape({ nodeId: integer, life })),
+  fate: oneOf('committed', 'replaced', undefined),
+  forwarder: oneOf(shape({ nodeId: integer, commitTerm: oneOf(integer, undefined) }), undefined),
+});
+const rejected = shape({ type: oneOf('rejected'), nodeId: integer, at: time, code: text });
+const acknowledged = shape({ type: oneOf('acknowledged'), at: time, nodeId: oneOf(integer, null) });
+const failed = shape({ type: oneOf('failed', 'unknown'), at: time, code: text });
+
+export const isTypedWrite = shape({
+  id: integer,
+  command: text,
+  key: text,
+  keyCount: integer,
+  value: oneOf(text, undefined),
+  sentAt: time,
+  sessionWait: oneOf(shape({ endedAt: oneOf(time, null) }), undefined),
+  attempts: listOf(oneOf(accepted, rejected)),
+  outcome: oneOf(acknowledged, failed, null),
+});
