@@ -122,6 +122,7 @@ const ORDERS = {
   'src/analysis': [
     ['model'],
     ['timeline', 'logs'],
+    ['election'],
     ['reducer', 'write', 'overview'],
     ['recording'],
     ['checks'],

@@ -59,10 +59,28 @@ export function layOutLogs(logs: LogComparison, widthMax: number, focus: number 
   } while (columns.reduce((sum, { width }) => sum + width, 0) > widthMax && kept.shift() !== undefined);
   const inFlight = { first: lastIndex + 1, last: Number.POSITIVE_INFINITY };
   const rows = logs.differences.map((own) => {
-    const settled = mergeAlike(columns.flatMap((column, position) => runIn(own, column, position)));
-    return { ...own, runs: [...settled, ...runIn(own, inFlight, columns.length)] };
+    const drawn = withoutLoneAttempts(own, logs, columns);
+    const settled = mergeAlike(columns.flatMap((column, position) => runIn(drawn, column, position)));
+    return { ...own, runs: [...settled, ...runIn(drawn, inFlight, columns.length)] };
   });
   return { columns, rows, committedColumns: columns.filter(({ last }) => last <= logs.commitIndex).length };
+}
+
+/** Omits the name of a failed attempt if its committed retry is folded or compacted, so that the write does not look lost. */
+function withoutLoneAttempts(
+  own: LogDifference,
+  logs: LogComparison,
+  columns: readonly LogColumn[],
+): LogDifference {
+  const isNamed = ({ isCommitted, retryIndex }: NamedEntry): boolean =>
+    isCommitted ||
+    retryIndex === undefined ||
+    (columns.some(({ first, last }) => first === retryIndex && last === retryIndex) &&
+      logs.differences.some(({ writes }) =>
+        writes.some((write) => write.isCommitted && write.index === retryIndex),
+      ));
+  const replaced = own.replaced && { ...own.replaced, writes: own.replaced.writes.filter(isNamed) };
+  return { ...own, writes: own.writes.filter(isNamed), replaced };
 }
 
 /**
@@ -79,15 +97,17 @@ function columnEnds(logs: LogComparison, focus: number | null): number[][] {
     own.writes.map(({ index }) => ({ index, isDoomed: contains(own.doomed, index) })),
   );
   const history = [
-    ...ascending([compacted, ...termEnds.filter((end) => end > compacted)]).map((end) => [end]),
+    ...ascending([compacted, ...termEnds.filter((end) => end > compacted)])
+      // Only a typed write splits the column of replaced entries.
+      .filter(
+        (end) => !differences.some(({ replaced }) => contains(replaced, end) && contains(replaced, end + 1)),
+      )
+      .map((end) => [end]),
     ...ascending(writes.map(({ index }) => index)).map((index) => [index - 1, index]),
-  ]
-    // Replaced entries share one column, so that its label is their range.
-    .filter(
-      ([end = 0]) =>
-        !differences.some(({ replaced }) => contains(replaced, end) && contains(replaced, end + 1)),
-    )
-    .sort(([left = 0], [right = 0]) => left - right);
+  ].sort(([left = 0], [right = 0]) => left - right);
+  const retries = differences
+    .flatMap((own) => [...own.writes, ...(own.replaced?.writes ?? [])])
+    .flatMap(({ isCommitted, retryIndex }) => (isCommitted ? [] : (retryIndex ?? [])));
   const differing = differences.flatMap(({ log, gap, stalled, doomed, replaced, snapshotSender }) => [
     ...[gap, stalled, doomed].flatMap(around),
     ...around(replaced && rangeOf(replaced.first, Math.min(replaced.last, commitIndex))),
@@ -103,6 +123,10 @@ function columnEnds(logs: LogComparison, focus: number | null): number[][] {
     ...writes.filter(({ isDoomed }) => isDoomed).map(({ index }) => [index - 1, index]),
     ...ascending(differing).map((end) => [end]),
     [conflict - 1],
+    ...ascending(retries.filter((retry) => writes.some(({ index }) => index === retry))).map((index) => [
+      index - 1,
+      index,
+    ]),
     focus === null ? [] : [focus - 1, focus],
   ].filter((ends) => ends.every((end) => end <= lastIndex));
 }

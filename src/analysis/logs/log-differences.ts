@@ -9,7 +9,7 @@ import { majorityOf, membershipOf, membersOf } from '../model/membership.ts';
 import { isDown } from '../model/process-state.ts';
 import { quorumState, reaches } from '../model/quorum.ts';
 import { profilesIn } from '../model/reported.ts';
-import type { TypedWrite } from '../model/typed-write.ts';
+import type { AcceptedAttempt, TypedWrite } from '../model/typed-write.ts';
 import { type Logs, logsOf, type NodeLog, termAt } from './node-logs.ts';
 
 /** The entries from `first` to `last`, both included. */
@@ -23,6 +23,7 @@ export interface NamedEntry extends Pick<TypedWrite, 'id' | 'command' | 'key' | 
   value: string | undefined;
   index: number;
   term: number;
+  isCommitted: boolean;
   /** The index at which another attempt of the same write was committed. */
   retryIndex: number | undefined;
   /** The nodes that have held the entry at any time. */
@@ -62,6 +63,8 @@ export interface LogDifference {
   /** The node from which it received a snapshot. */
   snapshotSender: NodeId | null;
   isReceivingSnapshot: boolean;
+  /** Whether a disk fault or step mode holds back its fsyncs. Otherwise, unsynced entries come and go with the machine's load. */
+  isSyncHeld: boolean;
   /** The typed writes that this log holds. */
   writes: readonly NamedEntry[];
 }
@@ -83,7 +86,7 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
   const isReplicating =
     leader !== null && obstacle === null && !withoutMajority.includes(leader.process.nodeId) && !view.step;
   const lagMsMax = durationsOf(view.nodes[0]?.process).writeMs;
-  const named = namedEntries(view);
+  const named = namedEntries(view, logs);
   const since = isDismissed ? Number.POSITIVE_INFINITY : resultStart(view);
   const events = view.feed.filter(({ at }) => at >= since);
   const differences = view.nodes.flatMap((node): LogDifference | [] => {
@@ -95,6 +98,7 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
     const keepsUp = isReplicating && cause === null && isPrompt && !node.status?.raft.refetching;
     const canCommit = isReplicating && termAt(log, log.lastIndex) === leader.status?.raft.currentTerm;
     const doomed = rangeOf(log.replacedFrom, log.lastIndex);
+    const diskFaults = (node.status ?? node.lastWords)?.faults.disk ?? [];
     return {
       log,
       cause,
@@ -103,6 +107,7 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
       stalled: canCommit ? null : rangeOf(log.committedUpTo + 1, log.lastIndex),
       doomed: doomed !== null && followsLeaders(view, node) ? doomed : null,
       isReceivingSnapshot: node.status?.snapshots?.isReceiving === true,
+      isSyncHeld: view.step !== undefined || cause === 'blockedDisk' || diskFaults.length > 0,
       writes: named.filter(({ index, term }) => termAt(log, index) === term),
       ...repairsOf(events, log, named),
     };
@@ -123,7 +128,10 @@ export function contains(range: EntryRange | null, index: number): boolean {
   return range !== null && range.first <= index && index <= range.last;
 }
 
-function namedEntries({ writes = [] }: ClusterView): NamedEntry[] {
+function namedEntries({ writes = [] }: ClusterView, { nodes }: Logs): NamedEntry[] {
+  // The logs can show a commit that the write's own record lacks, as after a timeout.
+  const isCommitted = ({ index, term, fate }: AcceptedAttempt): boolean =>
+    fate === 'committed' || nodes.some((log) => index <= log.committedUpTo && termAt(log, index) === term);
   return writes.slice(-NAMED_WRITES_MAX).flatMap((write) => {
     const { id, command, key, keyCount, attempts, outcome } = write;
     // The key did not receive the value if the write's condition failed.
@@ -131,9 +139,20 @@ function namedEntries({ writes = [] }: ClusterView): NamedEntry[] {
     const accepted = attempts.filter((attempt) => attempt.type === 'accepted');
     return accepted.map((attempt) => {
       const { index, term, lives } = attempt;
-      const retryIndex = accepted.find((other) => other !== attempt && other.fate === 'committed')?.index;
+      const retryIndex = accepted.find((other) => other !== attempt && isCommitted(other))?.index;
       const holders = [attempt, ...lives].flatMap(({ nodeId }) => nodeId ?? []);
-      return { id, command, key, keyCount, value, index, term, retryIndex, holders };
+      return {
+        id,
+        command,
+        key,
+        keyCount,
+        value,
+        index,
+        term,
+        isCommitted: isCommitted(attempt),
+        retryIndex,
+        holders,
+      };
     });
   });
 }
@@ -191,7 +210,8 @@ function repairsOf(
       continue;
     const range = { first: event.fromIndex, last: event.toIndex };
     const writes = named.filter(
-      ({ index, term, holders }) =>
+      ({ index, term, holders, isCommitted }) =>
+        !isCommitted &&
         contains(range, index) &&
         holders.includes(log.nodeId) &&
         term < event.term &&

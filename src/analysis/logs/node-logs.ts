@@ -43,7 +43,7 @@ export interface Chosen {
 }
 
 export interface Logs {
-  /** All nodes, including those whose log is unknown, such as a node that is restarting. */
+  /** All nodes, including those whose log is unknown, such as a node that has not reported yet. */
   nodeIds: readonly NodeId[];
   /** By id; without those that have not spoken yet. */
   nodes: readonly NodeLog[];
@@ -159,7 +159,7 @@ function logOf(node: NodeView, damage: NodeDamage | undefined, isStepping: boole
   if (oldest > firstIndex) runs.unshift({ first: firstIndex, last: oldest - 1, term: 0 });
   const risks = risksOf(status, damage, isStepping);
   return {
-    log: { nodeId, isDead: isDown(node), firstIndex, lastIndex, runs, risks },
+    log: { nodeId, isDead: isDown(node) || node.status === null, firstIndex, lastIndex, runs, risks },
     commitIndex: raft.commitIndex,
     lastTerm: raft.lastLogTerm,
   };

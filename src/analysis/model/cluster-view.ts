@@ -233,7 +233,7 @@ export interface NodeView {
    * dead node can be drawn as a leader. A paused node keeps it: ask leaderOf (leader.ts) who leads.
    */
   status: NodeStatus | null;
-  /** What a dead process said last: for looking back at its indexes, never for who leads. Null while it lives. */
+  /** The last status of the previous process, until the next one reports. It never determines the leader. */
   lastWords: NodeStatus | null;
   disk: readonly DiskFault[];
   links: readonly LinkFault[];

@@ -25,6 +25,8 @@ interface Action {
 const RESTART_MS_MAX = 500;
 /** A partition is reported link by link, so its cost is known only after this time. */
 export const LINK_REPORTS_MS = 50;
+/** On a busy machine, cutting all links of a partition can take this long. */
+export const PARTITION_MS_MAX = 3000;
 const LAUNCH: Action = { kind: 'election', at: 0 };
 const LESSON_SUBJECTS: Partial<Record<string, Subject>> = { log: 'logs', write: 'write' };
 
@@ -33,10 +35,17 @@ export function chooseSubject(
   episodes: readonly Episode[],
   context: ElectionContext,
 ): SubjectChoice {
+  const election = currentElection(episodes, context);
+  const costsLeader = context.obstacle !== null || election?.isEarlier === false;
+  // The leader's first cut link may be the start of its isolation, unless the result lists another fault.
+  const fault = faultResult?.faults.at(-1);
+  const isExplained =
+    fault?.endedAt === null && (fault.kind === 'link' || (fault.kind === 'partition' && !fault.wasLeader));
+  const isolatingId = costsLeader || isExplained ? undefined : context.leader?.leaderId;
   const corruptions = faultResult?.faults.filter(({ kind }) => kind === 'corrupt') ?? [];
   const memberChanges = episodes.filter(({ kind }) => kind === 'members');
   const action = [
-    ...faultActions(feed, now),
+    ...faultActions(feed, now, isolatingId),
     ...processActions(feed),
     ...corruptions.map(({ at }): Action => ({ kind: 'logs', at })),
     ...memberChanges.map(({ from }): Action => ({ kind: 'logs', at: from })),
@@ -47,8 +56,6 @@ export function chooseSubject(
   const isAfterLesson = lesson?.ended && action.at > (lesson.lines.at(-1)?.at ?? 0);
   if (lesson?.show && requested && !isAfterLesson) return choiceOf(requested, lesson.show.at);
 
-  const election = currentElection(episodes, context);
-  const costsLeader = context.obstacle !== null || election?.isEarlier === false;
   const faultSubject = costsLeader ? 'election' : 'logs';
   const choice = choiceOf(action.kind === 'fault' ? faultSubject : action.kind, action.at);
   if (election === null) return choice;
@@ -74,8 +81,8 @@ function choiceOf(subject: Subject, at: number): SubjectChoice {
   return { subject, at, key: `${Math.round(at)} ${subject}` };
 }
 
-/** Returns the starts and ends of disk and link faults. */
-function faultActions(feed: readonly FeedItem[], now: number): Action[] {
+/** Returns the starts and ends of disk and link faults. The cuts of `isolatingId` count only after a longer wait. */
+function faultActions(feed: readonly FeedItem[], now: number, isolatingId: NodeId | undefined): Action[] {
   const counts = new Map<NodeId, number>();
   return feed.flatMap((item): Action[] => {
     if (item.source !== 'node' || item.event.type !== 'faultsChanged') return [];
@@ -85,7 +92,9 @@ function faultActions(feed: readonly FeedItem[], now: number): Action[] {
     const isHeal = count < (counts.get(nodeId) ?? 0);
     counts.set(nodeId, count);
     if (isHeal) return [{ kind: 'logs', at }];
-    return count === 0 || (links.length > 0 && now - at < LINK_REPORTS_MS) ? [] : [{ kind: 'fault', at }];
+    const mayIsolate = nodeId === isolatingId && links.some(({ effect }) => effect.kind === 'cut');
+    const waitMs = mayIsolate ? PARTITION_MS_MAX : LINK_REPORTS_MS;
+    return count === 0 || (links.length > 0 && now - at < waitMs) ? [] : [{ kind: 'fault', at }];
   });
 }
 

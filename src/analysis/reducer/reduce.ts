@@ -279,9 +279,12 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
   draft.lesson = null;
   draft.judgement = undefined;
   draft.samples.clear();
-  // The last status of a stopped node belongs to the previous cluster.
-  for (const { process } of draft.nodes.done())
-    if (!isAlive(process)) draft.nodes.set(process.nodeId, nodeOf(process));
+  // The last status of a stopped or restarting node belongs to the previous cluster.
+  for (const node of draft.nodes.done())
+    draft.nodes.set(
+      node.process.nodeId,
+      isAlive(node.process) ? { ...node, lastWords: null } : nodeOf(node.process),
+    );
   // The last action explains why there is a new cluster.
   const actions = draft.feed.done().filter(({ source }) => source === 'userAction');
   draft.feed.clear(actions.slice(-1));
@@ -346,12 +349,11 @@ function applyProcess(draft: Draft, process: ProcessView): void {
 }
 
 function withProcess(node: NodeView, process: ProcessView): NodeView {
-  if (!isAlive(process)) {
-    const lastWords = process.exit?.reason === WIPED ? null : (node.status ?? node.lastWords);
-    return { ...nodeOf(process), lastWords, recovery: node.recovery };
-  }
-  if (node.process.pid !== process.pid || !isAlive(node.process)) return nodeOf(process);
-  return { ...node, process };
+  const lastWords = process.exit?.reason === WIPED ? null : (node.status ?? node.lastWords);
+  if (!isAlive(process)) return { ...nodeOf(process), lastWords, recovery: node.recovery };
+  if (node.process.pid === process.pid && isAlive(node.process)) return { ...node, process };
+  // For a third-party node, the recording states what survives a restart.
+  return lastWords && profileOf(lastWords).isPartial ? nodeOf(process) : { ...nodeOf(process), lastWords };
 }
 
 function withStatus(node: NodeView, status: NodeStatus): NodeView {
@@ -364,6 +366,7 @@ function withStatus(node: NodeView, status: NodeStatus): NodeView {
   return {
     ...node,
     status,
+    lastWords: null,
     disk: sameJson(node.disk, status.faults.disk) ? node.disk : status.faults.disk,
     links: sameJson(node.links, status.faults.links) ? node.links : status.faults.links,
   };

@@ -167,6 +167,10 @@ export class OutlineBuilder {
     } else if (item.type === 'event') {
       const { nodeId, event } = item.event;
       if (event.type === 'roleChanged') this.#role(nodeId, event.to, event.term, at);
+      // A node starts as a follower, and can vote before its first status.
+      const span = this.#now.get(nodeId);
+      if (event.type === 'started' && span?.role === 'starting')
+        this.#role(nodeId, 'follower', span.term, at);
       const kind = markKind(event);
       if (kind !== null && !this.#isTold(event)) this.#mark({ at, kind, source: 'node', nodeId, event });
     } else if (item.type === 'userAction') {

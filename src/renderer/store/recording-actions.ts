@@ -131,6 +131,10 @@ function arrangeFor(ui: InterfaceStore, recording: Recording): void {
   if (recording.verdict !== null && !isOfNodes) openTab(ui, 'messages');
   else if (recording.isTest) ui.setState({ tab: 'overview' });
   ui.setState({ selectedRule: null, selectedNode: violation?.nodeId ?? null, stageView: 'nodes' });
+  // The prompt's last reply belongs to the live cluster. It remains in the Console tab.
+  ui.setState(({ consoleEntries }) => ({
+    consoleEntries: consoleEntries.map((entry) => ({ ...entry, isQuiet: true })),
+  }));
 }
 
 /** Compresses each text as it comes, and keeps none of them. */

@@ -13,6 +13,7 @@ test.each([
   ['partition follower; set a 1; heal', 'logs write logs'],
   ['fault follower sync-delay 50; set a 1; slow leader follower 20', 'logs write logs'],
   ['pause follower; set a 1; heal; step-down', 'logs write logs election'],
+  ['set a 1; cut leader follower', 'write logs'],
   ['restart follower; restart leader', 'logs election'],
   ['member add; timing paper', 'logs election'],
   ['set a 1; corrupt follower', 'write logs'],
@@ -27,6 +28,29 @@ test.each([
     if (subject !== subjects.at(-1)) subjects.push(subject);
   }
   expect(subjects.join(' ')).toBe(`election ${expected}`);
+});
+
+test('the first cut link of a slowly isolated leader does not open the logs', async () => {
+  const run = await recordRun({
+    seed: 1,
+    nodes: 3,
+    pace: 1,
+    isLate: false,
+    lines: ['set a 1', 'partition leader'],
+  });
+  const items = run.batches.flatMap((batch) => batch.items.map((item) => ({ at: batch.at, item })));
+  const firstCut = items.findIndex(
+    ({ item }) => item.type === 'event' && item.event.event.type === 'faultsChanged',
+  );
+  const subjectAfter = (waitMs: number) => {
+    const batch = { sequence: run.first.sequence + 1, at: items[firstCut].at + waitMs, dropped: 0 };
+    const view = reduceBatch(run.first, {
+      ...batch,
+      items: items.slice(0, firstCut + 1).map(({ item }) => item),
+    });
+    return chooseSubject(view, episodesIn(view.feed), electionContext(view)).subject;
+  };
+  expect([2000, 4000].map(subjectAfter)).toEqual(['write', 'logs']);
 });
 
 test('an election does not replace a waiting write or the subject of a lesson', async () => {

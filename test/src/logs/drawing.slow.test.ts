@@ -12,7 +12,15 @@ import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
 import { persistentMemoryCluster } from '../backend/memory-launches.ts';
 import { randomPlan } from '../election/recorded-run.ts';
 import { inVirtualTime } from '../window/virtual-time.ts';
-import { type Frame, frameOf, hiddenRetries, mismatches, wrongPredictions } from './properties.ts';
+import {
+  blankRows,
+  type Frame,
+  frameOf,
+  hiddenRetries,
+  hiddenSurvivors,
+  mismatches,
+  wrongPredictions,
+} from './properties.ts';
 
 /** A console command, or a wait in milliseconds of virtual time. */
 type Step = string | number;
@@ -69,6 +77,7 @@ function check(views: readonly ClusterView[]): Frame[] {
       ...mismatches(frame),
       ...wrongPredictions(frame, doomed),
       ...hiddenRetries(frame),
+      ...hiddenSurvivors(frame),
     ])
       violations[violation] ??= `item ${frame.view.sequence}: ${frame.title}`;
   expect(violations, `Replay: QUORUMLAB_SEED=${SEED} npx vitest run test/src/logs`).toEqual({});
@@ -105,6 +114,31 @@ test.each(CLUSTERS)(
   },
 );
 
+test('a retry inside the replaced range keeps its column, also without a recorded fate', async () => {
+  const views = await record(1, 3, false, ['partition leader', 'set color red', 800, 'heal', 1200]);
+  const last = check(views).at(-1).view;
+  const { attempts, ...write } = last.writes.at(-1);
+  const retry = attempts.find(({ fate }) => fate === 'committed');
+  const widened = (item) =>
+    item.event?.type === 'logTruncated'
+      ? { ...item, event: { ...item.event, toIndex: retry.index + 5 } }
+      : item;
+  const writes = [{ ...write, attempts: attempts.map(({ fate: _fate, ...attempt }) => attempt) }];
+  const [{ rows }] = check([{ ...last, writes, feed: last.feed.map(widened) }]);
+  expect(rows.map(({ runs }) => runs.find((run) => run.write)?.first)).toEqual(Array(3).fill(retry.index));
+  expect(rows.flatMap(({ runs }) => runs.flatMap(({ replaced }) => replaced?.writes ?? []))).toHaveLength(1);
+});
+
+test('a forwarded write is drawn on every node, and restarts blank no row', async () => {
+  const steps = ['at follower set size 1', 'kill follower', 300, 'heal', 600, 'restart leader', 1200];
+  const frames = check(await record(3, 3, false, steps));
+  const known = new Set<number>();
+  expect(frames.flatMap((frame) => [...blankRows(frame, known)])).toEqual([]);
+  expect(
+    frames.at(-1).rows.filter(({ runs }) => runs.some(({ write }) => write?.key === 'size')),
+  ).toHaveLength(3);
+});
+
 test.each(seedsFrom(SEED, VOLUME))('the drawing is true under random faults (%i)', async (seed) => {
   const { nodes, lines } = randomPlan(seed);
   const frames = check(
@@ -112,7 +146,11 @@ test.each(seedsFrom(SEED, VOLUME))('the drawing is true under random faults (%i)
       seed,
       nodes,
       seed % 2 === 0,
-      lines.flatMap((line) => [line, 600]),
+      lines.flatMap((line, position) => [
+        line,
+        `${position % 2 ? 'at follower ' : ''}set k ${position}`,
+        600,
+      ]),
     ),
   );
   expect(frames.at(-1).rows).toHaveLength(nodes);

@@ -79,3 +79,34 @@ export function* hiddenRetries({ view, rows, title }: Frame): Generator<string> 
       yield 'a retried write appears to be lost';
   }
 }
+
+/** A write with a committed entry is not drawn only as doomed or replaced. */
+export function* hiddenSurvivors({ view, rows }: Frame): Generator<string> {
+  const runs = rows.flatMap((row) => row.runs);
+  const logs = [...reportedLogs(view).values()];
+  for (const { id, attempts } of view.writes ?? []) {
+    const hasSurvived = attempts.some(
+      ({ index, term, fate }) =>
+        fate === 'committed' ||
+        (index !== undefined &&
+          logs.some((raft) => index <= raft.commitIndex && reportedTerm(raft, index) === term)),
+    );
+    const isDiscarded = runs.some(
+      ({ state, write, replaced }) =>
+        (state === 'doomed' && write?.id === id) || replaced?.writes.some((each) => each.id === id),
+    );
+    if (
+      hasSurvived &&
+      isDiscarded &&
+      !runs.some(({ state, write }) => state === 'committed' && write?.id === id)
+    )
+      yield 'a committed write is drawn only as discarded';
+  }
+}
+
+/** A node that has reported its log keeps its row, also while it restarts. `known` collects those nodes. */
+export function* blankRows({ view, rows }: Frame, known: Set<number>): Generator<string> {
+  for (const { process } of view.nodes)
+    if (rows.some(({ log }) => log.nodeId === process.nodeId)) known.add(process.nodeId);
+    else if (known.has(process.nodeId)) yield 'a row is blank';
+}

@@ -115,7 +115,7 @@ function NodePicker({ selected }: { selected: NodeId }) {
 }
 
 function NodeDetails({ node }: { node: NodeView }) {
-  const status = node.status ?? node.lastWords;
+  const status = isDown(node) ? (node.status ?? node.lastWords) : node.status;
   if (status === null) {
     return (
       <>

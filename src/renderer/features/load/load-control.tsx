@@ -5,14 +5,12 @@ import { Hint } from '../../components/hint.tsx';
 import { startLoadCommand } from '../../model/actions/cluster-actions.ts';
 import { useActions, useInterface, useMode, useRefusal, useView } from '../../store/panel-context.tsx';
 import { LoadPopover } from './load-popover.tsx';
-import { shortfallText } from './shortfall-text.ts';
 
 export function LoadControl() {
   const actions = useActions();
   const isPresenting = useInterface((state) => state.isPresenting);
   const isOn = useView(({ workload }) => workload.running || workload.isDemo === true);
   const start = useView(useShallow(({ workload }) => startLoadCommand(workload)));
-  const shortfall = useView(useShallow(({ workload }) => shortfallText(workload)));
   const demoHint =
     useMode().cluster !== 'lab'
       ? 'Start the demo load. It deletes its keys when it is switched off.'
@@ -22,7 +20,7 @@ export function LoadControl() {
   const refusal = useRefusal(command);
   if (refusal?.code === 'UNSUPPORTED') return null;
   return (
-    <div className="relative flex items-center">
+    <div className="flex items-center">
       <Hint text={refusal?.reason ?? (isOn ? 'Stop the load' : startHint)}>
         <span className="flex">
           <Switch.Root
@@ -37,16 +35,6 @@ export function LoadControl() {
         </span>
       </Hint>
       {isPresenting ? <span className="px-2 text-dim">Load</span> : <LoadPopover />}
-      {shortfall === null ? null : (
-        <span
-          className="absolute top-1/2 right-0 z-10 mt-4 rounded-sm border bg-raised px-1 whitespace-nowrap text-[11px] text-warn leading-3"
-          title={shortfall.detail}
-          translate="no"
-          data-testid="load-shortfall"
-        >
-          {shortfall.label}
-        </span>
-      )}
     </div>
   );
 }

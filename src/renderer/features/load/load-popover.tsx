@@ -96,6 +96,7 @@ function LoadForm() {
   const request = lab === null ? remembered : { ...remembered, ratePerSecond: labRate };
   const command = { type: 'load', ...request } as const;
   const refusal = useRefusal(command);
+  const shortfall = shortfallText(workload);
   return (
     <form
       onSubmit={(event) => {
@@ -138,7 +139,14 @@ function LoadForm() {
         ))}
       </div>
       {workload.running || workload.acknowledged > 0 ? <LoadResult workload={workload} /> : null}
-      <p className="mt-2 text-warn empty:hidden">{shortfallText(workload)?.detail}</p>
+      {shortfall === null ? null : (
+        <p className="mt-2 text-warn">
+          <b className="block" translate="no" data-testid="load-shortfall">
+            {shortfall.label}
+          </b>
+          {shortfall.detail}
+        </p>
+      )}
       <div className="mt-4 flex justify-end gap-2">
         <Button
           type="submit"

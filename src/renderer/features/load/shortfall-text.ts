@@ -1,4 +1,4 @@
-// Describes what limits a load: a label for the top bar, and an explanation.
+// Describes what limits a load: a label with the actual rate, and an explanation.
 import type { WorkloadStatus } from '../../../analysis/model/cluster-view.ts';
 import { count, shortCount } from '../../model/text/format.ts';
 

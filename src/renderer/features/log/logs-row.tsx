@@ -8,7 +8,7 @@ import { APPEARANCE_STYLES, appearanceOf, briefName, nodeName } from '../../mode
 import { count } from '../../model/text/format.ts';
 import { useView } from '../../store/panel-context.tsx';
 import { RISK_EXPLANATIONS } from './entry-text.ts';
-import { entriesText, runText, sizeText, writeText } from './logs-text.ts';
+import { entriesText, replacedText, runText } from './logs-text.ts';
 import { termColour } from './term-colours.ts';
 
 /** The grid line at which the entries begin, after the node's name. */
@@ -76,10 +76,7 @@ export function NodeRuns({ row, layout, colours, selected, onOpen }: NodeRunsPro
           </span>
           {run.replaced ? (
             <>
-              , replacing{' '}
-              <s>
-                {[sizeText(run.replaced), ...run.replaced.writes.slice(-1).map(writeText)].join(', with ')}
-              </s>
+              , replacing <s>{replacedText(run.replaced, run)}</s>
             </>
           ) : null}
         </div>

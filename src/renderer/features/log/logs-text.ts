@@ -1,4 +1,5 @@
 // The title and the labels of the logs' drawing.
+import type { RiskRange } from '../../../analysis/logs/durability.ts';
 import type { LogRow, LogRun } from '../../../analysis/logs/log-columns.ts';
 import {
   contains,
@@ -7,6 +8,7 @@ import {
   type LogComparison,
   type LogDifference,
   type NamedEntry,
+  type Replacement,
 } from '../../../analysis/logs/log-differences.ts';
 import { firstConflict, isCommitted, type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -55,6 +57,12 @@ export function runText(run: LogRun, { snapshotSender }: LogRow): string {
   return `${first === last ? 'term' : 'terms'} ${rangeText({ first, last })}`;
 }
 
+/** Gives the range of the replaced entries if they extend beyond the labeled run, and otherwise their number. */
+export function replacedText(replaced: Replacement, run: EntryRange): string {
+  const entries = replaced.last > run.last ? rangeText(replaced) : sizeText(replaced);
+  return [entries, ...replaced.writes.slice(-1).map(writeText)].join(', with ');
+}
+
 export function commitText(logs: Logs): string {
   const { nodes, commitIndex } = logs;
   const mayBeHigher = nodes.some(
@@ -71,17 +79,23 @@ export function logsSentences(logs: LogComparison): string[] {
   const conflict = doomed.length === 0 ? firstConflict(logs) : null;
   const unknown = nodeIds.filter((id) => !nodes.some(({ nodeId }) => nodeId === id));
   const findings = [
-    ...doomed.flatMap((own) => uncommittedSentence(own, logs)),
+    ...doomed.flatMap((own) => [...uncommittedSentence(own, logs), ...lagSentence(own)]),
     ...(conflict === null ? [] : [`The logs conflict from entry ${count(conflict)}.`]),
-    ...differences.flatMap(riskSentences),
+    ...differences.flatMap((own) => riskSentences(own, ({ kind }) => kind !== 'unsynced' || own.isSyncHeld)),
     ...others.flatMap((own) => uncommittedSentence(own, logs)),
-    ...others.flatMap(gapSentence),
+    ...others.filter(({ cause }) => cause !== null).flatMap(gapSentence),
+    ...others.filter(({ cause }) => cause === null).flatMap(gapSentence),
     ...(unknown.length === 0 ? [] : [`No log is known for ${listed(unknown.map(nodeName))}.`]),
   ];
   const repairs = differences.flatMap(repairSentences);
   if (findings.length > 0) return [...findings, ...repairs];
   if (nodes.some(({ runs }) => runs.at(-1)?.term === 0)) return ['The terms of the entries are unknown.'];
-  return [repairs.length > 0 ? 'The logs match again.' : 'The logs match.', ...repairs];
+  if (repairs.length > 0) return ['The logs match again.', ...repairs];
+  return ['The logs match.', ...differences.flatMap((own) => riskSentences(own, () => true))];
+}
+
+function lagSentence({ doomed, gap }: LogDifference): string[] {
+  return doomed && gap ? [`Lag includes ${sizeText(doomed)} to replace and ${sizeText(gap)} missing.`] : [];
 }
 
 function uncommittedSentence({ log, doomed, stalled, writes }: LogDifference, logs: Logs): string[] {
@@ -106,9 +120,9 @@ function retrySentence(write: NamedEntry | undefined): string[] {
     : [`Your write's retry is committed at ${count(write.retryIndex)}.`];
 }
 
-function riskSentences({ log, cause }: LogDifference): string[] {
+function riskSentences({ log, cause }: LogDifference, isIncluded: (risk: RiskRange) => boolean): string[] {
   const name = nodeName(log.nodeId);
-  return log.risks.map((risk) => {
+  return log.risks.filter(isIncluded).map((risk) => {
     const state = riskText(risk.kind, log);
     if (risk.kind === 'damaged') return `Entry ${count(risk.first)} of ${name} is ${state}.`;
     if (risk.kind === 'repairing') return `The log of ${name} is ${state} from entry ${count(risk.first)}.`;

@@ -12,6 +12,7 @@ import {
   outageMsMin,
   type WriteAvailability,
 } from '../../../analysis/model/fault-result.ts';
+import { quorumState } from '../../../analysis/model/quorum.ts';
 import { killLeaderCount } from '../../../shared/failover-experiment.ts';
 import { linkStates } from '../../model/cluster/links.ts';
 import { partitionSides } from '../../model/cluster/partition-sides.ts';
@@ -85,7 +86,10 @@ function partitionOf(view: ClusterView): Result | null {
   const sides = partitionSides(view, linkStates(view.nodes));
   if (sides.length === 0) return null;
   const key = `partition ${view.feed.findLast(isDisruption)?.at}`;
-  return { kind: 'partition', key, headline: `${partitionClause(sides)}.`, story: leadershipNow(view) };
+  const leaderId = assess(view).leader?.process.nodeId;
+  const hasMajority = leaderId !== undefined && !quorumState(view).withoutMajority.includes(leaderId);
+  const headline = `${partitionClause(sides)}.${hasMajority ? ` ${nodeName(leaderId)} leads the majority.` : ''}`;
+  return { kind: 'partition', key, headline, story: leadershipNow(view) };
 }
 
 function failoverOf(view: ClusterView): Result | null {

@@ -87,7 +87,7 @@ export function OverviewActions() {
   return (
     <>
       {content === 'election' ? <ElectionActions /> : null}
-      {cluster === 'own' ? (
+      {cluster === 'own' && (content === 'election' || content === 'comparison') ? (
         <Button kind="quiet" size="small" onClick={toggle}>
           {content === 'comparison' ? 'Back to the election' : 'Compare'}
         </Button>

@@ -5,7 +5,12 @@ import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.t
 import { electionContext } from '../../../analysis/election/current-election.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import type { InjectedFault } from '../../../analysis/model/fault-result.ts';
-import { chooseSubject, LINK_REPORTS_MS, type SubjectChoice } from '../../../analysis/overview/subject.ts';
+import {
+  chooseSubject,
+  LINK_REPORTS_MS,
+  PARTITION_MS_MAX,
+  type SubjectChoice,
+} from '../../../analysis/overview/subject.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { DEFAULT_TAB, type InterfaceStore } from '../../store/interface-store.ts';
@@ -57,9 +62,9 @@ function subjectSelector(): (view: ClusterView) => SubjectChoice {
   let last: { inputs: unknown[]; choice: SubjectChoice } | undefined;
   return (view) => {
     const context = electionContext(view);
-    const isQuiet = view.at - (view.feed.at(-1)?.at ?? 0) > 2 * LINK_REPORTS_MS;
+    const quietMs = view.at - (view.feed.at(-1)?.at ?? 0);
     const inputs = [
-      isQuiet || view.at,
+      quietMs > 2 * LINK_REPORTS_MS ? quietMs > PARTITION_MS_MAX : view.at,
       view.feed,
       view.writes,
       view.lesson,

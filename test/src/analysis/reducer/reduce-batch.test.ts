@@ -104,14 +104,17 @@ describe('who leads', () => {
     expect(leaderOf(next(dead, leads(1, 3, { at: 9999 })))).toBeNull();
   });
 
-  it('a process that starts anew has said nothing, and its predecessor can no longer speak', () => {
+  it('a restarted node keeps its last status apart until the new process reports', () => {
     const started = next(viewOf(leads(1, 3)), {
       type: 'process',
       process: sampleProcess(1, 'starting', { pid: 555 }),
     });
-    expect(started.nodes[0]).toMatchObject({ status: null, lastWords: null });
+    expect(started.nodes[0]).toMatchObject({ status: null, lastWords: { raft: { currentTerm: 3 } } });
     expect(next(started, leads(1, 3, { at: 9999 })).nodes[0]?.status).toBeNull();
-    expect(next(started, leads(1, 4, { pid: 555 })).nodes[0]?.status?.raft.currentTerm).toBe(4);
+    expect(next(started, leads(1, 4, { pid: 555 })).nodes[0]).toMatchObject({
+      status: { raft: { currentTerm: 4 } },
+      lastWords: null,
+    });
   });
 
   it('a paused leader keeps its words but is not called the leader', () => {

@@ -84,6 +84,40 @@ test('of a node that has diverged, no entry is said to be replaced', () => {
   expect(wordsWith(['diverged'])).toEqual('The logs conflict from entry 1.');
 });
 
+const CONFLICT = [
+  said(1, [[1, 5]], 9, {
+    ...leading,
+    commitIndex: 9,
+    progress: [progressOf(2, { matchIndex: 0, lagMs: 2000 })],
+  }),
+  said(2, [[1, 4]], 3),
+  said(3, [[1, 5]], 9),
+];
+
+test.each([
+  [true, 'n2 has 3 entries of term 4 that will be replaced.'],
+  [false, 'The logs conflict from entry 1.'],
+])('a replacement is predicted only with the safety rules on (%s)', (isOn, title) => {
+  const view = { ...viewAfter(...CONFLICT), step: { rules: { 'one-vote': isOn } } };
+  expect(logsSentences(compareLogs(view))[0]).toBe(title);
+});
+
+test('the title explains a lag that includes entries to replace', () => {
+  expect(logsSentences(look(...CONFLICT).logs)).toContain(
+    'Lag includes 3 entries to replace and 6 entries missing.',
+  );
+});
+
+test('slow fsyncs without a disk fault do not displace a fault from the title', () => {
+  const slow = statusItem(2, { disk: { syncedIndex: 110, syncInFlightMs: 900 } });
+  const leader = said(1, [[1, 4]], 120, { ...leading, commitIndex: 120 });
+  const { logs } = look(leader, slow, said(3, [[1, 4]], 100, { commitIndex: 100 }), {
+    type: 'process',
+    process: killed(3),
+  });
+  expect(logsSentences(logs)).toEqual(['n3 is 20 entries behind, because it is down.']);
+});
+
 test('the last entries of a leader that is down are undecided', () => {
   const { title, look: parts } = look(
     said(1, [[1, 4]], 9782, { role: 'leader', currentTerm: 4, commitIndex: 9779 }),
@@ -190,6 +224,22 @@ test('voters that have not spoken yet may hold an entry', () => {
 test('terms 2 to 6 have five different colors', () => {
   const runs = [2, 3, 4, 5, 6].map((term) => [term - 1, term] as const);
   expect(new Set(termColours(look(said(1, runs, 40)).logs).values()).size).toBe(5);
+});
+
+test.each([4, 6])('term %i does not get a hue next to that of term 1', (term) => {
+  const { logs } = look(
+    said(
+      1,
+      [
+        [1, 1],
+        [5, term],
+      ],
+      9,
+    ),
+    said(2, [[1, 1]], 4),
+    said(3, [[1, 1]], 4),
+  );
+  expect(termColours(logs).get(term)).toBe(term + 1);
 });
 
 test('an entry is described as damaged, awaiting repair or only in memory on the affected node only', () => {
