@@ -112,7 +112,7 @@ async function recordStart(page, save) {
         timeout: LIMIT_MS,
       });
     else await page.waitForTimeout(name === 'window' ? WARM_UP_MS : 2 * READING_MS);
-    const area = name === 'write' || name === 'logs' ? page.getByTestId('overview') : page;
+    const area = name === 'write' ? page.getByTestId('overview') : page;
     await save(name, await (name === 'window' ? labelledScreenshot(page) : area.screenshot()));
   };
   for (const follow of Object.values(START_STEPS)) await follow(page, takePicture);

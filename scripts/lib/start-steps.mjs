@@ -62,11 +62,15 @@ export const START_STEPS = {
     await choose(page, 'Partition');
     await page.getByRole('menuitem', { name: /^Isolate the leader/ }).click();
     await expect(page.getByTestId('election-sequence')).toContainText(/n\d elected/);
+    await submit(page, 'set color red', 'OK');
+    await expect(page.getByTestId(/^card-key-/).filter({ hasText: 'blue stale' })).toHaveCount(1);
+    await expect(page.getByTestId(/^card-key-/).filter({ hasText: /^red$/ })).toHaveCount(2);
     await choose(page, 'Logs');
     await expect(page.getByTestId('log-title')).toContainText('will be replaced');
     await onPicture('logs');
     await choose(page, /^Next step: Heal/);
     await expect(page.getByTestId('log-title')).toContainText(/n\d replaced entr/);
+    await expect(page.getByTestId(/^card-key-/)).toHaveText(['red', 'red', 'red']);
     await expectHealthy(page);
   },
 

@@ -75,10 +75,13 @@ export async function createAttachedHost({
       ...tlsOf(request),
     },
   };
-  const handlers = createHandlers({ attached, recorder, tape, client, info });
+  const clientAt = (nodeId: NodeId): Client => connectTo(attached, nodeId);
+  const browser = new KeyBrowser({ client: () => client, clientAt, recorder });
+  const handlers = createHandlers({ attached, recorder, tape, client, browser, info });
   let closing: Promise<void> | null = null;
   const close = async () => {
     client.close();
+    browser.reset();
     attached.close();
     recorder.close();
     await tape.close();
@@ -135,16 +138,18 @@ interface Parts {
   recorder: Recorder;
   tape: TapeRing;
   client: Client;
+  browser: KeyBrowser;
   info: AppInfo;
 }
 
+function connectTo(attached: Attached, nodeId: NodeId): Client {
+  const member = attached.cluster.members.find(({ process }) => process.nodeId === nodeId);
+  if (member === undefined) throw new Error('There is no such member.');
+  return attached.connect({ at: member.address });
+}
+
 function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
-  const { attached, recorder, tape, client, info } = parts;
-  const clientAt = (nodeId: NodeId): Client => {
-    const member = attached.cluster.members.find(({ process }) => process.nodeId === nodeId);
-    if (member === undefined) throw new Error('There is no such member.');
-    return attached.connect({ at: member.address });
-  };
+  const { attached, recorder, tape, client, browser, info } = parts;
   const mustBePermitted = <Asked extends Permitted>(asked: Asked): Asked => {
     if (asked.permitted === undefined) throw new Error(NOT_PERMITTED);
     if (asked.permitted !== info.attached?.id) throw new Error(MEANT_FOR_ANOTHER);
@@ -156,13 +161,13 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
   });
   const panelConsole = new PanelConsole({
     ...{ client: () => client, watches, view: () => recorder.view() },
-    clientAt,
+    clientAt: (nodeId) => connectTo(attached, nodeId),
     sendRedis: attached.sendRedis,
     writes: new WriteTracker(recorder, null),
     mode: () => modeOf(info, null),
     onAcknowledged: () => {},
   });
-  const keys = new KeyBrowser({ client: () => client, clientAt }).handlers();
+  const keys = browser.handlers();
   const transfers = new KeyTransfers(() => client).handlers();
   return {
     'app:info': () => info,

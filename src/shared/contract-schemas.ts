@@ -104,6 +104,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   }),
   'keys:list': z.strictObject({ ...keysBatch, limit: z.int().min(1).max(KEYS_PAGE_MAX) }),
   'keys:read': z.strictObject({ key: byteString, nodeId: nodeId.nullable() }),
+  'keys:copies': z.strictObject({ key: byteString.nullable() }),
   'keys:write': z.strictObject({
     key: byteString,
     value: z.strictObject({ bytes: byteString, isJson: z.boolean() }).nullable(),

@@ -1,6 +1,7 @@
 // Keys and values between the window and its host. Both are byte strings, one character a byte, because they may hold any bytes
 // and are sent as JSON to a browser.
 import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
+import type { NodeId } from '../../engine/raft/types.ts';
 
 /** Characters of a filter that make it a pattern; without them it is the beginning of keys. */
 export const PATTERN_CHARACTERS = /[*?[\\]/;
@@ -45,4 +46,26 @@ export interface KeyRecord extends StoredBytes {
   valueBytes: number;
   revision: number;
   expiresAt: number | null;
+}
+
+/** One node's reply to a stale read of a key. */
+export interface KeyCopy {
+  nodeId: NodeId;
+  /** The last log index that the read observed. On etcd, the store's revision. */
+  index: number;
+  /** Null if the key does not exist on this node. */
+  record: KeyRecord | null;
+}
+
+export interface KeyCopies {
+  key: ByteString;
+  /** Omits the nodes that are not running or did not reply in time. */
+  copies: readonly KeyCopy[];
+}
+
+declare module './contract.ts' {
+  interface Calls {
+    /** Each node's copy of a key. A `key` of null selects the last key that the user wrote; without one, the result is null. */
+    'keys:copies': [{ key: ByteString | null }, KeyCopies | null];
+  }
 }

@@ -50,7 +50,7 @@ export class RateSampler {
   /** The last index that each follower shared with the leader at the previous sample. */
   #shared = new Map<NodeId, number>();
 
-  /** This node has answered a read by which the panel times a failover. That is no client's work, and is not counted. */
+  /** Excludes one of the app's own reads from the node's rate. Call it before a status can include that read. */
   probed(nodeId: NodeId): void {
     this.#probes.set(nodeId, (this.#probes.get(nodeId) ?? 0) + 1);
   }
@@ -71,6 +71,9 @@ export class RateSampler {
       hasRevisions,
     };
     const newest = this.#newest.get(status.nodeId);
+    // A probe that is still in flight lowers the count, and its arrival must not look like a client's read.
+    if (newest?.pid === pid && uptimeMs >= newest.uptimeMs)
+      counters.reads = Math.max(counters.reads, newest.reads);
     const isUnchanged = newest?.writes === counters.writes && newest.reads === counters.reads;
     if (isUnchanged && this.#isBetweenBursts(uptimeMs - newest.uptimeMs)) return;
     this.#newest.set(status.nodeId, counters);

@@ -18,6 +18,8 @@ import { decodeCursor, encodeCursor } from '../../../engine/protocol/json-lines/
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CallArgument, CallResult } from '../../shared/contract.ts';
 import {
+  type KeyCopies,
+  type KeyCopy,
   type KeyRecord,
   type KeyRow,
   PATTERN_CHARACTERS,
@@ -25,6 +27,7 @@ import {
   SHOWN_BYTES_MAX,
   type StoredBytes,
 } from '../../shared/key-view.ts';
+import { CopyReader, type CopyReaderOptions } from './key-copies.ts';
 
 const PREVIEW_CHARACTERS_MAX = 160;
 /** The user would not wait longer for a list. */
@@ -41,11 +44,9 @@ const CACHED_PAGES_MAX = 32;
 
 type ScanPage = Awaited<ReturnType<Client['scanPage']>>;
 
-export interface KeyBrowserOptions {
+export interface KeyBrowserOptions extends CopyReaderOptions {
   /** Gives JSON values as text. */
   client: () => Client;
-  /** The same, of one node alone. The caller must close it. */
-  clientAt: (nodeId: NodeId) => Client;
 }
 
 export class KeyBrowser {
@@ -54,9 +55,13 @@ export class KeyBrowser {
   readonly #pages = new Map<string, ScanPage>();
   /** Null before the first page and after a failure. */
   #pageKeysMax: number | null = null;
+  readonly #nodes: CopyReader;
+  /** The last key that the user wrote. */
+  #writtenKey: ByteString | null = null;
 
   constructor(options: KeyBrowserOptions) {
     this.#options = options;
+    this.#nodes = new CopyReader(options);
   }
 
   /** Answers the calls of src/shared/contract.ts that are about keys. */
@@ -64,6 +69,7 @@ export class KeyBrowser {
     return {
       'keys:list': (asked: CallArgument<'keys:list'>) => this.list(asked).catch(explainRead),
       'keys:read': (asked: CallArgument<'keys:read'>) => this.read(asked).catch(explainRead),
+      'keys:copies': (asked: CallArgument<'keys:copies'>) => this.copies(asked.key ?? this.#writtenKey),
       'keys:write': (asked: CallArgument<'keys:write'>) => this.write(asked),
       'keys:count': (asked: CallArgument<'keys:count'>) => this.count(asked).catch(explainRead),
       'keys:delete': (asked: CallArgument<'keys:delete'>) => this.deleteBatch(asked),
@@ -76,16 +82,31 @@ export class KeyBrowser {
   }
 
   async read({ key, nodeId }: CallArgument<'keys:read'>): Promise<KeyRecord | null> {
-    if (nodeId === null) return this.#record(this.#options.client(), key, null);
-    const client = this.#options.clientAt(nodeId);
-    try {
-      return await this.#record(client, key, nodeId);
-    } finally {
-      client.close();
-    }
+    return (await this.#record(key, nodeId)).record;
+  }
+
+  async copies(key: ByteString | null): Promise<KeyCopies | null> {
+    if (key === null) return null;
+    const copies = await this.#nodes.readAll(async (nodeId) => ({
+      nodeId,
+      ...(await this.#record(key, nodeId)),
+    }));
+    return { key, copies };
+  }
+
+  /** Sets the key that the cards show. */
+  noteWrite(key: ReplyItem['key']): void {
+    this.#writtenKey = keyBytes(key);
+  }
+
+  /** Closes the connections to single nodes, and clears the key that the cards show. */
+  reset(): void {
+    this.#nodes.close();
+    this.#writtenKey = null;
   }
 
   async write({ key, value, revision }: CallArgument<'keys:write'>): Promise<CallResult<'keys:write'>> {
+    this.#writtenKey = key;
     const name = bytesFromByteString(key);
     const operation =
       value === null
@@ -172,20 +193,25 @@ export class KeyBrowser {
     return page;
   }
 
-  async #record(client: Client, key: ByteString, nodeId: NodeId | null): Promise<KeyRecord | null> {
+  async #record(key: ByteString, nodeId: NodeId | null): Promise<Omit<KeyCopy, 'nodeId'>> {
     const consistency = nodeId === null ? 'linearizable' : 'stale';
     const valueBytesMax = nodeId === null ? SHOWN_BYTES_MAX : PREVIEW_BYTES_MAX;
     const prefix = textFromByteString(key);
+    const reads = prefix === null ? 2 : 1;
+    const client = nodeId === null ? this.#options.client() : this.#nodes.clientFor(nodeId, reads);
     // A key sorts before all other keys that start with it.
-    const [item] =
+    const { items, receipt } =
       prefix === null
         ? await readBinaryKey(client, key, consistency)
-        : (await this.#scan(client, { prefix, limit: 1, consistency, valueBytesMax }, nodeId)).items;
-    if (item === undefined || keyBytes(item.key) !== key) return null;
+        : await this.#scan(client, { prefix, limit: 1, consistency, valueBytesMax }, nodeId);
+    const [item] = items;
+    const index = receipt.index ?? 0;
+    if (item === undefined || keyBytes(item.key) !== key) return { index, record: null };
     const stored = storedBytes(item.value);
     const { valueBytes = stored.bytes.length, revision, expiresAt } = item;
     const isJson = stored.isJson && valueBytes <= valueBytesMax;
-    return { bytes: truncateBytes(stored.bytes, valueBytesMax), isJson, valueBytes, revision, expiresAt };
+    const bytes = truncateBytes(stored.bytes, valueBytesMax);
+    return { index, record: { bytes, isJson, valueBytes, revision, expiresAt } };
   }
 }
 
@@ -204,14 +230,14 @@ async function readBinaryKey(
   client: Client,
   key: ByteString,
   consistency: ScanOptions['consistency'],
-): Promise<ReplyItem[]> {
+): Promise<Pick<ScanPage, 'items' | 'receipt'>> {
   const name = bytesFromByteString(key);
   const how = { consistency, deadlineMs: DEADLINE_MS };
-  const [{ found, value, revision }, { expiresAt }] = await Promise.all([
+  const [{ found, value, revision, receipt }, { expiresAt }] = await Promise.all([
     client.get(name, how),
     client.ttl(name, how),
   ]);
-  return found ? [{ key: name, value, revision: revision ?? 0, expiresAt }] : [];
+  return { items: found ? [{ key: name, value, revision: revision ?? 0, expiresAt }] : [], receipt };
 }
 
 function keyBytes(key: ReplyItem['key']): ByteString {

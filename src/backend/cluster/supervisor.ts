@@ -172,7 +172,9 @@ export class Supervisor {
     const kill = (): Promise<void> => {
       this.#options.listener.onDisruption(nodeId);
       // Before its death, whose time is that of the signal.
-      const text = node.view.isSimulated ? `Killed ${node.name} (simulated)` : `SIGKILL sent to ${node.name}`;
+      const { pid, isSimulated } = node.view;
+      const target = pid === 0 ? node.name : `${node.name} (PID ${pid})`;
+      const text = isSimulated ? `Killed ${node.name} (simulated)` : `SIGKILL sent to ${target}`;
       if (node.alive) this.#tell(text, nodeId);
       node.kill();
       return node.gone().then(() => this.#quiesce());

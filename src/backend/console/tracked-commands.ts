@@ -4,6 +4,7 @@ import { TRACE, type TracedOptions } from '../../../engine/client/write-trace.ts
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
 import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
 import { shownKey } from '../../shared/console/quoting.ts';
 import { type Answer, answerKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
@@ -18,10 +19,8 @@ export async function trackKeyCommand(
   command: KeyCommand,
 ): Promise<Answer> {
   if (writes === undefined || readsOnly(command)) return answerKeyCommand(client, command);
-  const { success = [], failure = [] } = command.type === 'txn' ? command.request : {};
-  const operations = (command.type === 'operations' ? command.operations : [...success, ...failure]).filter(
-    isWrite,
-  );
+  const operations = writesOf(command);
+  const { failure = [] } = command.type === 'txn' ? command.request : {};
   let acknowledged: Answer['write'];
   const tracked: KeyClient = {
     ping: () => client.ping(),
@@ -68,14 +67,30 @@ export async function trackRedisCommand(
   return answer;
 }
 
+/** Returns the first key that the command writes, if there is one. */
+export function firstWrittenKey(command: ConsoleCommand): string | Uint8Array | undefined {
+  if (command.type === 'at') return firstWrittenKey(command.command);
+  if (command.type !== 'redis') return keysOf(writesOf(command))[0];
+  const [name = '', key] = command.argv;
+  const spec = RESP_COMMANDS.get(name);
+  return spec?.flags.includes('write') && spec.lastKey !== 0 ? key : undefined;
+}
+
+function writesOf(command: ConsoleCommand): TransactionOperation[] {
+  const { success = [], failure = [] } = command.type === 'txn' ? command.request : {};
+  return (command.type === 'operations' ? command.operations : [...success, ...failure]).filter(isWrite);
+}
+
+function keysOf(operations: readonly TransactionOperation[]): (string | Uint8Array)[] {
+  return operations.flatMap((each) => ('items' in each ? each.items.map(({ key }) => key) : [each.key]));
+}
+
 function isWrite({ command }: TransactionOperation): boolean {
   return !isRead(command);
 }
 
 function labelOf(name: string, operations: readonly TransactionOperation[]): WriteLabel {
-  const keys = operations
-    .flatMap((each) => ('items' in each ? each.items.map(({ key }) => key) : [each.key]))
-    .map(shownKey);
+  const keys = keysOf(operations).map(shownKey);
   const [first] = operations;
   const hasValue = name !== 'txn' && keys.length === 1 && first !== undefined && 'value' in first;
   const value = hasValue ? first.value : null;

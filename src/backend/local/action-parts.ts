@@ -103,7 +103,11 @@ export function createActionParts(context: Context): ActionParts {
     experiment,
     lessons: createLessons(context, { changes, workload, panelConsole, steps }),
     typed: new TypedLines({ panelConsole, tape, supervisor, engine: cluster.folder.engine }),
-    keys: new KeyBrowser({ client: clients.client, clientAt: (nodeId) => clientAt(context, nodeId) }),
+    keys: new KeyBrowser({
+      client: clients.client,
+      clientAt: (nodeId) => clientAt(context, nodeId),
+      recorder,
+    }),
     transfers: new KeyTransfers(clients.client),
   };
 }

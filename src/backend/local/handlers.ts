@@ -7,7 +7,9 @@ import { decodeSandbox, encodeSandbox, formatFragment } from '../../shared/link-
 import { modeOf } from '../../shared/mode.ts';
 import type { CallHandlers } from '../backend.ts';
 import { createInterceptor } from '../console/intercept-command.ts';
+import { explainFailedRead } from '../console/read-failure.ts';
 import { commandHandlers, type Perform } from '../console/replies.ts';
+import { firstWrittenKey } from '../console/tracked-commands.ts';
 import { replayLink } from '../steps/replay-link.ts';
 import type { Parts } from './parts.ts';
 
@@ -98,11 +100,14 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
   const perform: Perform = (command, source) => {
     // The window must show the state to which the reply or the confirmation refers.
     recorder.resumeWindows();
-    return intercepted(command, source, () =>
-      source.line === undefined
+    return intercepted(command, source, async () => {
+      const key = firstWrittenKey(command);
+      if (key !== undefined) parts.keys.noteWrite(key);
+      const reply = await (source.line === undefined
         ? parts.panelConsole.perform(command)
-        : parts.typed.perform(command, source.line),
-    );
+        : parts.typed.perform(command, source.line));
+      return explainFailedRead(reply, command, recorder.view());
+    });
   };
   return {
     'app:info': () => info,

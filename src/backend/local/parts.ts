@@ -68,7 +68,7 @@ const RESET: Record<keyof Parts, ResetSteps> = {
   events: {},
   supervisor: {},
   panelConsole: {},
-  keys: {},
+  keys: { between: ({ keys }) => keys.reset() },
   transfers: {},
 };
 
@@ -118,6 +118,7 @@ export async function closeParts(parts: Parts, folder: ClusterFolder): Promise<v
   parts.outsiders.close();
   parts.stopwatch.close();
   parts.clients.close();
+  parts.keys.reset();
   parts.judge.close();
   // It removes its keys, unless nobody leads.
   await Promise.race([lessonEnds, sleep(LESSON_ENDS_MS_MAX, { ref: false })]);

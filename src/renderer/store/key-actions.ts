@@ -15,6 +15,7 @@ export function keyActions(options: KeyActionsOptions) {
   return {
     listKeys: (asked: CallArgument<'keys:list'>) => bridge.call('keys:list', asked),
     readKey: (asked: CallArgument<'keys:read'>) => bridge.call('keys:read', asked),
+    readCopies: (asked: CallArgument<'keys:copies'>) => bridge.call('keys:copies', asked),
     writeKey: async (asked: CallArgument<'keys:write'>) => {
       const permission = await permit(writeCommand(asked, attached()));
       return await bridge.call('keys:write', { ...asked, ...permission }).finally(() => lookForKeysAgain(ui));

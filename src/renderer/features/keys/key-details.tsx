@@ -39,7 +39,7 @@ export function KeyDetails({ name, changes }: KeyDetailsProps) {
       ) : (
         <Value record={record} />
       )}
-      <KeyOnNodes name={name} agreed={answer} changes={changes} />
+      <KeyOnNodes name={name} />
     </div>
   );
 }

@@ -1,71 +1,47 @@
-// The same key on each node, side by side: what a node has applied, which is old on one that is cut off.
+// Shows each node's copy of one key, side by side.
 import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
-import type { NodeId } from '../../../../engine/raft/types.ts';
-import type { KeyRecord } from '../../../shared/key-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
+import type { ComparedCopy } from '../../model/cluster/key-copies.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
-import { valueText } from '../../model/text/keys.ts';
-import { useActions, useView } from '../../store/panel-context.tsx';
-import { type Answer, useAnswer } from './use-changes.ts';
+import { copyText } from '../../model/text/keys.ts';
+import { useView } from '../../store/panel-context.tsx';
+import { useKeyCopies } from './use-key-copies.ts';
 
-export interface KeyOnNodesProps {
-  name: ByteString;
-  /** What the cluster answers as a whole. */
-  agreed: Answer<KeyRecord | null>;
-  changes: string;
-}
-
-export function KeyOnNodes({ name, agreed, changes }: KeyOnNodesProps) {
+export function KeyOnNodes({ name }: { name: ByteString }) {
   const nodes = useView((view) => view.nodes);
+  const copies = useKeyCopies(name)?.copies;
   return (
     <ul className="key-nodes" aria-label="Value on each node">
-      {nodes.map(({ process }) =>
-        process.state === 'running' ? (
-          <OneNode key={process.nodeId} nodeId={process.nodeId} {...{ name, agreed, changes }} />
-        ) : (
-          <li key={process.nodeId}>
-            <NodeTag nodeId={process.nodeId} />
-            <p className="truncate text-faint">{isDown({ process }) ? 'down' : process.state}</p>
+      {nodes.map(({ process }) => {
+        const { nodeId, state } = process;
+        const copy = copies?.find((each) => each.nodeId === nodeId);
+        if (state === 'running' && copy !== undefined) return <OneNode key={nodeId} copy={copy} />;
+        const absence = state !== 'running' ? state : copies === undefined ? '…' : 'no response';
+        return (
+          <li key={nodeId}>
+            <NodeTag nodeId={nodeId} />
+            <p className="truncate text-faint">{isDown({ process }) ? 'down' : absence}</p>
           </li>
-        ),
-      )}
+        );
+      })}
     </ul>
   );
 }
 
-function OneNode({ nodeId, name, agreed, changes }: KeyOnNodesProps & { nodeId: NodeId }) {
-  const actions = useActions();
-  const answer = useAnswer(() => actions.readKey({ key: name, nodeId }), changes);
-  const record = answer.state === 'here' ? answer.value : null;
-  const isBehind = answer.state === 'here' && agreed.state === 'here' && isOlder(record, agreed.value);
+function OneNode({ copy: { nodeId, record, isStale } }: { copy: ComparedCopy }) {
   return (
-    <li data-behind={isBehind} title={answer.state === 'failed' ? answer.why : undefined}>
+    <li data-behind={isStale}>
       <span className="flex items-center gap-2">
         <NodeTag nodeId={nodeId} />
-        <span className={`truncate text-small ${isBehind ? 'font-medium text-warn' : 'text-faint'}`}>
+        <span className={`truncate text-small ${isStale ? 'font-medium text-warn' : 'text-faint'}`}>
           {record === null ? '' : `rev ${count(record.revision)}`}
-          {isBehind ? `${record === null ? '' : ', '}stale` : ''}
+          {isStale ? `${record === null ? '' : ', '}stale` : ''}
         </span>
       </span>
       <p className="selectable truncate font-mono" data-testid={`key-on-${nodeName(nodeId)}`}>
-        {answer.state === 'asked'
-          ? '…'
-          : answer.state === 'failed'
-            ? 'no response'
-            : record === null
-              ? 'not found'
-              : previewOf(record)}
+        {record === null ? 'not found' : copyText(record)}
       </p>
     </li>
   );
-}
-
-/** A node may also be ahead of the answer that the cluster gave a moment ago. */
-function isOlder(record: KeyRecord | null, agreed: KeyRecord | null): boolean {
-  return agreed === null ? record !== null : (record?.revision ?? 0) < agreed.revision;
-}
-
-function previewOf(record: KeyRecord): string {
-  return valueText(record, 'text') ?? valueText(record, 'hex') ?? '';
 }

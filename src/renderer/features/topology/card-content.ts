@@ -32,8 +32,8 @@ export interface Tally {
 }
 
 export interface CardContent {
-  /** The commit index, the lag and the fsync time, in every role and state. */
-  metrics: readonly [Metric, Metric, Metric];
+  /** The commit index and the lag. The fsync time replaces the commit index while it is slow or hung. */
+  metrics: readonly [Metric, Metric];
   /** In step mode, the node's vote, commit index and last index, which replace the metrics. Otherwise null. */
   stepMetrics: readonly [Metric, Metric, Metric] | null;
   /** The same for a third-party node, which reports no rates or timings. Otherwise null. */
@@ -80,11 +80,11 @@ export function cardContent(view: ClusterView, node: NodeView, hasApplies = fals
   const term = node.status?.raft.currentTerm ?? 0;
   const isSuperseded =
     isThirdParty && isLeader && term < (latestClaimant(view)?.status?.raft.currentTerm ?? 0);
+  const syncMetric = view.step === undefined ? slowSyncMetric(node) : null;
   return {
     metrics: [
-      { label: 'Commit', value: commit === undefined ? UNKNOWN : fitted(commit) },
+      syncMetric ?? { label: 'Commit', value: commit === undefined ? UNKNOWN : fitted(commit) },
       lagMetric(leader === node ? null : (lag.get(nodeId) ?? null)),
-      isDown(node) ? { label: 'fsync', value: UNKNOWN } : syncTime(node),
     ],
     cause: isDown(node) && !isThirdParty && view.step === undefined ? causeOf(node.process) : null,
     stepMetrics: view.step === undefined ? null : stepMetricsOf(view, node),
@@ -165,11 +165,10 @@ function lagMetric(lag: number | null): Metric {
   return { label: 'Lag', value: lag === null ? UNKNOWN : fitted(lag), isBad: (lag ?? 0) >= HIGH_LAG_ENTRIES };
 }
 
-function syncTime({ status }: NodeView): Metric {
+function slowSyncMetric({ status }: NodeView): Metric | null {
   const { syncP50Ms = 0, syncInFlightMs = 0 } = status?.disk ?? {};
   const ms = syncInFlightMs > SLOW_SYNC_MS ? Math.max(syncInFlightMs, syncP50Ms) : syncP50Ms;
-  const value = ms >= 0.1 && ms < 10 ? `${ms.toFixed(1)} ms` : latency(ms);
-  return { label: 'fsync', value, isBad: ms > SLOW_SYNC_MS };
+  return ms > SLOW_SYNC_MS ? { label: 'fsync', value: latency(ms), isBad: true } : null;
 }
 
 const EXIT_LABELS: Partial<Record<ExitCause, string>> = {

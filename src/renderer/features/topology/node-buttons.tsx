@@ -21,6 +21,12 @@ export interface NodeButtonsProps {
   hasLabels: boolean;
 }
 
+/** Returns the node's name, process ID and client address. The text ends with the port. */
+export function processTitle({ nodeId, pid, clientAddress, isSimulated }: ProcessView): string {
+  if (isSimulated) return `${nodeName(nodeId)} (simulated)`;
+  return [nodeName(nodeId), pid !== 0 && `PID ${pid}`, clientAddress].filter(Boolean).join(', ');
+}
+
 export const NodeButtons = memo(function NodeButtons({
   process,
   entries,
@@ -46,7 +52,7 @@ export const NodeButtons = memo(function NodeButtons({
           className="node-main"
           command={command}
           aria-label={`${label} ${name}`}
-          title={description ?? (isBrief ? label : undefined)}
+          title={description ?? `${label} ${processTitle(process)}`}
         >
           {isBrief ? <Skull size={13} /> : label}
         </ActionButton>

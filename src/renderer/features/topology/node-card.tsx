@@ -3,6 +3,7 @@ import type { MouseEvent } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { MenuArea } from '../../components/menu.tsx';
+import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
 import {
   type CardSize,
   LABELED_STEP_CARD_WIDTH_MIN,
@@ -21,13 +22,16 @@ import { useInterface, usePanel } from '../../store/panel-context.tsx';
 import { useNodeRequest } from '../step/use-node-request.ts';
 import type { CardContent } from './card-content.ts';
 import { CountdownRing } from './countdown-ring.tsx';
+import { KeyFigure } from './key-figure.tsx';
 import { NodeBadges } from './node-badges.tsx';
-import { NodeButtons } from './node-buttons.tsx';
+import { NodeButtons, processTitle } from './node-buttons.tsx';
 import { useNodeMenu } from './node-menu.tsx';
 
 export interface NodeCardProps {
   node: NodeView;
   content: CardContent;
+  /** The copies of the last key that the user wrote. Null if the cards show no key. */
+  written: ComparedCopies | null;
   walledPeers: readonly NodeId[];
   center: Point;
   card: CardSize;
@@ -40,7 +44,7 @@ const RING_CARD_WIDTH_MIN = 120;
 /** Longer values need a smaller font and the room of their label. */
 const STATE_CHARS_MAX = 20;
 
-export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: NodeCardProps) {
+export function NodeCard({ node, content, written, walledPeers, center, card, isQuiet }: NodeCardProps) {
   const { ui } = usePanel();
   const { process, status } = node;
   const name = nodeName(process.nodeId);
@@ -57,7 +61,7 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
   const isLong = applied !== null && applied.text.length > STATE_CHARS_MAX;
   const body = (
     <>
-      <Body node={node} content={content} card={card} isNarrow={sharesRow && !isWide} />
+      <Body node={node} content={content} written={written} card={card} isNarrow={sharesRow && !isWide} />
       {applied === null ? null : (
         <p
           className="node-state"
@@ -113,7 +117,7 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
           <button
             type="button"
             className="node-name"
-            title={`${name} ${process.isSimulated ? '(simulated)' : process.clientAddress}`}
+            title={processTitle(process)}
             aria-pressed={selected}
             aria-label={`Inspect ${name}`}
             onClick={select}
@@ -121,9 +125,6 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
             {card.metricCount > 2 ? fittingName(process.nodeId) : briefName(process.nodeId)}
           </button>
           <span className="node-role">{word}</span>
-          {!isStepping && (card.density === 'full' || card.density === 'wide') ? (
-            <ProcessLabel node={node} />
-          ) : null}
           {lastTerm === null ? null : (
             <span className="node-term" title={`Term ${count(lastTerm)}`}>
               {isWide ? 'term ' : 'T'}
@@ -145,22 +146,11 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
   );
 }
 
-function ProcessLabel({ node }: { node: NodeView }) {
-  const { pid, clientAddress, isSimulated } = node.process;
-  const port = /:(\d+)$/.exec(clientAddress)?.[1];
-  const parts = [pid !== 0 && !isDown(node) && `PID ${pid}`, port && `port ${port}`].filter(Boolean);
-  return isSimulated || parts.length === 0 ? null : (
-    <p className="node-process">
-      <span>{parts.join('\n')}</span>
-    </p>
-  );
-}
-
-interface BodyProps extends Pick<NodeCardProps, 'node' | 'content' | 'card'> {
+interface BodyProps extends Pick<NodeCardProps, 'node' | 'content' | 'written' | 'card'> {
   isNarrow: boolean;
 }
 
-function Body({ node, content, card: { density, metricCount }, isNarrow }: BodyProps) {
+function Body({ node, content, written, card: { density, metricCount }, isNarrow }: BodyProps) {
   const { catchUp, metrics, stepMetrics, stateMetrics } = content;
   const { state, exit } = node.process;
   if (state === 'unreachable' && exit !== null) {
@@ -179,18 +169,23 @@ function Body({ node, content, card: { density, metricCount }, isNarrow }: BodyP
     );
   }
   const [commit, lag] = metrics;
-  const liveMetrics = density === 'tiny' ? [lag] : metrics;
-  const shown = (stepMetrics ?? stateMetrics ?? liveMetrics).slice(0, metricCount);
+  const keyFigure = written && <KeyFigure process={node.process} written={written} />;
+  // The key has the first claim on the room, and the lag the second.
+  const room = metricCount - (written === null ? 0 : 1);
+  const liveMetrics = room < metrics.length ? [lag] : metrics;
+  const shown = (stepMetrics ?? stateMetrics ?? liveMetrics).slice(0, room);
   // A long commit index leaves no room for the full label of the vote.
   const isTight = isNarrow || density === 'tiny' || (density !== 'full' && commit.value.length > 3);
   return (
     <dl className="node-figures" title={isDown(node) ? exit?.reason : undefined}>
+      {metricCount > 2 ? null : keyFigure}
       {shown.map(({ label, value, isBad }) => (
         <div key={label} data-metric={label}>
           <dt>{isTight && label === 'Voted for' ? 'Vote' : label}</dt>
           <dd data-tone={isBad ? 'bad' : undefined}>{value}</dd>
         </div>
       ))}
+      {metricCount > 2 ? keyFigure : null}
     </dl>
   );
 }

@@ -12,6 +12,7 @@ import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts'
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
 import { useStageView } from '../../store/use-stage-view.ts';
+import { useKeyCopies } from '../keys/use-key-copies.ts';
 import { lessonRequests } from '../lessons/lesson-requests.ts';
 import { ReplayStrip, ResultStrip } from '../results/result-strip.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
@@ -49,6 +50,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const sides = useStable(isThirdParty ? withIsolatedTogether(allSides) : allSides);
   const isStepping = step !== undefined;
   const lesson = useOpenLesson();
+  const written = useKeyCopies(null, cluster === 'own' && time === 'running' && lesson === null);
   const isInChallenge = useIsInChallenge();
   const isQuiet = isStepping && lesson !== null && !isInChallenge;
   // A quiet card shows its values in place of its buttons.
@@ -137,6 +139,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
               key={nodeId}
               node={node}
               content={cardContent(view, node, hasApplies)}
+              written={written}
               walledPeers={walledPeers(nodeId)}
               center={placed.center}
               card={layout.card}

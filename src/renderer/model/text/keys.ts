@@ -5,7 +5,7 @@ import {
   textFromByteString,
 } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { compact } from '../../../../engine/protocol/bytes/json-source.ts';
-import type { StoredBytes } from '../../../shared/key-view.ts';
+import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
 import { duration } from './format.ts';
 
 /** Deeper levels are not indented further: the text would grow with the square of the depth. */
@@ -42,6 +42,12 @@ export function valueText({ bytes }: StoredBytes, form: ValueForm): string | nul
   const text = textFromByteString(bytes);
   if (form === 'text' || text === null) return text;
   return isJsonText(text) ? indented(text) : null;
+}
+
+/** Returns a node's copy as text, or else as hex. An ellipsis marks a value that the node truncated. */
+export function copyText(record: KeyRecord): string {
+  const text = valueText(record, 'text') ?? hexLines(record.bytes);
+  return record.bytes.length < record.valueBytes ? `${text}…` : text || '""';
 }
 
 /**

@@ -3,23 +3,27 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type Client, createClient } from '../../../../engine/client/client.ts';
 import { KeyBrowser } from '../../../../src/backend/clients/key-browser.ts';
 import { KeyTransfers } from '../../../../src/backend/clients/key-transfers.ts';
+import { Recorder } from '../../../../src/backend/recorder/recorder.ts';
 import { SHOWN_BYTES_MAX } from '../../../../src/shared/key-view.ts';
 import { type InProcessCluster, startCluster } from '../../../engine/node/in-process-cluster.ts';
 
 let cluster: InProcessCluster;
 let client: Client;
 let browser: KeyBrowser;
+const recorder = new Recorder({ clusterId: '', processes: [], now: Date.now });
 
 beforeAll(async () => {
   cluster = await startCluster(1);
   const { node } = await cluster.elected();
   const connect = () => createClient({ addresses: [node.clientAddress], json: 'text' });
   client = connect();
-  browser = new KeyBrowser({ client: () => client, clientAt: connect });
+  browser = new KeyBrowser({ client: () => client, clientAt: connect, recorder });
 });
 
 afterAll(async () => {
   client.close();
+  browser.reset();
+  recorder.close();
   await cluster.close();
 });
 
@@ -184,7 +188,7 @@ test('a node that does not truncate values is read in small pages', async () => 
   await Promise.all(keys.map((key) => client.set(key, 'x'.repeat(100_000))));
   const scanPage: Client['scanPage'] = (options) => client.scanPage({ ...options, valueBytesMax: undefined });
   const connect = () => ({ scanPage }) as Client;
-  const older = new KeyBrowser({ client: connect, clientAt: connect });
+  const older = new KeyBrowser({ client: connect, clientAt: connect, recorder });
   const first = await older.list({ filter: 'old:', after: null, limit: 500 });
   const second = await older.list({ filter: 'old:', after: first.next, limit: 500 });
   expect([first.rows.length, second.rows.length]).toEqual([8, 11]);

@@ -40,7 +40,11 @@ function store() {
     const row = { key: 'colour', preview, valueBytes: preview.length, revision, expiresAt };
     return { rows: [row], next: null };
   };
-  bridge.answers['keys:read'] = ({ nodeId }) => (nodeId === 3 ? old : record);
+  bridge.answers['keys:read'] = () => record;
+  bridge.answers['keys:copies'] = () => ({
+    key: 'colour',
+    copies: [record, record, old].map((copy, at) => ({ nodeId: at + 1, index: copy.revision, record: copy })),
+  });
   bridge.answers['keys:write'] = ({ value, revision }) => {
     const written = revision === record.revision;
     if (written && value !== null) record = recordOf(value.bytes, revision + 1);
@@ -49,7 +53,7 @@ function store() {
   const write = (bytes: string) => {
     record = recordOf(bytes, record.revision + 1);
   };
-  return { bridge, write, value: () => record.bytes, recordOf };
+  return { bridge, write, value: () => record.bytes };
 }
 
 test('what somebody else wrote meanwhile is shown, and only replaced on purpose', async () => {
@@ -177,19 +181,13 @@ test('a key is deleted as it was when that was asked for', async () => {
   );
 });
 
-test('a node that has more than the cluster said a moment ago is not behind', async () => {
-  const { bridge, recordOf } = store();
-  const answers = new Map([
-    [null, recordOf('blue', 7)],
-    [1, recordOf('black', 8)],
-    [2, recordOf('blue', 7)],
-    [3, recordOf('red', 5)],
-  ]);
-  bridge.answers['keys:read'] = ({ nodeId }) => answers.get(nodeId) ?? null;
+test('marks the copy of a node that lacks a change as stale', async () => {
+  const { bridge, write } = store();
+  write('red');
   await openPanel(<Keys />, bridge);
   fireEvent.click(await screen.findByText('colour'));
-  expect(await screen.findByText('rev 5, stale')).toBeTruthy();
-  expect(screen.getByText('rev 8')).toBeTruthy();
+  expect(await screen.findByText('rev 7, stale', {}, { timeout: 4000 })).toBeTruthy();
+  expect(screen.getAllByText('rev 8')).toHaveLength(2);
 });
 
 test('how many keys there are is not said by a node that is cut off', async () => {

@@ -1,0 +1,37 @@
+// A card's figure for the node's copy of the last key that the user wrote. It opens that key in the Keys tab.
+import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
+import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { UNKNOWN } from '../../model/text/format.ts';
+import { copyText, keyWords } from '../../model/text/keys.ts';
+import { openTab } from '../../store/interface-store.ts';
+import { usePanel } from '../../store/panel-context.tsx';
+
+export function KeyFigure({ process, written }: { process: ProcessView; written: ComparedCopies }) {
+  const { ui } = usePanel();
+  const { nodeId, state } = process;
+  const copy = state === 'running' ? written.copies.find((each) => each.nodeId === nodeId) : undefined;
+  const name = keyWords(written.key);
+  const value = copy && (copy.record === null ? 'no value' : copyText(copy.record));
+  const description = `${name} on ${nodeName(nodeId)}${copy?.isStale ? ' (stale)' : ''}: ${value ?? 'cannot be read'}`;
+  const open = (): void => {
+    ui.setState({ selectedKey: written.key, isWritingNewKey: false });
+    openTab(ui, 'keys');
+  };
+  return (
+    <div className="node-key" data-stale={copy?.isStale === true} title={description}>
+      <dt>{name}</dt>
+      <dd>
+        <button
+          type="button"
+          data-testid={`card-key-${nodeName(nodeId)}`}
+          aria-label={description}
+          onClick={open}
+        >
+          <span data-absent={!copy?.record}>{value ?? UNKNOWN}</span>
+          {copy?.isStale ? <small> stale</small> : null}
+        </button>
+      </dd>
+    </div>
+  );
+}

@@ -1,0 +1,46 @@
+// Decides which copies of a key are stale by comparing the nodes' replies with each other, which needs no quorum.
+import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
+import type { KeyCopies, KeyCopy } from '../../../shared/key-view.ts';
+
+export interface ComparedCopy extends Omit<KeyCopy, 'index'> {
+  isStale: boolean;
+}
+
+export interface ComparedCopies {
+  key: ByteString;
+  copies: readonly ComparedCopy[];
+}
+
+export class CopyComparison {
+  /** The recent replies, oldest first. */
+  #rounds: readonly (KeyCopies & { at: number })[] = [];
+
+  /** Whether a node lacked a change in the latest replies, so that it may become stale without another write. */
+  get hasDifference(): boolean {
+    const copies = this.#rounds.at(-1)?.copies ?? [];
+    return copies.some((copy) => lacksChange(copy, copies));
+  }
+
+  /** Marks the copies that lack a change which another node had applied at least `graceMs` before `at`. */
+  compare({ key, copies }: KeyCopies, at: number, graceMs: number): ComparedCopies {
+    const rounds = this.#rounds.filter((round) => round.key === key);
+    const position = rounds.findLastIndex((round) => at - round.at >= graceMs);
+    const earlier = rounds[position]?.copies ?? [];
+    this.#rounds = [...rounds.slice(Math.max(0, position)), { key, copies, at }];
+    return {
+      key,
+      copies: copies.map((copy) => ({
+        nodeId: copy.nodeId,
+        record: copy.record,
+        isStale: lacksChange(copy, earlier) && lacksChange(copy, copies),
+      })),
+    };
+  }
+}
+
+/** A deletion leaves no revision, so the node that has applied more entries has the later state. */
+function lacksChange(copy: KeyCopy, others: readonly KeyCopy[]): boolean {
+  return others.some(({ index, record }) =>
+    record === null ? copy.record !== null && index > copy.index : record.revision > copy.index,
+  );
+}
