@@ -1,6 +1,8 @@
 // The channel to the parent process, which has started this one: Electron's parent port or Node's IPC. When it closes, the
 // parent is gone.
 import type { NodeMessage, ParentMessage } from '../../protocol/control/control.ts';
+import { readClocks } from '../process/clock-reading.ts';
+import { PROCESS_CLOCK } from '../process/process-clock.ts';
 
 export interface ControlChannel {
   send(message: NodeMessage): void;
@@ -20,7 +22,7 @@ export function openControlChannel(): ControlChannel | null {
   const { parentPort } = process as unknown as { parentPort?: ParentPort };
   if (parentPort !== undefined) {
     return {
-      send: (message) => parentPort.postMessage(message),
+      send: (message) => parentPort.postMessage(withClock(message)),
       onMessage: (listener) => parentPort.on('message', ({ data }) => isMessage(data) && listener(data)),
       // The port has no event for this. Chromium ends a utility process when its parent is gone.
       onGone: () => {},
@@ -48,9 +50,15 @@ function send(message: NodeMessage): void {
   if (mayBeDropped && unread >= UNREAD_MAX) return;
   unread++;
   // An error is ignored: when the parent is gone, `disconnect` says so.
-  process.send?.(message, undefined, undefined, () => {
+  process.send?.(withClock(message), undefined, undefined, () => {
     unread--;
   });
+}
+
+/** Adds a clock reading to a message that contains times, so that the parent can convert them to its own clock. */
+function withClock(message: NodeMessage): NodeMessage {
+  if (message.type !== 'status' && message.type !== 'events' && message.type !== 'entries') return message;
+  return { ...message, clock: readClocks(PROCESS_CLOCK.wallTime) };
 }
 
 /** Only checks that there is a `type`: the parent is trusted with the rest. Electron and Node.js send other messages too. */

@@ -34,6 +34,14 @@ export type ParentMessage =
   /** Stops the node gracefully: it transfers leadership and closes its files. */
   | { type: 'stop'; requestId: number };
 
+/** A reading of a process's clocks. Absent from the messages of memory nodes and of earlier releases. */
+export interface ClockReading {
+  /** The time of `process.hrtime`, which all processes of a machine share. */
+  monotonicMs: number;
+  /** The process's wall-clock time minus `monotonicMs`. */
+  wallOffsetMs: number;
+}
+
 export type NodeMessage =
   | {
       type: 'ready';
@@ -43,9 +51,9 @@ export type NodeMessage =
       clientAddress: string;
       peerAddress: string;
     }
-  | { type: 'status'; status: NodeStatus }
-  | { type: 'events'; events: readonly NodeEvent[] }
-  | ({ type: 'entries'; requestId: number } & EntriesRead)
+  | { type: 'status'; status: NodeStatus; clock?: ClockReading }
+  | { type: 'events'; events: readonly NodeEvent[]; clock?: ClockReading }
+  | ({ type: 'entries'; requestId: number; clock?: ClockReading } & EntriesRead)
   /** Sent in step mode, in place of sending the messages to their receivers. */
   | { type: 'held'; messages: readonly CapturedMessage[] }
   | { type: 'stepped'; requestId: number; explanation: Explanation | null }

@@ -24,6 +24,24 @@ export interface EntrySteps<T> {
 /** The time of each step of an entry's life cycle. */
 export type EntryLife = EntrySteps<EntryMoment>;
 
+/** Returns `life` with `ms` added to each known time. */
+export function shiftedLife(life: EntryLife, ms: number): EntryLife {
+  if (ms === 0) return life;
+  const shift = (at: EntryMoment | undefined): EntryMoment | undefined =>
+    typeof at === 'number' ? at + ms : at;
+  return {
+    received: shift(life.received),
+    synced: shift(life.synced),
+    committed: shift(life.committed),
+    applied: shift(life.applied),
+    followers: life.followers.map(({ id, sent, acknowledged }) => ({
+      id,
+      sent: shift(sent),
+      acknowledged: shift(acknowledged),
+    })),
+  };
+}
+
 /** Entries `first` to `last`, which reached a step together at the Unix time `at` in milliseconds. */
 export type EntryBatch = readonly [first: number, last: number, at: number];
 

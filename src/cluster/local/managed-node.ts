@@ -4,7 +4,7 @@
 import type { NodeAction, NodeMessage } from '../../../engine/protocol/control/control.ts';
 import type { CorruptionRequest } from '../../../engine/protocol/control/corruption-request.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
-import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
+import { type EntriesRead, shiftedLife } from '../../../engine/protocol/control/entry-view.ts';
 import { NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
@@ -20,7 +20,7 @@ import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
 import type { NodeLauncher, NodeProcess, NodeSettings, ParentRequest, ProcessEnd } from './node-launcher.ts';
 import { type PowerCutLoss, powerCutLoss } from './power-cut-report.ts';
-import { wallClockLeadMs, wallClockMs } from './wall-clock.ts';
+import { nodeLeadOf, wallClockMs } from './wall-clock.ts';
 
 /** How long a node has to open its log and listen. */
 const READY_MS_MAX = 60_000;
@@ -92,6 +92,7 @@ export class ManagedNode {
   #nextRequestId = 1;
   readonly #requests = new Map<number, Waiting<NodeMessage>>();
   readonly #watchers = new Set<Watcher>();
+  #leadMs = nodeLeadOf(wallClockMs);
 
   constructor(options: ManagedNodeOptions) {
     const { settings } = options;
@@ -153,6 +154,7 @@ export class ManagedNode {
     this.#killed = null;
     this.#struckAt = null;
     this.#ending = false;
+    this.#leadMs = nodeLeadOf(wallClockMs);
     const { links } = this.faults;
     this.#faults = { disk: [], links };
     // Late messages of an earlier process are ignored.
@@ -270,13 +272,15 @@ export class ManagedNode {
     await this.#request({ type: 'setStatusInterval', intervalMs });
   }
 
-  /** Reads up to `count` entries (at most 200) of its log, from index `from` on. Rejects when the node is not running. */
+  /** Reads up to `count` entries (at most 200) of its log, with times by `wallClockMs`. Rejects when the node is not running. */
   async readEntries(from: number, count: number): Promise<EntriesRead> {
     this.mustAnswer();
     const answer = await this.#request({ type: 'readEntries', from, count });
     if (answer.type !== 'entries')
       throw new Error(`${this.name} sent an unexpected reply of type ${answer.type}.`);
-    const { entries, firstIndex, lastIndex } = answer;
+    const { firstIndex, lastIndex } = answer;
+    const leadMs = this.#leadMs(answer.clock);
+    const entries = answer.entries.map((entry) => ({ ...entry, life: shiftedLife(entry.life, leadMs) }));
     return { entries, firstIndex, lastIndex };
   }
 
@@ -320,13 +324,14 @@ export class ManagedNode {
         if (this.#view.state === 'starting') this.#change('running', { pid: message.pid });
         break;
       case 'status':
-        this.#status = { ...message.status, at: message.status.at + wallClockLeadMs() };
+        this.#status = { ...message.status, at: message.status.at + this.#leadMs(message.clock) };
         if (this.#isWokenFromOutside(this.#status.at)) this.resume();
         this.#livedUntil(this.#status.at);
         this.#options.listener.onStatus(this.#status);
         break;
       case 'events': {
-        const events = message.events.map((said) => movedTo(said, said.at + wallClockLeadMs()));
+        const leadMs = this.#leadMs(message.clock);
+        const events = message.events.map((said) => movedTo(said, said.at + leadMs));
         this.#struckAt ??= events.find(({ event }) => event.type === 'diskFailed')?.at ?? null;
         this.#livedUntil(events.at(-1)?.at ?? 0);
         this.#options.listener.onEvents(events);

@@ -1,7 +1,11 @@
 // The time of day with a fraction of a millisecond, that never goes back while the process lives.
+import { readClocks } from '../../../engine/node/process/clock-reading.ts';
+import type { ClockReading } from '../../../engine/protocol/control/control.ts';
 
 /** The time of day has whole milliseconds: by less, two clocks do not differ. */
 const EXACT_MS = 3;
+/** A node's wall clock may have whole milliseconds, so its measured offset varies by this much. */
+const JITTER_MS = 1;
 
 /** A clock that follows `timeOfDay` forward only; both count milliseconds since the epoch. */
 export function risingClock(timeOfDay: () => number): () => number {
@@ -31,3 +35,20 @@ export const wallClockMs = risingClock(() => Date.now());
 
 /** What is to be added to a time that another process of this machine has just told, to have it by `wallClockMs`. */
 export const wallClockLeadMs = leadOf(wallClockMs, () => Date.now());
+
+/**
+ * Returns a function that measures, from the reading in each report, what to add to a node's times to convert them to `clock`.
+ * The result changes only if a clock does, so that the node's reports keep their order.
+ */
+export function nodeLeadOf(clock: () => number): (reading: ClockReading | undefined) => number {
+  let leadMs = 0;
+  return (reading) => {
+    if (reading === undefined) return wallClockLeadMs();
+    const own = readClocks(clock);
+    // The monotonic clock is not shared, for example because a test runner has replaced it.
+    if (own.monotonicMs < reading.monotonicMs - JITTER_MS) return wallClockLeadMs();
+    const measuredMs = own.wallOffsetMs - reading.wallOffsetMs;
+    if (Math.abs(measuredMs - leadMs) > JITTER_MS) leadMs = measuredMs;
+    return leadMs;
+  };
+}

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { leadOf, risingClock } from '../../../../src/cluster/local/wall-clock.ts';
+import { readClocks } from '../../../../engine/node/process/clock-reading.ts';
+import { leadOf, nodeLeadOf, risingClock } from '../../../../src/cluster/local/wall-clock.ts';
 
 test('the clock follows a machine that slept, and never goes back', () => {
   let timeOfDay = Date.now();
@@ -30,3 +31,37 @@ test.each([-60_000, -800, -20, 20, 800])(
     expect(leads.size).toBe(1);
   },
 );
+
+test.each([
+  ['a suspend', 3_600_000, 3_600_000],
+  ['a step forward', 800, 807],
+  ['a step back', -60_000, -60_009],
+  ['a change of only the node’s clock', 0, 11],
+])('a node’s times match the parent’s clock before and after %s', (_name, parentStepMs, nodeStepMs) => {
+  let steadyMs = 1000.4;
+  let parentErrorMs = 0;
+  let nodeErrorMs = -15;
+  vi.spyOn(performance, 'now').mockImplementation(() => steadyMs);
+  vi.spyOn(process.hrtime, 'bigint').mockImplementation(() => BigInt(Math.round(steadyMs * 1e6)));
+  const clock = risingClock(() => Math.floor(performance.timeOrigin + steadyMs + parentErrorMs));
+  const nodeTime = () => Math.floor(performance.timeOrigin + steadyMs + nodeErrorMs);
+  const lead = nodeLeadOf(clock);
+  const leads = new Set<number>();
+  for (let report = 0; report < 20; report++) {
+    if (report === 10) {
+      parentErrorMs += parentStepMs;
+      nodeErrorMs += nodeStepMs;
+    }
+    const sent = { at: nodeTime(), expectedAt: clock(), reading: readClocks(nodeTime) };
+    steadyMs += 40.7;
+    leads.add(lead(sent.reading));
+    expect(Math.abs(sent.at + lead(sent.reading) - sent.expectedAt)).toBeLessThanOrEqual(1);
+  }
+  expect(leads.size).toBeLessThanOrEqual(2);
+});
+
+test('a reading is ignored if it is missing, or if its monotonic clock is not shared', () => {
+  const lead = nodeLeadOf(() => Date.now());
+  expect(lead(undefined)).toBe(0);
+  expect(lead({ monotonicMs: Number.MAX_SAFE_INTEGER, wallOffsetMs: 0 })).toBe(0);
+});

@@ -1,0 +1,8 @@
+// Relates a process's wall clock to the monotonic clock that all processes of a machine share.
+import type { ClockReading } from '../../protocol/control/control.ts';
+import { wallOffsetOf } from '../../replica/driver/wall-offset.ts';
+
+export function readClocks(wallTime: () => number): ClockReading {
+  const now = (): number => Number(process.hrtime.bigint()) / 1e6;
+  return { monotonicMs: now(), wallOffsetMs: wallOffsetOf({ now, wallTime }) };
+}
