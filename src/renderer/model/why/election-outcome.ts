@@ -54,7 +54,7 @@ export function decisive(claims: ElectionClaims, facts: ElectionFacts): string {
       further.length === 0
         ? ''
         : `, and no leader was recorded in ${counted(further.length, 'further term')}`;
-    return `In term ${failed.term} ${failureText(failed)}${others}. ${name} was the first to collect a majority.`;
+    return `In term ${failed.term} ${failureText(failed)}${others}. In a later term, ${name} was the first to collect a majority.`;
   }
   if (yielded !== null && logs?.newer === null && winner < (rival ?? 0))
     return `${yielded}: their logs were equally up to date, and ${name} has the lower ID.`;

@@ -612,7 +612,7 @@ test('on a slow link an answer belongs to the question that had arrived, and the
   const { answer, steps } =
     answers('slow-election').findLast(({ episode }) => episode.kind === 'election') ?? {};
   expect(answer).toBe(
-    'In term 2 a majority voted for n1, but no win was recorded. n1 was the first to collect a majority.',
+    'In term 2 a majority voted for n1, but no win was recorded. In a later term, n1 was the first to collect a majority.',
   );
   const told = steps?.map(({ text }) => text).join('\n') ?? '';
   const waits = [...told.matchAll(/processed by [^.]* (\d+) ms later/g)].map(([, ms]) => Number(ms));
