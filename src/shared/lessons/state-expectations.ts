@@ -4,6 +4,7 @@ import type { NodeStatus, RaftStatus } from '../../../engine/protocol/control/no
 import { HOLDABLE_TYPES } from '../../../engine/protocol/control/stepping.ts';
 import { RULES } from '../../analysis/checks/recording/rules.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { isDown } from '../../analysis/model/process-state.ts';
 import { counted } from '../console/counted.ts';
 
 const VIOLATIONS = { ...RULES, impossibleState: 'the assertions of the Raft core hold' };
@@ -117,7 +118,7 @@ function nodeState(
     names.split(' ').flatMap((name) => {
       const node = view.nodes.find(({ process }) => `n${process.nodeId}` === name);
       if (node === undefined) return `there is no ${name}`;
-      const status = node.status ?? node.lastWords;
+      const status = node.status ?? (isDown(node) ? node.lastWords : null);
       const actual = status ? describe(status.raft, status) : 'has not reported its state';
       return actual === written.replace(/^have/, 'has') ? [] : `${name} ${actual}`;
     });
