@@ -54,7 +54,7 @@ function typeKeys(text: string) {
   }
 }
 
-const SAFE_CALLS = ['cluster:view', 'app:info', 'tape:outline'];
+const SAFE_CALLS = ['keys:copies', 'cluster:view', 'app:info', 'tape:outline'];
 const touched = (bridge: MemoryBridge) => bridge.calls.filter(({ channel }) => !SAFE_CALLS.includes(channel));
 
 test.each([

@@ -50,7 +50,9 @@ function followCopies(
     if (!isStopped && !sameJson(next, shown)) show(next);
     shown = next;
     const running = view.nodes.filter(({ process }) => process.state === 'running');
-    if (comparison.hasDifference || (next && next.copies.length < running.length)) readState = null;
+    const isIncomplete = next !== null && next.copies.length < running.length;
+    const canExpire = next?.copies.some(({ record }) => typeof record?.expiresAt === 'number');
+    if (comparison.hasDifference || isIncomplete || canExpire) readState = null;
   };
   const poll = async (): Promise<void> => {
     const { view } = cluster.store.getState();

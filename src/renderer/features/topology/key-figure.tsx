@@ -13,7 +13,7 @@ export function KeyFigure({ process, written }: { process: ProcessView; written:
   const copy = state === 'running' ? written.copies.find((each) => each.nodeId === nodeId) : undefined;
   const name = keyWords(written.key);
   const value = copy && (copy.record === null ? 'no value' : copyText(copy.record));
-  const description = `${name} on ${nodeName(nodeId)}${copy?.isStale ? ' (stale)' : ''}: ${value ?? 'cannot be read'}`;
+  const description = `${name} on ${nodeName(nodeId)}: ${value ?? 'cannot be read'}${copy?.isStale ? ' (stale)' : ''}`;
   const open = (): void => {
     ui.setState({ selectedKey: written.key, isWritingNewKey: false });
     openTab(ui, 'keys');
