@@ -27,7 +27,7 @@ interface WriteDiagram {
 const WIDTHS: Partial<Record<Stage['kind'], number>> = { session: 2.4, fsync: 2.2, apply: 1.4 };
 const RESERVED = 9;
 /** The room for the notes after the lanes, in font sizes. */
-const NOTE_EM = 10.5;
+const NOTE_EM = 11.5;
 
 export function drawWrite(progress: WriteProgress, labels: WriteLabels, frame: LaneFrame): WriteDiagram {
   const { stages, commit, isGrowing } = progress;
