@@ -65,6 +65,7 @@ interface ElectionDiagram {
 
 const STACKED_WIDTH_EM_MAX = 44;
 const TIMER_LABEL_EM = 11;
+const SCALE_NOTE = 'Not to scale';
 const ROLE_NAMES: Partial<Record<LaneSpan['role'], string>> = { preCandidate: 'pre-candidate', dead: 'down' };
 
 export function drawElection(input: ElectionInput): ElectionDiagram {
@@ -78,16 +79,26 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
     2 * fontSize + Math.max(0, ...names.map((name) => measure(name, fontSize))),
   );
   const { xOf, yOf } = scale;
-  const place = (row: readonly Caption[], top: number): PlacedCaption[] => {
+  const place = (row: readonly Caption[], top: number, start: number): PlacedCaption[] => {
     const wanted = row.map((caption) => {
       const [label, value] = [measure(caption.label, fontSize), measure(caption.value, fontSize)];
       const room = (isStacked ? Math.max(label, value) : label + value) + 1.4 * fontSize;
       const left = (xOf(caption.at) + xOf(caption.until ?? caption.at) - room) / 2;
       return { ...caption, box: { left, top, width: room, height: rowPx } };
     });
-    return separate(wanted, width);
+    return separate(wanted, start, width);
   };
-  const captions = [...place(input.steps, 0), ...place(input.rounds, height - rowPx)].sort(
+  const size = 0.85 * fontSize;
+  const note: Shape = {
+    kind: 'text',
+    x: fontSize,
+    y: height - rowPx / 2,
+    text: SCALE_NOTE,
+    colour: 'dim',
+    size,
+  };
+  const noteEnd = fontSize + measure(SCALE_NOTE, size);
+  const captions = [...place(input.steps, 0, 0), ...place(input.rounds, height - rowPx, noteEnd)].sort(
     (a, b) => a.at - b.at,
   );
   const lanes = content.lanes.flatMap(({ nodeId, spans }, lane): Shape[] => [
@@ -110,6 +121,7 @@ export function drawElection(input: ElectionInput): ElectionDiagram {
     ...arrows.flatMap((arrow) => arrow.shapes),
     ...lanes.filter(({ kind }) => kind === 'text'),
     ...arrowLabels(arrows, lanes, scale),
+    note,
   ];
   return { shapes, arrows, captions, isStacked };
 }
@@ -193,14 +205,14 @@ function laneShapes(spans: readonly LaneSpan[], y: number, scale: LaneScale): Sh
   });
 }
 
-/** Moves the captions of a row apart, and omits those that do not fit. */
-function separate(wanted: readonly PlacedCaption[], width: number): PlacedCaption[] {
+/** Moves the captions of a row apart between `start` and `width`, and omits those that do not fit. */
+function separate(wanted: readonly PlacedCaption[], start: number, width: number): PlacedCaption[] {
   const row = wanted.toSorted((a, b) => a.at - b.at);
-  while (row.reduce((sum, { box }) => sum + box.width, 0) > width) {
+  while (row.length > 0 && row.reduce((sum, { box }) => sum + box.width, start) > width) {
     const minor = row.findIndex(({ isMinor }) => isMinor);
     row.splice(Math.max(0, minor), 1);
   }
-  let edge = 0;
+  let edge = start;
   for (const { box } of row) {
     box.left = Math.max(box.left, edge);
     edge = box.left + box.width;

@@ -1,15 +1,17 @@
 // Combines an election with the recorded roles and messages into the content of its drawing.
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { TimedItem } from '../model/recording-line.ts';
-import { CLOCK_MS } from '../timeline/entry-timings.ts';
+import { movedTo, type TimedItem } from '../model/recording-line.ts';
 import { beginOf, messagesIn, type TapeMessage } from '../timeline/messages.ts';
 import type { OutlineSpan } from '../timeline/outline.ts';
-import type { Election, ElectionContent, ElectionMessage, LaneSpan } from './election.ts';
+import { alignClocks, CLOCK_ERROR_MS_MAX, type ClockShift } from './clock-alignment.ts';
+import type { Election, ElectionContent, ElectionMessage, ElectionStep, LaneSpan } from './election.ts';
 import { type DrawnMessage, messagesOnPath, pairedMessages } from './election-messages.ts';
 import { firstCommitAt } from './election-steps.ts';
 
 /** A long lane keeps this many spans at each end. */
 const END_SPANS = 20;
+/** These roles and steps are timed by the supervisor's clock, and all others by their node's. */
+const SUPERVISED: readonly string[] = ['dead', 'gone', 'starting', 'paused', 'died', 'stopped', 'fault'];
 
 interface Recorded {
   /** The items of the election's range, with a margin for late reports. */
@@ -30,17 +32,23 @@ export function electionContent(election: Election, recorded: Recorded): Electio
   const isOver = state.kind === 'won' && !(awaitsCommit && Number.isFinite(now));
   const endAt =
     state.kind !== 'won' ? now : (committedAt ?? Math.min(now, awaitsCommit ? (range.to ?? now) : state.at));
+  const shiftOf = alignClocks(election, items, spans, endAt);
   const lanes = [...new Set([...episode.nodes, ...nodeIds])]
     .sort((a, b) => a - b)
-    .map((nodeId) => ({ nodeId, spans: laneOf(election, nodeId, spans, endAt) }));
-  const known = messagesIn(items, episode.linkTroubles).map((message) => withLoss(message, lanes));
-  const all = pairedMessages(election, known, { endAt, now, isOver });
+    .map((nodeId) => ({
+      nodeId,
+      spans: laneOf(election, nodeId, alignedSpans(nodeId, spans, shiftOf), endAt),
+    }));
+  const aligned = items.map((item) => alignedItem(item, shiftOf));
+  const known = messagesIn(aligned, episode.linkTroubles).map((message) => withLoss(message, lanes));
+  const all = pairedMessages(election, known, { endAt, now, isOver, shiftOf });
   const selected = showsAll ? all : messagesOnPath(election, all, awaitsCommit ? now : endAt);
   // A loss decides an election only if it leaves no majority.
   const messages = selected.map(
     (each): DrawnMessage => (each.lost ? { ...each, isFaint: state.kind !== 'blocked' } : each),
   );
-  const [steps, rounds] = [[...election.steps], [...election.rounds]];
+  const steps = election.steps.map((step) => alignedStep(step, election.originAt, shiftOf));
+  const rounds = [...election.rounds];
   if (state.kind === 'won') {
     if (committedAt !== null) steps.push({ kind: 'firstCommit', nodeId: state.leaderId, at: committedAt });
     const last = messages.findLast(({ type }) => type.startsWith('AppendEntries'));
@@ -53,6 +61,33 @@ export function electionContent(election: Election, recorded: Recorded): Electio
       });
   }
   return { lanes, messages, steps, rounds, missing: missingIn(election, messages) };
+}
+
+function alignedItem(timed: TimedItem, shiftOf: ClockShift): TimedItem {
+  const { at, item } = timed;
+  if (item.type !== 'event') return timed;
+  const { event } = item;
+  const shiftMs = shiftOf(event.nodeId, event.at);
+  return shiftMs === 0 ? timed : { at, item: { ...item, event: movedTo(event, event.at + shiftMs) } };
+}
+
+/** The step from which the others count never moves past the origin. */
+function alignedStep(step: ElectionStep, originAt: number, shiftOf: ClockShift): ElectionStep {
+  if (SUPERVISED.includes(step.kind)) return step;
+  const at = step.at + shiftOf(step.nodeId, step.at);
+  return { ...step, at: step.at === originAt ? Math.min(at, originAt) : at };
+}
+
+/** Returns the spans of a node in their reported order, which a shift does not change. */
+function alignedSpans(nodeId: NodeId, all: readonly OutlineSpan[], shiftOf: ClockShift): OutlineSpan[] {
+  const spans = all.filter((span) => span.nodeId === nodeId);
+  let earliestAt = 0;
+  return spans.map((span, position) => {
+    const shiftMs = SUPERVISED.includes(span.role) ? 0 : shiftOf(nodeId, span.at);
+    const end = shiftMs > 0 ? spans.slice(position).find(({ role }) => SUPERVISED.includes(role)) : undefined;
+    earliestAt = Math.max(earliestAt, Math.min(span.at + shiftMs, end?.at ?? Number.POSITIVE_INFINITY));
+    return { ...span, at: earliestAt };
+  });
 }
 
 /** Marks a message to a node that is down as lost. */
@@ -81,9 +116,9 @@ function missingIn(
   return messages.length === 0 ? 'all' : 'some';
 }
 
-function laneOf(election: Election, nodeId: NodeId, all: readonly OutlineSpan[], endAt: number): LaneSpan[] {
+function laneOf(election: Election, nodeId: NodeId, own: readonly OutlineSpan[], endAt: number): LaneSpan[] {
   const { episode, originAt, steps, polledIds } = election;
-  let spans: LaneSpan[] = all.filter((span) => span.nodeId === nodeId);
+  let spans: LaneSpan[] = [...own];
   const loss = steps.find((step) => step.nodeId === nodeId && step.kind === 'died');
   const next = spans.find(({ at }) => at >= (loss?.at ?? originAt));
   if (polledIds.includes(nodeId)) {
@@ -97,13 +132,21 @@ function laneOf(election: Election, nodeId: NodeId, all: readonly OutlineSpan[],
     // The exit may be reported only after the election.
     spans = spans.map((span) => (span === next ? { ...span, at: loss.at } : span));
   }
+  // A node reports its new role before the campaign that dates the cause, and a rival's clock may be behind.
+  const cause = steps.find(
+    (step) => step.nodeId === nodeId && ['connectionClosed', 'timedOut'].includes(step.kind),
+  );
+  const causeAt = cause?.at ?? originAt;
+  const early = spans.findIndex(
+    ({ role, at }, position) =>
+      /candidate/i.test(role) &&
+      at >= originAt - CLOCK_ERROR_MS_MAX &&
+      (!cause || (spans[position + 1]?.at ?? causeAt) >= causeAt),
+  );
   spans = spans
     .filter(({ at }) => at <= endAt)
-    // A node reports its new role just before the campaign from which the steps count.
-    .map((span) =>
-      /candidate/i.test(span.role) && span.at < originAt && originAt - span.at < CLOCK_MS
-        ? { ...span, at: originAt }
-        : span,
+    .map((span, position) =>
+      early >= 0 && position >= early ? { ...span, at: Math.max(span.at, causeAt) } : span,
     )
     .sort((a, b) => a.at - b.at);
   spans = spans.slice(

@@ -1,6 +1,7 @@
 // Pairs the recorded requests of an election with their replies, and selects those that explain it.
 import { CLOCK_MS } from '../timeline/entry-timings.ts';
 import { beginOf, endOf, type TapeMessage } from '../timeline/messages.ts';
+import type { ClockShift } from './clock-alignment.ts';
 import type { Election, ElectionMessage } from './election.ts';
 
 export interface DrawnMessage extends ElectionMessage {
@@ -16,13 +17,14 @@ const VOTING = ['PreVote', 'RequestVote', 'TimeoutNow'];
 export function pairedMessages(
   election: Election,
   recorded: readonly TapeMessage[],
-  { endAt, now, isOver }: { endAt: number; now: number; isOver: boolean },
+  { endAt, now, isOver, shiftOf }: { endAt: number; now: number; isOver: boolean; shiftOf: ClockShift },
 ): ElectionMessage[] {
   const { state, term, range, campaigns } = election;
   const firstIndex = (state.kind === 'won' && state.firstIndex) || 0;
   const sent = recorded.filter((each) => beginOf(each) <= now);
   const requests = sent
-    .filter((each) => beginOf(each) >= range.from - CLOCK_MS && beginOf(each) <= endAt)
+    .filter((each) => beginOf(each) >= range.from + Math.min(0, shiftOf(each.from, range.from)) - CLOCK_MS)
+    .filter((each) => beginOf(each) <= endAt)
     .filter((each) =>
       each.type === 'AppendEntries'
         ? each.term === term && Number(each.body.prevLogIndex) < firstIndex
@@ -40,6 +42,9 @@ export function pairedMessages(
     // The reply proves that the request arrived before it, whatever the clocks show.
     request.delivery = 'delivered';
     request.receivedAt ??= Math.max(beginOf(request), beginOf(each));
+    // Until the reply's sender has reported it, no message shows that the sender's clock is ahead.
+    if (each.sentAt === null)
+      request.receivedAt = Math.max(beginOf(request), Math.min(request.receivedAt, beginOf(each)));
     const message = messageAt(each, now, isOver);
     message.sentAt = Math.max(request.receivedAt, beginOf(each));
     message.receivedAt &&= Math.max(message.sentAt, message.receivedAt);

@@ -68,7 +68,7 @@ export type ElectionRound = { at: number; until: number | null } & (
   | { kind: 'folded'; attempts: number; isLowerBound: boolean; isSplit: boolean }
 );
 
-/** `sentAt` and `receivedAt` are in causal order, so they can be later than the measured times in `recorded`. */
+/** `sentAt` and `receivedAt` are in causal order, so they can be later than the times in `recorded`, whose clocks are only aligned. */
 export interface ElectionMessage extends TapeMessage {
   recorded: TapeMessage;
   /** `unknown`: the election is over, and the receiver has not reported the message. */

@@ -51,6 +51,7 @@ const GROWING = ['campaigning, RequestVote inFlight', 'campaigning, RequestVoteR
 
 const CASES: [string, Partial<Plan>, string[]][] = [
   ['a failover of seven nodes', { nodes: 7 }, [...WON, 'faint, delivered', 'faint, lost']],
+  ['restarted leaders', { lines: ['restart leader', 'kill leader', 'heal', 'restart leader'] }, WON],
   ['the slowest failover', { pace: 50 }, [...GROWING, ...WON]],
   [
     'step mode',

@@ -12,7 +12,9 @@ function* recordedArrows({ arrows, reports }: Frame): Generator<string> {
     const { sentAt, receivedAt } = message.recorded;
     const [direction, at] = sentAt === null ? ['received', receivedAt] : ['sent', sentAt];
     const ends = reports.messages.get(nameOf(message)) ?? [];
-    const end = ends.find((each) => each.direction === direction && each.at === at && !used.has(each));
+    const end = ends.find(
+      (each) => each.direction === direction && Math.abs(each.at - at) <= SKEW_MS_MAX + 1 && !used.has(each),
+    );
     if (end === undefined) yield `${nameOf(message)} is not recorded, or is drawn twice`;
     else used.add(end);
     const replyName = `${message.type}Response n${message.to}>n${message.from} `;
@@ -42,6 +44,24 @@ function* requestBeforeReply({ arrows }: Frame): Generator<string> {
     if (requests.length === 0) yield `${nameOf(reply)} has no request`;
     else if (requests.every((request) => request.x2 > x1))
       yield `${nameOf(reply)} leaves before its request arrives`;
+  }
+}
+
+/** A winner is elected after the votes of a majority, and commits after their acknowledgements. */
+function* causeBeforeEffect({ election: { state, term, majority }, content }: Frame): Generator<string> {
+  if (state.kind !== 'won') return;
+  const effects = { RequestVoteResponse: 'elected', AppendEntriesResponse: 'firstCommit' };
+  for (const [type, kind] of Object.entries(effects)) {
+    const step = content.steps.find((each) => each.kind === kind);
+    const replies = content.messages
+      .filter((each) => each.type === type && each.term === term && each.to === state.leaderId)
+      .filter(({ reply, delivery }) => reply.isAccepted && delivery === 'delivered')
+      .filter(({ from }) => kind !== 'elected' || state.votes.includes(from));
+    const causes = replies.filter(({ receivedAt }) => receivedAt <= step?.at + 0.01);
+    const isComplete =
+      kind === 'elected' || new Set(replies.map(({ from }) => from)).size === content.lanes.length - 1;
+    if (step && isComplete && causes.length < Math.min(replies.length, majority - 1))
+      yield `${kind} at ${step.at} precedes its ${type}: ${JSON.stringify(replies.map(({ recorded }) => recorded))}`;
   }
 }
 
@@ -164,6 +184,7 @@ export const PROPERTIES = {
   runningTimers,
   recordedArrows,
   requestBeforeReply,
+  causeBeforeEffect,
   reportedRoles,
   drawnMajority,
   failedRounds,

@@ -8,7 +8,7 @@ import { persistentMemoryCluster } from '../backend/memory-launches.ts';
 import { inVirtualTime } from '../window/virtual-time.ts';
 
 export const LATE_MS_MAX = 80;
-export const SKEW_MS_MAX = 1;
+export const SKEW_MS_MAX = 16;
 /** The time after each command at normal speed. It covers a few election timeouts. */
 const WAIT_MS = 900;
 
@@ -76,7 +76,7 @@ export function recordRun(plan: Plan): Promise<RecordedRun> {
 function delayReports(launcher: NodeLauncher, { next }: Random): void {
   const { launch } = launcher;
   launcher.launch = ({ listener, ...request }) => {
-    const skewMs = next() * SKEW_MS_MAX;
+    const skewMs = [0, next(), 1][Math.floor(3 * next())] * SKEW_MS_MAX;
     const delayMsMax = next() * LATE_MS_MAX;
     const queue: (() => void)[] = [];
     const delay = (deliver: () => void): void => {

@@ -33,6 +33,8 @@ export class Reports {
     }
     if (item.type !== 'event') return;
     const { nodeId, at, event } = item.event;
+    if (event.type === 'started' && this.roleAt(nodeId, at) === 'starting')
+      this.roles.push({ nodeId, at, role: 'follower', term: 0 });
     if (event.type === 'roleChanged') this.roles.push({ nodeId, at, role: event.to, term: event.term });
     if (event.type === 'roleChanged' && event.to === 'leader')
       this.wins.push({ nodeId, at, term: event.term });

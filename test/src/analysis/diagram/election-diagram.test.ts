@@ -58,7 +58,7 @@ describe('the layout of an election', () => {
   it.each([3, 5, 7])('has no overlapping labels with %i nodes', (nodes) => {
     const { texts } = draw({ nodes });
     expect(texts.map(({ text }) => text)).toEqual(
-      expect.arrayContaining(['pre-candidate', 'down', 'stored']),
+      expect.arrayContaining(['pre-candidate', 'down', 'stored', 'Not to scale']),
     );
     const overlapping = texts.filter((a) =>
       texts.some(

@@ -128,6 +128,16 @@ describe('the content of an election', () => {
   const request = message(0, 'RequestVote', 2, 3);
   const grant = (ms, from = 3) => message(ms, 'RequestVoteResponse', from, 2, { voteGranted: true });
 
+  it('starts a pre-candidate’s bar with its cause, although the role was reported 30 ms earlier', () => {
+    const steps = [{ kind: 'connectionClosed', nodeId: 2, at: START }];
+    const spans = [
+      { nodeId: 2, role: 'follower', at: START - 900 },
+      { nodeId: 2, role: 'preCandidate', at: START - 30 },
+    ];
+    const { lanes } = contentOf({ ...election, steps, originAt: START - 50 }, { spans });
+    expect(lanes[1].spans.map(({ at }) => at - START)).toEqual([-900, 0]);
+  });
+
   it('includes rivals and surplus votes only among all messages', () => {
     const items = [
       request,
