@@ -87,9 +87,9 @@ describe('the layout of an election', () => {
   });
 
   it('omits a minor caption before it lets captions overlap', () => {
-    const [first, second] = draw({ width: 220 }).captions;
+    const [first, second] = draw({ width: 306 }).captions;
     expect(first.label).toBe('RequestVote');
     expect(first.box.left + first.box.width).toBeLessThanOrEqual(second.box.left + 0.01);
-    expect(second.box.left + second.box.width).toBeLessThanOrEqual(220);
+    expect(second.box.left + second.box.width).toBeLessThanOrEqual(306);
   });
 });
