@@ -16,7 +16,7 @@ import type { Outline } from '../analysis/timeline/outline.ts';
 import type { ConsoleCommand } from './console/command.ts';
 import type { Warning } from './console/confirmation.ts';
 import type { DiskView } from './disk-view.ts';
-import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
+import type { KeyCopies, KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 import type { WhatIfProgress, WhatIfReport, WhatIfRequest } from './what-if/report.ts';
 
 export interface ConsoleReply {
@@ -185,6 +185,8 @@ export interface Calls {
   'keys:list': [{ filter: string; after: ByteString | null; limit: number }, KeyPage];
   /** Null: there is no such key. With a node's id: what that node has, which may be old. */
   'keys:read': [{ key: ByteString; nodeId: NodeId | null }, KeyRecord | null];
+  /** Each node's copy of a key. A `key` of null selects the last key that the user wrote; without one, the result is null. */
+  'keys:copies': [{ key: ByteString | null }, KeyCopies | null];
   /** Only if the key has this revision (0: there is none); `value` null deletes it. Its end stays. */
   'keys:write': [
     { key: ByteString; value: StoredBytes | null; revision: number } & Permitted,

@@ -62,10 +62,3 @@ export interface KeyCopies {
   /** Omits the nodes that are not running or did not reply in time. */
   copies: readonly KeyCopy[];
 }
-
-declare module './contract.ts' {
-  interface Calls {
-    /** Each node's copy of a key. A `key` of null selects the last key that the user wrote; without one, the result is null. */
-    'keys:copies': [{ key: ByteString | null }, KeyCopies | null];
-  }
-}

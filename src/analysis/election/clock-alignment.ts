@@ -1,13 +1,13 @@
 // Estimates the errors of the nodes' clocks from an election's messages, none of which can have arrived before it was sent.
+
 import { messageKey, type RecordedMessage } from '../../../engine/protocol/control/recorded-message.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { CLOCK_ERROR_MS_MAX } from '../model/clock-error.ts';
 import type { TimedItem } from '../model/recording-line.ts';
 import { CLOCK_MS } from '../timeline/entry-timings.ts';
 import type { OutlineSpan } from '../timeline/outline.ts';
 import type { Election } from './election.ts';
 
-/** On Windows, the clocks of two processes differ by up to one tick of the system clock. */
-export const CLOCK_ERROR_MS_MAX = 16;
 /** A corrected message takes this long, so that its two ends have different places on the axis. */
 const TRANSIT_MS = 0.002;
 

@@ -1,9 +1,10 @@
 // Combines an election with the recorded roles and messages into the content of its drawing.
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { CLOCK_ERROR_MS_MAX } from '../model/clock-error.ts';
 import { movedTo, type TimedItem } from '../model/recording-line.ts';
 import { beginOf, messagesIn, type TapeMessage } from '../timeline/messages.ts';
 import type { OutlineSpan } from '../timeline/outline.ts';
-import { alignClocks, CLOCK_ERROR_MS_MAX, type ClockShift } from './clock-alignment.ts';
+import { alignClocks, type ClockShift } from './clock-alignment.ts';
 import type { Election, ElectionContent, ElectionMessage, ElectionStep, LaneSpan } from './election.ts';
 import { type DrawnMessage, messagesOnPath, pairedMessages } from './election-messages.ts';
 import { firstCommitAt } from './election-steps.ts';
