@@ -3,8 +3,8 @@
 import type { Client } from '../../../engine/client/client-api.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { KeyCopy } from '../../shared/key-view.ts';
-import type { Recorder } from '../recorder/recorder.ts';
 
 /** The longest time for which one node can delay the copies of the others. */
 const REPLY_WAIT_MS_MAX = 750;
@@ -13,7 +13,7 @@ const FAILOVER_POLL_MS = 50;
 export interface CopyReaderOptions {
   /** Creates a client of one node, which the checker does not observe. */
   clientAt: (nodeId: NodeId) => Client;
-  recorder: Pick<Recorder, 'view' | 'probed' | 'windows'>;
+  recorder: { view(): ClusterView; probed(nodeId: NodeId): void; windows: { isDeferring: boolean } };
 }
 
 type ReadCopy = (nodeId: NodeId) => Promise<KeyCopy>;

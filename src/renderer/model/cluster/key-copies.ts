@@ -16,23 +16,26 @@ export class CopyComparison {
   #rounds: readonly (KeyCopies & { at: number })[] = [];
 
   /** Whether a node lacked a change in the latest replies, so that it may become stale without another write. */
-  get hasDifference(): boolean {
-    const copies = this.#rounds.at(-1)?.copies ?? [];
-    return copies.some((copy) => lacksChange(copy, copies));
-  }
+  hasDifference = false;
 
   /** Marks the copies that lack a change which another node had applied at least `graceMs` before `at`. */
   compare({ key, copies }: KeyCopies, at: number, graceMs: number): ComparedCopies {
     const rounds = this.#rounds.filter((round) => round.key === key);
     const position = rounds.findLastIndex((round) => at - round.at >= graceMs);
     const earlier = rounds[position]?.copies ?? [];
-    this.#rounds = [...rounds.slice(Math.max(0, position)), { key, copies, at }];
+    // A node that has stopped replying has still applied the changes that it reported.
+    const silent = rounds
+      .at(-1)
+      ?.copies.filter(({ nodeId }) => copies.every((each) => each.nodeId !== nodeId));
+    const known = [...copies, ...(silent ?? [])];
+    this.#rounds = [...rounds.slice(Math.max(0, position)), { key, copies: known, at }];
+    this.hasDifference = copies.some((copy) => lacksChange(copy, known));
     return {
       key,
       copies: copies.map((copy) => ({
         nodeId: copy.nodeId,
         record: copy.record,
-        isStale: lacksChange(copy, earlier) && lacksChange(copy, copies),
+        isStale: lacksChange(copy, earlier) && lacksChange(copy, known),
       })),
     };
   }

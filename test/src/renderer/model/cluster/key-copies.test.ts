@@ -34,3 +34,8 @@ test.each<[string, Reply[], number[]]>([
 test('does not mark a follower that trails a frequently written key', () => {
   expect(staleNodes([[9, 9], [8, 8]], [[20, 20], [19, 19]])).toEqual([]);
 });
+
+// biome-ignore format: one round per array
+test('keeps the mark while only the stale node replies', () => {
+  expect(staleNodes([[7, 5], [9, 8]], [[7, 5]], [[7, 5]], [[7, 5]])).toEqual([1]);
+});
