@@ -59,6 +59,8 @@ export interface ProcessView {
   damage?: NodeDamage;
   /** The link faults that outlast the process, at the time of this report. A running node reports later changes itself. */
   links?: readonly LinkFault[];
+  /** Set while a running node of the app has stopped reporting: the Unix time in milliseconds of its last report. */
+  silentSince?: number;
   /** The number of restarts in this session. */
   restarts: number;
   /** How the last process exited, such as "killed by SIGKILL"; null if none has exited. */
