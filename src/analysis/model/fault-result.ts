@@ -159,7 +159,10 @@ export interface FaultVerdict {
   hasLostEntries?: true;
 }
 
-/** Measured by the app's own clients. Without writes, the failover stopwatch measures a leader's loss with reads. */
+/**
+ * Measured by the app's own clients. Without writes, the failover stopwatch measures a leader's loss with reads. `slowMs`
+ * is the longest wait of a slow write outside the outages.
+ */
 export type WriteAvailability =
   /** No client wrote during the incident, or during its failovers. `leaderlessMs` is the total duration of those. */
   | { kind: 'noWrites'; leaderlessMs?: number }
@@ -169,9 +172,9 @@ export type WriteAvailability =
    */
   | { kind: 'noGap'; longestMs: number; isSlow?: true }
   /** An outage began at `since`, after others of `earlierMs` in total. `isIdle`: no write was attempted in any. */
-  | { kind: 'unavailable'; since: number; earlierMs?: number; isIdle?: true }
+  | { kind: 'unavailable'; since: number; earlierMs?: number; isIdle?: true; slowMs?: number }
   /** Writes were unavailable `count` times, for `totalMs` in total. `isBound`: that includes a failover without writes. */
-  | { kind: 'gap'; totalMs: number; count: number; isBound?: true };
+  | { kind: 'gap'; totalMs: number; count: number; isBound?: true; slowMs?: number };
 
 export type WriteLoss =
   /** `checking`: the read-back is due or in progress. `noQuorum`: it waits for a leader that can serve reads. */
