@@ -58,6 +58,8 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
     choosePorts,
     launcher,
     setRules,
+    // The nodes of a sandbox report only when a move lets time pass.
+    detectsSilence: setRules === undefined,
     // In a sandbox, a fault must have the same effect when its move is replayed.
     random: options.sandbox ? () => SANDBOX_DRAW : randomOf(options, 'faults'),
     outsiders: () => outsiders.addresses,

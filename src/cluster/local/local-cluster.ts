@@ -20,6 +20,7 @@ export interface LocalClusterOptions {
   choosePorts: () => Promise<readonly NodePorts[]>;
   launcher: NodeLauncher;
   lastingLinks?: ManagedNodeOptions['lastingLinks'];
+  detectsSilence?: ManagedNodeOptions['detectsSilence'];
   /** Further settings of a node, such as `statusIntervalMs`. Asked for at each start. */
   settings?: (nodeId: NodeId) => object;
   /** Members that somebody has started by hand, of which the folder knows nothing. */
@@ -130,6 +131,7 @@ export class LocalCluster {
       logPath: folder.logPath(nodeId),
       launcher,
       lastingLinks: this.#options.lastingLinks,
+      detectsSilence: this.#options.detectsSilence,
       listener: {
         ...listener,
         onProcess: (view) => {

@@ -20,6 +20,7 @@ import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
 import type { NodeLauncher, NodeProcess, NodeSettings, ParentRequest, ProcessEnd } from './node-launcher.ts';
 import { type PowerCutLoss, powerCutLoss } from './power-cut-report.ts';
+import { SilenceWatch } from './silence-watch.ts';
 import { nodeLeadOf, wallClockMs } from './wall-clock.ts';
 
 /** How long a node has to open its log and listen. */
@@ -55,6 +56,8 @@ export interface ManagedNodeOptions {
   launcher: NodeLauncher;
   /** Returns the link faults that outlast the node's process. By default, all faults end with it. */
   lastingLinks?: ((nodeId: NodeId) => NodeFaults['links']) | undefined;
+  /** Whether to set `silentSince`. The node must report at short intervals of real time. */
+  detectsSilence?: boolean | undefined;
   listener: ManagedNodeListener;
 }
 
@@ -93,6 +96,10 @@ export class ManagedNode {
   readonly #requests = new Map<number, Waiting<NodeMessage>>();
   readonly #watchers = new Set<Watcher>();
   #leadMs = nodeLeadOf(wallClockMs);
+  readonly #silence = new SilenceWatch((silentSince) => {
+    // A node that is about to exit sends no more reports.
+    if (!this.#ending && this.#struckAt === null) this.#change('running', { silentSince });
+  });
 
   constructor(options: ManagedNodeOptions) {
     const { settings } = options;
@@ -202,11 +209,18 @@ export class ManagedNode {
     await this.#pauseStarted;
   }
 
+  /** Ends a pause, or continues an unresponsive node, which counts as silent until it reports. */
   resume(): void {
     this.#mustBeAlive();
-    if (this.#view.state !== 'paused') throw new Error(`${this.name} is not paused.`);
+    const { state, silentSince } = this.#view;
+    if (state !== 'paused' && silentSince === undefined) throw new Error(`${this.name} is not paused.`);
     this.#process?.resume();
-    this.#change('running');
+    if (state === 'paused') this.#change('running');
+  }
+
+  /** Continues the process in case it was stopped from outside, which may not have been detected yet. */
+  wake(): void {
+    if (this.#view.state !== 'paused') this.#process?.resume();
   }
 
   /** Stops the node gracefully, or kills it after four seconds. Resolves when the process has ended. */
@@ -328,6 +342,8 @@ export class ManagedNode {
         if (this.#isWokenFromOutside(this.#status.at)) this.resume();
         this.#livedUntil(this.#status.at);
         this.#options.listener.onStatus(this.#status);
+        if (this.#view.silentSince === undefined) this.#watchSilence();
+        else this.#change('running');
         break;
       case 'events': {
         const leadMs = this.#leadMs(message.clock);
@@ -393,9 +409,19 @@ export class ManagedNode {
     return this.#view.state === 'paused' && Math.min(saidAt, wallClockMs()) > this.#view.at + 1000;
   }
 
+  /** An etcd member sends its first status only when it has found its cluster. */
+  #watchSilence(): void {
+    const { state, silentSince } = this.#view;
+    const isReporting = state === 'running' && this.#status !== null && silentSince === undefined;
+    if (isReporting && this.#options.detectsSilence) this.#silence.restart();
+    else this.#silence.stop();
+  }
+
   #change(state: ProcessState, changes: Partial<ProcessView> = {}): void {
-    const at = state === this.#view.state ? this.#view.at : wallClockMs();
-    this.#view = { ...this.#view, at, ...changes, state };
+    const { silentSince: _, ...view } = this.#view;
+    const at = state === view.state ? view.at : wallClockMs();
+    this.#view = { ...view, at, ...changes, state };
+    this.#watchSilence();
     this.#options.listener.onProcess(this.#view);
     for (const watcher of [...this.#watchers]) {
       if (watcher.done(this.#view)) watcher.resolve();

@@ -70,6 +70,7 @@ export interface NodeProcess {
    * when the pause has taken effect, and never rejects. `request` sends a request to the node and awaits the reply.
    */
   pause(request: (request: ParentRequest) => Promise<unknown>): Promise<unknown>;
+  /** Also continues a process that was stopped from outside. Has no effect on one that is running. */
   resume(): void;
 }
 

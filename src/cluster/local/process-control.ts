@@ -75,7 +75,8 @@ export function controlProcess(
         return pause.started;
       },
       resume() {
-        pause?.resume();
+        if (pause !== null) pause.resume();
+        else if (pauseMethod === 'signal') sendSignal(pid, 'SIGCONT');
         pause = null;
       },
     },
