@@ -112,7 +112,10 @@ export class MemberChanges {
         const call = () => this.#options.members().remove(nodeId, { deadlineMs: CHANGE_DEADLINE_MS });
         await this.#change(work, call, (role) => role === null);
       }
-      if (!isOwn) return this.#options.onRemark(`n${nodeId} has left the cluster; ${END_IT}`, null);
+      if (!isOwn) {
+        await this.#options.supervisor.endFaultsTo(nodeId);
+        return this.#options.onRemark(`n${nodeId} has left the cluster; ${END_IT}`, null);
+      }
       this.#enter(work, 'stopping', `n${nodeId} is no longer a member`);
       const place = await this.#options.supervisor.removeNode(nodeId, fate);
       // Without the way to the data folder, since recordings are given to others.

@@ -5,6 +5,7 @@ import { cutLink } from './link-faults.ts';
 
 export class NetworkFaults {
   readonly #byNode = new Map<NodeId, readonly LinkFault[]>();
+  readonly #obsolete = new WeakSet<LinkFault>();
   readonly #onRemoved: (nodeId: NodeId) => void;
 
   constructor(onRemoved: (nodeId: NodeId) => void) {
@@ -26,6 +27,16 @@ export class NetworkFaults {
     if (kept.length === this.of(nodeId).length) return;
     this.#byNode.set(nodeId, kept);
     this.#onRemoved(nodeId);
+  }
+
+  /** Marks the faults on the links to a removed member as obsolete. */
+  leave(nodeId: NodeId): void {
+    for (const fault of [...this.#byNode.values()].flat())
+      if (fault.peer === nodeId) this.#obsolete.add(fault);
+  }
+
+  obsoleteOf(nodeId: NodeId): readonly LinkFault[] {
+    return this.of(nodeId).filter((fault) => this.#obsolete.has(fault));
   }
 
   /** Places a new node on the largest side of a partition, so that it does not connect the sides. */

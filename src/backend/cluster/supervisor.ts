@@ -57,6 +57,8 @@ export class Supervisor {
   readonly #changes = new NodeChanges();
   readonly network = new NetworkFaults((nodeId) => this.#reportHealed(this.#node(nodeId)));
   readonly faults: FaultInjection;
+  /** The nodes whose latest process has reported a disk failure, after which it exits. */
+  readonly #failing = new Set<NodeId>();
   #resetting = false;
   #timing = USUAL_TIMING;
 
@@ -72,8 +74,10 @@ export class Supervisor {
     const settings = (nodeId: NodeId) => panelSettings(nodeId, this.#timing, this.stepper);
     const onProcess = (process: ProcessView): void => {
       if (process.state === 'starting') this.#damage.starting(process.nodeId);
+      if (process.state === 'starting') this.#failing.delete(process.nodeId);
       this.stepper.processChanged(process);
       this.#report(process);
+      void this.#removeObsoleteFaults(process.nodeId);
       if (process.state !== 'crashed') return;
       const node = this.#nodes.find(({ nodeId }) => nodeId === process.nodeId);
       if (process.exit?.code === ExitCode.powerCut || node?.isLosingPower)
@@ -91,6 +95,10 @@ export class Supervisor {
         ...options.listener,
         onProcess,
         onStatus,
+        onEvents: (events) => {
+          for (const { nodeId, event } of events) if (event.type === 'diskFailed') this.#failing.add(nodeId);
+          options.listener.onEvents(events);
+        },
         onHeld: (messages) => this.stepper.hold(messages),
       },
     });
@@ -162,8 +170,19 @@ export class Supervisor {
       mustGoOn();
       const place = this.#options.folder.retire(nodeId, fate);
       this.#forget(node);
+      await this.endFaultsTo(nodeId);
       return place;
     });
+  }
+
+  /** Ends the lasting faults on the links to a removed member. A paused or starting node follows when it runs. */
+  async endFaultsTo(peer: NodeId): Promise<void> {
+    this.network.leave(peer);
+    await Promise.all(this.nodeIds.map((nodeId) => this.#removeObsoleteFaults(nodeId)));
+  }
+
+  async #removeObsoleteFaults(nodeId: NodeId): Promise<void> {
+    await Promise.allSettled(this.network.obsoleteOf(nodeId).map(({ id }) => this.faults.remove(nodeId, id)));
   }
 
   /** Resolves once the process is known to be dead. The signal is sent before this returns. */
@@ -433,7 +452,12 @@ export class Supervisor {
     }
     if (node.view.state === 'paused') this.resume(node.nodeId);
     const { disk, links } = withoutPace(node.faults);
-    if (disk.length + links.length > 0) await this.clearFaults(node.nodeId);
+    if (disk.length + links.length === 0) return;
+    await this.clearFaults(node.nodeId).catch((error: unknown) => {
+      if (!this.#failing.has(node.nodeId)) throw error;
+    });
+    // A disk fault can strike just before it is removed.
+    if (this.#failing.has(node.nodeId)) await node.gone().then(() => this.#healNode(node));
   }
 
   /** Returns null if this app manages every member. */

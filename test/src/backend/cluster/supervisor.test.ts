@@ -8,6 +8,7 @@ import { waitUntil } from '../../../support/wait-until.ts';
 let cluster: ReturnType<typeof openMemoryCluster>;
 let supervisor: Supervisor;
 let remarks: string[];
+let onEvent: (event: { type: string }) => void;
 
 const view = (nodeId: number) => supervisor.processes().find((process) => process.nodeId === nodeId);
 
@@ -15,12 +16,15 @@ beforeEach(() => {
   cluster = openMemoryCluster({ nodes: 3, isSandbox: false, seed: 1 });
   remarks = [];
   const ignore = () => undefined;
+  onEvent = ignore;
   supervisor = new Supervisor({
     ...cluster,
     listener: {
       onProcess: ignore,
       onStatus: ignore,
-      onEvents: ignore,
+      onEvents: (events) => {
+        for (const { event } of events) onEvent(event);
+      },
       onRemark: (text) => remarks.push(text),
       onDisruption: ignore,
       onCluster: ignore,
@@ -115,6 +119,34 @@ describe('faults', () => {
     await killed;
     expect(view(3)).toMatchObject({ state: 'running', restarts: 1 });
   });
+
+  it('heal restarts a node whose disk fails before the fault is removed', async () => {
+    await supervisor.startAll();
+    let healed: Promise<void> | undefined;
+    onEvent = ({ type }) => {
+      if (type === 'diskFailed') healed ??= supervisor.heal();
+    };
+    const effect = { kind: 'error', code: 'EIO' } as const;
+    await supervisor.faults.applyDisk(1, { id: 'a', operations: ['sync'], effect });
+    await supervisor.act(1, { kind: 'campaign' }).catch(() => undefined);
+    await waitUntil('the disk has failed', () => healed !== undefined);
+    await healed;
+    expect(view(1)).toMatchObject({ state: 'running', restarts: 1 });
+  });
+
+  it.each(['running', 'paused', 'killed'])(
+    'end at a %s node when the other end is removed',
+    async (state) => {
+      await supervisor.startAll();
+      await supervisor.faults.partition([[1]]);
+      if (state === 'paused') await supervisor.pause(1);
+      if (state === 'killed') await supervisor.kill(1);
+      await supervisor.removeNode(3, 'delete');
+      if (state === 'paused') supervisor.resume(1);
+      await waitUntil('one cut has ended', () => supervisor.network.of(1).length === 1);
+      expect(supervisor.faultsOf(1).links.map(({ peer }) => peer)).toEqual([2]);
+    },
+  );
 
   it('heal removes faults, wakes the paused and starts the dead', async () => {
     await supervisor.startAll();
