@@ -55,10 +55,13 @@ export class WriteStalls {
   #isWarmingUp = true;
   /** The longest wait for an acknowledgement in this incident; null before the first. */
   #longestMs: number | null = null;
+  /** The longest wait in this incident that was not part of an outage. */
+  #slowestMs = 0;
 
   beginIncident(): void {
     this.#isWarmingUp = false;
     this.#longestMs = null;
+    this.#slowestMs = 0;
   }
 
   /** `latencyMs` is the time since an acknowledged write was sent. */
@@ -123,10 +126,17 @@ export class WriteStalls {
     const totalMs = totalMsOf(periods);
     const open = periods.find(({ to }) => to === null);
     const isIdle = outages.length === 0;
+    const slow = !isIdle && this.#slowestMs >= this.#outageMs && { slowMs: Math.ceil(this.#slowestMs) };
     if (open !== undefined)
-      return { kind: 'unavailable', since: open.from, earlierMs: totalMs, ...(isIdle && { isIdle }) };
+      return {
+        kind: 'unavailable',
+        since: open.from,
+        earlierMs: totalMs,
+        ...(isIdle && { isIdle }),
+        ...slow,
+      };
     const isBound = totalMs > totalMsOf(outages);
-    if (!isIdle) return { kind: 'gap', count: periods.length, totalMs, ...(isBound && { isBound }) };
+    if (!isIdle) return { kind: 'gap', count: periods.length, totalMs, ...(isBound && { isBound }), ...slow };
     const isSlow = (this.#longestMs ?? 0) >= this.#outageMs;
     if (gaps.length > 0 && !isSlow) return { kind: 'noWrites', leaderlessMs: totalMs };
     if (this.#longestMs === null) return { kind: 'noWrites' };
@@ -143,10 +153,16 @@ export class WriteStalls {
       this.#slowWait = this.#hasFailed || this.#wasBlocked ? null : wait;
       this.#isStalled = this.#slowWait === null || ratio >= REPEAT_FACTOR || ratio <= 1 / REPEAT_FACTOR;
       // The first of several slow writes looks like an outage until the second succeeds.
-      if (!this.#isStalled) this.#stalls = this.#stalls.filter(({ from }) => from !== previous?.from);
+      if (!this.#isStalled && previous !== null) {
+        this.#stalls = this.#stalls.filter(({ from }) => from !== previous.from);
+        this.#slowestMs = Math.max(this.#slowestMs, waitedMs, this.#runningMs(previous));
+      }
     } else if (latencyMs < this.#outageMs / 2) this.#slowWait = null;
     this.#isWarmingUp = false;
     this.#endWait(at);
+    // Concurrent writes can each be slow although their acknowledgements follow each other closely.
+    const isAfterStalls = at - latencyMs >= (this.#stalls.at(-1)?.to ?? 0);
+    if (isAfterStalls) this.#slowestMs = Math.max(this.#slowestMs, latencyMs);
   }
 
   #waitedMs(now: number): number {

@@ -16,7 +16,7 @@ import { count } from '../../model/text/format.ts';
 import { describeObstacle } from '../../model/text/obstacle.ts';
 import { capitalized, damageNow, leadershipNow } from './fault-text.ts';
 import { latestResult, type Result } from './latest-result.ts';
-import { availabilityFigure, type Figure, lossFigure } from './verdict-text.ts';
+import { availabilityFigure, type Figure, lossFigure, slowFigure } from './verdict-text.ts';
 
 export interface StripContent extends Result {
   /** `good`: the cluster has recovered from an incident. */
@@ -43,7 +43,9 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
   const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
   const outage = availability && availabilityFigure(availability, isSimulated, now);
   const incident = result.kind === 'fault' ? view.faultResult : undefined;
-  const figures = [outage, lossFigure(check, loss)].flatMap((figure) =>
+  const slowMs = availability && 'slowMs' in availability && availability.slowMs;
+  const slow = slowMs && slowFigure(slowMs, 'outside the outages');
+  const figures = [outage, slow, lossFigure(check, loss)].flatMap((figure) =>
     figure ? withoutEarlyPass(figure, incident) : [],
   );
   // The length of an open outage would be outdated before it has been read aloud.

@@ -1,4 +1,4 @@
-// The two measured values of the result strip.
+// The measured values of the result strip.
 import type { Assessment } from '../../../analysis/model/assessment.ts';
 import type { WriteAvailability, WriteLoss } from '../../../analysis/model/fault-result.ts';
 import { count, milliseconds } from '../../model/text/format.ts';
@@ -27,12 +27,7 @@ export function availabilityFigure(
       if (availability.leaderlessMs !== undefined) return leaderless(availability.leaderlessMs, '≤ ');
       return { label, value: 'Not measured', note: 'this app tried no write', tone: 'unknown' };
     case 'noGap':
-      if (availability.isSlow)
-        return {
-          label: 'Slow writes took up to',
-          value: milliseconds(availability.longestMs),
-          note: 'writes continued to commit',
-        };
+      if (availability.isSlow) return slowFigure(availability.longestMs);
       return {
         label,
         value: 'No outage',
@@ -53,6 +48,10 @@ export function availabilityFigure(
       };
     }
   }
+}
+
+export function slowFigure(longestMs: number, note = 'writes continued to commit'): Figure {
+  return { label: 'Slow writes took up to', value: milliseconds(longestMs), note };
 }
 
 const LOSS_NOTES = {

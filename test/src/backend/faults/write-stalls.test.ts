@@ -152,8 +152,8 @@ it.each([
   [[999], { kind: 'noGap', longestMs: 999 }],
   [[2000, 4000, 2000], { kind: 'noGap', longestMs: 4000, isSlow: true }],
   [[2000, 5, 2000], { kind: 'gap', count: 2, totalMs: 4000 }],
-  [[2000, 2000, 9000], { kind: 'gap', count: 1, totalMs: 9000 }],
-  [[9000, 2000, 2000], { kind: 'gap', count: 1, totalMs: 9000 }],
+  [[2000, 2000, 9000], { kind: 'gap', count: 1, totalMs: 9000, slowMs: 2000 }],
+  [[9000, 3000, 2000], { kind: 'gap', count: 1, totalMs: 9000, slowMs: 3000 }],
 ])('judges writes that take %j ms', (latencies, expected) => {
   expect(verdictAfter(latencies)).toEqual(expected);
 });
