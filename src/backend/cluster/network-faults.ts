@@ -3,12 +3,16 @@ import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { cutLink } from './link-faults.ts';
 
+type EndFault = (nodeId: NodeId, faultId: string) => Promise<void>;
+
 export class NetworkFaults {
   readonly #byNode = new Map<NodeId, readonly LinkFault[]>();
   readonly #obsolete = new WeakSet<LinkFault>();
   readonly #onRemoved: (nodeId: NodeId) => void;
+  readonly #end: EndFault;
 
-  constructor(onRemoved: (nodeId: NodeId) => void) {
+  constructor(onRemoved: (nodeId: NodeId) => void, end: EndFault) {
+    this.#end = end;
     this.#onRemoved = onRemoved;
   }
 
@@ -29,14 +33,16 @@ export class NetworkFaults {
     this.#onRemoved(nodeId);
   }
 
-  /** Marks the faults on the links to a removed member as obsolete. */
-  leave(nodeId: NodeId): void {
-    for (const fault of [...this.#byNode.values()].flat())
-      if (fault.peer === nodeId) this.#obsolete.add(fault);
+  /** Ends the faults on the links to a removed member. A paused or starting node keeps its own until `endObsolete`. */
+  async leave(nodeId: NodeId): Promise<void> {
+    const faults = [...this.#byNode.values()].flat();
+    for (const fault of faults) if (fault.peer === nodeId) this.#obsolete.add(fault);
+    await Promise.all([...this.#byNode.keys()].map((id) => this.endObsolete(id)));
   }
 
-  obsoleteOf(nodeId: NodeId): readonly LinkFault[] {
-    return this.of(nodeId).filter((fault) => this.#obsolete.has(fault));
+  async endObsolete(nodeId: NodeId): Promise<void> {
+    const faults = this.of(nodeId).filter((fault) => this.#obsolete.has(fault));
+    await Promise.allSettled(faults.map(({ id }) => this.#end(nodeId, id)));
   }
 
   /** Places a new node on the largest side of a partition, so that it does not connect the sides. */

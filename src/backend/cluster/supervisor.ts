@@ -55,7 +55,10 @@ export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
   readonly #changes = new NodeChanges();
-  readonly network = new NetworkFaults((nodeId) => this.#reportHealed(this.#node(nodeId)));
+  readonly network: NetworkFaults = new NetworkFaults(
+    (nodeId) => this.#reportHealed(this.#node(nodeId)),
+    (nodeId, faultId) => this.faults.remove(nodeId, faultId),
+  );
   readonly faults: FaultInjection;
   /** The nodes whose latest process has reported a disk failure, after which it exits. */
   readonly #failing = new Set<NodeId>();
@@ -77,7 +80,7 @@ export class Supervisor {
       if (process.state === 'starting') this.#failing.delete(process.nodeId);
       this.stepper.processChanged(process);
       this.#report(process);
-      void this.#removeObsoleteFaults(process.nodeId);
+      void this.network.endObsolete(process.nodeId);
       if (process.state !== 'crashed') return;
       const node = this.#nodes.find(({ nodeId }) => nodeId === process.nodeId);
       if (process.exit?.code === ExitCode.powerCut || node?.isLosingPower)
@@ -170,19 +173,9 @@ export class Supervisor {
       mustGoOn();
       const place = this.#options.folder.retire(nodeId, fate);
       this.#forget(node);
-      await this.endFaultsTo(nodeId);
+      await this.network.leave(nodeId);
       return place;
     });
-  }
-
-  /** Ends the lasting faults on the links to a removed member. A paused or starting node follows when it runs. */
-  async endFaultsTo(peer: NodeId): Promise<void> {
-    this.network.leave(peer);
-    await Promise.all(this.nodeIds.map((nodeId) => this.#removeObsoleteFaults(nodeId)));
-  }
-
-  async #removeObsoleteFaults(nodeId: NodeId): Promise<void> {
-    await Promise.allSettled(this.network.obsoleteOf(nodeId).map(({ id }) => this.faults.remove(nodeId, id)));
   }
 
   /** Resolves once the process is known to be dead. The signal is sent before this returns. */
