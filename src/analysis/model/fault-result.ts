@@ -55,8 +55,12 @@ export interface IncidentSetup {
 
 export const OBSERVATIONS_MAX = 60;
 
-/** What the user did to a node. A power cut of all nodes is one fault for each node. */
-export type FaultAction = { nodeId: NodeId } & (
+/** What happened to a node. A power cut of all nodes is one fault for each node. */
+export type FaultAction = {
+  nodeId: NodeId;
+  /** Set if no command explains the fault: the node stopped reporting (kind `pause`), or exited (kind `kill`). */
+  observed?: 'silence' | { code: number | null; signal: string | null };
+} & (
   | { kind: 'kill' | 'stop' | 'pause' | 'wipe' | 'powerCut' }
   /** `fault.id` is a NamedDiskFault if the fault is predefined. */
   | { kind: 'disk'; fault: DiskFault }

@@ -1,5 +1,6 @@
 // Applies and removes the disk and link faults of the supervisor's nodes, and reports every fault that is injected.
 
+import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import { type DiskFault, diskFaultWords, type LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -18,7 +19,7 @@ export interface FaultListener {
   onDisruption(nodeId: NodeId): void;
   /** Called when Repair has lost entries, and has kept those up to `lastIndex`. */
   onTruncated?(lastIndex: number): void;
-  /** Called right before a fault is injected. `outcome` rejects if the fault is refused. */
+  /** Called right before a fault is injected, or when one is observed. `outcome` rejects if the fault is refused. */
   onFault?(action: FaultAction, outcome: Promise<FaultOutcome>): void;
 }
 
@@ -39,6 +40,8 @@ export class FaultInjection {
   readonly #members: Members;
   readonly #node: (nodeId: NodeId) => ManagedNode;
   readonly #listener: FaultListener;
+  /** The nodes whose current process has had a disk fault. */
+  readonly #faultyDisks = new Set<NodeId>();
 
   /** `node` throws for a node that the app does not manage. */
   constructor(members: Members, node: (nodeId: NodeId) => ManagedNode, listener: FaultListener) {
@@ -64,6 +67,21 @@ export class FaultInjection {
       settle(Promise.reject(error));
       throw error;
     }
+  }
+
+  /** Reports a silence, or an exit that no command or injected fault explains. `before` is the previous report. */
+  observe({ nodeId, state, exit, silentSince }: ProcessView, before: ProcessView | undefined): void {
+    if (before === undefined || !this.#members.nodeIds.includes(nodeId)) return;
+    if (state === 'starting') this.#faultyDisks.delete(nodeId);
+    if (silentSince !== undefined && before.silentSince === undefined)
+      this.#listener.onFault?.({ kind: 'pause', nodeId, observed: 'silence' }, Promise.resolve({}));
+    if (state !== 'crashed' || before.state === 'crashed' || exit === null || this.#node(nodeId).ending)
+      return;
+    const { code, signal } = exit;
+    // The command that starts a node reports a failed start.
+    const mayFail = before.state === 'starting' || this.#faultyDisks.has(nodeId);
+    if (mayFail && signal === null && code !== ExitCode.stopped) return;
+    this.#listener.onFault?.({ kind: 'kill', nodeId, observed: { code, signal } }, Promise.resolve({}));
   }
 
   /** `seed` selects the unsynced writes that are kept or torn. Null discards all of them. */
@@ -100,6 +118,7 @@ export class FaultInjection {
   async applyDisk(nodeId: NodeId, fault: DiskFault): Promise<void> {
     const node = this.#node(nodeId);
     const disk = [...node.faults.disk.filter(({ id }) => id !== fault.id), fault];
+    this.#faultyDisks.add(nodeId);
     await this.run({ kind: 'disk', nodeId, fault }, () => node.setFaults({ ...node.faults, disk }));
     this.#listener.onRemark(`Disk fault on n${nodeId}: ${diskFaultWords(fault)}`, nodeId);
   }

@@ -7,6 +7,7 @@ import { leaderOf } from '../../analysis/model/leader.ts';
 import { quorumState } from '../../analysis/model/quorum.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { StateMarker } from '../state-marker.ts';
+import { startOf, unnoticedMs } from './active-faults.ts';
 import { CommitMark, lacks } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
 import { LossStore } from './stored-loss.ts';
@@ -125,17 +126,21 @@ export class FaultTracker {
     if (this.#current === null) this.#show(null);
   }
 
-  /** Call this as the fault is being injected. If `outcome` rejects, the fault was refused and is not reported. */
+  /** Call this as the fault is being injected or observed. If `outcome` rejects, the fault was refused and is not reported. */
   inject(action: FaultAction, outcome: Promise<FaultOutcome>): void {
     const { view, now, isEnabled } = this.#options;
     if (!isEnabled || isScripted(view())) return;
     this.#update();
     if (this.#current?.isComplete) this.close();
-    const current = this.#current ?? this.#open();
+    const at = startOf(action, view(), now());
+    const missed = this.#current === null && action.observed ? view().feed : [];
+    const current = this.#current ?? this.#open(at);
     const { incident } = current;
+    // The nodes may have reacted before the fault was observed.
+    for (const item of missed) if (item.source === 'node' && item.at >= at) incident.takeEvent(item);
     // An incident that still waits for its verdict continues.
     incident.endedAt = null;
-    const tracked = incident.begin(action, view(), now());
+    const tracked = incident.begin(action, view(), at);
     const settle = (learned: FaultOutcome | null): void => {
       this.#update();
       if (this.#current !== current) return;
@@ -184,13 +189,12 @@ export class FaultTracker {
     this.#commits = new CommitMark();
   }
 
-  #open(): Current {
-    const [view, now] = [this.#options.view(), this.#options.now()];
+  #open(startedAt: number): Current {
     this.#ledger.open?.();
     this.#stalls.beginIncident();
     this.#current = {
       id: ++this.#incidents,
-      incident: new Incident(view, now),
+      incident: new Incident(this.#options.view(), startedAt),
       worst: { acknowledged: 0, lost: 0 },
       loss: { kind: 'pending', reason: 'checking' },
       checkedRevision: -1,
@@ -255,6 +259,8 @@ export class FaultTracker {
     const loss = this.#lossOf(current, view);
     const described = incident.describe(view);
     if (described.faults.length === 0) return;
+    if (availability.kind === 'noWrites' && availability.leaderlessMs !== undefined)
+      availability.leaderlessMs += unnoticedMs(described.faults, view);
     const verdict = { availability, loss, ...(hasLostEntries && { hasLostEntries }) };
     this.#show(withCourse({ id, ...described, verdict }, { ...view, outages: this.#stalls.outages }));
     const isChecked = this.#ledger.isEmpty || current.checkedRevision === incident.revision;

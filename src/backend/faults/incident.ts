@@ -29,7 +29,7 @@ import { trimObservations } from '../../analysis/model/incident-course.ts';
 import { entriesBehind } from '../../analysis/model/lag.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import type { PowerCutLoss } from '../../cluster/local/power-cut-report.ts';
-import { isListedIn, isReplaced } from './active-faults.ts';
+import { effectiveState, isListedIn, isReplaced } from './active-faults.ts';
 import { findPlace } from './fault-place.ts';
 import { firstTrigger, nextTrigger } from './fault-trigger.ts';
 
@@ -40,7 +40,7 @@ const LAG_UPDATE_MS = 1000;
 const TORN_RULE = 'W7';
 const DAMAGE_RULES: readonly string[] = ['W8', 'S3'];
 
-type View = Pick<ClusterView, 'nodes' | 'workload'>;
+type View = Pick<ClusterView, 'at' | 'nodes' | 'workload'>;
 type Observed<Kind> = Extract<FaultObservation, { kind: Kind }>;
 
 /** What the supervisor has learned by injecting a fault. */
@@ -104,11 +104,14 @@ export class Incident {
   }
 
   begin(action: FaultAction, view: View, at: number): TrackedFault {
-    const wasLeader = leaderOf(view)?.process.nodeId === action.nodeId;
     const lastIndex = lastIndexOf(nodeIn(view, action.nodeId));
+    const before = nodeIn(view, action.nodeId)?.status;
+    // A successor may have been elected by the time that a fault is observed.
+    const wasLeader = action.observed
+      ? before?.raft.role === 'leader'
+      : leaderOf(view)?.process.nodeId === action.nodeId;
     const fault: InjectedFault = { ...action, at, wasLeader, endedAt: null };
     if (action.kind === 'disk' || action.kind === 'powerCut') fault.lastIndex = lastIndex;
-    const before = nodeIn(view, action.nodeId)?.status;
     if (action.kind === 'powerCut' && before?.injectedPlaces?.unsynced)
       fault.place = before.injectedPlaces.unsynced;
     const awaits = firstTrigger(fault);
@@ -152,7 +155,7 @@ export class Incident {
 
   take(item: ClusterItem, view: View): void {
     if (item.type === 'process') this.#takeProcess(item.process, view);
-    if (item.type === 'event') this.#takeEvent(item.event);
+    if (item.type === 'event') this.takeEvent(item.event);
     for (const tracked of this.#faults) {
       const { fault, before } = tracked;
       const place = findPlace(fault, before?.injectedPlaces, item);
@@ -222,8 +225,12 @@ export class Incident {
   }
 
   #takeProcess(process: ProcessView, view: View): void {
-    const { nodeId, state, exit, at } = process;
-    const before = this.#processes.get(nodeId)?.state;
+    const { nodeId, exit } = process;
+    const previous = this.#processes.get(nodeId);
+    const state = effectiveState(process);
+    const before = previous && effectiveState(previous);
+    // The end of a silence does not change `process.at`.
+    const at = process.state === previous?.state ? view.at : process.at;
     this.#processes.set(nodeId, process);
     if (before === state || before === undefined) return;
     if (state === 'running' && before === 'paused') this.#observe({ kind: 'resumed', nodeId, at });
@@ -244,7 +251,7 @@ export class Incident {
     this.#observe({ kind: 'exited', nodeId, at: exit.at, cause, code: exit.code });
   }
 
-  #takeEvent({ nodeId, at, event }: NodeEvent): void {
+  takeEvent({ nodeId, at, event }: Omit<NodeEvent, 'sequence'>): void {
     switch (event.type) {
       case 'diskFailed':
         if (this.#processes.get(nodeId)?.state === 'running') this.#recovery(nodeId).isExiting = true;
@@ -346,11 +353,12 @@ export class Incident {
   }
 
   #watchRecovery(
-    { process: { nodeId, state }, status }: NodeView,
+    { process, status }: NodeView,
     recovery: Recovery,
     { leader, now }: { leader: NodeStatus; now: number },
   ): void {
-    if (state !== 'running' || status === null || recovery.isExiting) return;
+    if (effectiveState(process) !== 'running' || status === null || recovery.isExiting) return;
+    const { nodeId } = process;
     const { lag, startIndex, hadIndex } = recovery;
     if (lag !== undefined && this.#isImpaired(nodeId)) return;
     const { currentTerm: term, commitIndex } = leader.raft;
@@ -395,7 +403,7 @@ export class Incident {
     if (node === undefined) return false;
     if (fault.kind === 'corrupt') return fault.outlook !== 'covered' && node.process.damage !== undefined;
     if (fault.kind !== 'disk' && fault.kind !== 'link' && fault.kind !== 'partition')
-      return node.process.state !== 'running';
+      return effectiveState(node.process) !== 'running';
     const isListed = isListedIn(view, fault);
     tracked.wasSeen ||= isListed;
     // A node's reply can arrive before its report of the fault.

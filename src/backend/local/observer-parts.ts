@@ -74,7 +74,12 @@ export function createObserverParts(
   const tape = createTape(platform.recordings, options.history, { judge, recorder });
   if (options.sandbox === undefined) deferDrawingDuringFailovers(events, recorder);
   const listener = pictureListener({ recorder, stopwatch, clients });
-  events.on('process', listener.onProcess);
+  events.on('process', (process) => {
+    // As with a command, the incident begins while the view still shows the node before its fault.
+    const before = recorder.view().nodes.find((node) => node.process.nodeId === process.nodeId);
+    supervisor.faults.observe(process, before?.process);
+    listener.onProcess(process);
+  });
   events.on('status', listener.onStatus);
   events.on('events', listener.onEvents);
   events.on('gone', listener.onGone);

@@ -18,6 +18,7 @@ import { checkChosenEntry, falseClaims } from './damage-claims.ts';
 import { commandOf, HeadlessWindow } from './headless-window.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { OutageBounds } from './outage-bounds.ts';
+import { type OutsideFault, OutsideFaults } from './outside-faults.ts';
 import { Witness } from './witness.ts';
 
 /** Covers an election and its reports. */
@@ -53,6 +54,7 @@ const AGING_ROUNDS_MAX = 20;
 
 export class TruthRun {
   readonly window = new HeadlessWindow();
+  readonly outside = new OutsideFaults();
   readonly #cluster: ReturnType<typeof persistentMemoryCluster>;
   readonly #network = new NetworkFaults();
   #witness: Witness;
@@ -85,11 +87,12 @@ export class TruthRun {
     const { launch } = launcher;
     launcher.launch = ({ settings, listener, ...request }) => {
       this.#witness.recordStart(settings.nodeId);
-      return launch({
+      const process = launch({
         ...request,
         settings: { ...settings, ...(hasSmallLog && SMALL_LOG) },
         listener: this.#network.observe(settings.nodeId, listener),
       });
+      return this.outside.add(settings.nodeId, process);
     };
   }
 
@@ -139,6 +142,11 @@ export class TruthRun {
 
   type(line: string): Promise<void> {
     return this.#perform(commandOf(line), () => this.window.type(line));
+  }
+
+  strikeFromOutside(fault: OutsideFault, nodeIds: readonly number[]): Promise<void> {
+    this.#outages.interrupt();
+    return this.outside.strike(this.window, fault, nodeIds);
   }
 
   /** Starts a lesson, closes it or the app after `stops` stops, and checks property 12. */
@@ -212,6 +220,7 @@ export class TruthRun {
     }
     await sleep(SETTLE_MS);
     this.#network.check(window);
+    this.outside.check(window);
     await this.#checkDamage();
     const wasHealthy = this.#isHealthy();
     const wasBlocked = this.#isBlocked();

@@ -14,6 +14,7 @@
 // 12. A lesson loses none of the user's keys. Only a lesson file runs on the user's cluster, and only without damage.
 // 13. The result's line fits the strip, and calls a node back or the leader only if it runs.
 // 14. A partition or link fault outlasts a restart of either end, and the stage shows it until it is healed.
+// 15. A node that is killed or frozen from outside opens an incident, and nothing else is reported as such a fault.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
@@ -22,6 +23,7 @@ import {
   click,
   LONG_TIMEOUTS,
   lesson,
+  outside,
   plans,
   REFUSED,
   RELAUNCH,
@@ -109,6 +111,11 @@ const CASES: Record<string, Step[]> = {
     typed('cut n1 n2', 'kill n1', 'kill n2'),
     typed('restart n1', 'restart n2'),
   ],
+  'an outside kill of the leader': [WRITE, outside('kill', 'leader'), WRITE],
+  'an outside kill of all nodes': [WRITE, outside('kill', 'all'), WRITE],
+  'an outside freeze of the leader': [WRITE, outside('freeze', 'leader'), WRITE],
+  'an outside freeze of both followers': [WRITE, outside('freeze', 'followers'), WRITE],
+  'an outside freeze of all nodes for 11 s': [WRITE, outside('freeze', 'all', 7000)],
   'refused commands in each mode': [REFUSED, typed('step on'), REFUSED, typed('sandbox'), REFUSED],
   'a change of timing with a damaged majority': [click('corrupt', 2), typed('timing paper')],
   'a harmless fault that follows a loss in step mode': [

@@ -1,10 +1,12 @@
 // The steps of a random user, as fast-check commands. The model is the window, which decides what can be clicked.
 import fc from 'fast-check';
+import { sleep } from '../../../engine/client/timer.ts';
 import { TIMING_PRESETS } from '../../../engine/protocol/control/election-timing.ts';
 import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { COMMAND_HELP } from '../../../src/shared/console/commands.ts';
 import type { HeadlessWindow } from './headless-window.ts';
+import type { OutsideFault } from './outside-faults.ts';
 import { TruthRun } from './truth-run.ts';
 import { inVirtualTime } from './virtual-time.ts';
 
@@ -86,6 +88,32 @@ export function writesAfter(...lines: string[]): Step {
   return step(`writesAfter('${lines.join("', '")}')`, async (truth) => {
     for (const line of lines) await truth.type(line);
     await truth.writeInConsole(STEADY_MS);
+  });
+}
+
+const VICTIMS = ['leader', 'follower', 'followers', 'all'] as const;
+
+/** Kills or freezes nodes without the app's knowledge. With `frozenMs`, they continue after that further time. */
+export function outside(fault: OutsideFault, victims: (typeof VICTIMS)[number], frozenMs = 0): Step {
+  return step(`outside('${fault}', '${victims}', ${frozenMs})`, async (truth) => {
+    const { window } = truth;
+    if (window.mode.time !== 'running' || window.view.lesson !== null) return;
+    const leader = leaderOf(window.view)?.process.nodeId;
+    const all = window.view.nodes
+      .filter(({ process, status }) => status && process.state === 'running' && !process.silentSince)
+      .map(({ process }) => process.nodeId);
+    const followers = all.filter((id) => id !== leader);
+    const nodeIds = {
+      leader: all.filter((id) => id === leader),
+      follower: followers.slice(0, 1),
+      followers,
+      all,
+    }[victims];
+    if (nodeIds.length === 0) return;
+    await truth.strikeFromOutside(fault, nodeIds);
+    if (frozenMs === 0) return;
+    await sleep(frozenMs);
+    await truth.outside.thaw(window, nodeIds);
   });
 }
 
@@ -171,6 +199,16 @@ const WAITING = {
     writesAfter('fault n1 sync-delay 2000', 'fault n2 sync-delay 2000'),
   ),
 };
+const OUTSIDE = {
+  weight: 6,
+  arbitrary: fc.constantFrom(
+    ...VICTIMS.flatMap((victims) => [
+      outside('kill', victims),
+      outside('freeze', victims),
+      outside('freeze', victims, 1000),
+    ]),
+  ),
+};
 const DISABLED = { weight: 2, arbitrary: fc.constant(REFUSED) };
 const SNAPSHOT = clicks(1, ['snapshot'], [1, 5]);
 const LESSON = {
@@ -200,6 +238,8 @@ const FAULT_STEPS = fc.oneof(
   DISABLED,
   LESSON,
   WAITING,
+  OUTSIDE,
+  sequence(2, OUTSIDE, TYPE, HEAL),
   // The write waits for the first election with the new timing.
   sequence(3, SLUGGISH, TYPE, WAITING),
   sequence(3, NETWORK, RESTART),

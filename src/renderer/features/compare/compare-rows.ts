@@ -14,14 +14,14 @@ export interface CompareRow {
   medianMs: number;
 }
 
-/** Omits incidents with any other fault, and outages that were not measured with writes. */
+/** Omits incidents with any other fault, exits that were only observed, and outages that were not measured with writes. */
 export function compareRows(results: readonly ResultSummary[]): CompareRow[] {
   const groups = new Map<string, Kill[]>();
   const sizesDiffer = new Set(results.map(({ setup }) => setup.nodes)).size > 1;
   for (const { id, faults, verdict, setup, terms } of results) {
     const { availability, loss, hasLostEntries = false } = verdict;
     const isLeaderKill = faults.length === 1 && faults[0]?.kind === 'kill' && faults[0].wasLeader;
-    if (!isLeaderKill || availability.kind !== 'gap' || availability.isBound) continue;
+    if (!isLeaderKill || faults[0]?.observed || availability.kind !== 'gap' || availability.isBound) continue;
     const label = `${timingName(setup)}${sizesDiffer ? `, ${setup.nodes} nodes` : ''}`;
     const hasLoss = hasLostEntries || (loss.kind === 'checked' && loss.lost > 0);
     groups.set(label, [...(groups.get(label) ?? []), { id, terms, outageMs: availability.totalMs, hasLoss }]);

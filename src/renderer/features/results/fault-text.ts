@@ -70,6 +70,13 @@ export function capitalized(text: string): string {
 function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
   const isOver = fault.endedAt !== null;
   const [were, is] = [subject(nodeIds, 'was', 'were'), isOver ? 'was' : 'is'];
+  const { observed } = fault;
+  if (observed === 'silence') return subject(nodeIds, 'stopped reporting');
+  if (observed)
+    return subject(
+      nodeIds,
+      `exited ${observed.signal ? `on ${observed.signal}` : `with code ${observed.code}`}`,
+    );
   switch (fault.kind) {
     case 'kill':
       return `${were} killed`;
@@ -117,10 +124,15 @@ export function untriggeredClause(
 
 /** Returns what the nodes did, oldest first, followed by what is true now. */
 export function faultStory(result: FaultResult, view: ClusterView): string[] {
-  const { observations } = result;
+  const { observations, faults } = result;
   const past = observations.flatMap((observation, position) => {
     const later = observations.slice(position + 1);
     if (later.some((other) => topicOf(other) === topicOf(observation))) return [];
+    // The sentence of an observed exit already names its signal or code.
+    const isNamed = faults.some(
+      ({ kind, nodeId, observed }) => observed && kind === 'kill' && nodeId === observation.nodeId,
+    );
+    if (isNamed && observation.kind === 'exited' && observation.cause === 'other') return [];
     const text = sentenceOf(observation, observations.slice(0, position), later, view);
     return text === null ? [] : { name: nodeName(observation.nodeId), text };
   });

@@ -1,0 +1,119 @@
+// The incidents of exits and silences that no command explains, on production nodes in memory and in virtual time.
+import { expect, it } from 'vitest';
+import { sleep } from '../../../../engine/client/timer.ts';
+import type { FaultResult } from '../../../../src/analysis/model/fault-result.ts';
+import type { NodeProcess } from '../../../../src/cluster/local/node-launcher.ts';
+import { compareRows } from '../../../../src/renderer/features/compare/compare-rows.ts';
+import { stripOf } from '../../../../src/renderer/features/results/strip-content.ts';
+import { inVirtualTime } from '../../window/virtual-time.ts';
+import { persistentMemoryCluster } from '../memory-launches.ts';
+import { batches, host, leaderId, run, view, watch } from '../watch-backend.ts';
+
+/** Covers the detection of a silence, an election and a read-back. */
+const SETTLE_MS = 5000;
+
+function withCluster(lines: string[], test: (processes: Map<number, NodeProcess>) => Promise<void>) {
+  return inVirtualTime(1, async () => {
+    const { launch, launcher } = persistentMemoryCluster();
+    const processes = new Map<number, NodeProcess>();
+    const launchNode = launcher.launch;
+    launcher.launch = (request) => {
+      const process = launchNode(request);
+      processes.set(request.settings.nodeId, process);
+      return process;
+    };
+    await watch(await launch());
+    for (const line of ['load stop', ...lines]) {
+      await run(line);
+      await sleep(SETTLE_MS);
+    }
+    await test(processes).finally(() => host.close());
+  });
+}
+
+const freeze = (process?: NodeProcess) => process?.pause(async () => {});
+
+it('gives an outside kill of the leader both verdicts, and leaves it out of Compare', () =>
+  withCluster(['load 20 --clients 1'], async (processes) => {
+    const leader = leaderId();
+    processes.get(leader)?.kill();
+    await sleep(SETTLE_MS);
+    expect(stripOf(view)).toMatchObject({
+      headline: `Leader n${leader} exited on SIGKILL. n${leaderId()} took over.`,
+      verdict: { availability: { kind: 'gap', count: 1 }, loss: { kind: 'checked', lost: 0 } },
+    });
+    expect(view.results).toHaveLength(1);
+    expect(compareRows(view.results ?? [])).toEqual([]);
+  }));
+
+it('reports an exit with its code once', () =>
+  withCluster([], async (processes) => {
+    const follower = (leaderId() % 3) + 1;
+    processes.get(follower)?.send({ type: 'stop', requestId: 0 });
+    await sleep(SETTLE_MS);
+    const { headline, story } = stripOf(view);
+    expect(headline).toBe(`n${follower} exited with code 0. n${leaderId()} is still the leader.`);
+    expect(story).toEqual([]);
+  }));
+
+it('includes the election that preceded the detection of a frozen leader', () =>
+  withCluster(['set key 1'], async (processes) => {
+    const leader = leaderId();
+    await freeze(processes.get(leader));
+    await sleep(SETTLE_MS);
+    expect(stripOf(view).headline).toBe(`Leader n${leader} stopped reporting. n${leaderId()} took over.`);
+    const { startedAt, elections, verdict } = view.faultResult as FaultResult;
+    expect(verdict.loss).toMatchObject({ kind: 'checked', acknowledged: 1, lost: 0 });
+    // The bound includes the election timeout, during which no node had noticed anything.
+    const { leaderlessMs = 0 } = verdict.availability.kind === 'noWrites' ? verdict.availability : {};
+    expect(leaderlessMs).toBeGreaterThanOrEqual((elections[0]?.at ?? Infinity) - startedAt);
+  }));
+
+it('leaves a result when a leader leads again after a freeze of 11 s', () =>
+  withCluster(['load 20 --clients 1'], async (processes) => {
+    const leader = leaderId();
+    const followers = [...processes].filter(([nodeId]) => nodeId !== leader).map(([, process]) => process);
+    for (const process of processes.values()) await freeze(process);
+    await sleep(11_000);
+    for (const process of [processes.get(leader), ...followers]) process?.resume();
+    await sleep(SETTLE_MS);
+    const { kind, tone, verdict } = stripOf(view);
+    expect({ kind, tone, loss: verdict?.loss }).toMatchObject({
+      kind: 'fault',
+      tone: 'good',
+      loss: { lost: 0 },
+    });
+    expect(verdict?.availability).toMatchObject({ kind: 'gap', totalMs: expect.closeTo(11_500, -3.3) });
+  }));
+
+it.each([
+  ['Timing', ['timing paper', 'pace 2']],
+  ['a reset', ['reset']],
+  [
+    'Repair',
+    [
+      'set key 1',
+      'set key 2',
+      'kill n1',
+      'kill n2',
+      'corrupt n1 2',
+      'corrupt n2 2',
+      'restart n1',
+      'restart n2',
+      'repair',
+    ],
+  ],
+  ["a member's removal", ['member add', 'member remove n4', 'member remove leader']],
+  ['a failing fsync', ['fault follower sync-fails', 'set key 1', 'heal']],
+  ['a restart or stop', ['restart leader', 'stop leader', 'heal']],
+  ['a restart that needs SIGKILL', ['fault n1 sync-hangs', 'set key 1', 'restart n1']],
+  ['Heal all', ['pause n1', 'kill n2', 'heal']],
+])('counts neither %s nor quitting as an outside fault', (_name, lines) =>
+  withCluster(lines, async () => {
+    await host.close();
+    const faults = batches
+      .flatMap(({ items }) => items)
+      .flatMap((item) => (item.type === 'faultResult' ? (item.faultResult?.faults ?? []) : []));
+    expect(faults.filter(({ observed }) => observed)).toEqual([]);
+  }),
+);
