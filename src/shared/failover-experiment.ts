@@ -51,9 +51,10 @@ function stepAgainst(obstacle: Obstacle, { nodes }: Pick<ClusterView, 'nodes'>, 
   if (obstacle.kind === 'disks') return `remove the disk fault from n${nodeId}`;
   if (obstacle.kind === 'diverged') return `repair n${nodeId} with Heal all`;
   if (obstacle.kind === 'lostEntries') return `wait until n${nodeId} has repaired its log`;
-  const state = nodes.find(({ process }) => process.nodeId === nodeId)?.process.state;
+  const { state, silentSince } = nodes.find(({ process }) => process.nodeId === nodeId)?.process ?? {};
   if (state === 'starting') return `wait until n${nodeId} has started`;
-  return `${state === 'paused' ? 'resume' : state === 'running' ? 'reconnect' : 'restart'} n${nodeId}`;
+  if (state === 'paused' || silentSince !== undefined) return `resume n${nodeId}`;
+  return `${state === 'running' ? 'reconnect' : 'restart'} n${nodeId}`;
 }
 
 /** Returns the count of the incident that includes the last Kill leader. Older recordings have no incidents. */

@@ -5,6 +5,7 @@ import { assess, lossIn, type Problem } from '../analysis/model/assessment.ts';
 import type { ClusterView } from '../analysis/model/cluster-view.ts';
 import { exitCause } from '../analysis/model/exit-cause.ts';
 import { pendingFault } from '../analysis/model/fault-result.ts';
+import { isUnresponsive } from '../analysis/model/process-state.ts';
 import { damagesMajority, needsNewTerm } from '../analysis/model/quorum.ts';
 import type { ConsoleCommand } from './console/command.ts';
 
@@ -31,8 +32,6 @@ export function wayOutOf(view: ClusterView): Remedy[] {
     const isEnough = others.every((other) => JSON.stringify(other) === JSON.stringify(first));
     return [isEnough ? first : HEAL_ALL, ...lastResort(view)];
   }
-  const silent = managed.find(({ kind }) => kind === 'unresponsive');
-  if (silent !== undefined) return [onNode('Restart', 'restart', silent.nodeId)];
   const isStillCounting = view.faultResult?.endedAt === null && lossIn(view.faultResult) !== null;
   return loss === null || isStillCounting ? [] : [{ label: 'Dismiss', command: { type: 'dismiss' } }];
 }
@@ -69,6 +68,7 @@ function remedyOf(problem: Problem, view: ClusterView): Remedy | null {
     case 'down':
       return onNode('Restart', 'restart', nodeId);
     case 'paused':
+    case 'unresponsive':
       return onNode('Resume', 'resume', nodeId);
     case 'linkFault':
       return { label: 'Heal', command: { type: 'healLinks', links: 'all' } };
@@ -92,8 +92,10 @@ function remedyOf(problem: Problem, view: ClusterView): Remedy | null {
   }
 }
 
-/** Another restart does not help a node whose data directory is unusable. */
+/** Resume does not help a node that hangs, nor does another restart help one whose data directory is unusable. */
 function lastResort(view: ClusterView): Remedy[] {
+  const silent = view.nodes.find(isUnresponsive);
+  if (silent !== undefined) return [onNode('Kill', 'kill', silent.process.nodeId)];
   const failed = failedStarts(view);
   if (failed[0] === undefined) return [];
   return [damagesMajority(view, failed) ? START_OVER : onNode('Wipe', 'wipe', failed[0])];
@@ -105,6 +107,10 @@ function failedStarts({ nodes }: ClusterView): NodeId[] {
   );
 }
 
-function onNode(verb: string, type: 'restart' | 'resume' | 'wipe' | 'snapshot', nodeId: NodeId): Remedy {
+function onNode(
+  verb: string,
+  type: 'kill' | 'restart' | 'resume' | 'wipe' | 'snapshot',
+  nodeId: NodeId,
+): Remedy {
   return { label: `${verb} n${nodeId}`, command: { type, target: { kind: 'node', nodeId } } };
 }

@@ -6,7 +6,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from '../model/cluster-view.ts';
 import { leaderOf } from '../model/leader.ts';
 import { majorityOf, membershipOf, membersOf } from '../model/membership.ts';
-import { isDown } from '../model/process-state.ts';
+import { isDown, isUnresponsive } from '../model/process-state.ts';
 import { quorumState, reaches } from '../model/quorum.ts';
 import { profilesIn } from '../model/reported.ts';
 import type { AcceptedAttempt, TypedWrite } from '../model/typed-write.ts';
@@ -39,6 +39,7 @@ export type LagCause =
   | 'down'
   | 'unreachable'
   | 'paused'
+  | 'unresponsive'
   | 'partitioned'
   | 'diverged'
   | 'cutLink'
@@ -175,6 +176,7 @@ function causeOf(
   const { nodeId, state } = node.process;
   if (state === 'paused' || state === 'unreachable') return state;
   if (isDown(node)) return 'down';
+  if (isUnresponsive(node)) return 'unresponsive';
   const cut = view.nodes.filter((other) => voters.includes(other.process.nodeId) && !reaches(node, other));
   if (cut.length > 0 && voters.length - cut.length < majorityOf(voters.length)) return 'partitioned';
   if (leader !== null && !reaches(node, leader)) return 'cutLink';

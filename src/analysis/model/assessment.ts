@@ -10,6 +10,7 @@ import { type DataLoss, type FaultResult, outageMsMin } from './fault-result.ts'
 import { entriesBehind } from './lag.ts';
 import { leaderOf } from './leader.ts';
 import { followedLeader, membershipOf, membersOf } from './membership.ts';
+import { isUnresponsive } from './process-state.ts';
 import { needsRepair, type Obstacle, quorumState } from './quorum.ts';
 
 /** The most serious kind is first. */
@@ -49,8 +50,8 @@ export interface Assessment {
   lag: ReadonlyMap<NodeId, number | null>;
 }
 
-/** A node whose status is this much older than another node's has stopped reporting. */
-const SILENT_MS = 2000;
+/** A node whose status is this much older than another node's has stopped reporting. The app observes that sooner. */
+const SILENT_MS = 5000;
 /** After this uptime, a restarted node that has not rejoined is reported by its lag or its `noQuorum` alarm. */
 const REJOINING_MS_MAX = 10_000;
 
@@ -120,7 +121,7 @@ function phaseOf(view: ClusterView, leader: NodeView | null, obstacle: Obstacle 
 
 function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
   const nodes = settledNodes(view);
-  const silent = leader === null ? [] : unresponsiveNodes(view, leader);
+  const silent = leader === null ? [] : silentInRecording(view, leader);
   const faultyLinks = nodes.flatMap(({ process, links }) =>
     links.flatMap(({ peer }) =>
       nodes.some((node) => node.process.nodeId === peer) ? [process.nodeId, peer] : [],
@@ -132,7 +133,7 @@ function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
     const found: Problem[] = [];
     if (state !== 'running')
       found.push({ nodeId, kind: state === 'crashed' || state === 'stopped' ? 'down' : state });
-    if (silent.includes(nodeId)) found.push({ nodeId, kind: 'unresponsive' });
+    if (isUnresponsive(node) || silent.includes(nodeId)) found.push({ nodeId, kind: 'unresponsive' });
     if (faultyLinks.includes(nodeId)) found.push({ nodeId, kind: 'linkFault' });
     if (disk.length > 0) found.push({ nodeId, kind: 'diskFault' });
     const isExplained = faultyLinks.includes(nodeId) || silent.includes(leader?.nodeId ?? 0);
@@ -155,6 +156,7 @@ function problemsOf(view: ClusterView, leader: NodeStatus | null): Problem[] {
     // A stale Quorumlab leader steps down by itself.
     if (
       state === 'running' &&
+      !isUnresponsive(node) &&
       status !== leader &&
       status?.raft.role === 'leader' &&
       profileOf(status).isPartial
@@ -200,13 +202,13 @@ function settledNodes(view: ClusterView): NodeView[] {
   });
 }
 
-/** Returns the running nodes that neither report to this app nor reach their peers, as after SIGSTOP from a shell. */
-function unresponsiveNodes({ nodes }: ClusterView, leader: NodeStatus): NodeId[] {
+/** Returns the running nodes that neither report nor reach their peers, for recordings that lack `silentSince`. */
+function silentInRecording({ nodes }: ClusterView, leader: NodeStatus): NodeId[] {
   if (!reports(leader, 'time')) return [];
-  return nodes.flatMap(({ process: { nodeId, state }, status }) => {
+  return nodes.flatMap(({ process: { nodeId, state, at }, status }) => {
     const progress = leader.raft.progress.find(({ id }) => id === nodeId);
     if (state !== 'running' || status === null || progress === undefined) return [];
-    if (!progress.recentActive) return leader.at - status.at > SILENT_MS ? nodeId : [];
+    if (!progress.recentActive) return leader.at - Math.max(status.at, at) > SILENT_MS ? nodeId : [];
     return status.alarms.includes('noQuorum') && status.at - leader.at > SILENT_MS ? leader.nodeId : [];
   });
 }

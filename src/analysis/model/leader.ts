@@ -1,10 +1,11 @@
 // Who leads, judged from what running nodes said about themselves. Never from what others say about them.
 import type { ClusterView, NodeView } from './cluster-view.ts';
+import { isUnresponsive } from './process-state.ts';
 
-/** Returns the current leader: the latest claimant, unless a majority of its voters is already in a later term. */
+/** Returns the current leader: the latest claimant, unless it is unresponsive or a majority of its voters is in a later term. */
 export function leaderOf(view: Pick<ClusterView, 'nodes'>): NodeView | null {
   const claimant = latestClaimant(view);
-  if (!claimant?.status) return null;
+  if (!claimant?.status || isUnresponsive(claimant)) return null;
   const { configuration, currentTerm } = claimant.status.raft;
   const voters =
     configuration.voters.length > 0 ? configuration.voters : view.nodes.map(({ process }) => process.nodeId);

@@ -5,3 +5,8 @@ import type { NodeView } from './cluster-view.ts';
 export function isDown({ process: { state } }: Pick<NodeView, 'process'>): boolean {
   return state === 'crashed' || state === 'stopped' || state === 'unreachable';
 }
+
+/** Whether the process is running but has stopped reporting, so that its status is out of date. */
+export function isUnresponsive({ process }: Pick<NodeView, 'process'>): boolean {
+  return process.silentSince !== undefined;
+}

@@ -24,7 +24,7 @@ import { reportedTiming, type Timing } from '../cluster/timing.ts';
 import { type ClusterCommand, done, nodeOf } from './console.ts';
 import { memberLines } from './console-status.ts';
 import { performFault } from './fault-commands.ts';
-import { healReply } from './heal-reply.ts';
+import { healReply, resumeReply } from './heal-reply.ts';
 
 export interface ClusterCommandsOptions {
   supervisor: Supervisor;
@@ -236,7 +236,7 @@ export class ClusterCommands {
         return done(`n${nodeId} is paused. Run "resume n${nodeId}" to continue`);
       case 'resume':
         supervisor.resume(nodeId);
-        return done(`n${nodeId} resumed`);
+        return resumeReply(view, nodeId);
       case 'restart':
         await supervisor.restart(nodeId);
         return done(`n${nodeId} is up`);

@@ -150,6 +150,7 @@ function processObstacle({ type }: ConsoleCommand, { process }: NodeView): strin
   if (isElsewhere) return `n${nodeId} is not managed by this app.`;
   if (state === 'starting') return needsNode === 'alive' ? null : `n${nodeId} is still starting.`;
   if (needsNode === 'any' || needsNode === state) return null;
+  if (needsNode === 'paused' && process.silentSince !== undefined) return null;
   if (state !== 'running' && state !== 'paused') return `n${nodeId} is not running. Restart it first.`;
   if (needsNode === 'alive') return null;
   return state === 'paused' ? `n${nodeId} is paused. Resume it first.` : `n${nodeId} is not paused.`;

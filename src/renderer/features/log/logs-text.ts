@@ -19,6 +19,7 @@ const CAUSES: Readonly<Record<LagCause, string>> = {
   down: 'it is down',
   unreachable: 'it is unreachable',
   paused: 'it is paused',
+  unresponsive: 'it is unresponsive',
   partitioned: 'it is partitioned',
   diverged: 'its log has diverged',
   cutLink: 'its link to the leader is cut',

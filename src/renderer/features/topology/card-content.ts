@@ -191,7 +191,7 @@ function causeOf({ exit, state, isSimulated }: ProcessView): string | null {
 }
 
 function tallyOf(view: ClusterView, { process, status }: NodeView): Tally | null {
-  if (status === null || process.state !== 'running') return null;
+  if (status === null || process.state !== 'running' || process.silentSince !== undefined) return null;
   const { role, votes, currentTerm } = status.raft;
   if (role === 'follower') return null;
   const voters = membersOf(view).voters.length;

@@ -9,8 +9,9 @@ import { usePanel } from '../../store/panel-context.tsx';
 
 export function KeyFigure({ process, written }: { process: ProcessView; written: ComparedCopies }) {
   const { ui } = usePanel();
-  const { nodeId, state } = process;
-  const copy = state === 'running' ? written.copies.find((each) => each.nodeId === nodeId) : undefined;
+  const { nodeId, state, silentSince } = process;
+  const isReadable = state === 'running' && silentSince === undefined;
+  const copy = isReadable ? written.copies.find((each) => each.nodeId === nodeId) : undefined;
   const name = keyWords(written.key);
   const value = copy && (copy.record === null ? 'no value' : copyText(copy.record));
   const description = `${name} on ${nodeName(nodeId)}: ${value ?? 'cannot be read'}${copy?.isStale ? ' (stale)' : ''}`;

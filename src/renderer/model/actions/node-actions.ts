@@ -54,11 +54,11 @@ function processAction(label: string, type: 'kill' | 'pause' | 'resume' | 'resta
 }
 
 function processActions(mode: Mode, { process }: NodeView, platform?: string): Action[] {
-  const { nodeId, state, isSimulated } = process;
+  const { nodeId, state, isSimulated, silentSince } = process;
   const signal = (name: string) => (isSimulated || platform === 'win32' ? undefined : name);
   return [
     { ...mainAction(mode, nodeId, false), hint: signal('SIGKILL') },
-    state === 'paused'
+    state === 'paused' || silentSince !== undefined
       ? { ...processAction('Resume', 'resume', nodeId), hint: signal('SIGCONT') }
       : { ...processAction('Pause', 'pause', nodeId), hint: signal('SIGSTOP') },
     { label: 'Stop gracefully', command: { type: 'stop', target: target(nodeId) } },

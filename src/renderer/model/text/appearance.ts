@@ -5,7 +5,7 @@ import type { NodeId, Role } from '../../../../engine/raft/types.ts';
 import { shortNames } from '../../../analysis/diagram/short-names.ts';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { membershipOf } from '../../../analysis/model/membership.ts';
-import { isDown } from '../../../analysis/model/process-state.ts';
+import { isDown, isUnresponsive } from '../../../analysis/model/process-state.ts';
 
 /** `learner`: follows, and has no vote. `outside`: runs, and is no member. */
 export type Appearance =
@@ -13,6 +13,7 @@ export type Appearance =
   | 'learner'
   | 'outside'
   | 'paused'
+  | 'unresponsive'
   | 'crashed'
   | 'stopped'
   | 'starting'
@@ -36,6 +37,7 @@ export const APPEARANCE_STYLES: Record<Appearance, AppearanceStyle> = {
   preCandidate: { word: 'Pre-candidate', letter: 'P', shape: 'diamond', colour: 'var(--pre-candidate)' },
   candidate: { word: 'Candidate', letter: 'C', shape: 'triangle', colour: 'var(--candidate)' },
   paused: { word: 'Paused', letter: 'Z', shape: 'square', colour: 'var(--paused)' },
+  unresponsive: { word: 'Unresponsive', letter: '?', shape: 'square', colour: 'var(--paused)' },
   crashed: { word: 'Down', letter: 'X', shape: 'cross', colour: 'var(--dead)' },
   stopped: { word: 'Stopped', letter: 'X', shape: 'cross', colour: 'var(--paused)' },
   unreachable: { word: 'Unreachable', letter: '?', shape: 'cross', colour: 'var(--paused)' },
@@ -50,6 +52,7 @@ export function isAppearance(word: string | undefined): word is Appearance {
 export function appearanceOf(node: NodeView): Appearance {
   const { state } = node.process;
   if (state !== 'running') return state;
+  if (isUnresponsive(node)) return 'unresponsive';
   if (node.status === null) return 'starting';
   const { role, configuration } = node.status.raft;
   if (role !== 'follower') return role;
@@ -58,7 +61,7 @@ export function appearanceOf(node: NodeView): Appearance {
 }
 
 export function isUp(node: NodeView): boolean {
-  return node.process.state === 'running';
+  return node.process.state === 'running' && !isUnresponsive(node);
 }
 
 export { isDown };

@@ -3,6 +3,7 @@
 import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
 import { assess } from '../../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { isUnresponsive } from '../../../analysis/model/process-state.ts';
 import type { Obstacle } from '../../../analysis/model/quorum.ts';
 import { profilesIn } from '../../../analysis/model/reported.ts';
 import { nodeName } from './appearance.ts';
@@ -30,13 +31,16 @@ export function describeObstacle(view: ClusterView): ObstacleText | null {
     view.nodes.filter(({ process }) => process.state === state).length;
   const others =
     obstacle.nodeIds.length < countOf('running') ? ', and the other nodes are not a majority' : '';
+  const silent = view.nodes.filter(isUnresponsive).map(({ process }) => nodeName(process.nodeId));
   switch (obstacle.kind) {
     case 'down':
       if (countOf('unreachable') === view.nodes.length)
         return text('No member is reachable', 'no member responds to this app');
       return text(
         `No quorum: ${obstacle.side.up} of ${obstacle.side.voters.length} ${countOf('unreachable') > 0 ? 'reachable' : 'up'}`,
-        'fewer than a majority of the voters are running and reachable',
+        silent.length > 0
+          ? `${listed(silent)} ${silent.length === 1 ? 'is' : 'are'} unresponsive, so fewer than a majority of the voters are up`
+          : 'fewer than a majority of the voters are running and reachable',
       );
     case 'lostEntries':
       return text(

@@ -4,14 +4,14 @@ import { openMemoryCluster } from '../../../../src/cluster/local/memory-cluster.
 import type { NodeLauncher, NodeProcess } from '../../../../src/cluster/local/node-launcher.ts';
 import { SilenceWatch } from '../../../../src/cluster/local/silence-watch.ts';
 
-function useVirtualTime(): void {
+function startVirtualTime(): void {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
 }
 
 /** Starts one node in memory. `freeze` stops its process without the knowledge of the cluster. */
 async function startNode() {
-  useVirtualTime();
+  startVirtualTime();
   const host = openMemoryCluster({ nodes: 1, isSandbox: false, seed: 1 });
   let process: NodeProcess | undefined;
   const launcher: NodeLauncher = {
@@ -63,7 +63,7 @@ test('a pause is not silence, and waking the node does not end the pause', async
 });
 
 test('a stall of this process is not silence', async () => {
-  useVirtualTime();
+  startVirtualTime();
   const onSilent = vi.fn();
   new SilenceWatch(onSilent).restart();
   // Jumps ahead, and runs each overdue timer once.

@@ -114,9 +114,9 @@ test('a node that neither the panel nor its leader hears is not healthy, though 
     return healthOf(viewAfter(statusItem(1, { raft: { role: 'leader', progress }, at: START + afterMs })))
       .words;
   };
-  expect(wordsWith(false, 3000)).toBe('Degraded: n3 is unresponsive');
+  expect(wordsWith(false, 6000)).toBe('Degraded: n3 is unresponsive');
   expect(wordsWith(false, 300)).toBe('Healthy');
-  expect(wordsWith(true, 3000)).toBe('Healthy');
+  expect(wordsWith(true, 6000)).toBe('Healthy');
 });
 
 test('a leader that has fallen silent is named before the follower that misses it', () => {
@@ -127,7 +127,7 @@ test('a leader that has fallen silent is named before the follower that misses i
         statusItem(3, { raft: { leaderId: 0 }, alarms: ['noQuorum'], at: START + afterMs }),
       ),
     ).words;
-  expect(wordsAfter(3000)).toBe('Degraded: n1 is unresponsive');
+  expect(wordsAfter(6000)).toBe('Degraded: n1 is unresponsive');
   expect(wordsAfter(300)).toBe('Degraded: n3 has no leader');
 });
 
