@@ -18,7 +18,7 @@ import {
   nodeName,
 } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
-import { useInterface, usePanel } from '../../store/panel-context.tsx';
+import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { useNodeRequest } from '../step/use-node-request.ts';
 import type { CardContent } from './card-content.ts';
 import { CountdownRing } from './countdown-ring.tsx';
@@ -153,10 +153,14 @@ interface BodyProps extends Pick<NodeCardProps, 'node' | 'content' | 'written' |
 function Body({ node, content, written, card: { density, metricCount }, isNarrow }: BodyProps) {
   const { catchUp, metrics, stepMetrics, stateMetrics } = content;
   const { state, exit } = node.process;
-  if (state === 'unreachable' && exit !== null) {
+  const { engine } = useMode();
+  // etcd answers no request until it has joined a quorum, which a partition can prevent.
+  const isJoining = engine === 'etcd' && state === 'running' && node.status === null;
+  const reason = isJoining ? 'etcd needs a quorum to start' : state === 'unreachable' && exit?.reason;
+  if (reason) {
     return (
-      <p className="node-reason" title={exit.reason}>
-        {exit.reason}
+      <p className="node-reason" title={reason}>
+        {reason}
       </p>
     );
   }
