@@ -206,8 +206,14 @@ export class Supervisor {
 
   resume(nodeId: NodeId): void {
     const node = this.#node(nodeId);
+    const verb = node.view.state === 'paused' ? 'Resumed' : 'Resuming';
     node.resume();
-    this.#tell(`Resumed ${node.name}${node.pausesBySignal ? ' (SIGCONT)' : ''}`, nodeId);
+    this.#tell(`${verb} ${node.name}${node.pausesBySignal ? ' (SIGCONT)' : ''}`, nodeId);
+  }
+
+  /** Continues the nodes that were stopped from outside. */
+  wake(): void {
+    for (const node of this.#nodes) node.wake();
   }
 
   async stop(nodeId: NodeId): Promise<void> {
@@ -291,6 +297,7 @@ export class Supervisor {
   async heal({ repair = false } = {}): Promise<void> {
     this.mustNotReset();
     this.#tell('Heal all', null);
+    this.wake();
     if (this.stepper.isOn && !this.isSandbox) await this.stepper.leave();
     const healing: Promise<void>[] = [];
     for (const node of this.#nodes) {

@@ -195,6 +195,8 @@ export class StepMode {
     const { supervisor, isSandbox } = this.#options;
     return this.settled(async () => {
       supervisor.mustNotReset();
+      // Leaving step mode needs a reply from every running node.
+      supervisor.wake();
       if (this.isOn && !isSandbox) await this.#leave();
       await supervisor.heal({ repair });
     });
