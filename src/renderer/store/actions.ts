@@ -1,6 +1,7 @@
 // Everything the window can ask for. The only place that calls the bridge on a person's behalf: a refusal
 // becomes a notice in plain words, and components never see the transport.
 
+import { toast } from 'sonner';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
@@ -51,6 +52,7 @@ export function createActions(options: ActionsOptions) {
   const send = async (command: ConsoleCommand, answer: Confirmed = {}): Promise<boolean> => {
     let isDone = false;
     if (command.type === 'reset') dropLines('The cluster was reset.');
+    const endNotice = showIfSlow(command);
     await ask('run the command', 'command', { command, ...answer }, (reply) => {
       // The backend may know of damage that the window does not show yet.
       if (reply.warning) return warn(reply.warning, () => send(command, { confirmed: true }));
@@ -64,7 +66,7 @@ export function createActions(options: ActionsOptions) {
       if (command.type === 'reset' && command.keep) lines.showReply('reset --keep', reply);
       // This reply names a condition that remains, such as a full disk.
       if (command.type === 'heal' && reply.lines[0]?.tone === 'note') lines.showReply('heal', reply);
-    });
+    }).finally(endNotice);
     return isDone;
   };
   const perform = async (command: ConsoleCommand): Promise<boolean> => {
@@ -107,6 +109,22 @@ export function createActions(options: ActionsOptions) {
     ...attachActions(ask, bridge, attached),
     ...recordings,
     ...lessons,
+  };
+}
+
+const SLOW_COMMAND_MS = 500;
+let slowCommandCount = 0;
+
+/** Shows a notice if the command takes long, until the returned function is called. */
+function showIfSlow({ type }: ConsoleCommand): () => void {
+  // These commands show their own progress.
+  if (/^(member|killLeader|play)/.test(type)) return () => {};
+  const id = `slow-command-${++slowCommandCount}`;
+  const title = type === 'corrupt' ? 'Corrupting a record…' : 'Running the command…';
+  const timer = setTimeout(() => toast(title, { id, duration: Infinity }), SLOW_COMMAND_MS);
+  return () => {
+    clearTimeout(timer);
+    toast.dismiss(id);
   };
 }
 

@@ -1,5 +1,7 @@
+import { toast } from 'sonner';
 import { afterEach, expect, test, vi } from 'vitest';
 import { HEAL_ALL } from '../../../../src/renderer/model/actions/action.ts';
+import type { ConsoleReply } from '../../../../src/shared/contract.ts';
 import { closePanels, notices, openPanel } from '../open-panel.tsx';
 
 afterEach(closePanels);
@@ -12,6 +14,20 @@ test('Heal all shows its reply only if a condition remains', async () => {
     await actions.perform(HEAL_ALL);
   }
   expect(ui.getState().consoleEntries.map(({ reply }) => reply?.lines[0]?.text)).toEqual(['note']);
+});
+
+test('a slow command shows a notice until its reply arrives', async () => {
+  const { actions, bridge } = await openPanel(null);
+  let resolveReply = (_: ConsoleReply) => {};
+  const reply = new Promise<ConsoleReply>((resolve) => {
+    resolveReply = resolve;
+  });
+  vi.spyOn(bridge, 'call').mockReturnValueOnce(reply);
+  const done = actions.perform({ type: 'corrupt', target: { kind: 'node', nodeId: 1 }, index: null });
+  await expect.poll(toast.getToasts, { timeout: 10_000 }).toMatchObject([{ title: 'Corrupting a record…' }]);
+  resolveReply({ ok: true, lines: [], receipt: null });
+  await done;
+  expect(toast.getToasts()).toEqual([]);
 });
 
 test('a failed snapshot shows an error only if the fault was not injected', async () => {
