@@ -7,12 +7,13 @@ import type { ClusterView, NodeView } from './cluster-view.ts';
 import { outageMsMin } from './fault-result.ts';
 import { leaderOf } from './leader.ts';
 import { isVoterUp, type VotingSide, votingSides } from './membership.ts';
+import { isUnresponsive } from './process-state.ts';
 
 type View = Pick<ClusterView, 'nodes'>;
 
 /** The reason why no write can commit, however long a client waits. `nodeIds` are the affected voters. */
 export type Obstacle =
-  | { kind: 'down'; nodeIds: readonly NodeId[]; side: VotingSide }
+  | { kind: 'down'; nodeIds: readonly NodeId[]; side: VotingSide; hasUnresponsive?: true }
   | { kind: 'links' }
   | { kind: 'lostEntries' | 'diverged' | 'disks'; nodeIds: readonly NodeId[] };
 
@@ -51,11 +52,12 @@ export function quorumState(view: View, without: readonly NodeId[] = []): Quorum
     );
   };
   const side = sides.find(({ up, needed }) => up < needed);
+  const silence = view.nodes.some(isUnresponsive) && { hasUnresponsive: true as const };
   return {
     obstacle:
       side === undefined
         ? obstacleAmong(running, hasMajority)
-        : { kind: 'down', side, nodeIds: side.voters.filter((id) => !isUp(id)) },
+        : { kind: 'down', side, nodeIds: side.voters.filter((id) => !isUp(id)), ...silence },
     withoutMajority: view.nodes.filter((node) => !hasMajority(node)).map(idOf),
   };
 }

@@ -30,7 +30,7 @@ test('an unresponsive leader does not lead', () => {
 test('an unresponsive majority blocks writes, and needs no repair', () => {
   expect(assess(viewWithSilent(2, 3))).toMatchObject({
     phase: 'blocked',
-    obstacle: { kind: 'down', nodeIds: [2, 3] },
+    obstacle: { kind: 'down', nodeIds: [2, 3], hasUnresponsive: true },
     needsRepair: false,
   });
 });

@@ -66,11 +66,12 @@ function ageText(ageMs: number): string {
 
 export function obstacleText(obstacle: Obstacle, polledIds: Election['polledIds'] = []): string {
   if (obstacle.kind === 'links') return 'no majority is connected';
+  const activity = obstacle.kind === 'down' && obstacle.hasUnresponsive ? 'responding' : 'running';
   const problems = {
     down:
       polledIds.length > 0
         ? 'cannot be reached'
-        : `${obstacle.nodeIds.length === 1 ? 'is' : 'are'} not running`,
+        : `${obstacle.nodeIds.length === 1 ? 'is' : 'are'} not ${activity}`,
     lostEntries: 'lost entries',
     diverged: 'diverged',
     disks: 'cannot write to disk',
