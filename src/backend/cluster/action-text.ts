@@ -2,6 +2,7 @@
 import type { NodeAction } from '../../../engine/protocol/control/control.ts';
 import { type LinkFault, linkEffectWords } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 
 export function actionWords(action: NodeAction, nodeId: NodeId): string {
   switch (action.kind) {
@@ -19,4 +20,10 @@ export function actionWords(action: NodeAction, nodeId: NodeId): string {
 export function linkWords(nodeId: NodeId, { peer, direction, effect }: LinkFault): string {
   const arrow = { both: '–', outbound: '→', inbound: '←' }[direction];
   return `n${nodeId} ${arrow} n${peer} ${linkEffectWords(effect)}`;
+}
+
+/** An unresponsive node has resumed only when it reports again. */
+export function resumeWords({ name, view, pausesBySignal }: ManagedNode): string {
+  const verb = view.silentSince === undefined ? 'Resumed' : 'Resuming';
+  return `${verb} ${name}${pausesBySignal ? ' (SIGCONT)' : ''}`;
 }

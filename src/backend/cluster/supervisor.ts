@@ -19,7 +19,7 @@ import { LocalCluster, type LocalClusterOptions } from '../../cluster/local/loca
 import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/managed-node.ts';
 import { Stepper } from '../../cluster/local/stepper.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
-import { actionWords } from './action-text.ts';
+import { actionWords, resumeWords } from './action-text.ts';
 import { DamageInjection } from './damage-injection.ts';
 import { DamageRepair } from './damage-repair.ts';
 import { DamageTracker } from './damage-tracker.ts';
@@ -206,14 +206,8 @@ export class Supervisor {
 
   resume(nodeId: NodeId): void {
     const node = this.#node(nodeId);
-    const verb = node.view.state === 'paused' ? 'Resumed' : 'Resuming';
     node.resume();
-    this.#tell(`${verb} ${node.name}${node.pausesBySignal ? ' (SIGCONT)' : ''}`, nodeId);
-  }
-
-  /** Continues the nodes that were stopped from outside. */
-  wake(): void {
-    for (const node of this.#nodes) node.wake();
+    this.#tell(resumeWords(node), nodeId);
   }
 
   async stop(nodeId: NodeId): Promise<void> {
@@ -297,7 +291,7 @@ export class Supervisor {
   async heal({ repair = false } = {}): Promise<void> {
     this.mustNotReset();
     this.#tell('Heal all', null);
-    this.wake();
+    for (const node of this.#nodes) node.wake();
     if (this.stepper.isOn && !this.isSandbox) await this.stepper.leave();
     const healing: Promise<void>[] = [];
     for (const node of this.#nodes) {

@@ -196,7 +196,8 @@ export class StepMode {
     return this.settled(async () => {
       supervisor.mustNotReset();
       // Leaving step mode needs a reply from every running node.
-      supervisor.wake();
+      for (const { nodeId, silentSince } of supervisor.processes())
+        if (silentSince !== undefined) supervisor.resume(nodeId);
       if (this.isOn && !isSandbox) await this.#leave();
       await supervisor.heal({ repair });
     });

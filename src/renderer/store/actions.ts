@@ -64,8 +64,9 @@ export function createActions(options: ActionsOptions) {
       // These replies contain the path of the old files.
       if (command.type === 'repair') lines.showReply('repair', reply);
       if (command.type === 'reset' && command.keep) lines.showReply('reset --keep', reply);
-      // This reply names a condition that remains, such as a full disk.
-      if (command.type === 'heal' && reply.lines[0]?.tone === 'note') lines.showReply('heal', reply);
+      // These replies name a condition that remains, such as a full disk.
+      if (['heal', 'resume'].includes(command.type) && reply.lines[0]?.tone === 'note')
+        lines.showReply(command.type, reply);
     }).finally(endNotice);
     return isDone;
   };
