@@ -91,7 +91,7 @@ export class FaultInjection {
     return this.#cutPower(node, seed);
   }
 
-  /** A paused node is resumed so that it can discard its data. With a seed, it is killed and keeps all of it. */
+  /** A paused node is resumed so that it can discard its data. With a seed, it is killed and keeps all of it, as an unresponsive node does. */
   async cutPowerOfAll(nodes: readonly ManagedNode[], seed: number | null): Promise<void> {
     if (nodes.length === 0) throw new Error('No node is running.');
     const names = nodes.map(({ name }) => name).join(', ');
@@ -99,7 +99,7 @@ export class FaultInjection {
     for (const { nodeId } of nodes) this.#listener.onDisruption(nodeId);
     const cuts = nodes.map(async (node) => {
       if (seed === null && node.view.state === 'paused') node.resume();
-      if (node.view.state === 'running')
+      if (node.view.state === 'running' && node.view.silentSince === undefined)
         return this.#cutPower(node, seed === null ? null : seed + node.nodeId);
       return this.run({ kind: 'kill', nodeId: node.nodeId }, () => {
         node.kill();

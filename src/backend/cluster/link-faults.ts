@@ -5,6 +5,13 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 
 const OPPOSITE = { inbound: 'outbound', outbound: 'inbound', both: 'both' } as const;
 
+/** Only a node that is running and reporting can apply a fault. */
+export function isResponsive(processes: readonly ProcessView[], id: NodeId): boolean {
+  return processes.some(
+    ({ nodeId, state, silentSince }) => nodeId === id && state === 'running' && !silentSince,
+  );
+}
+
 /** The sides of a partition. A single group stands against the rest of `all`. */
 export function sidesOf(
   groups: readonly (readonly NodeId[])[],
@@ -49,9 +56,8 @@ export function fromRunningEnd(
   outsiders: readonly NodeId[],
 ): { nodeId: NodeId; peer: NodeId } {
   mustHaveOwnEnd(from, to, outsiders);
-  const runs = (id: NodeId) => processes.some(({ nodeId, state }) => nodeId === id && state === 'running');
-  if (runs(from)) return { nodeId: from, peer: to };
-  if (runs(to)) return { nodeId: to, peer: from };
+  if (isResponsive(processes, from)) return { nodeId: from, peer: to };
+  if (isResponsive(processes, to)) return { nodeId: to, peer: from };
   throw new Error(
     `Cannot cut the link n${from}–n${to}, because neither node is running. Resume or restart one of them.`,
   );

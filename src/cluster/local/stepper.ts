@@ -208,8 +208,8 @@ export class Stepper {
     const outcomes: StepOutcome[] = [];
     for (const held of chosen) {
       const { message } = held;
-      const state = this.#find(message.to)?.view.state;
-      if (state === 'paused' || state === 'starting' || !this.#held.remove(held)) continue;
+      const receiver = this.#find(message.to);
+      if (isSuspended(receiver) || receiver?.view.state === 'starting' || !this.#held.remove(held)) continue;
       this.#changed();
       outcomes.push({ nodeId: message.to, message, ...(await this.#deliverOne(held)) });
     }
@@ -250,7 +250,7 @@ export class Stepper {
 
   /** Returns null if the node is not running or exits before it replies. A paused node executes the request on resume. */
   async #ask(node: ManagedNode, request: StepRequest): Promise<Explanation | null> {
-    if (node.view.state === 'paused' && request.kind !== 'quiesce') node.step(request).catch(() => undefined);
+    if (isSuspended(node) && request.kind !== 'quiesce') node.step(request).catch(() => undefined);
     if (!isRunning(node)) return null;
     return node.step(request).catch((error: unknown) => {
       if (isRunning(node)) throw error;
@@ -298,5 +298,10 @@ export class Stepper {
 }
 
 function isRunning(node: ManagedNode): boolean {
-  return node.view.state === 'running' && !node.ending;
+  return node.view.state === 'running' && !node.ending && !isSuspended(node);
+}
+
+/** An unresponsive node is treated as a paused one, so that no command waits for it. */
+function isSuspended(node: ManagedNode | undefined): boolean {
+  return node?.view.state === 'paused' || node?.view.silentSince !== undefined;
 }

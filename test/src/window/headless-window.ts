@@ -98,11 +98,12 @@ export class HeadlessWindow {
     );
     // An injected disk fault can also fail a snapshot, or keep a membership change from committing.
     const reportsFault = faulty.length > 0 && /\(injected\)|the outcome is unknown/.test(text);
-    // Over a lossy link, only the leader knows whether a voter is healthy enough for a membership change.
+    // Over a lossy link, the leader can reject a membership change, or lose its leadership before the commit.
     const isLossy = this.view.nodes.some(({ links }) => links.some(({ effect }) => effect.kind === 'loss'));
+    const reportsLossyLink = isLossy && /\[M8\]|the outcome is unknown/.test(text);
     this.assert(
       1,
-      reply.ok || revealsDamage || triggersFault || reportsFault || (isLossy && text.includes('[M8]')),
+      reply.ok || revealsDamage || triggersFault || reportsFault || reportsLossyLink,
       `${command.type} is enabled but failed with ${reply.code}: ${text}`,
     );
   }

@@ -116,6 +116,7 @@ const CASES: Record<string, Step[]> = {
   'an outside freeze of the leader': [WRITE, outside('freeze', 'leader'), WRITE],
   'an outside freeze of both followers': [WRITE, outside('freeze', 'followers'), WRITE],
   'an outside freeze of all nodes for 11 s': [WRITE, outside('freeze', 'all', 7000)],
+  'step mode with frozen nodes': [outside('freeze', 'all'), click('step'), typed('step off')],
   'refused commands in each mode': [REFUSED, typed('step on'), REFUSED, typed('sandbox'), REFUSED],
   'a change of timing with a damaged majority': [click('corrupt', 2), typed('timing paper')],
   'a harmless fault that follows a loss in step mode': [
