@@ -154,7 +154,7 @@ export class OutageBounds {
     const { totalMs } = availability;
     const minMs = sum(outages.map(({ from, to }) => Math.max(0, to - from - TOLERANCE_MS)));
     const periods = [...outagesOf(window.view), ...outagesOf({ failovers })].map(untilNow);
-    const maxMs = this.#unprovenMs(periods.filter(({ to }) => to > startedAt));
+    const maxMs = this.#unprovenMs(periods.filter(({ to }) => to >= startedAt));
     const isWithin = minMs <= totalMs && totalMs <= maxMs;
     window.assert(
       8,
