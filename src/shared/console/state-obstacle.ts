@@ -149,8 +149,9 @@ function processObstacle({ type }: ConsoleCommand, { process }: NodeView): strin
   if (needsNode === undefined) return null;
   if (isElsewhere) return `n${nodeId} is not managed by this app.`;
   if (state === 'starting') return needsNode === 'alive' ? null : `n${nodeId} is still starting.`;
+  if (process.silentSince !== undefined)
+    return unless(needsNode !== 'running', `n${nodeId} is unresponsive. Resume or kill it first.`);
   if (needsNode === 'any' || needsNode === state) return null;
-  if (needsNode === 'paused' && process.silentSince !== undefined) return null;
   if (state !== 'running' && state !== 'paused') return `n${nodeId} is not running. Restart it first.`;
   if (needsNode === 'alive') return null;
   return state === 'paused' ? `n${nodeId} is paused. Resume it first.` : `n${nodeId} is not paused.`;
@@ -213,7 +214,7 @@ function isRecoveringMember({ nodes }: ClusterView, { process }: NodeView): bool
 }
 
 function isControllable(node: NodeView | undefined): boolean {
-  return node?.process.state === 'running' && !node.process.isElsewhere;
+  return node?.process.state === 'running' && !node.process.isElsewhere && !node.process.silentSince;
 }
 
 function isDownWithLinkFaults({ state, links }: NodeView['process']): boolean {
@@ -232,7 +233,8 @@ function linkObstacle(command: ConsoleCommand, view: ClusterView): string | null
     links.some((fault) => removesLinkFault(command, view, process.nodeId, fault)),
   );
   const stuck = holders.find((node) => !isControllable(node) && !isDownWithLinkFaults(node.process))?.process;
-  if (stuck) return `n${stuck.nodeId} has a link fault and is ${stuck.state}. Choose Heal all.`;
+  if (stuck)
+    return `n${stuck.nodeId} has a link fault and is ${stuck.silentSince ? 'unresponsive' : stuck.state}. Choose Heal all.`;
   if (command.type !== 'partition') return unless(holders.length, 'There is no link fault to remove.');
   if (command.groups.flat().some((target) => !findTarget(view, target))) return NO_LEADER;
   const countSides = (nodes: readonly NodeView[]): number =>
