@@ -237,9 +237,16 @@ export class OutlineBuilder {
   }
 
   #process(process: ProcessView, at: number): void {
-    const { nodeId, state } = process;
+    const { nodeId, state, silentSince } = process;
     this.#timings.set(nodeId, nodeTimingOf(process));
     const before = this.#now.get(nodeId);
+    if (silentSince !== undefined) {
+      // The node's role is unknown since its last report, like that of a paused node.
+      const since = Math.max(silentSince, before?.at ?? at);
+      if (before?.role !== 'paused')
+        this.#span({ at: since, nodeId, role: 'paused', term: before?.term ?? 0 });
+      return;
+    }
     if (state === 'running') {
       // Its status tells its role soon. A node that was paused still has the role from before.
       const term = before?.term ?? 0;

@@ -73,8 +73,10 @@ export class FaultInjection {
   observe({ nodeId, state, exit, silentSince }: ProcessView, before: ProcessView | undefined): void {
     if (before === undefined || !this.#members.nodeIds.includes(nodeId)) return;
     if (state === 'starting') this.#faultyDisks.delete(nodeId);
-    if (silentSince !== undefined && before.silentSince === undefined)
+    if (silentSince !== undefined && before.silentSince === undefined) {
       this.#listener.onFault?.({ kind: 'pause', nodeId, observed: 'silence' }, Promise.resolve({}));
+      this.#listener.onRemark(`n${nodeId} stopped reporting`, nodeId);
+    }
     if (state !== 'crashed' || before.state === 'crashed' || exit === null || this.#node(nodeId).ending)
       return;
     const { code, signal } = exit;

@@ -182,6 +182,8 @@ export class EtcdNode implements ServedNode {
       if (refusal !== null) throw new ActionRefused(refusal);
     }
     this.#faults = faults;
+    // The next report is the status of the previous poll, which must not list the old faults.
+    this.#last &&= { ...this.#last, faults };
     this.#gate.setFaults(faults.links);
     this.#tell([{ type: 'faultsChanged', faults }], Date.now());
   }

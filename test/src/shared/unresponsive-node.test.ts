@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { assess } from '../../../src/analysis/model/assessment.ts';
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { spareVoters } from '../../../src/analysis/model/quorum.ts';
+import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
 import { healReply, resumeReply } from '../../../src/backend/console/heal-reply.ts';
 import { killLeaderRefusal } from '../../../src/shared/failover-experiment.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
@@ -51,5 +52,16 @@ test('resume and heal report a node that stays silent', async () => {
   expect(await replies).toEqual([
     [{ tone: 'note', text }],
     [{ tone: 'note', text: `Injected faults removed, but ${text}` }],
+  ]);
+});
+
+test('the timeline shows no role from the last report until the next one', () => {
+  const builder = OutlineBuilder.from(viewAfter(), START);
+  builder.add({ type: 'process', process: processOf(1, { silentSince: START + 1000 }) }, START + 4000);
+  builder.add({ type: 'process', process: processOf(1) }, START + 9000);
+  const spans = builder.outline().spans.filter(({ nodeId, at }) => nodeId === 1 && at > START);
+  expect(spans.map(({ at, role }) => [at - START, role])).toEqual([
+    [1000, 'paused'],
+    [9000, 'leader'],
   ]);
 });

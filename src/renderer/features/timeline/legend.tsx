@@ -9,7 +9,7 @@ const ITEMS: readonly [Swatch, string][] = [
   ['preCandidate', 'Pre-candidate'],
   ['candidate', 'Candidate'],
   ['starting', 'Starting'],
-  ['paused', 'Paused'],
+  ['paused', 'Paused or unresponsive'],
   ['dead', 'Down'],
   ['cut', 'Partitioned'],
   ['outage', 'Writes unavailable'],
