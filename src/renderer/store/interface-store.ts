@@ -74,6 +74,10 @@ export interface KeyDraft {
   isJson: boolean | null;
   /** The revision that it may replace; 0: there must be none. */
   base: number;
+  /** The key's expiry when the editing began. */
+  expiresAt: number | null;
+  /** The values of saves that ended with an error. They may still commit. */
+  unconfirmed: readonly ByteString[];
   /** The cluster has not answered yet. */
   isSaving: boolean;
 }

@@ -63,12 +63,12 @@ function Head(props: { name: ByteString; record: KeyRecord | null; onEdit: () =>
       actions.notify(`Could not delete ${words}`, error.message);
       return { written: true };
     });
-    if (!written) actions.notify(`Did not delete ${words}`, 'Another client changed the key.');
+    if (!written) actions.notify(`Did not delete ${words}`, 'The key has changed or no longer exists.');
   };
   return (
     <div className="flex h-9 shrink-0 items-center gap-2 border-b border-line px-3">
       <h2 className="selectable min-w-0 truncate font-mono font-semibold" title={words}>
-        {words}
+        <bdi>{words}</bdi>
       </h2>
       {record === null ? null : (
         <span className="min-w-0 flex-1 truncate text-small text-faint">

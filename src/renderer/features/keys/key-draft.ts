@@ -20,7 +20,8 @@ export function useKeyDraft(name: ByteString | null) {
     /** Null when there is none for the present cluster: another one has other revisions. */
     draft: kept?.clusterId === clusterId ? kept : null,
     /** From the key as it is seen now; null: there is none. */
-    begin: (record: KeyRecord | null) => put({ ...draftOf(record), clusterId, isSaving: false }),
+    begin: (record: KeyRecord | null) =>
+      put({ ...draftOf(record), clusterId, unconfirmed: [], isSaving: false }),
     change: (part: Partial<KeyDraft>) => {
       const now = ui.getState().keyDrafts.get(name);
       if (now !== undefined) put({ ...now, ...part });
@@ -29,11 +30,11 @@ export function useKeyDraft(name: ByteString | null) {
   };
 }
 
-function draftOf(record: KeyRecord | null): Omit<KeyDraft, 'clusterId' | 'isSaving'> {
-  if (record === null) return { newName: '', form: 'text', text: '', isJson: null, base: 0 };
+function draftOf(record: KeyRecord | null): Omit<KeyDraft, 'clusterId' | 'unconfirmed' | 'isSaving'> {
+  if (record === null) return { newName: '', form: 'text', text: '', isJson: null, base: 0, expiresAt: null };
   const usual = usualForm(record);
   // A text field makes \n of every \r\n.
   const form = usual === 'text' && record.bytes.includes('\r') ? 'hex' : usual;
-  const { isJson, revision: base } = record;
-  return { newName: '', form, text: valueText(record, form) ?? '', isJson, base };
+  const { isJson, revision: base, expiresAt } = record;
+  return { newName: '', form, text: valueText(record, form) ?? '', isJson, base, expiresAt };
 }

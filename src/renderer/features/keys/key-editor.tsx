@@ -10,7 +10,7 @@ import { useActions } from '../../store/panel-context.tsx';
 import { FormChoice } from './form-choice.tsx';
 import { useKeyDraft } from './key-draft.ts';
 
-const CHANGED = 'Another client changed the key.';
+const LOSSY_CONVERSION = 'Converting to that format would change the value.';
 
 export interface KeyEditorProps {
   /** Null: a new key, which is named here. */
@@ -27,7 +27,7 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
   const { draft, change, end } = useKeyDraft(name);
   const [trouble, setTrouble] = useState<string | null>(null);
   if (draft === null) return null;
-  const { newName, form, text, isJson, base, isSaving } = draft;
+  const { newName, form, text, isJson, base, unconfirmed, isSaving } = draft;
   const hasChanged = name !== null && current !== undefined && (current?.revision ?? 0) !== base;
   const key = name ?? byteStringFromText(newName);
   const stored = storedFrom(text, form, isJson);
@@ -42,8 +42,11 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
     try {
       const { written } = await actions.writeKey({ key, value: stored, revision });
       if (written) close(key);
-      else setTrouble(name === null ? `${keyWords(key)} already exists.` : CHANGED);
+      else if (name !== null) setTrouble('The key has changed or no longer exists.');
+      else if (unconfirmed.length === 0) setTrouble(`${keyWords(key)} already exists.`);
+      else setTrouble(`${keyWords(key)} already exists. Your earlier save may have created it.`);
     } catch (error) {
+      change({ unconfirmed: [...unconfirmed, stored.bytes] });
       setTrouble(error instanceof Error ? error.message : String(error));
     } finally {
       change({ isSaving: false });
@@ -56,7 +59,7 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
     // The hex digits would become the value.
     const isUnfit = form === 'hex' && text !== '' && typeof typed !== 'string' && shown === null;
     if (isUnfit || (next === 'text' && shown?.includes('\r'))) {
-      setTrouble('Converting to that format would change the value.');
+      setTrouble(LOSSY_CONVERSION);
       return;
     }
     change({ form: next, text: shown ?? text });
@@ -90,7 +93,9 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
             onChange={(event) => change({ newName: event.target.value })}
           />
         ) : (
-          <h2 className="min-w-0 flex-1 truncate font-mono font-semibold">{keyWords(name)}</h2>
+          <h2 className="min-w-0 flex-1 truncate font-mono font-semibold">
+            <bdi>{keyWords(name)}</bdi>
+          </h2>
         )}
         <FormChoice form={form} isPossible={() => !isSaving} onChoose={convert} />
         <Button size="small" disabled={isSaving} onClick={() => close(null)}>
@@ -105,10 +110,11 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
           Save
         </Button>
       </div>
-      {hasChanged ? (
+      {hasChanged && !isSaving ? (
         <Conflict
+          key={current?.revision}
           current={current}
-          isSaving={isSaving}
+          draft={draft}
           onTake={() => close(null)}
           onOverwrite={() => void save(current?.revision ?? 0)}
         />
@@ -145,11 +151,14 @@ function hintOf(of: {
   draft: KeyDraft;
 }): string | null {
   const { trouble, stored, hasChanged, draft } = of;
-  if (trouble !== null && !(hasChanged && trouble === CHANGED)) return trouble;
+  // A conflict supersedes the error of a save.
+  if (trouble !== null && (!hasChanged || trouble === LOSSY_CONVERSION)) return trouble;
   if (typeof stored === 'string') return stored;
   // The conflict is shown above, and there is little room.
   if (hasChanged) return null;
-  if (draft.isJson === null) return 'The key is created only if it does not exist.';
+  if (draft.base === 0) return 'The key is created without a TTL, and only if it does not exist.';
+  if (draft.form === 'hex' && usualForm(stored) === 'text' && stored.bytes.includes('\r'))
+    return 'Shown as hex, because a text field would change its carriage returns (0d).';
   if (draft.form === 'json' && !draft.isJson)
     return 'The value is stored as text, without whitespace between tokens.';
   return 'Saved only if the key is unchanged (compare-and-swap). The TTL is kept.';
@@ -157,16 +166,21 @@ function hintOf(of: {
 
 function Conflict(props: {
   current: KeyRecord | null;
-  isSaving: boolean;
+  draft: KeyDraft;
   onTake: () => void;
   onOverwrite: () => void;
 }) {
-  const { current, isSaving, onTake, onOverwrite } = props;
+  const { current, draft, onTake, onOverwrite } = props;
+  const [noticedAt] = useState(Date.now);
+  const isOwnSave = current !== null && draft.unconfirmed.includes(current.bytes);
+  const hasLostTtl = current === null || (current.expiresAt === null && draft.expiresAt !== null);
   return (
     <div role="alert" className="key-conflict">
       <span className="min-w-0 flex-1">
         {current === null ? (
-          'Another client deleted the key.'
+          absenceText(draft.expiresAt, noticedAt)
+        ) : isOwnSave ? (
+          `Your save was not confirmed in time, but revision ${count(current.revision)} has its value.`
         ) : (
           <>
             Another client changed the key. Revision {count(current.revision)} is{' '}
@@ -176,12 +190,20 @@ function Conflict(props: {
           </>
         )}
       </span>
-      <Button size="small" disabled={isSaving} onClick={onTake}>
-        Keep theirs
+      <Button size="small" onClick={onTake}>
+        {current === null ? 'Discard edit' : isOwnSave ? 'Close' : 'Keep theirs'}
       </Button>
-      <Button size="small" kind="danger" disabled={isSaving} onClick={onOverwrite}>
-        Overwrite
+      <Button size="small" kind="danger" onClick={onOverwrite}>
+        {hasLostTtl ? 'Save without a TTL' : 'Overwrite'}
       </Button>
     </div>
   );
+}
+
+/** A read does not report why a key is missing, so each text names both possible causes. */
+function absenceText(expiresAt: number | null, noticedAt: number): string {
+  if (expiresAt === null) return 'Another client deleted the key, or set a TTL that has since expired.';
+  return expiresAt <= noticedAt
+    ? 'The TTL has run out: the key expired, unless it was deleted first.'
+    : 'The key was deleted, or it expired earlier than expected.';
 }

@@ -2,7 +2,7 @@
 // They move as one block, a few rows at a time: what a fast scroll costs is the layout of rows that changed.
 import { ChevronRight, LoaderCircle, SearchX, Timer } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useState, useSyncExternalStore } from 'react';
-import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
+import { type ByteString, byteStringFromText } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { Button } from '../../components/button.tsx';
 import { EmptyState } from '../../components/empty-state.tsx';
 import { useWallTime } from '../../components/use-now.ts';
@@ -132,7 +132,9 @@ function Row(props: { row: ListRow; now: number; isSelected: boolean; onSelect: 
       className="key-row"
       onClick={() => onSelect(row)}
     >
-      <span className="truncate">{row.prefix ? `${row.prefix}…` : keyWords(row.key)}</span>
+      <span className="truncate">
+        <bdi>{row.prefix ? `${keyWords(byteStringFromText(row.prefix))}…` : keyWords(row.key)}</bdi>
+      </span>
       <span className="truncate text-dim">{row.prefix ? `${GROUP_KEYS_MIN} or more keys` : row.preview}</span>
       {ends === null ? (
         <span>{row.prefix ? <ChevronRight size={13} /> : bytes(row.valueBytes)}</span>

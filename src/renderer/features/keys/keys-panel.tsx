@@ -23,6 +23,7 @@ import {
   usePanel,
   useView,
 } from '../../store/panel-context.tsx';
+import { TemporaryClusterNote } from '../console/temporary-write-note.tsx';
 import { DeleteKeys } from './delete-keys.tsx';
 import { KeyDetails } from './key-details.tsx';
 import { useKeyDraft } from './key-draft.ts';
@@ -89,6 +90,7 @@ function Keys() {
           onWrite={write}
           onDelete={() => setDeleting(true)}
         />
+        <TemporaryClusterNote className="border-b border-line px-3 py-0.5" />
         <WorkLine />
         <div ref={place.ref} className="min-h-0 flex-1 overflow-y-auto">
           <KeyRows

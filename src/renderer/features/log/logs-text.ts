@@ -13,6 +13,7 @@ import {
 import { firstConflict, isCommitted, type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed, UNKNOWN } from '../../model/text/format.ts';
+import { inlineText } from '../../model/text/keys.ts';
 import { riskText } from './entry-text.ts';
 
 const CAUSES: Readonly<Record<LagCause, string>> = {
@@ -43,7 +44,8 @@ export function entriesText(range: EntryRange): string {
 
 export function writeText({ command, key, keyCount, value }: NamedEntry): string {
   if (keyCount > 1) return `${command}, ${count(keyCount)} keys`;
-  return command === 'set' && value !== undefined ? `${key} = ${value}` : `${command} ${key}`;
+  const name = inlineText(key);
+  return command === 'set' && value !== undefined ? `${name} = ${inlineText(value)}` : `${command} ${name}`;
 }
 
 export function runText(run: LogRun, { snapshotSender }: LogRow): string {

@@ -3,7 +3,7 @@ import type { ProcessView } from '../../../../engine/protocol/control/process-vi
 import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { UNKNOWN } from '../../model/text/format.ts';
-import { copyText, keyWords } from '../../model/text/keys.ts';
+import { copyText, inlineText, keyWords } from '../../model/text/keys.ts';
 import { openTab } from '../../store/interface-store.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 
@@ -12,7 +12,7 @@ export function KeyFigure({ process, written }: { process: ProcessView; written:
   const { nodeId, state, silentSince } = process;
   const isReadable = state === 'running' && silentSince === undefined;
   const copy = isReadable ? written.copies.find((each) => each.nodeId === nodeId) : undefined;
-  const name = keyWords(written.key);
+  const name = inlineText(keyWords(written.key));
   const value = copy && (copy.record === null ? 'no value' : copyText(copy.record));
   const description = `${name} on ${nodeName(nodeId)}: ${value ?? 'cannot be read'}${copy?.isStale ? ' (stale)' : ''}`;
   const open = (): void => {

@@ -6,6 +6,7 @@ import { decisiveAttempt, type WriteProgress } from '../../../analysis/write/wri
 import { isSlowFsync, majorityOf, type Stage } from '../../../analysis/write/write-stages.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
+import { inlineText } from '../../model/text/keys.ts';
 import { obstacleText } from '../results/election-text.ts';
 
 const ERRORS: Readonly<Record<string, string>> = {
@@ -23,7 +24,7 @@ const OTHER_FATES = {
 
 function commandText({ command, key, keyCount, value }: TypedWrite): string {
   if (keyCount > 1) return `${command} of ${count(keyCount)} keys`;
-  return [command, key, command === 'set' && value].filter(Boolean).join(' ');
+  return [command, key, (command === 'set' && value) || ''].filter(Boolean).map(inlineText).join(' ');
 }
 
 export function writeTitle({ state, write, entry, commit, lanes }: WriteProgress): string {

@@ -51,13 +51,14 @@ export function bytes(value: number): string {
   return `${threeFigures(scaled)} ${unit}`;
 }
 
-/** `12 s`, `3 min 4 s`, `2 h 15 min` */
+/** `12 s`, `3 min 4 s`, `2 h 15 min`, `29 d 23 h` */
 export function duration(valueMs: number): string {
   const seconds = Math.max(0, Math.floor(valueMs / 1000));
   if (seconds < 60) return `${seconds} s`;
   const minutes = Math.floor(seconds / 60);
   if (minutes < 60) return `${minutes} min ${seconds % 60} s`;
-  return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+  const hours = Math.floor(minutes / 60);
+  return hours < 24 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }
 
 let origin: number | null = null;

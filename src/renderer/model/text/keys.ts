@@ -2,9 +2,11 @@
 import {
   type ByteString,
   byteStringFromText,
+  bytesFromByteString,
   textFromByteString,
 } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { compact } from '../../../../engine/protocol/bytes/json-source.ts';
+import { shownKey } from '../../../shared/console/quoting.ts';
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
 import { duration } from './format.ts';
 
@@ -18,17 +20,24 @@ const HEX_BYTES_A_LINE = 16;
 /** Of each end of a key. To lay out 64 KB in several scripts takes the browser seconds. */
 const END_CHARACTERS_MAX = 250;
 
-/** The key, in quotes when it could be misread; a long one without its middle. Bytes that are no text are shown as `\xff`. */
+const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+
+/** Returns the key as the console writes it, and a long key without its middle. */
 export function keyWords(key: ByteString): string {
-  const words = wholeKeyWords(key);
+  const words = escapeRepeatedSpaces(shownKey(textFromByteString(key) ?? bytesFromByteString(key)));
   if (words.length <= 2 * END_CHARACTERS_MAX) return words;
   return `${words.slice(0, END_CHARACTERS_MAX)} … ${words.slice(-END_CHARACTERS_MAX)}`;
 }
 
-function wholeKeyWords(key: ByteString): string {
-  const text = textFromByteString(key);
-  if (text === null) return key.replace(/[^\x20-\x7e]/g, (byte) => `\\x${hex(byte)}`);
-  return /^[^\s\p{C}"]+( [^\s\p{C}"]+)*$/u.test(text) ? text : JSON.stringify(text);
+/** Prepares a quoted key or value for a label. Right-to-left text is isolated, so that it cannot reorder its neighbors. */
+export function inlineText(shown: string): string {
+  const text = escapeRepeatedSpaces(shown);
+  return RIGHT_TO_LEFT.test(text) ? `\u2068${text}\u2069` : text;
+}
+
+/** HTML and SVG would collapse them into one space. */
+function escapeRepeatedSpaces(shown: string): string {
+  return shown.replace(/(?<= ) /g, '\\u0020');
 }
 
 /** How a value is shown at first. */

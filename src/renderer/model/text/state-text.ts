@@ -1,6 +1,8 @@
 // Formats the keys and values of a sandbox node's state machine or snapshot.
 import type { KeyspaceStatus } from '../../../../engine/protocol/control/node-status.ts';
+import { shownValue } from '../../../shared/console/quoting.ts';
 import { count } from './format.ts';
+import { inlineText } from './keys.ts';
 
 /** Returns a text such as `x = 0, y = 9`, or null if the values were not reported. */
 export function stateText(keyspace: KeyspaceStatus | undefined): string | null {
@@ -12,5 +14,6 @@ export function stateText(keyspace: KeyspaceStatus | undefined): string | null {
 }
 
 function quotedIfAmbiguous(text: string): string {
-  return /^[^\s,="]+$/.test(text) ? text : JSON.stringify(text);
+  const quoted = shownValue(text);
+  return inlineText(/^[^\s,="]+$/.test(text) && quoted === JSON.stringify(text) ? text : quoted);
 }

@@ -64,7 +64,7 @@ test('what somebody else wrote meanwhile is shown, and only replaced on purpose'
   fireEvent.change(screen.getByRole('textbox', { name: 'Value' }), { target: { value: 'green' } });
   write('black');
   fireEvent.click(screen.getByRole('button', { name: 'Save' }));
-  expect(await screen.findByText('Another client changed the key.')).toBeTruthy();
+  expect(await screen.findByText('The key has changed or no longer exists.')).toBeTruthy();
   expect(value()).toBe('black');
   happen(applied(9));
   const conflict = await waitFor(() => screen.getByRole('alert'));
@@ -73,6 +73,44 @@ test('what somebody else wrote meanwhile is shown, and only replaced on purpose'
   await waitFor(() => expect(value()).toBe('green'));
   const behind = await screen.findByText('rev 7, stale');
   expect(behind.closest('li')?.textContent).toContain('blue');
+});
+
+test.each([
+  ['no TTL', null, 'Another client deleted the key, or set a TTL that has since expired.'],
+  ['an elapsed TTL', 1, 'The TTL has run out: the key expired, unless it was deleted first.'],
+  ['a remaining TTL', 9e12, 'The key was deleted, or it expired earlier than expected.'],
+])('the editor explains the absence of a key with %s', async (_, expiresAt, text) => {
+  const { bridge } = store();
+  bridge.answers['keys:read'] = () => ({ bytes: 'a', valueBytes: 1, isJson: false, revision: 7, expiresAt });
+  const { happen } = await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  bridge.answers['keys:read'] = () => null;
+  happen(applied(9));
+  expect((await screen.findByRole('alert')).textContent).toBe(`${text}Discard editSave without a TTL`);
+});
+
+test('a save that commits after its timeout is not attributed to another client', async () => {
+  const { bridge, write } = store();
+  bridge.answers['keys:write'] = () => Promise.reject(new Error('Timed out.'));
+  const { happen } = await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  fireEvent.change(screen.getByRole('textbox', { name: 'Value' }), { target: { value: 'green' } });
+  fireEvent.click(screen.getByRole('button', { name: 'Save' }));
+  await screen.findByText('Timed out.');
+  write('green');
+  happen(applied(9));
+  await screen.findByText('Your save was not confirmed in time, but revision 8 has its value.');
+  expect(screen.queryByText('Timed out.')).toBeNull();
+});
+
+test.each([true, false])('only a temporary cluster is marked as temporary: %s', async (isTemporary) => {
+  const { bridge } = store();
+  bridge.answers['app:info'] = () => ({ ...INFO, ephemeral: false, ...(isTemporary && { isStandIn: true }) });
+  await openPanel(<Keys />, bridge);
+  await screen.findByText('colour');
+  expect(screen.queryByText('Temporary cluster: will not be kept') !== null).toBe(isTemporary);
 });
 
 test('what is being written stays while other keys and other tabs are looked at', async () => {
@@ -104,6 +142,7 @@ test('a value is edited in a form that keeps each of its bytes', async () => {
   fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
   const field = screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Value' });
   expect(field.value).toBe('74 77 6f 0d 0a 6c 69 6e 65 73');
+  expect(screen.getByRole('status').textContent).toContain('would change its carriage returns');
   fireEvent.click(screen.getByRole('button', { name: 'Text' }));
   expect(screen.getByText('Converting to that format would change the value.')).toBeTruthy();
   fireEvent.change(field, { target: { value: 'ff 0d 0' } });

@@ -1,5 +1,7 @@
 // Keys and values as text, JSON and hex, and back without loss.
 import { expect, test } from 'vitest';
+import { byteStringFromText } from '../../../../../engine/protocol/bytes/byte-string.ts';
+import { writeText } from '../../../../../src/renderer/features/log/logs-text.ts';
 import {
   endWords,
   keyWords,
@@ -7,10 +9,35 @@ import {
   usualForm,
   valueText,
 } from '../../../../../src/renderer/model/text/keys.ts';
+import { stateText } from '../../../../../src/renderer/model/text/state-text.ts';
 
 test('keys that could be misread are quoted, bytes are spelled out', () => {
   expect(['colour', 'two words', ' x', '', 'a"b', 'tab\there', '\xff\x00a'].map(keyWords)).toEqual([
-    ...['colour', 'two words', '" x"', '""', '"a\\"b"', '"tab\\there"', '\\xff\\x00a'],
+    ...['colour', '"two words"', '" x"', '""', '"a\\"b"', '"tab\\there"', '"\\xff\\x00\\x61"'],
+  ]);
+});
+
+test('keys that differ only in invisible characters look different', () => {
+  const keys = ['a b', 'a  b', 'a\u00a0b', 'a\u200b', 'a\ufeff'];
+  expect(keys.map((key) => keyWords(byteStringFromText(key)))).toEqual([
+    '"a b"',
+    '"a \\u0020b"',
+    '"a\\u00a0b"',
+    '"a\\u200b"',
+    '"a\\ufeff"',
+  ]);
+  expect(stateText({ keys: 1, bytes: 5, revision: 1, preview: [['a\u200b', '1']] })).toBe('"a\\u200b" = 1');
+});
+
+test('a right-to-left key and its value are isolated from each other', () => {
+  const write = { id: 1, index: 4, command: 'set', key: 'שם', keyCount: 1, value: 'דן' };
+  expect(writeText(write)).toBe('\u2068שם\u2069 = \u2068דן\u2069');
+});
+
+test('a TTL of a day or more is shown in days', () => {
+  expect([86_399_000, 30 * 86_400_000 - 1].map((at) => endWords(at, 0))).toEqual([
+    '23 h 59 min',
+    '29 d 23 h',
   ]);
 });
 
