@@ -12,9 +12,16 @@ export function errorWords(error: unknown, { nodes }: Pick<ClusterView, 'nodes'>
   const names = new Map(
     nodes.map(({ process }) => [withoutTlsScheme(process.clientAddress), `n${process.nodeId}`]),
   );
-  return (error instanceof Error ? error.message : String(error))
+  return withoutSessionAdvice(error instanceof Error ? error.message : String(error))
     .replace(/ Nodes: .*$/s, ` Nodes: ${states}.`)
     .replace(/[^\s(]+:\d+/g, (address) => names.get(address) ?? address);
+}
+
+/** Removes the advice to use a session, which the window and its console cannot do. */
+export function withoutSessionAdvice(message: string): string {
+  return message
+    .replace(/, or retry the write as seq \d+ of session \S+ which applies it at most once/, '')
+    .replace(', and continue in a new session (open_session)', '');
 }
 
 /** Throws one error with the messages of all rejections, if there are any. */

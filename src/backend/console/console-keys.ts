@@ -15,6 +15,7 @@ import { counted } from '../../shared/console/counted.ts';
 import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 import { type Formatted, formatTtlResults } from '../../shared/console/reply-format.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
+import { withoutSessionAdvice } from '../cluster/error-text.ts';
 import type { AcknowledgedWrite } from './write-tracker.ts';
 
 const KEY_TYPES = ['operations', 'txn', 'scan', 'ping'] as const;
@@ -154,7 +155,10 @@ function lineOf(
   const of = operation !== undefined && 'key' in operation ? ` ${shownKey(operation.key)}` : '';
   if (result instanceof ClientError) {
     const outcome = result.outcome === 'unknown' ? ' (outcome unknown)' : '';
-    return { tone: 'error', text: `${name}${of}: ${result.code}: ${result.message}${outcome}` };
+    return {
+      tone: 'error',
+      text: `${name}${of}: ${result.code}: ${withoutSessionAdvice(result.message)}${outcome}`,
+    };
   }
   return { tone: 'table', text: `${name}${of}: ${resultLine(result, shownValue, operation).text}` };
 }

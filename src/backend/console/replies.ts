@@ -3,7 +3,7 @@
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { keywordAsKeyHint } from '../../shared/console/dialects.ts';
+import { keywordAsKeyHint, punctuationHint } from '../../shared/console/dialects.ts';
 import { storedLineOf } from '../../shared/console/exact-lines.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { modeRefusalOf } from '../../shared/console/refusal.ts';
@@ -23,8 +23,9 @@ export function commandHandlers(perform: Perform): CallHandlers<'command' | 'con
     'console:execute': (source) =>
       performLine(source.line, 'typed', async (command) => {
         const reply = await perform(command, { ...source, line: storedLineOf(source.line, command) });
-        const text = keywordAsKeyHint(command);
-        return text === null ? reply : { ...reply, lines: [...reply.lines, { tone: 'note', text }] };
+        const text = keywordAsKeyHint(command) ?? punctuationHint(source.line, command);
+        // The hint comes first, because only one line is shown beside the prompt.
+        return text === null ? reply : { ...reply, lines: [{ tone: 'note', text }, ...reply.lines] };
       }),
   };
 }

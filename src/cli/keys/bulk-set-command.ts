@@ -1,5 +1,5 @@
 // bulk-set: many keys in one log entry, all or nothing.
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync, statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import { countExpired } from '../../../engine/client/backup-file.ts';
 import type { BulkItem } from '../../../engine/client/client.ts';
@@ -22,9 +22,9 @@ export function addBulkSet(program: Command): void {
     withWriteOptions(
       program
         .command('bulk-set')
-        .alias('bulk_set')
+        .aliases(['bulk_set', 'mset'])
         .description('set several keys atomically')
-        .argument('[items...]', 'key=value pairs'),
+        .argument('[items...]', 'key=value pairs, or alternating keys and values'),
     ),
   )
     .option('-f, --file <file>', 'read items from a JSON, CSV or .env file; - for standard input')
@@ -50,13 +50,14 @@ time in milliseconds). CSV and .env values are text unless you pass --parse.
 
 Examples:
   quorumlab bulk-set a=1 b=2 c=3
+  quorumlab bulk-set a 1 b 2
   quorumlab bulk-set --file users.jsonl
   quorumlab bulk-set --file prices.csv --format csv-semicolon
   quorumlab scan user: --all --lines | quorumlab bulk-set -e 127.0.0.1:8001    # copy keys to another cluster
 ${EXIT_CODES_HELP}`,
     )
     .action(async (args: string[], flags: BulkFlags) => {
-      const items = args.map((arg) => itemFromArgument(arg, flags));
+      const items = itemsFromArguments(args, flags);
       const file = flags.file ?? (args.length === 0 ? '-' : null);
       // There may be more than a call takes arguments.
       if (file !== null) for (const item of await itemsFromFile(file, flags)) items.push(item);
@@ -95,6 +96,19 @@ async function itemsFromFile(file: string, flags: BulkFlags): Promise<BulkItem[]
   });
   for (const notice of list.notices()) remark(notice);
   return list.items;
+}
+
+/** Reads `a=1 b=2`, or `a 1 b 2` if there is no --file and no key contains `=`. */
+function itemsFromArguments(args: readonly string[], flags: BulkFlags): BulkItem[] {
+  const keys = args.filter((_, at) => at % 2 === 0);
+  if (flags.file !== undefined || keys.some((key) => key.includes('=')))
+    return args.map((argument) => itemFromArgument(argument, flags));
+  const file = keys.find((key) => existsSync(key) && !statSync(key).isDirectory());
+  if (file !== undefined)
+    throw new UsageError(`"${file}" is a file: read it with --file, or write key=value to use it as a key`);
+  if (args.length % 2 === 1)
+    throw new UsageError(`the key "${args.at(-1)}" has no value: expected key=value, or a key and a value`);
+  return keys.map((key, at) => [key, parseValue(args[2 * at + 1] ?? '', flags)]);
 }
 
 function itemFromArgument(argument: string, flags: ValueFlags): BulkItem {

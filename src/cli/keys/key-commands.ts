@@ -160,6 +160,7 @@ type SetFlags = WriteFlags & ValueFlags & ValuesOf<typeof SET_OPTIONS>;
 function addSet(program: Command, help: CommandHelp): void {
   const command = program
     .command('set')
+    .alias('put')
     .description(help.summary)
     .summary(summaryOf(help))
     .argument('<key>')

@@ -72,7 +72,7 @@ export function parseConsoleLine(source: string, origin: LineOrigin = 'stored'):
   const own = parse(words, () => parseWords(checkWords(line, words)));
   if (own.ok) return own;
   const jsonWords = splitWords(line, WORDS_MAX + 1, { json: true, escapes });
-  if (origin === 'file') for (const word of jsonWords) word.origin = origin;
+  if (origin !== 'stored') for (const word of jsonWords) word.origin = origin;
   const other = parse(jsonWords, () => parseOtherForms(line, jsonWords));
   if (other.ok || jsonWords.findIndex(({ json }) => json === 'invalid') < 1) return other;
   return { ...other, message: `A value that starts with { or [ is not valid JSON. ${other.message}` };

@@ -31,7 +31,7 @@ import {
   type ValuesOf,
   WATCH_OPTIONS,
 } from './options.ts';
-import { CONDITION, isSyntax } from './quoting.ts';
+import { CONDITION, isSyntax, shownKey } from './quoting.ts';
 
 /** Of a transaction, between semicolons. */
 const PARTS_MAX = 25_000;
@@ -96,6 +96,7 @@ function parseKeyOperation(
 ): TransactionOperation[] {
   const further = argumentsOf(name);
   checkCount(help, words, 1 + further.length, further.length === 0 ? Infinity : 1 + further.length);
+  if (name === 'delete') rejectSqlDelete(words);
   if (further.length === 0) refuseWhatIsNoKey(help, words);
   if (further.length === 0) return words.map(({ text: key }) => ({ command: name, key }) as KeyOperation);
   const given = further.map((argument, at) => {
@@ -109,6 +110,17 @@ function parseKeyOperation(
     return [argument.name, number];
   });
   return [{ command: name, key: textOf(help, words[0]), ...Object.fromEntries(given) }];
+}
+
+/** Rejects a typed `DELETE [*] FROM users`, which would delete each word as a key. */
+function rejectSqlDelete(words: readonly Word[]): void {
+  const at = words[0]?.text === '*' && !words[0].quoted ? 1 : 0;
+  const from = words[at];
+  if (words.length < 2 || from?.origin !== 'typed' || from.quoted || !/^from$/i.test(from.text)) return;
+  const keys = words.slice(0, at + 2).map((word) => (word === from ? `"${word.text}"` : shownKey(word.text)));
+  refuse(
+    `There are no tables, so nothing was deleted. Use "delete color" to delete one key. If ${from.text} is a key, put it in quotes: delete ${keys.join(' ')}`,
+  );
 }
 
 /** Behind a first key: what begins a comment, an option, a condition or another command. `delete` would take all of it for keys. */

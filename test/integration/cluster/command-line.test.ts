@@ -328,6 +328,23 @@ describe('bulk-set and scan', () => {
     expect((await quorumlab(['scan', 'lines:'])).stdout).toBe('"lines:\\u001b[2J"\t"two\\nlines"\n');
   });
 
+  test('put, mset and alternating keys and values', async () => {
+    await quorumlab(['put', 'pair:a', '1']);
+    await quorumlab(['mset', 'pair:b', 'x=y', 'pair:c', '3']);
+    await quorumlab(['bulk-set', 'pair:d=4', 'pair:e=5']);
+    for (const [args, error] of [
+      [['pair:f', '6', 'pair:g'], '"pair:g" has no value'],
+      [['pair:f', '6', process.execPath, '7'], 'is a file'],
+      [['pair:f', '6', '--file', '-'], 'expected key=value'],
+    ] as const) {
+      const rejected = { code: 2, stderr: expect.stringContaining(error) };
+      expect(await quorumlab(['bulk-set', ...args])).toMatchObject(rejected);
+    }
+    expect((await quorumlab(['scan', 'pair:'])).stdout).toBe(
+      'pair:a\t1\npair:b\tx=y\npair:c\t3\npair:d\t4\npair:e\t5\n',
+    );
+  });
+
   test('a broken line is named, and nothing is set', async () => {
     const broken = await quorumlab(['bulk-set'], '["z:1","a"]\n{"key":1}\n');
     expect(broken).toMatchObject({ code: 2, stdout: '' });

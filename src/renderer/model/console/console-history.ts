@@ -24,19 +24,24 @@ export function remembered(history: ConsoleHistory, line: string): ConsoleHistor
   return historyOf([...history.lines, text]);
 }
 
+/** Returns false for a draft. A recalled line becomes a new draft when it is edited or cleared. */
+function isRecalled({ lines, cursor }: ConsoleHistory, typed: string): boolean {
+  return lines[cursor] === typed;
+}
+
 /** One step back in time: an earlier line that starts with what was typed. */
 export function older(history: ConsoleHistory, typed: string): { history: ConsoleHistory; text: string } {
-  const draft = history.cursor === history.lines.length ? typed : history.draft;
-  for (let cursor = history.cursor - 1; cursor >= 0; cursor--) {
+  const start = isRecalled(history, typed) ? history : { ...historyOf(history.lines), draft: typed };
+  for (let cursor = start.cursor - 1; cursor >= 0; cursor--) {
     const line = history.lines[cursor];
-    if (line?.startsWith(draft)) return { history: { ...history, cursor, draft }, text: line };
+    if (line?.startsWith(start.draft)) return { history: { ...start, cursor }, text: line };
   }
-  return { history: { ...history, draft }, text: typed };
+  return { history: start, text: typed };
 }
 
 /** One step forward; past the newest line stands the draft again. */
 export function newer(history: ConsoleHistory, typed: string): { history: ConsoleHistory; text: string } {
-  if (history.cursor >= history.lines.length) return { history, text: typed };
+  if (!isRecalled(history, typed)) return { history: historyOf(history.lines), text: typed };
   for (let cursor = history.cursor + 1; cursor < history.lines.length; cursor++) {
     const line = history.lines[cursor];
     if (line?.startsWith(history.draft)) return { history: { ...history, cursor }, text: line };

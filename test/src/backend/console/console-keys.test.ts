@@ -1,8 +1,10 @@
 // What the console makes of the answers to its key commands.
-import { expect, test } from 'vitest';
-import type { Client } from '../../../../engine/client/client.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { type Client, createClient } from '../../../../engine/client/client.ts';
 import { ClientError } from '../../../../engine/client/client-error.ts';
+import { keyReply } from '../../../../src/backend/console/console.ts';
 import { answerKeyCommand } from '../../../../src/backend/console/console-keys.ts';
+import { leads, ScriptedNode } from '../../../engine/client/scripted-node.ts';
 import { openSandbox } from '../steps/sandbox.ts';
 
 test('keys that come in several pages are listed up to the limit', async () => {
@@ -103,4 +105,22 @@ test('an atomic read falls back to separate reads on a full disk, and never has 
     code: 'TIMEOUT',
     outcome: 'definite',
   });
+});
+
+test('a write without a reply advises a read, and no retry in a session', async () => {
+  const node = new ScriptedNode(leads(1, () => undefined));
+  await node.start();
+  let deadlineMs = 30_000;
+  const client = createClient({ addresses: [node.address], deadlineMs: () => deadlineMs });
+  onTestFinished(async () => {
+    client.close();
+    await node.kill();
+  });
+  await client.openSession();
+  deadlineMs = 300;
+  const command = { type: 'operations', operations: [{ command: 'delete', key: 'a' }] } as const;
+  const { lines } = await keyReply(client, command, { view: () => ({ nodes: [] }), writes: undefined });
+  expect(lines).toEqual([
+    { tone: 'error', text: expect.stringMatching(/^TIMEOUT: .* Read the key to check$/) },
+  ]);
 });

@@ -5,7 +5,7 @@ import { parseRequest } from '../../../../engine/protocol/json-lines/request.ts'
 import { RESP_COMMANDS } from '../../../../engine/protocol/redis/command-table.ts';
 import type { ConsoleCommand } from '../../../../src/shared/console/command.ts';
 import { readsOnly } from '../../../../src/shared/console/command-table.ts';
-import { DIALECT_HELP, findAnyCommand } from '../../../../src/shared/console/dialects.ts';
+import { DIALECT_HELP, findAnyCommand, punctuationHint } from '../../../../src/shared/console/dialects.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 
 function commandOf(line: string): ConsoleCommand {
@@ -87,4 +87,31 @@ test.each([
   const sent = command.type === 'txn' ? transactionMembers(command.request) : lineMembers(operation);
   expect(parseRequest(JSON.stringify(sent))).toEqual(parseRequest(line));
   expect(readsOnly(command)).toBe(false);
+});
+
+test.each([
+  ['DELETE FROM users', 'delete "FROM" users', ['FROM', 'users']],
+  ['delete * from users;', 'delete * "from" "users;"', ['*', 'from', 'users;']],
+  ['at n1 del from users', 'delete "from" users', ['from', 'users']],
+])('%s is rejected only if it is typed', (line, quoted, keys) => {
+  const operations = keys.map((key) => ({ command: 'delete', key }));
+  expect(parseConsoleLine(line, 'typed')).toEqual({ ok: false, message: expect.stringContaining(quoted) });
+  expect(parseConsoleLine(quoted, 'typed')).toMatchObject({ command: { operations } });
+  const stored = commandOf(line);
+  expect(stored.type === 'at' ? stored.command : stored).toMatchObject({ operations });
+});
+
+test.each([
+  ['get name;', 'semicolon in "name;"'],
+  ['bulk_set a 1, b 2', 'comma in "1,"'],
+  ['at n1 getdel a;', 'semicolon in "a;"'],
+  ['set u {"a":1};', 'semicolon in "{"a":1};"'],
+  ['txn set a 1; set b 2,', 'comma in "2,"'],
+  ['at n1 txn set a 1; set b 2;', null],
+  ['get "name;"', null],
+  ['exact bulk-set a="x, y"', null],
+  ['set u {"a": 1, "b": 2}', null],
+  ['partition n1, n2 | n3', null],
+])('the punctuation hint for %s is %s', (line, hint) => {
+  expect(punctuationHint(line, commandOf(line))).toEqual(hint && expect.stringContaining(hint));
 });

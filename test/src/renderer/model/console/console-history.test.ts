@@ -41,6 +41,15 @@ test('what is typed filters the walk, and is there again after it', () => {
   expect(forward.text).toBe('set');
 });
 
+test('a cleared or edited line starts at the newest command, and returns after Up and Down', () => {
+  const first = older(historyOf(['delete a', 'set a 1', 'get a']), '');
+  const { history } = older(first.history, first.text);
+  expect(older(history, '').text).toBe('get a');
+  expect(newer(history, 'set a 12').text).toBe('set a 12');
+  const up = older(history, 'ge');
+  expect([up.text, newer(up.history, up.text).text]).toEqual(['get a', 'ge']);
+});
+
 test('down without having gone up changes nothing', () => {
   expect(newer(historyOf(['get a']), 'half a li').text).toBe('half a li');
 });
