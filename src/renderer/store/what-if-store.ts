@@ -1,6 +1,7 @@
 // The state of the What if panel. Unlike the other stores, it outlives the switch to a sandbox that the panel opens.
 import { create } from 'zustand';
 import { SAFETY_RULES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { SANDBOX_NODES } from '../../shared/console/step-commands.ts';
 import type { WhatIfReport } from '../../shared/what-if/report.ts';
 import { changedRules, type RuleDraft, type RuleSettings } from '../model/rule-draft.ts';
@@ -14,6 +15,8 @@ export interface SavedSandbox {
 
 export interface WhatIfState {
   isOpen: boolean;
+  /** Whether the panel opened the shown sandbox, and replaced no moves of the user with it. */
+  ownsSandbox: boolean;
   rule: SafetyRule;
   /** A rule without a draft is shown as the sandbox has it. */
   drafts: Partial<Record<SafetyRule, RuleDraft>>;
@@ -30,6 +33,7 @@ export interface WhatIfState {
 
 export const useWhatIf = create<WhatIfState>(() => ({
   isOpen: false,
+  ownsSandbox: false,
   rule: 'election-restriction',
   drafts: {},
   report: null,
@@ -42,8 +46,21 @@ export const useWhatIf = create<WhatIfState>(() => ({
 /** Resets the panel, unless it has requested this switch of clusters. The saved sandboxes always remain. */
 export function carryWhatIfOver(): void {
   useWhatIf.setState(({ afterSwitch, saved }) =>
-    afterSwitch === null ? { ...useWhatIf.getInitialState(), saved } : { ...afterSwitch, afterSwitch: null },
+    afterSwitch === null
+      ? { ...useWhatIf.getInitialState(), saved }
+      : { ownsSandbox: false, ...afterSwitch, afterSwitch: null },
   );
+}
+
+/** Opens or closes a sandbox, and keeps the panel's drafts and report. */
+export async function switchCluster(
+  actions: Panel['actions'],
+  command: ConsoleCommand,
+  changes: Partial<WhatIfState>,
+): Promise<void> {
+  if (useWhatIf.getState().afterSwitch !== null) return;
+  useWhatIf.setState({ afterSwitch: { ...changes, loaded: null } });
+  if (!(await actions.perform(command))) useWhatIf.setState({ afterSwitch: null });
 }
 
 /** Opens the panel, and a sandbox if none is shown. Without `wanted`, it prefers a rule that the sandbox has changed. */
@@ -53,11 +70,8 @@ export async function openWhatIf({ actions, cluster, tape, ui }: Panel, wanted?:
   const opened = { isOpen: true, onMount: 'focus' } as const;
   const { rules, edits = {} } = cluster.store.getState().view?.step ?? {};
   if (!rules || cluster.lesson !== null) {
-    if (useWhatIf.getState().afterSwitch !== null) return;
-    useWhatIf.setState({ afterSwitch: { ...opened, loaded: null } });
-    if (!(await actions.perform({ type: 'sandboxOpen', nodes: SANDBOX_NODES.usual })))
-      useWhatIf.setState({ afterSwitch: null });
-    return;
+    const command = { type: 'sandboxOpen', nodes: SANDBOX_NODES.usual } as const;
+    return switchCluster(actions, command, { ...opened, ownsSandbox: true });
   }
   const changed = changedRules({ rules, edits });
   useWhatIf.setState((state) => {

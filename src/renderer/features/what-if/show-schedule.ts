@@ -13,11 +13,12 @@ export async function showSchedule(
   action: 'show' | 'play',
 ): Promise<void> {
   pause();
-  const { loaded, saved } = useWhatIf.getState();
+  const { loaded, saved, ownsSandbox } = useWhatIf.getState();
   if (loaded?.link !== target.link)
     return replaceSandbox(panel, target, (current) => ({
       loaded: { link: target.link, base },
       saved: [...saved, ...current],
+      ownsSandbox: ownsSandbox && current.length === 0,
       onMount: action,
     }));
   if (!(await panel.actions.perform({ type: 'jump', move: target.position }))) return;

@@ -2,14 +2,24 @@
 
 import { Button } from '../../components/button.tsx';
 import { focusInPage } from '../../components/host-page.ts';
-import { useMode, usePanel, useView } from '../../store/panel-context.tsx';
-import { openWhatIf, useWhatIf } from '../../store/what-if-store.ts';
+import { motionEnded } from '../../store/motion-store.ts';
+import { type Panel, useMode, usePanel, useView } from '../../store/panel-context.tsx';
+import { openWhatIf, switchCluster, useWhatIf } from '../../store/what-if-store.ts';
 
 const BUTTON_ID = 'what-if-button';
 
-export function closeWhatIf(): void {
+export function hideWhatIf(): void {
   useWhatIf.setState({ isOpen: false });
   focusInPage(document.getElementById(BUTTON_ID));
+}
+
+/** Hides the panel, and closes a sandbox that it opened unless the user has made a move there, even an undone one. */
+export async function closeWhatIf({ actions, cluster }: Panel): Promise<void> {
+  hideWhatIf();
+  await motionEnded();
+  const { isOpen, ownsSandbox, loaded } = useWhatIf.getState();
+  const isUnused = loaded !== null || cluster.store.getState().view?.step?.moves?.history?.total === 0;
+  if (!isOpen && ownsSandbox && isUnused) await switchCluster(actions, { type: 'sandboxClose' }, { isOpen });
 }
 
 export function useCanOpenWhatIf(): boolean {
@@ -27,7 +37,7 @@ export function WhatIfButton() {
       id={BUTTON_ID}
       title="Change a rule of Raft in a sandbox, and search for a schedule that breaks it"
       aria-expanded={isOpen}
-      onClick={() => (isOpen ? closeWhatIf() : void openWhatIf(panel))}
+      onClick={() => void (isOpen ? closeWhatIf(panel) : openWhatIf(panel))}
     >
       What if?
     </Button>

@@ -34,7 +34,7 @@ import { RuleEditor } from './rule-editor.tsx';
 import { restoreSandbox, showSchedule, watchForNewMoves } from './show-schedule.ts';
 import { useSearch } from './use-search.ts';
 import { VerdictCard } from './verdict-card.tsx';
-import { closeWhatIf } from './what-if-button.tsx';
+import { closeWhatIf, hideWhatIf } from './what-if-button.tsx';
 
 export function WhatIfPanel() {
   const panel = usePanel();
@@ -66,7 +66,7 @@ export function WhatIfPanel() {
     const expression = settings.edits[rule];
     const command = { type: 'rule', rule, isOn: draft.isOn } as const;
     if (await panel.actions.perform(expression === undefined ? command : { ...command, expression }))
-      closeWhatIf();
+      hideWhatIf();
   };
   const isApplied = settingsKey(withDraft({ rules, edits }, rule, draft)) === settingsKey({ rules, edits });
   return (
@@ -168,12 +168,7 @@ function Header() {
           Close sandbox
         </ActionButton>
       )}
-      <IconButton
-        name="Close What if"
-        hint="Show the messages and switches"
-        icon={<X size={14} />}
-        onClick={closeWhatIf}
-      />
+      <IconButton name="Close What if" icon={<X size={14} />} onClick={() => void closeWhatIf(panel)} />
     </header>
   );
 }
