@@ -36,14 +36,15 @@ export async function challengePrompt(
   run: LessonRun,
   hintsShown: number,
 ): Promise<ChallengePrompt> {
-  const { challenge, expect, expression } = attempt.instruction;
+  const { step, challenge, expect, expression } = attempt.instruction;
   // The last command of a solution may have been refused, and is then not a move.
   const reply = attempt.solvedBy === 'solution' ? run.memory.reply : attemptReply(attempt);
   const outcomes = await run.evaluate(expect, reply);
-  const hints = challenge.hints.slice(0, hintsShown).map((hint) => run.fill(hint));
+  const texts = run.announced.get(step) ?? challenge;
+  const hints = texts.hints.slice(0, hintsShown);
   return {
     kind: 'challenge',
-    goal: run.fill(challenge.goal),
+    goal: texts.goal,
     rule: challenge.rule,
     ...(expression !== undefined && { expression }),
     ...(challenge.allow && { allow: challenge.allow }),

@@ -14,6 +14,7 @@ import { answerResults, hasOtherTitle, readWork } from '../../backend/lessons/wo
 import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { areOptionsReordered } from '../../shared/lessons/option-checksums.ts';
+import { fillText } from '../../shared/lessons/texts.ts';
 import { type LessonWork, parseFragment } from '../../shared/link-format.ts';
 import { DAMAGED, distinctLinks } from '../../shared/link-repair.ts';
 import { UsageError } from '../../shared/usage-error.ts';
@@ -115,13 +116,14 @@ function workIn(link: string, name: string, lesson: Lesson): LessonWork | null {
   throw new UsageError('--link: The link names no lesson. Choose Copy link while the lesson is open.');
 }
 
+/** A link does not record the values of a question's variables, so they are described. */
 function answerLines(answer: AnswerResult): string[] {
   const { ask, options, correct, result } = answer;
   return [
     `Question: ${ask}`,
     answerText(answer),
     ...(result === 'wrong' && correct !== null ? [`Expected: ${choiceText(correct, options)}`] : []),
-  ];
+  ].map((line) => fillText(line, null));
 }
 
 /** Line feeds in the student's text are escaped too, so that it cannot imitate a line of the report. */

@@ -5,7 +5,7 @@ import { latestClaimant } from '../../analysis/model/leader.ts';
 import type { LessonPrompt } from '../../analysis/model/lesson-view.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { type Expectation, highestTerm, type Observation, parseExpectation } from './expectation.ts';
-import type { Lesson, Question, SavedHistory } from './lesson.ts';
+import type { Challenge, Lesson, Question, SavedHistory } from './lesson.ts';
 import { NodeHistory } from './node-history.ts';
 import { failureText } from './replied-lines.ts';
 import { finishedBetween, resultLines } from './replies.ts';
@@ -67,6 +67,8 @@ export async function runLesson(
 
 /** Performs the instructions of a script one at a time. */
 export class LessonRun {
+  /** The texts of each announced challenge by step, with the values that their variables had at its start. */
+  readonly announced = new Map<number, Pick<Challenge, 'goal' | 'hints'>>();
   readonly #cluster: LessonCluster;
   readonly #tell: Tell;
   readonly #reader: LessonReader | undefined;
@@ -150,7 +152,9 @@ export class LessonRun {
   }
 
   announce({ step, challenge }: Extract<Instruction, { type: 'challenge' }>): void | Promise<void> {
-    return this.#tell({ step, type: 'said', text: `Challenge: ${this.fill(challenge.goal)}` });
+    const goal = this.fill(challenge.goal);
+    this.announced.set(step, { goal, hints: challenge.hints.map((hint) => this.fill(hint)) });
+    return this.#tell({ step, type: 'said', text: `Challenge: ${goal}` });
   }
 
   /** Describes the stop at `position`, whose instruction has just been performed. */

@@ -74,7 +74,9 @@ export function scriptOf({ steps }: Lesson): Script {
   ] of steps.entries()) {
     const step = position + 1;
     const isActive = lines.length + expect.length > 0;
-    if (show !== null) add({ step, type: 'show', view: show });
+    // The drawing of an earlier write could reveal the answer.
+    const showsAfterQuestion = show === 'write' && lines.length > 0 && question !== null;
+    if (show !== null && !showsAfterQuestion) add({ step, type: 'show', view: show });
     if (introduce && happened === undefined) add({ step, type: 'introduce', parts: introduce });
     if (say !== null) add({ step, type: 'say', text: say });
     if (question !== null) {
@@ -82,6 +84,7 @@ export function scriptOf({ steps }: Lesson): Script {
       add({ step, type: 'ask', question });
       isQuestionOpen = true;
     }
+    if (showsAfterQuestion) add({ step, type: 'show', view: show });
     if (challenge?.rule) {
       const edit = challengeEdit({ steps }, step);
       const line = ruleLine({ rule: challenge.rule, isOn: 'expression' in edit, ...edit });

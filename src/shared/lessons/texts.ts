@@ -103,12 +103,16 @@ export const NAMES: Readonly<Record<string, Name>> = {
 const NODE_NAMES = ['leader', 'former', 'dead', 'paused', 'newest'];
 const NODES_NAMES = ['followers', 'holders'];
 
-/** `$leader leads` -> `n2 leads`, and `$$HOME` -> `$HOME`. */
-export function fillText(text: string, seen: Observation): string {
+/** `$leader leads` -> `n2 leads`, and `$$HOME` -> `$HOME`. Without an observation, `[the current leader] leads`. */
+export function fillText(text: string, seen: Observation | null): string {
   const unescaped = text.replace(/\$\$([a-z]{2,})/gi, (written, name: string) =>
     Object.hasOwn(NAMES, name) ? written : `$${name}`,
   );
-  return replaceNames(unescaped, (name) => NAMES[name]?.value(seen) ?? '');
+  return replaceNames(unescaped, (name) =>
+    seen
+      ? (NAMES[name]?.value(seen) ?? '')
+      : `[${name === 'former' ? 'the former leader' : NAMES[name]?.means}]`,
+  );
 }
 
 /** The same for a command, which takes one node: the first of several that are dead or paused. */

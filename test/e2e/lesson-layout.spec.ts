@@ -1,0 +1,17 @@
+// The room that a lesson's question has beside the charts.
+import { expect } from '@playwright/test';
+import { test } from './fixtures.ts';
+
+const TEXT = `title: Long question
+steps:
+  - happened: ${'The leader is partitioned from both followers. '.repeat(3)}
+  - ask: ${'The client of the partitioned leader is about to set a key. '.repeat(4)}What is the result?
+    options: [Acknowledged, Not acknowledged, Undone, Unknown]
+    answer: 2
+    because: A write needs a majority.`;
+
+test('the charts do not cut off the options of a long question', async ({ window }) => {
+  await window.setViewportSize({ width: 1440, height: 900 });
+  await window.evaluate(`quorumlab.call('lesson:start', ${JSON.stringify({ text: TEXT })})`);
+  await expect(window.locator('.lesson-option').last()).toBeInViewport({ ratio: 1 });
+});
