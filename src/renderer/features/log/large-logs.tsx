@@ -6,6 +6,7 @@ import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useHasOpenQuestion } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';
+import { inlineCommand } from '../../model/text/keys.ts';
 import { useMode, useView } from '../../store/panel-context.tsx';
 import { EntryDetails } from './entry-details.tsx';
 import { type LargeRow, type LargeRows, largeRowsOf } from './large-log-rows.ts';
@@ -139,7 +140,7 @@ function Row({ row, indexes, onChoose }: RowProps) {
           style={{ gridColumn: columnOf(index), ['--term' as string]: termColour(term) }}
           onClick={() => onChoose({ nodeId, index })}
         >
-          <b>{term === 0 ? '?' : term}</b> <span>{command}</span>
+          <b>{term === 0 ? '?' : term}</b> <span>{inlineCommand(command)}</span>
         </button>
       ))}
       {indexes

@@ -10,6 +10,7 @@ import { refusalOf } from '../../../shared/console/refusal.ts';
 import { allowedMoves } from '../../../shared/console/state-obstacle.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { nodeName } from '../../model/text/appearance.ts';
+import { inlineCommand } from '../../model/text/keys.ts';
 
 export type RequestKind = 'write' | 'read' | 'retry';
 
@@ -68,10 +69,10 @@ export function requestLabel(line: string): string {
   const [, condition, change] = /^txn if (.+) then (set \S+ \S+)$/.exec(line) ?? [];
   if (change !== undefined) return `If ${condition}: ${requestLabel(change)}`;
   const operation = operationOf(line);
-  if (operation?.command === 'set') return `${String(operation.key)}←${String(operation.value)}`;
-  if (operation?.command === 'incr') return `${String(operation.key)}+=${operation.by ?? 1}`;
+  if (operation?.command === 'set') return inlineCommand(`${operation.key}←${operation.value}`);
+  if (operation?.command === 'incr') return `${inlineCommand(String(operation.key))}+=${operation.by ?? 1}`;
   return operation?.command === 'get'
-    ? `Read ${String(operation.key)}`
+    ? `Read ${inlineCommand(String(operation.key))}`
     : line.replace(/^(exact )?(at\s+\S+\s+)?/i, '');
 }
 

@@ -6,6 +6,7 @@ import {
   textFromByteString,
 } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { compact } from '../../../../engine/protocol/bytes/json-source.ts';
+import { escapeInvisible } from '../../../../engine/protocol/bytes/printable.ts';
 import { shownKey } from '../../../shared/console/quoting.ts';
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
 import { duration } from './format.ts';
@@ -33,6 +34,11 @@ export function keyWords(key: ByteString): string {
 export function inlineText(shown: string): string {
   const text = escapeRepeatedSpaces(shown);
   return RIGHT_TO_LEFT.test(text) ? `\u2068${text}\u2069` : text;
+}
+
+/** Prepares a command in the notation of step mode, such as `x←3`, for a label. */
+export function inlineCommand(command: string): string {
+  return escapeInvisible(command).split('←').map(inlineText).join('←');
 }
 
 /** HTML and SVG would collapse them into one space. */

@@ -4,6 +4,7 @@ import { byteStringFromText } from '../../../../../engine/protocol/bytes/byte-st
 import { writeText } from '../../../../../src/renderer/features/log/logs-text.ts';
 import {
   endWords,
+  inlineCommand,
   keyWords,
   storedFrom,
   usualForm,
@@ -32,6 +33,7 @@ test('keys that differ only in invisible characters look different', () => {
 test('a right-to-left key and its value are isolated from each other', () => {
   const write = { id: 1, index: 4, command: 'set', key: 'שם', keyCount: 1, value: 'דן' };
   expect(writeText(write)).toBe('\u2068שם\u2069 = \u2068דן\u2069');
+  expect(inlineCommand('שם←1\u200b')).toBe('\u2068שם\u2069←1\\u200b');
 });
 
 test('a TTL of a day or more is shown in days', () => {
