@@ -13,5 +13,6 @@ steps:
 test('the charts do not cut off the options of a long question', async ({ window }) => {
   await window.setViewportSize({ width: 1440, height: 900 });
   await window.evaluate(`quorumlab.call('lesson:start', ${JSON.stringify({ text: TEXT })})`);
+  await window.getByTestId('lesson').getByRole('button', { name: 'Continue' }).click();
   await expect(window.locator('.lesson-option').last()).toBeInViewport({ ratio: 1 });
 });
