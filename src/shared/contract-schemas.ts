@@ -124,6 +124,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   ]),
   'lesson:next': z.strictObject({ choice: choiceSchema.optional() }),
   'lesson:back': z.strictObject({ step: z.int().min(1) }).optional(),
+  'lesson:summary': nothing,
   'lesson:restart': nothing,
   'lesson:return': nothing,
   'lesson:hint': nothing,

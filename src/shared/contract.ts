@@ -262,6 +262,8 @@ export interface Calls {
   'lesson:next': [{ choice?: Choice | undefined }, undefined];
   /** Returns a sandbox lesson and its sandbox to the previous stop, or to the question or goal of `step`. See `canGoBack` in LessonStop. */
   'lesson:back': [{ step: number } | undefined, undefined];
+  /** Returns to the end of a sandbox lesson with the recorded answers and moves. See `canReturnToSummary` in LessonView. */
+  'lesson:summary': [undefined, undefined];
   /** Starts the lesson again, also after its end. */
   'lesson:restart': [undefined, undefined];
   /** Undoes the moves by which the reader has left the script. In an unsolved challenge, it returns to the start. */

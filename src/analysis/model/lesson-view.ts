@@ -38,6 +38,8 @@ export interface LessonView {
   summary?: { answers: readonly AnswerResult[]; goals: readonly GoalResult[] } | undefined;
   /** At a question, which answer counts and the choice that the work already has. `none`: it was skipped. */
   answering?: { counts: 'first' | 'last' | 'none'; recorded: Choice | null } | undefined;
+  /** Set once the reader has gone back from the end of a sandbox lesson. See `lesson:summary`. */
+  canReturnToSummary?: boolean;
   /** Null while it goes on. `why`: a sentence, when it could not be taken to its end. */
   ended: {
     held: boolean;
@@ -162,7 +164,7 @@ export interface ChallengePrompt {
   wasSolved?: true;
   /** The lesson has no solution to play, and `lesson:solve` continues without one. */
   isSkippable?: true;
-  /** While it is null, `waitsFor` is null too, and `lesson:next` has no effect. */
+  /** While it is null, `waitsFor` is null too, and `lesson:next` has no effect unless `hasRecordedWork`. */
   solvedBy: 'reader' | 'solution' | null;
 }
 
@@ -201,6 +203,15 @@ export type StateChange =
 export interface RequestReply {
   ok: boolean;
   text: string;
+}
+
+/** The section of the lessons that are not built in. */
+export const ADDED_LESSONS = 'More lessons';
+
+/** Whether Continue can pass the open question or goal with the answer or the moves that the work already has. */
+export function hasRecordedWork({ stop, answering }: LessonView): boolean {
+  if (stop?.prompt.kind !== 'challenge') return answering !== undefined && answering.recorded !== null;
+  return stop.prompt.wasSolved === true && stop.prompt.moves.length === 0;
 }
 
 export const BEFORE_FIRST_STOP: LessonStop = {

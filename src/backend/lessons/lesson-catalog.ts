@@ -1,5 +1,6 @@
 // The order and the groups of the built-in lessons.
 import { SAFETY_SWITCHES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
+import { ADDED_LESSONS } from '../../analysis/model/lesson-view.ts';
 import type { LessonBrief } from '../../shared/contract.ts';
 
 /** Provides the texts of the built-in lessons. */
@@ -83,7 +84,7 @@ export function lessonGroup(name: string): LessonBrief['group'] {
 export function lessonSection(name: string): string {
   return (
     Object.entries(SECTIONS).find(([, names]) => names.includes(name))?.[0] ??
-    (FAILURES.includes(name) ? 'Failures on real nodes' : 'More lessons')
+    (FAILURES.includes(name) ? 'Failures on real nodes' : ADDED_LESSONS)
   );
 }
 

@@ -104,18 +104,19 @@ export class LessonTranscript {
     );
   }
 
-  /** Returns whether the reader can continue with `choice`, and records an answer. Throws if there is no such option. */
+  /** Returns whether the reader can continue with `choice`, which it records, or else with the recorded answer. Throws if there is no such option. */
   accept(choice: Choice | undefined): boolean {
     const prompt = this.#view.stop?.prompt;
     if (prompt?.kind !== 'question') return this.#view.waitsFor !== null;
-    if (choice === undefined) return false;
+    const chosen = choice ?? this.#view.answering?.recorded ?? null;
+    if (chosen === null) return false;
     if (Array.isArray(choice) && !prompt.multiple) throw new Error('This question takes only one option.');
-    const unknown = optionsOf(choice).find((number) => number > prompt.options.length);
+    const unknown = optionsOf(chosen).find((number) => number > prompt.options.length);
     if (unknown !== undefined)
       throw new Error(`There is no option ${unknown}. Choose one from 1 to ${prompt.options.length}.`);
     this.#openQuestions.delete(this.#view.step);
-    this.#record?.addAnswer(this.#view.step, choice);
-    this.changeQuestion({ chosen: choice });
+    if (choice !== undefined) this.#record?.addAnswer(this.#view.step, choice);
+    this.changeQuestion({ chosen });
     return true;
   }
 

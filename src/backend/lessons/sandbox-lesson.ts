@@ -1,11 +1,12 @@
 // Takes a reader through a sandbox lesson. Every stop is a checkpoint to which the sandbox can return.
 
 import type { Choice } from '../../analysis/model/choice.ts';
-import type {
-  ChallengePrompt,
-  LessonPrompt,
-  LessonStall,
-  LessonView,
+import {
+  type ChallengePrompt,
+  hasRecordedWork,
+  type LessonPrompt,
+  type LessonStall,
+  type LessonView,
 } from '../../analysis/model/lesson-view.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
@@ -109,8 +110,13 @@ export class SandboxLesson {
 
   next(choice: Choice | undefined): Promise<void> {
     return this.#inTurn(async () => {
-      if (!this.#transcript.accept(choice)) return;
       const current = this.#current;
+      if (current?.attempt?.solvedBy === null && hasRecordedWork(this.#transcript.view)) {
+        const moves = this.#record.snapshot([]).goals[current.attempt.instruction.step]?.moves ?? [];
+        await replayMoves(moves, this.#moves, () => this.#run.observe());
+        return this.#refresh();
+      }
+      if (!this.#transcript.accept(choice)) return;
       await (current === null ? this.#begin() : this.#leave(current));
     });
   }
@@ -128,6 +134,13 @@ export class SandboxLesson {
         if (this.#current === current) await this.solve(saved ? 'restored' : 'skipped');
       } else await this.#inTurn(() => this.#leave(current));
     }
+  }
+
+  async returnToSummary(): Promise<void> {
+    if (!this.#transcript.view.canReturnToSummary) throw new Error('The lesson has no summary to return to.');
+    this.#transcript.show({ canReturnToSummary: false });
+    await this.returnToScript();
+    await this.skipTo(Number.POSITIVE_INFINITY, this.#record.snapshot([]));
   }
 
   #replay(moves: LessonWork['current']): Promise<void> {
@@ -153,7 +166,10 @@ export class SandboxLesson {
       const stop = this.#stops[index];
       if (stop === undefined) throw new Error('The lesson has no earlier step.');
       this.#stops = this.#stops.slice(0, index + 1);
+      const { canReturnToSummary, stop: left } = this.#transcript.view;
       await this.#restore(stop);
+      if (canReturnToSummary || (left?.prompt.kind === 'end' && left.number === left.count))
+        this.#transcript.show({ canReturnToSummary: true });
       await this.#waitAt(stop);
     });
   }

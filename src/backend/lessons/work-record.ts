@@ -220,7 +220,11 @@ export class WorkRecord {
       Object.values(goals).some(
         ({ hints, moves, solution }) => hints + moves.length > 0 || solution === 'shown',
       );
-    return hasWork ? { version: this.version, id: this.id, answers, goals, current } : null;
+    return hasWork ? this.snapshot(current) : null;
+  }
+
+  snapshot(current: LessonWork['current']): LessonWork {
+    return { version: this.version, id: this.id, answers: this.#answers, goals: this.#goals, current };
   }
 
   #goal(step: number): GoalWork {

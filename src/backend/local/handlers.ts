@@ -129,6 +129,7 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     'lesson:work': (window) => parts.lessons.keptWork(window?.kept),
     'lesson:next': ({ choice }) => nothing(parts.lessons.next(choice)),
     'lesson:back': (to) => nothing(parts.lessons.inSandbox().back(to?.step)),
+    'lesson:summary': () => nothing(parts.lessons.inSandbox().returnToSummary()),
     'lesson:restart': () => nothing(parts.lessons.restart()),
     'lesson:return': () => nothing(parts.lessons.inSandbox().returnToScript()),
     'lesson:hint': () => nothing(parts.lessons.inSandbox().hint()),

@@ -54,6 +54,7 @@ export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
     /** Continues the lesson. `choice` answers a question, counted from 1. */
     nextInLesson: (choice?: Choice) => ask('continue', 'lesson:next', { choice }),
     backInLesson: (to?: CallArgument<'lesson:back'>) => ask('go back', 'lesson:back', to),
+    returnToSummary: () => ask('return to the summary', 'lesson:summary', undefined),
     restartLesson: () => ask('restart the lesson', 'lesson:restart', undefined),
     returnToLesson: () => ask('return to the lesson', 'lesson:return', undefined),
     revealHint: () => ask('show a hint', 'lesson:hint', undefined),

@@ -1,5 +1,6 @@
 // A student follows the course in the playground, with reloads and a second tab.
 import { execFile } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
@@ -26,6 +27,7 @@ test('a lesson leads to its challenge, and a reload restores the moves of its ow
   await button('Continue').click();
   await expect.poll(() => page.evaluate('history.state?.lesson?.step')).toBe(14);
   await page.reload();
+  await expect(button('Start the challenge')).toBeInViewport({ ratio: 0.99 });
   await button('Start the challenge').click();
   await expect(button('Show me')).toBeVisible();
   const other = await context.newPage();
@@ -41,4 +43,34 @@ test('a lesson leads to its challenge, and a reload restores the moves of its ow
   await expect.poll(() => other.evaluate('history.state?.lesson?.work')).toBeDefined();
   await page.reload();
   await expect(page.getByTestId('node-3')).toHaveAttribute('data-role', 'candidate');
+});
+
+test('a homework ends with its link in view, also after a return to one question', async ({
+  page,
+}, testInfo) => {
+  const [file, lesson] = [testInfo.outputPath('raft.html'), testInfo.outputPath('quiz.lesson.yaml')];
+  const question = '  - {ask: Which?, options: [First, Second], answer: 1, because: It is first.}\n';
+  await writeFile(lesson, `title: Quiz\nsandbox: paper\nsteps:\n${question.repeat(8)}`);
+  const flags = ['--out', file, '--no-solutions', '--lesson', lesson];
+  await promisify(execFile)(process.execPath, [CLI, 'playground', ...flags]);
+  await page.goto(`${pathToFileURL(file)}#lesson=quiz`);
+  const column = page.getByTestId('lesson');
+  const button = (name: string) => column.getByRole('button', { name, exact: true });
+  for (let stop = 1; stop <= 8; stop += 1) {
+    await expect(column).toHaveAttribute('data-stop', String(stop));
+    await button('Second').click();
+  }
+  await expect(button('Copy the link to hand in')).toBeInViewport({ ratio: 0.99 });
+
+  await button('Return to the question').first().click();
+  await button('First').click();
+  await expect(column).toHaveAttribute('data-stop', '2');
+  await button('Continue').click();
+  await expect(column).toHaveAttribute('data-stop', '3');
+  await button('Summary').click();
+  await expect(page.getByTestId('lesson-summary').getByRole('listitem')).toHaveText([
+    /Recorded: First/,
+    ...Array<RegExp>(7).fill(/Recorded: Second/),
+  ]);
+  await expect(button('Copy the link to hand in')).toBeInViewport({ ratio: 0.99 });
 });

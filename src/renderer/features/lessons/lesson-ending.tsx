@@ -1,29 +1,31 @@
 // The end of a lesson: its result, the questions to review, and the next lesson of the course.
 
 import { ArrowRight } from 'lucide-react';
-import { useEffect, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { tallyWords } from '../../../analysis/model/lesson-text.ts';
-import type { LessonView } from '../../../analysis/model/lesson-view.ts';
+import { ADDED_LESSONS, type LessonView } from '../../../analysis/model/lesson-view.ts';
 import { isOpen } from '../../../analysis/model/work-summary.ts';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
+import { deferred } from '../../components/deferred.tsx';
 import { Prose } from '../../components/prose.tsx';
-import { usePanel } from '../../store/panel-context.tsx';
+import { useMode, usePanel } from '../../store/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
 import { Summary } from './lesson-summary.tsx';
 import { useLessons } from './use-lessons.ts';
 
+const CopyLink = deferred('CopyLink');
+const HAND_IN = 'Copy the link to hand in';
+
 export function Ending({ lesson }: { lesson: LessonView }) {
-  const { name, ended, summary } = lesson;
+  const { ended, summary } = lesson;
   const { actions } = usePanel();
   // Another tab may have added to the work.
   useEffect(() => {
     window.addEventListener('focus', actions.keepWork);
     return () => window.removeEventListener('focus', actions.keepWork);
   }, [actions]);
-  const { lessons } = useLessons();
-  const following = followingLesson(lessons, name);
-  const challenge = lessons.find(({ follows, refusal }) => follows && follows === name && refusal === null);
+  const { following, challenge, hasWork, isHomework } = useOffers(lesson);
   if (ended === null) return null;
   if (!ended.held && !ended.hasSkips) {
     return (
@@ -37,18 +39,16 @@ export function Ending({ lesson }: { lesson: LessonView }) {
     <>
       <Part {...(hasOpenWork ? { label: 'End of the lesson' } : { label: 'Lesson complete', tone: 'good' })}>
         <Summary lesson={lesson} />
+        {hasWork && !isHomework ? <CopyLink label={HAND_IN} /> : null}
         {ended.hasSkips ? <p className="lesson-aside">Some commands or checks were skipped.</p> : null}
         {ended.tally === undefined ? null : <Prose className="lesson-aside">{tallyWords(ended.tally)}</Prose>}
       </Part>
       {challenge === undefined ? null : (
         <Part label="Try it yourself">
           <Prose className="lesson-lead">{challenge.title}</Prose>
-          <Button onClick={() => void actions.startLesson({ name: challenge.name })}>
-            Start the challenge
-          </Button>
         </Part>
       )}
-      {following === undefined ? null : (
+      {following === undefined || isHomework ? null : (
         <Part label="Next in the course">
           <Prose className="lesson-lead">{following.title}</Prose>
           <Prose className="lesson-aside">{following.about}</Prose>
@@ -58,10 +58,10 @@ export function Ending({ lesson }: { lesson: LessonView }) {
   );
 }
 
-/** Starts the next lesson of the course, or opens the list if there is none. */
-export function NextLessonButton({ name }: { name: string | undefined }) {
+/** The footer at the end: the link to hand in, or else the challenge and the next lesson or the list. */
+export function EndButtons({ lesson }: { lesson: LessonView }): ReactNode {
   const { ui, actions } = usePanel();
-  const following = followingLesson(useLessons().lessons, name);
+  const { following, challenge, isHomework } = useOffers(lesson);
   const [isStarting, setStarting] = useState(false);
   const open = async () => {
     if (following === undefined) return ui.setState({ overlay: 'lessons' });
@@ -69,12 +69,36 @@ export function NextLessonButton({ name }: { name: string | undefined }) {
     await actions.startLesson({ name: following.name });
     setStarting(false);
   };
+  if (isHomework) return <CopyLink kind="primary" data-forward label={HAND_IN} />;
   return (
-    <Button kind="primary" data-forward disabled={isStarting} onClick={() => void open()}>
-      <Prose as="span">{following === undefined ? 'All lessons' : 'Next lesson'}</Prose>
-      <ArrowRight size={14} />
-    </Button>
+    <>
+      {challenge === undefined ? null : (
+        <Button
+          aria-label="Start the challenge"
+          onClick={() => void actions.startLesson({ name: challenge.name })}
+        >
+          Challenge
+        </Button>
+      )}
+      <Button kind="primary" data-forward disabled={isStarting} onClick={() => void open()}>
+        <Prose as="span">{following === undefined ? 'All lessons' : 'Next lesson'}</Prose>
+        <ArrowRight size={14} />
+      </Button>
+    </>
   );
+}
+
+function useOffers({ name, summary }: LessonView) {
+  const { lessons } = useLessons();
+  const { answers = [], goals = [] } = summary ?? {};
+  const hasWork = useMode().host === 'page' && answers.length + goals.length > 0;
+  const isAdded = lessons.some((each) => each.name === name && each.section === ADDED_LESSONS);
+  return {
+    following: followingLesson(lessons, name),
+    challenge: lessons.find(({ follows, refusal }) => follows && follows === name && refusal === null),
+    hasWork,
+    isHomework: hasWork && (isAdded || answers.some(({ correct }) => correct === null)),
+  };
 }
 
 /** Follows the path. A reader who has left it for a folded lesson continues with that topic. */

@@ -23,7 +23,7 @@ import {
 } from '../../store/panel-context.tsx';
 import { pause } from '../step/play.ts';
 import { MessageList, StepPanel } from '../step/step-panel.tsx';
-import { NextLessonButton } from './lesson-ending.tsx';
+import { EndButtons } from './lesson-ending.tsx';
 import { Line } from './lesson-lines.tsx';
 import { StallNotice } from './lesson-stall.tsx';
 import { StopContent } from './lesson-stop.tsx';
@@ -277,7 +277,7 @@ function ForwardButtons({ lesson, steps }: { lesson: LessonView; steps: Steps })
         </Forward>
       );
     }
-    if (lesson.ended !== null) return <NextLessonButton name={lesson.name} />;
+    if (lesson.ended !== null) return <EndButtons lesson={lesson} />;
     if (isRunning) {
       return (
         <Forward kind="plain" disabled>
@@ -287,9 +287,19 @@ function ForwardButtons({ lesson, steps }: { lesson: LessonView; steps: Steps })
     }
   }
   return (
-    <Forward disabled={!isPast && !steps.canSubmit && lesson.waitsFor !== 'next'} onClick={next}>
-      Continue <ArrowRight size={14} />
-    </Forward>
+    <>
+      {lesson.canReturnToSummary && !isPast ? (
+        <Button
+          title="Keep your work and return to the summary"
+          onClick={() => void actions.returnToSummary()}
+        >
+          Summary
+        </Button>
+      ) : null}
+      <Forward disabled={!isPast && !steps.canContinue} onClick={next}>
+        Continue <ArrowRight size={14} />
+      </Forward>
+    </>
   );
 }
 

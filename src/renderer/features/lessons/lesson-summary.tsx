@@ -12,11 +12,8 @@ import {
   SOLUTION_TEXT,
 } from '../../../analysis/model/work-summary.ts';
 import { Button } from '../../components/button.tsx';
-import { deferred } from '../../components/deferred.tsx';
 import { Prose } from '../../components/prose.tsx';
 import { useMode, usePanel } from '../../store/panel-context.tsx';
-
-const CopyLink = deferred('CopyLink');
 
 export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) {
   const { tape, actions } = usePanel();
@@ -79,7 +76,6 @@ export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) 
           </li>
         ))}
       </ol>
-      <CopyLink label="Copy the link to hand in" />
     </>
   );
 }

@@ -2,7 +2,12 @@
 
 import { useEffect, useRef, useState } from 'react';
 import { type Choice, optionsOf } from '../../../analysis/model/choice.ts';
-import { BEFORE_FIRST_STOP, type LessonStop, type LessonView } from '../../../analysis/model/lesson-view.ts';
+import {
+  BEFORE_FIRST_STOP,
+  hasRecordedWork,
+  type LessonStop,
+  type LessonView,
+} from '../../../analysis/model/lesson-view.ts';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-store.ts';
 import { useActions, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 import { CONSOLE_INPUT_ID } from '../console/focus-console.ts';
@@ -17,8 +22,8 @@ export interface Steps {
   /** What the reader has chosen at `stop`. */
   choice: Choice | null;
   canAnswer: boolean;
-  /** Whether `next` submits the selected options of a question with several answers. */
-  canSubmit: boolean;
+  /** Whether `next` leaves the stop. At a question, it submits the selected options or keeps the recorded answer. */
+  canContinue: boolean;
   canGoBack: boolean;
   back: () => void;
   next: () => void;
@@ -40,12 +45,13 @@ export function useSteps(lesson: LessonView): Steps {
   const selected = optionsOf(choice);
   const canAnswer =
     lesson.waitsFor === 'answer' && !isPast && !isRunning && !isPlaying && stop.ownMoves === 0;
+  const canSubmit = canAnswer && isMultiple && selected.length > 0;
   const steps: Steps = {
     stop,
     isRunning,
     choice,
     canAnswer,
-    canSubmit: canAnswer && isMultiple && selected.length > 0,
+    canContinue: canSubmit || lesson.waitsFor === 'next' || hasRecordedWork(lesson),
     canGoBack: isSandbox ? lesson.stop?.canGoBack === true : replay.canGoBack,
     back: () => {
       if (!steps.canGoBack) return;
@@ -59,8 +65,8 @@ export function useSteps(lesson: LessonView): Steps {
       pause();
       skipMotion();
       if (stop.ownMoves > 0) void actions.returnToLesson();
-      else if (steps.canSubmit) void actions.nextInLesson(selected);
-      else if (!isPlaying && lesson.waitsFor === 'next') void actions.nextInLesson();
+      else if (canSubmit) void actions.nextInLesson(selected);
+      else if (!isPlaying && steps.canContinue) void actions.nextInLesson();
     },
     answer: (option) => {
       const toggled = selected.includes(option)

@@ -83,3 +83,34 @@ test.each([
     goals: [{ result, solution: 'unseen' }, { result: 'reached' }],
   });
 });
+
+test.each([
+  ['Continue', Array(6).fill('lesson:next')],
+  ['Summary', ['lesson:summary']],
+])('after one answer is corrected, %s keeps the later goal and answer', async (_, calls) => {
+  const { host: own } = await openSandbox(3);
+  const host = createSwitchableHost({ own, attach: () => Promise.reject(new Error('unused')) });
+  onTestFinished(() => host.close());
+  const question = '  - {ask: Which?, options: [A, B], answer: 1, because: A.}\n';
+  const goal = '  - {goal: Elect n1., solution: [timeout n1, settle], expect: n1 leads}\n';
+  await host.call('lesson:start', {
+    text: handout(`title: Week\nsandbox: paper\nsteps:\n${question}${goal}${question}`),
+  });
+  const view = async () => (await host.call('cluster:view', undefined)).lesson;
+  const answer = async (choice: number) => {
+    while ((await view()).waitsFor === 'next') await host.call('lesson:next', {});
+    await host.call('lesson:next', { choice });
+    while ((await view()).waitsFor === 'next') await host.call('lesson:next', {});
+  };
+  await answer(2);
+  await expect(host.call('lesson:summary', undefined)).rejects.toThrow('no summary');
+  for (const line of ['timeout n1', 'settle']) await host.call('console:execute', { line });
+  await answer(2);
+  await host.call('lesson:back', { step: 1 });
+  await answer(1);
+  for (const call of calls) await host.call(call, call === 'lesson:next' ? {} : undefined);
+  expect(await view()).toMatchObject({
+    ended: { held: true },
+    summary: { answers: [{ chosen: 1 }, { chosen: 2 }], goals: [{ result: 'reached' }] },
+  });
+});
