@@ -56,18 +56,18 @@ test('a homework ends with its link in view, also after a return to one question
   await page.goto(`${pathToFileURL(file)}#lesson=quiz`);
   const column = page.getByTestId('lesson');
   const button = (name: string) => column.getByRole('button', { name, exact: true });
-  for (let stop = 1; stop <= 8; stop += 1) {
+  const clickAt = async (stop: number, name: string) => {
     await expect(column).toHaveAttribute('data-stop', String(stop));
-    await button('Second').click();
-  }
+    await button(name).click();
+  };
+  for (let stop = 1; stop < 17; stop += 1) await clickAt(stop, stop % 2 === 1 ? 'Second' : 'Continue');
   await expect(button('Copy the link to hand in')).toBeInViewport({ ratio: 0.99 });
 
   await button('Return to the question').first().click();
-  await button('First').click();
-  await expect(column).toHaveAttribute('data-stop', '2');
-  await button('Continue').click();
-  await expect(column).toHaveAttribute('data-stop', '3');
-  await button('Summary').click();
+  await clickAt(1, 'First');
+  await clickAt(2, 'Continue');
+  await clickAt(3, 'Continue');
+  await clickAt(4, 'Summary');
   await expect(page.getByTestId('lesson-summary').getByRole('listitem')).toHaveText([
     /Recorded: First/,
     ...Array<RegExp>(7).fill(/Recorded: Second/),
