@@ -62,7 +62,8 @@ export class Supervisor {
   readonly faults: FaultInjection;
   /** The nodes whose latest process has reported a disk failure, after which it exits. */
   readonly #failing = new Set<NodeId>();
-  #resetting = false;
+  /** Whether all nodes are being restarted for a reset, a repair or a change of timing. */
+  isResetting = false;
   #timing = USUAL_TIMING;
 
   constructor(options: SupervisorOptions) {
@@ -355,22 +356,22 @@ export class Supervisor {
 
   async #startAnew<Result>(why: string, purpose: string, prepare: () => Promise<Result>): Promise<Result> {
     this.mustNotReset();
-    this.#resetting = true;
+    this.isResetting = true;
     try {
       this.#tell(why, null);
       this.#changes.end();
       await this.#cluster.kill(purpose);
       for (const nodeId of this.nodeIds) this.network.remove(nodeId);
       // The nodes also start if `prepare` fails, unless `stopAll` has canceled the restart.
-      return await prepare().finally(() => this.#resetting && this.startAll());
+      return await prepare().finally(() => this.isResetting && this.startAll());
     } finally {
-      this.#resetting = false;
+      this.isResetting = false;
     }
   }
 
   /** Graceful end of all nodes, with SIGKILL for what does not follow. */
   async stopAll(): Promise<void> {
-    this.#resetting = false;
+    this.isResetting = false;
     this.#changes.end();
     await this.#cluster.stopAll();
   }
@@ -410,7 +411,7 @@ export class Supervisor {
   }
 
   mustNotReset(): void {
-    if (this.#resetting)
+    if (this.isResetting)
       throw new Error('The cluster is being reset or restarted. Wait until it is running.');
   }
 

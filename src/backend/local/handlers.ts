@@ -111,7 +111,11 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
   };
   return {
     'app:info': () => info,
-    'cluster:view': () => recorder.view(),
+    'cluster:view': () => {
+      // The queued batches precede this view, and a window would take them for missed.
+      recorder.resumeWindows();
+      return recorder.view();
+    },
     'node:entries': ({ nodeId, from, count }) => supervisor.readEntries(nodeId, from, count),
     'disk:page': ({ nodeId, anchor, limit }) => parts.disks.readPage(nodeId, anchor, limit),
     'disk:record': ({ nodeId, place }) => parts.disks.readRecord(nodeId, place),

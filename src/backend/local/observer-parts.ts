@@ -72,7 +72,7 @@ export function createObserverParts(
     platform.dial,
   );
   const tape = createTape(platform.recordings, options.history, { judge, recorder });
-  if (options.sandbox === undefined) deferDrawingDuringFailovers(events, recorder);
+  if (options.sandbox === undefined) deferDrawingDuringFailovers(events, recorder, supervisor);
   const listener = pictureListener({ recorder, stopwatch, clients });
   events.on('process', (process) => {
     // As with a command, the incident begins while the view still shows the node before its fault.
@@ -96,8 +96,14 @@ export function createObserverParts(
 }
 
 /** Call this before the recorder receives the same events, so that its view still has the leader. */
-function deferDrawingDuringFailovers(events: ProcessEvents, recorder: Recorder): void {
-  const defer = (nodeId: NodeId): void => recorder.windows.defer(recorder.view(), nodeId);
+function deferDrawingDuringFailovers(
+  events: ProcessEvents,
+  recorder: Recorder,
+  supervisor: Supervisor,
+): void {
+  const defer = (nodeId: NodeId): void => {
+    if (!supervisor.isResetting) recorder.windows.defer(recorder.view(), nodeId);
+  };
   events.on('fault', ({ kind, nodeId }) => {
     if (kind === 'kill' || kind === 'powerCut' || kind === 'wipe') defer(nodeId);
   });

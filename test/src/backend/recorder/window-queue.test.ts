@@ -28,15 +28,10 @@ function withCluster(setup: string[], work: (leader: number, followers: number[]
   });
 }
 
-/** Reading the view also ends the current batch. */
-const backendView = () => host.call('cluster:view', undefined);
-const stateIn = ({ nodes }, nodeId) => nodes.find(({ process }) => process.nodeId === nodeId).process.state;
-
 test('the window receives a kill together with the end of its failover, and misses no batch', () =>
   withCluster([], async (leader) => {
     const killedAt = performance.now();
     await run(`kill n${leader}`);
-    expect(stateIn(await backendView(), leader)).toBe('crashed');
     expect(node(leader).process.state).toBe('running');
     while (node(leader).process.state === 'running') await sleep(1);
     expect(performance.now() - killedAt).toBeLessThan(100);
@@ -82,7 +77,15 @@ test.each([
   withCluster(setup, async (leader, [follower]) => {
     const victim = role === 'leader' ? leader : follower;
     await run(`kill n${victim}`);
-    await backendView();
+    await sleep(20);
     expect(node(victim).process.state).toBe('crashed');
   }),
 );
+
+test('a reset is no failover, so the window receives it without a delay', () =>
+  withCluster([], async () => {
+    const { clusterId } = view;
+    void run('reset');
+    await sleep(50);
+    expect(view.clusterId).not.toBe(clusterId);
+  }));
