@@ -24,8 +24,12 @@ export function commandHandlers(perform: Perform): CallHandlers<'command' | 'con
       performLine(source.line, 'typed', async (command) => {
         const reply = await perform(command, { ...source, line: storedLineOf(source.line, command) });
         const text = keywordAsKeyHint(command) ?? punctuationHint(source.line, command);
-        // The hint comes first, because only one line is shown beside the prompt.
-        return text === null ? reply : { ...reply, lines: [{ tone: 'note', text }, ...reply.lines] };
+        if (text === null) return reply;
+        // Only the first line is shown beside the prompt. An unknown outcome matters more than the hint.
+        return {
+          ...reply,
+          lines: reply.lines.toSpliced(reply.unknownWrite ? 1 : 0, 0, { tone: 'note', text }),
+        };
       }),
   };
 }

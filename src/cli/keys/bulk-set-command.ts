@@ -101,7 +101,7 @@ async function itemsFromFile(file: string, flags: BulkFlags): Promise<BulkItem[]
 /** Reads `a=1 b=2`, or `a 1 b 2` if there is no --file and no key contains `=`. */
 function itemsFromArguments(args: readonly string[], flags: BulkFlags): BulkItem[] {
   const keys = args.filter((_, at) => at % 2 === 0);
-  if (flags.file !== undefined || keys.some((key) => key.includes('=')))
+  if (flags.file !== undefined || keys.some((key) => key === '' || key.includes('=')))
     return args.map((argument) => itemFromArgument(argument, flags));
   const file = keys.find((key) => existsSync(key) && !statSync(key).isDirectory());
   if (file !== undefined)

@@ -112,11 +112,13 @@ function parseKeyOperation(
   return [{ command: name, key: textOf(help, words[0]), ...Object.fromEntries(given) }];
 }
 
-/** Rejects a typed `DELETE [*] FROM users`, which would delete each word as a key. */
+/** Rejects a typed `DELETE [* or alias] FROM users`, which would delete each word as a key. */
 function rejectSqlDelete(words: readonly Word[]): void {
-  const at = words[0]?.text === '*' && !words[0].quoted ? 1 : 0;
+  const at = words.findIndex(
+    ({ origin, quoted, text }) => origin === 'typed' && !quoted && /^\*?from$/i.test(text),
+  );
   const from = words[at];
-  if (words.length < 2 || from?.origin !== 'typed' || from.quoted || !/^from$/i.test(from.text)) return;
+  if (from === undefined || at === words.length - 1) return;
   const keys = words.slice(0, at + 2).map((word) => (word === from ? `"${word.text}"` : shownKey(word.text)));
   refuse(
     `There are no tables, so nothing was deleted. Use "delete color" to delete one key. If ${from.text} is a key, put it in quotes: delete ${keys.join(' ')}`,

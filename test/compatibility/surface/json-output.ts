@@ -36,6 +36,8 @@ const CLIENT_COMMANDS = [
   'txn {"then":[{"command":"incr","key":"k"},{"command":"get","key":"k"}]}',
   'bulk-set x=1 y=2',
   'bulk_set x=1 y=2',
+  'mset x 1 y 2',
+  'put x 1',
   'watch k --from 1 --count 1',
   'delete k',
   'delete k',

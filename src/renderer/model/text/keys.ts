@@ -25,14 +25,14 @@ const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10ff
 
 /** Returns the key as the console writes it, and a long key without its middle. */
 export function keyWords(key: ByteString): string {
-  const words = escapeRepeatedSpaces(shownKey(textFromByteString(key) ?? bytesFromByteString(key)));
+  const words = escapeLookAlikes(shownKey(textFromByteString(key) ?? bytesFromByteString(key)));
   if (words.length <= 2 * END_CHARACTERS_MAX) return words;
   return `${words.slice(0, END_CHARACTERS_MAX)} … ${words.slice(-END_CHARACTERS_MAX)}`;
 }
 
 /** Prepares a quoted key or value for a label. Right-to-left text is isolated, so that it cannot reorder its neighbors. */
 export function inlineText(shown: string): string {
-  const text = escapeRepeatedSpaces(shown);
+  const text = escapeLookAlikes(shown);
   return RIGHT_TO_LEFT.test(text) ? `\u2068${text}\u2069` : text;
 }
 
@@ -41,9 +41,10 @@ export function inlineCommand(command: string): string {
   return escapeInvisible(command).split('←').map(inlineText).join('←');
 }
 
-/** HTML and SVG would collapse them into one space. */
-function escapeRepeatedSpaces(shown: string): string {
-  return shown.replace(/(?<= ) /g, '\\u0020');
+/** HTML and SVG collapse repeated spaces, and draw a letter with a combining mark like its composed form. */
+function escapeLookAlikes(shown: string): string {
+  const pattern = shown === shown.normalize() ? /(?<= ) /g : /(?<= ) |[\u0300-\u036f]/g;
+  return shown.replace(pattern, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 /** How a value is shown at first. */

@@ -91,6 +91,8 @@ test.each([
 
 test.each([
   ['DELETE FROM users', 'delete "FROM" users', ['FROM', 'users']],
+  ['DELETE *FROM users', 'delete "*FROM" users', ['*FROM', 'users']],
+  ['DELETE u FROM users', 'delete u "FROM" users', ['u', 'FROM', 'users']],
   ['delete * from users;', 'delete * "from" "users;"', ['*', 'from', 'users;']],
   ['at n1 del from users', 'delete "from" users', ['from', 'users']],
 ])('%s is rejected only if it is typed', (line, quoted, keys) => {

@@ -79,3 +79,7 @@ test('the end of a key counts down', () => {
 test('a long key is shown by its two ends', () => {
   expect(keyWords(`a${'x'.repeat(60_000)}z`)).toBe(`a${'x'.repeat(249)} … ${'x'.repeat(249)}z`);
 });
+
+test('a key with a combining accent differs from its composed form', () => {
+  expect(['\u00e9', 'e\u0301'].map((key) => keyWords(byteStringFromText(key)))).toEqual(['é', 'e\\u0301']);
+});
