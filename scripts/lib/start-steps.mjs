@@ -40,6 +40,8 @@ export const START_STEPS = {
 
   async 'Kill the leader'(page, onPicture) {
     await choose(page, 'Kill leader');
+    // The kill follows after a second, and polling the page would compete with the election that the picture shows.
+    await page.waitForTimeout(2000);
     await expect(page.getByTestId('experiment')).toContainText(/Writes unavailable for\s*[\d.,]+ m?s/);
     await expect(page.getByTestId('experiment')).toContainText(NO_LOSS);
     await expect(page.getByTestId('election-sequence')).toContainText(/n\d elected/);
