@@ -4,6 +4,7 @@ export const PORTABLE_TESTS = [
   'test/engine/raft/',
   'test/engine/kv/',
   'test/engine/node/disk/folder-lock.test.ts',
+  'test/engine/node/disk/remove-path.test.ts',
   'test/engine/node/disk/retry-busy.test.ts',
   'test/src/analysis/',
   'test/src/lab/inference/',

@@ -1,8 +1,8 @@
 // The host of a window that shows a user's own Maelstrom programs. The command that starts them is fixed by the caller:
 // no call from the window can supply or change it.
 
-import { rmSync } from 'node:fs';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
+import { removeTree } from '../../engine/node/disk/remove-path.ts';
 import type { MaelstromCluster } from '../lab/maelstrom/cluster.ts';
 import type { AppInfo, CallChannel } from '../shared/contract.ts';
 import { modeOf } from '../shared/mode.ts';
@@ -45,7 +45,7 @@ export function createLabHost(cluster: MaelstromCluster, { program, lab }: LabHo
     attached: null,
   };
   const handlers = createHandlers(parts, observer, info);
-  const removeTimeline = (): void => rmSync(directory, { recursive: true, force: true });
+  const removeTimeline = (): void => removeTree(directory);
   let closing: Promise<void> | null = null;
   const close = async (): Promise<void> => {
     parts.load.close();

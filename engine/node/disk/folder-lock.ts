@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { FileSystemError, type FolderLock } from '../../storage/files/file-system.ts';
 import { isListeningIn, listenIn, takeNameOf } from './lock-socket.ts';
 import { isIdentityPipeGone, openIdentityPipe, startTimeOf, ZOMBIE } from './process-identity.ts';
+import { removeFile } from './remove-path.ts';
 import { retryWhileBusy, retryWhileBusySync } from './retry-busy.ts';
 
 const LOCK_NAME = 'lock';
@@ -102,7 +103,7 @@ async function take(folder: string, realFolder: string, self: Holder): Promise<v
       try {
         await removeDead(realFolder, path);
       } finally {
-        remove(claim);
+        removeFile(claim);
       }
     } else {
       await removeDead(realFolder, claim);
@@ -120,12 +121,8 @@ async function removeDead(realFolder: string, path: string): Promise<void> {
   const holder = holderIn(text);
   if (text === null || (holder !== null && (await isAlive(realFolder, holder)))) return;
   if (readText(path) !== text) return;
-  remove(path);
-  if (holder !== null && holder.socket !== '') remove(join(realFolder, holder.socket));
-}
-
-function remove(path: string): void {
-  retryWhileBusySync(() => fs.rmSync(path, { force: true }));
+  removeFile(path);
+  if (holder !== null && holder.socket !== '') removeFile(join(realFolder, holder.socket));
 }
 
 function inUse(folder: string, holder: Holder): FileSystemError {
@@ -170,7 +167,7 @@ function createExclusively(path: string, holder: Holder): boolean {
     if (code === 'EEXIST') return false;
     throw new FileSystemError({ operation: 'lock', code: code ?? 'UNKNOWN', path }, { cause: error });
   } finally {
-    remove(temporary);
+    removeFile(temporary);
   }
 }
 

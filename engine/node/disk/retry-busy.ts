@@ -13,7 +13,7 @@ function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-function isBusy(error: unknown): boolean {
+export function isBusy(error: unknown): boolean {
   return process.platform === 'win32' && BUSY_CODES.has((error as NodeJS.ErrnoException).code);
 }
 
@@ -34,12 +34,12 @@ export async function retryWhileBusy<Result>(
 }
 
 /** Throws the last error if the file stays busy. */
-export function retryWhileBusySync<Result>(operation: () => Result): Result {
+export function retryWhileBusySync<Result>(operation: () => Result, isTransient = isBusy): Result {
   for (const delayMs of SHORT_DELAYS_MS) {
     try {
       return operation();
     } catch (error) {
-      if (!isBusy(error)) throw error;
+      if (!isTransient(error)) throw error;
     }
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs);
   }

@@ -1,8 +1,9 @@
 // The platform of a cluster of processes: TCP connections and files in the cluster's directory.
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tcpDial } from '../../../engine/client/tcp-dial.ts';
+import { removeFile } from '../../../engine/node/disk/remove-path.ts';
 import { renameWithRetry } from '../../../engine/node/disk/retry-busy.ts';
 import { lessonFiles } from '../lessons/lesson-files.ts';
 import { recordingDirectory } from '../recorder/recording-directory.ts';
@@ -30,7 +31,7 @@ function markerFile(path: string): StateMarker {
     },
     write(text) {
       try {
-        if (text === null) rmSync(path, { force: true });
+        if (text === null) removeFile(path);
         else {
           // A kill during the write must leave the previous state.
           writeFileSync(`${path}.tmp`, text);

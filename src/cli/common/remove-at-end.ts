@@ -1,9 +1,9 @@
 // Deletes a command's temporary files when it ends, also when it is interrupted.
-import { rmSync } from 'node:fs';
+import { removeTree } from '../../../engine/node/disk/remove-path.ts';
 import { raise, stopSignals } from './stop-signals.ts';
 
 export function removeAtEnd(path: string): void {
-  const remove = () => rmSync(path, { recursive: true, force: true });
+  const remove = () => removeTree(path);
   process.once('exit', remove);
   for (const signal of stopSignals()) {
     process.once(signal, () => {

@@ -2,7 +2,7 @@
 // use, and only its owner can read it.
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { checkedText, parseChecked } from '../../../engine/node/disk/checked-json.ts';
@@ -12,6 +12,7 @@ import { FILE_MANAGER_FILES } from '../../../engine/node/disk/file-manager-files
 import { lockFolder } from '../../../engine/node/disk/folder-lock.ts';
 import { makeFolder } from '../../../engine/node/disk/make-folder.ts';
 import { type NodeOwner, readNodeOwner } from '../../../engine/node/disk/node-owner.ts';
+import { removeTree } from '../../../engine/node/disk/remove-path.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { FileSystemError, type FolderLock } from '../../../engine/storage/files/file-system.ts';
@@ -172,7 +173,7 @@ export async function openClusterFolder({
       retire(nodeId, fate) {
         const known = facts.nodes.find((node) => node.nodeId === nodeId);
         const place = fate === 'setAside' ? setAside(root, nodeDir(nodeId)) : null;
-        if (place === null) rmSync(nodeDir(nodeId), { recursive: true, force: true, maxRetries: 3 });
+        if (place === null) removeTree(nodeDir(nodeId));
         change({
           members: facts.members.filter((member) => member !== nodeId),
           ...(known === undefined ? {} : { nodes: record({ ...known, present: false }) }),
@@ -185,11 +186,11 @@ export async function openClusterFolder({
         return keepCopy(root, nodeId === undefined ? all : [`n${nodeId}`]);
       },
       wipe(nodeId) {
-        rmSync(nodeDir(nodeId), { recursive: true, force: true, maxRetries: 3, retryDelay: 50 });
+        removeTree(nodeDir(nodeId));
       },
       reset() {
-        for (const { nodeId } of facts.nodes) rmSync(nodeDir(nodeId), { recursive: true, force: true });
-        rmSync(join(root, REMOVED_FOLDER), { recursive: true, force: true });
+        for (const { nodeId } of facts.nodes) removeTree(nodeDir(nodeId));
+        removeTree(join(root, REMOVED_FOLDER));
         // First in memory, because the folders are empty even if writing the new file fails.
         const foundersCount = facts.nodes.filter(({ joined }) => !joined).length;
         facts = { ...facts, members: [], nodes: founders(foundersCount, facts.nodes) };
@@ -197,7 +198,7 @@ export async function openClusterFolder({
       },
       async close() {
         await lock.release();
-        if (ephemeral) rmSync(root, { recursive: true, force: true, maxRetries: 3, retryDelay: 50 });
+        if (ephemeral) removeTree(root);
       },
     };
   } catch (error) {

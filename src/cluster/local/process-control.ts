@@ -1,7 +1,8 @@
 // Pauses and kills a node's process. A pause is SIGSTOP, or on Windows a request to the node to block its event loop.
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { removeFile } from '../../../engine/node/disk/remove-path.ts';
 import type { NodeMessage } from '../../../engine/protocol/control/control.ts';
 import type { NodeLaunch, NodeProcess, ProcessEnd } from './node-launcher.ts';
 import { guardProcess } from './process-guard.ts';
@@ -102,9 +103,7 @@ function pauseByRequest(directory: string, request: (markerPath: string) => Prom
   const markerPath = join(directory, `pause-${randomUUID()}`);
   mkdirSync(directory, { recursive: true });
   writeFileSync(markerPath, '');
-  // A virus scanner may briefly hold a new file open. Node.js retries only in recursive mode.
-  const resume = (): void =>
-    rmSync(markerPath, { force: true, recursive: true, maxRetries: 5, retryDelay: 10 });
+  const resume = (): void => removeFile(markerPath);
   return {
     // A busy node replies late, and still pauses when it reads the request.
     started: request(markerPath).catch(() => undefined),

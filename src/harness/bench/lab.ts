@@ -1,10 +1,10 @@
 // Measures `quorumlab lab` on the Go Raft of the test suite: the overhead of recording and the time for checking.
 import { execFile } from 'node:child_process';
-import { rmSync } from 'node:fs';
 import { cp, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { removeTree } from '../../../engine/node/disk/remove-path.ts';
 import { startProcessGroup } from '../../lab/process-group.ts';
 import { median } from './median.ts';
 
@@ -72,7 +72,7 @@ export async function measureLab(options: {
     throw new Error('Go was not found. Install it and check that `go version` works.');
   });
   const root = await mkdtemp(join(tmpdir(), 'quorumlab-bench-'));
-  const remove = (): void => rmSync(root, { recursive: true, force: true });
+  const remove = (): void => removeTree(root);
   process.once('exit', remove);
   try {
     await cp(fixture, root, { recursive: true });

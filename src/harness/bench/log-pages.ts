@@ -1,9 +1,9 @@
 // Measures how long the Disk tab's reader takes to return the newest records of a small and a large log.
-import { rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
+import { removeTree } from '../../../engine/node/disk/remove-path.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { byteStringFromText } from '../../../engine/protocol/bytes/byte-string.ts';
 import { type Command, ValueKind } from '../../../engine/protocol/operations/command.ts';
@@ -31,7 +31,7 @@ export async function measureLogPages(
 ): Promise<LogPageResult[]> {
   const fs = createNodeFileSystem();
   const root = await mkdtemp(join(tmpdir(), 'quorumlab-bench-'));
-  const remove = (): void => rmSync(root, { recursive: true, force: true });
+  const remove = (): void => removeTree(root);
   process.once('exit', remove);
   try {
     const logs = LOG_MEGABYTES.map((megabytes) => ({

@@ -1,8 +1,8 @@
 // Measures the cost of TLS: the same writes to Quorumlab and to replicated Redis, each with and without TLS.
-import { rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeTree } from '../../../engine/node/disk/remove-path.ts';
 import { generateCertificates } from './certificates.ts';
 import { median } from './median.ts';
 import { type ComparedStores, type Store, type StoreName, withStores } from './stores.ts';
@@ -50,7 +50,7 @@ export async function measureTls(options: TlsOptions): Promise<TlsResult> {
   const names = STORES.filter((name) => options.stores.includes(name));
   if (names.length === 0) throw new Error(`--stores must include ${STORES.join(' or ')}`);
   const directory = await mkdtemp(join(tmpdir(), 'quorumlab-certificates-'));
-  const removeKeys = (): void => rmSync(directory, { recursive: true, force: true });
+  const removeKeys = (): void => removeTree(directory);
   process.once('exit', removeKeys);
   try {
     const certificates = await generateCertificates(directory);

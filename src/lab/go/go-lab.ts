@@ -1,7 +1,8 @@
 // Runs the tests of a Go lab with the recorder, checks every test, and keeps the recordings that matter.
 import { setMaxListeners } from 'node:events';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { removeFile, removeTree } from '../../../engine/node/disk/remove-path.ts';
 import type { TestOutcome } from '../../analysis/model/recording-line.ts';
 import type { FieldOverride } from '../inference/field-overrides.ts';
 import { type CheckedTest, checkTrace } from './check-trace.ts';
@@ -50,7 +51,7 @@ export interface RunTotals {
 export async function runGoLab(options: GoLabOptions): Promise<LabReport> {
   const { files, ...lab } = prepare(options);
   const work = makeWorkDirectory();
-  const remove = (): void => rmSync(work, { recursive: true, force: true, maxRetries: 5 });
+  const remove = (): void => removeTree(work);
   process.once('exit', remove);
   try {
     const env = {
@@ -145,7 +146,7 @@ class GoLab {
       const result = await runCommand({ ...options, env, trace, root, showsStacks, onProgress });
       this.#checks = this.#checks.then(() => this.#checkRun(run, trace, result));
       await this.#checks;
-      for (const path of [trace, `${trace}.progress`]) rmSync(path, { force: true, maxRetries: 5 });
+      for (const path of [trace, `${trace}.progress`]) removeFile(path);
       if (!this.#isFutile) onProgress();
     }
   }

@@ -1,10 +1,10 @@
 // Which cluster a folder has, also without its cluster.json.
 
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { writeNodeOwner } from '../../../../engine/node/disk/node-owner.ts';
 import type { ClusterEngine } from '../../../../engine/protocol/control/engine-profile.ts';
 import { findClusterIn, openClusterFolder } from '../../../../src/cluster/local/cluster-folder.ts';
@@ -28,6 +28,20 @@ function note(nodeId: number, clusterId: string, founders: readonly number[]): v
   mkdirSync(join(path, `n${nodeId}`), { recursive: true });
   writeNodeOwner(join(path, `n${nodeId}`), { nodeId, clusterId, founders, promiseMs: 0 });
 }
+
+test('a wipe or a reset fails if a file cannot be removed', async () => {
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  const { clusterId } = folder;
+  note(1, clusterId, [1, 2, 3]);
+  const unlink = vi.spyOn(fs, 'unlinkSync').mockImplementation(() => {
+    throw Object.assign(new Error('EIO'), { code: 'EIO' });
+  });
+  expect(() => folder.wipe(1)).toThrow('EIO');
+  expect(() => folder.reset()).toThrow('EIO');
+  expect(folder.clusterId).toBe(clusterId);
+  unlink.mockRestore();
+  await folder.close();
+});
 
 test('the nodes still know which cluster they are', async () => {
   for (const id of [1, 2, 3]) note(id, 'ours', [1, 2, 3]);
