@@ -1,4 +1,4 @@
-// `npm run explore -- install`: installs the committed HEAD outside the checkout in each way that the README describes. Each
+// `npm run explore -- install`: installs the committed HEAD outside the checkout in each way that the manual describes. Each
 // installation must serve the panel and pass the lesson in which the leader dies. Arguments select forms by name.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
