@@ -6,6 +6,7 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -42,13 +43,17 @@ jobs:
           if-no-files-found: ignore
 
   portable:
-    name: ${{ matrix.os }}, portable tests and lessons
+    name: ${{ matrix.os }}, Node.js ${{ matrix.node }}, portable tests and lessons
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        os: [macos-latest, windows-latest]
+        include:
+          - { os: macos-latest, node: '20.19' }
+          - { os: windows-latest, node: '20.19' }
+          # In this version, fs.rmSync skips paths with non-ASCII characters (nodejs/node#61067).
+          - { os: windows-latest, node: '24.12.0' }
     defaults:
       run:
         shell: bash
@@ -58,7 +63,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version-file: .nvmrc
+          node-version: ${{ matrix.node }}
       - name: Install and build
         run: npm run build
       - name: Check formatting and line endings
@@ -81,6 +86,6 @@ jobs:
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
-          name: test-results-${{ matrix.os }}
+          name: test-results-${{ matrix.os }}-${{ matrix.node }}
           path: test-results
           if-no-files-found: ignore
