@@ -35,6 +35,14 @@ afterAll(async () => {
   await rm(project, { recursive: true, force: true });
 });
 
+test('it contains the pages that the help texts name', async () => {
+  const root = join(project, 'node_modules', 'quorumlab');
+  const help = await readFile(join(root, 'docs/reference/cli.md'), 'utf8');
+  const pages = help.match(/\bdocs\/[\w/-]+\.md/g) ?? [];
+  expect(pages).toContain('docs/operations/membership.md');
+  for (const page of pages) expect(await readFile(join(root, page), 'utf8')).toMatch(/^# /m);
+});
+
 test('everything is bundled: it brings no other package, and runs', async () => {
   expect((await readdir(join(project, 'node_modules'))).filter((name) => !name.startsWith('.'))).toEqual([
     'quorumlab',
