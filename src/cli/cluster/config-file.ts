@@ -9,14 +9,10 @@ import { UsageError } from '../../shared/usage-error.ts';
 import { parseJsonDocument } from '../common/json-document.ts';
 import { remark } from '../common/terminal.ts';
 
-const CHARACTERS_MAX = 100_000;
-
 /** `overrides` replace settings of the file before the check, so a template may hold placeholders for them. */
 export async function readConfigFile(path: string, overrides: PartialSettings): Promise<PartialSettings> {
   try {
-    const text = await readText(createReadStream(path), 'document');
-    if (text.length > CHARACTERS_MAX)
-      throw new Error(`the file exceeds the limit of ${CHARACTERS_MAX.toLocaleString('en-US')} characters`);
+    const text = await readText(createReadStream(path), 'shortDocument');
     const file = parseJsonDocument(text, 'the file');
     if (!isRecord(file)) throw new Error('the file must contain a JSON object');
     const settings = withoutNulls(file, NULLABLE);

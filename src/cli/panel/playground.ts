@@ -48,7 +48,7 @@ export async function writePlayground(flags: PlaygroundFlags): Promise<void> {
 }
 
 async function readAddedLesson(file: string, solutions: boolean): Promise<PlaygroundLesson> {
-  let text = await readText(createReadStream(file), 'document').catch((error: Error) => {
+  let text = await readText(createReadStream(file), 'shortDocument').catch((error: Error) => {
     throw new UsageError(`cannot read ${file}: ${error.message}`);
   });
   try {

@@ -152,7 +152,9 @@ function printWarning(name: string, message: string, flags: RehearseFlags): void
 
 async function load(name: string, flags: RehearseFlags, onWarning?: () => void): Promise<Lesson> {
   const isFile = /[\\/]|\.ya?ml$/.test(name);
-  const reading = isFile ? readText(createReadStream(name), 'document') : readLesson(flags.lessonsDir, name);
+  const reading = isFile
+    ? readText(createReadStream(name), 'shortDocument')
+    : readLesson(flags.lessonsDir, name);
   const text = await reading.catch((error: Error) => {
     throw new UsageError(
       isFile

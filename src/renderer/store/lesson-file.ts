@@ -7,7 +7,7 @@ const WARNINGS_SHOWN_MAX = 5;
 /** Shows the lesson's warnings and returns its text. Returns null, after a notice, if the file cannot be read. */
 export async function readLessonFile(file: File, notify: Notify): Promise<string | null> {
   try {
-    const text = await readFileText(file, 'document');
+    const text = await readFileText(file, 'shortDocument');
     const warnings = await warningsOf(text);
     const shown = warnings.slice(0, WARNINGS_SHOWN_MAX);
     if (warnings.length > shown.length) shown.push(`${warnings.length - shown.length} more`);

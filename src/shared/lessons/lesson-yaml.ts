@@ -1,6 +1,7 @@
 // Parses the YAML syntax of a lesson file.
 import { LineCounter, parseDocument, visit } from 'yaml';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { TEXT_FORMATS } from '../text/formats.ts';
 import { DEPTH_MAX, tooDeepAt } from './yaml-pitfalls.ts';
 
 export class LessonError extends Error {
@@ -16,8 +17,7 @@ export class LessonError extends Error {
   }
 }
 
-/** A file of this size is read in half a second. */
-const CHARACTERS_MAX = 100_000;
+const CHARACTERS_MAX = TEXT_FORMATS.shortDocument.charactersMax;
 
 /** Throws a LessonError. */
 export function parseYaml(text: string): { root: unknown; lines: LineCounter } {

@@ -13,8 +13,15 @@ export const TEXT_FORMATS = {
   /** The lines of bulk-set input as they are written. */
   rows: { lineCharactersMax: 64 * MIB, bytesMax: 256 * MIB, isJsonLines: false },
   transaction: { lineCharactersMax: 64 * MIB, bytesMax: 256 * MIB, isJsonLines: false },
-  /** Lessons, configuration files and certificates. */
+  /** Certificates and keys. */
   document: { lineCharactersMax: 4 * MIB, bytesMax: 4 * MIB, isJsonLines: false },
+  /** Lessons and configuration files. A lesson of this length is parsed in half a second. */
+  shortDocument: {
+    lineCharactersMax: 4 * MIB,
+    bytesMax: 4 * MIB,
+    charactersMax: 100_000,
+    isJsonLines: false,
+  },
 } as const satisfies Record<string, Omit<TextOptions, 'gunzip'> & { isJsonLines: boolean }>;
 
 export type TextFormat = keyof typeof TEXT_FORMATS;

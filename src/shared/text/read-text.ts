@@ -12,6 +12,8 @@ export interface TextLimits {
   lineCharactersMax: number;
   /** The size after decompression. */
   bytesMax: number;
+  /** The length of the whole text, without CRs and byte order marks. */
+  charactersMax?: number;
 }
 
 export interface TextOptions extends TextLimits {
@@ -33,7 +35,8 @@ export async function* splitLines(
   source: Chunks,
   options: TextOptions,
 ): AsyncGenerator<string, void, undefined> {
-  const { lineCharactersMax, bytesMax } = options;
+  const { lineCharactersMax, bytesMax, charactersMax } = options;
+  let characters = 0;
   let decoder: Decoder | undefined;
   let [number, bytes, rest] = [1, 0, ''];
   const invalid = (): UsageError =>
@@ -50,6 +53,11 @@ export async function* splitLines(
       throw new UsageError(`the text is larger than the limit of ${groupDigits(bytesMax)} bytes`);
     decoder ??= decoderFor(chunk);
     const { text, isValid } = decoder.decode(chunk);
+    if (charactersMax !== undefined) {
+      characters += text.replace(/[\r\ufeff]/g, '').length;
+      if (characters > charactersMax)
+        throw new UsageError(`the file exceeds the limit of ${groupDigits(charactersMax)} characters`);
+    }
     let start = 0;
     for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
       const line = rest + text.slice(start, end);

@@ -112,6 +112,11 @@ it('accepts a partial last character only in a format that may be cut off', asyn
   await expect(read(bytes, 'items')).rejects.toThrow('line 2 is not valid UTF-8');
 });
 
+it('names the limit in characters of a short document, however large the file is', async () => {
+  expect(await read(`\ufeff${'é\r\n'.repeat(50_000)}`, 'shortDocument')).toHaveLength(50_001);
+  await expect(read('x'.repeat(5 << 20), 'shortDocument')).rejects.toThrow('limit of 100,000 characters');
+});
+
 it('enforces the limits on the decompressed text', async () => {
   await expect(read(gzipSync(`\n${'x'.repeat(17 << 20)}`), 'recording')).rejects.toThrow(
     'line 2 is longer than the limit of 16,777,216',
