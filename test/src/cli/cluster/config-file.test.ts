@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { readConfigFile } from '../../../../src/cli/cluster/config-file.ts';
 import { parseJsonDocument } from '../../../../src/cli/common/json-document.ts';
 
@@ -47,8 +47,10 @@ test('accepts null for a default and a placeholder for an overridden key', async
   });
 });
 
-test('ignores an unrelated key in a listener', async () => {
+test('ignores an unrelated key in a listener, with a warning', async () => {
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   expect(await read('{"client":{"port":1,"comment":"public"}}')).toEqual({ client: { port: 1 } });
+  expect(stderr).toHaveBeenCalledWith(expect.stringContaining('client.comment is ignored'));
 });
 
 test('counts JSON values and curly quotes only outside strings', () => {

@@ -9,6 +9,7 @@ import { Script } from '../../analysis/checks/message-script.ts';
 
 async function check(script: Script, ...options: string[]) {
   const directory = mkdtempSync(join(tmpdir(), 'quorumlab-check-'));
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   let output = '';
   const write = vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
     output += text;

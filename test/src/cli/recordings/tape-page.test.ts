@@ -15,6 +15,7 @@ let rendererDir: string;
 let file: string;
 
 beforeEach(async () => {
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   rendererDir = await mkdtemp(join(tmpdir(), 'quorumlab-page-'));
   await mkdir(join(rendererDir, 'recordings'));
   for (const [name, text] of Object.entries({

@@ -2,7 +2,7 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { trimTape } from '../../../../src/analysis/playback/trim-recording.ts';
 import { writeSvg } from '../../../../src/cli/recordings/tape-svg.ts';
 
@@ -15,6 +15,7 @@ const TAPE = `{"tape":1,"nodes":["1","2"],"startedAt":1000}
 let folder: string;
 
 beforeEach(async () => {
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   folder = await mkdtemp(join(tmpdir(), 'quorumlab-svg-'));
   await mkdir(join(folder, 'assets'));
   await writeFile(join(folder, 'assets', 'a.css'), '');
