@@ -4,7 +4,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { downloadOfficialRuntime } from './lib/electron-download.mjs';
+import { downloadOfficialRuntime, replaceOfficialRuntime } from './lib/electron-download.mjs';
 import {
   announceFallback,
   cacheDirectoryOf,
@@ -26,6 +26,12 @@ import { asRoot, PlainError, runMain, say } from './lib/terminal.mjs';
  * @property {'override' | 'package' | 'download' | 'conda' | 'npm'} source
  * @property {boolean} isFallback
  * @property {string[]} args the options that the runtime needs before the app's path
+ */
+
+/**
+ * @typedef {object} ResolveOptions
+ * @property {boolean} [retryDownload] tries every source again, and replaces the installed runtime
+ * @property {(question: string) => Promise<boolean>} [confirm] asks before a download that needs consent
  */
 
 /** In order of preference. They exist only for Linux on x86-64. */
@@ -68,6 +74,21 @@ function packagedRuntime() {
   return existsSync(executable) ? { ...runtimeIn(join(folder, 'dist'), 'package'), executable } : undefined;
 }
 
+/** Returns this process's environment without the variable that turns Electron into Node.js. */
+export function electronEnvironment() {
+  const { ELECTRON_RUN_AS_NODE: _, ...env } = process.env;
+  return env;
+}
+
+/** @param {ElectronRuntime} runtime */
+export function damageRemedy({ distPath, source }) {
+  const remedy =
+    source === 'override'
+      ? 'replace that directory, or unset ELECTRON_OVERRIDE_DIST_PATH'
+      : `replace it with: ${RETRY_COMMAND}`;
+  return `If the runtime in ${distPath} is damaged, ${remedy}`;
+}
+
 export function isFallbackAllowed() {
   const value = process.env.QUORUMLAB_ELECTRON_FALLBACK || 'on';
   if (value === 'on' || value === 'off') return value === 'on';
@@ -77,33 +98,44 @@ export function isFallbackAllowed() {
 /**
  * In this order: ELECTRON_OVERRIDE_DIST_PATH, node_modules/electron, the official download, conda-forge, npm.
  * A source that failed is skipped for an hour, or for a day if the cache holds another runtime.
- * @param {{ retryDownload?: boolean }} [options]
+ * @param {ResolveOptions} [options]
  * @returns {Promise<ElectronRuntime>}
  * @throws {PlainError} naming every way that was tried
  */
-export async function resolveElectronRuntime({ retryDownload = false } = {}) {
-  const runtime = await findOrFetchRuntime(retryDownload);
+export async function resolveElectronRuntime(options = {}) {
+  const runtime = await findOrFetchRuntime(options);
   const fallback = fallbackIn(runtime.distPath);
   if (fallback) announceFallback(fallback);
   return runtime;
 }
 
-/** @param {boolean} retryDownload @returns {Promise<ElectronRuntime>} */
-async function findOrFetchRuntime(retryDownload) {
+/** @param {ResolveOptions} options @returns {Promise<ElectronRuntime>} */
+async function findOrFetchRuntime({ retryDownload = false, confirm }) {
   const found = overriddenRuntime() ?? packagedRuntime();
+  if (retryDownload && found?.source === 'override')
+    say('ELECTRON_OVERRIDE_DIST_PATH is set, so nothing is replaced.');
+  if (retryDownload && found?.source === 'package') await replaceOfficialRuntime();
   if (found) return found;
   const fallbacks = isFallbackAllowed() ? FALLBACKS : [];
   const retryAfterMs = (fallbacks.some(isCached) ? 24 : 1) * HOUR_MS;
   /** @type {string[]} */
   const reasons = [];
-  /** @param {ElectronRuntime['source']} source @param {() => Promise<void>} install */
-  async function attempt(source, install) {
+  /**
+   * Returns true if the installation succeeded.
+   * @param {ElectronRuntime['source']} source
+   * @param {() => Promise<void>} install
+   * @param {string} [question]
+   */
+  async function attempt(source, install, question) {
     const failureStamp = join(cacheRoot, `electron-${source}-failed.txt`);
     const failure = await stat(failureStamp).catch(() => undefined);
     if (!retryDownload && failure && Date.now() - failure.mtimeMs < retryAfterMs)
       return void reasons.push(`at an earlier start, ${readFileSync(failureStamp, 'utf8').trim()}`);
+    if (question && confirm && !(await confirm(question)))
+      throw new PlainError(`${reasons.join('; ')}; you declined the third party's copy.`);
     try {
       await install();
+      return true;
     } catch (error) {
       reasons.push(error instanceof Error ? error.message : String(error));
       say(`  ${reasons.at(-1)}`);
@@ -117,8 +149,20 @@ async function findOrFetchRuntime(retryDownload) {
   if (downloaded) return { ...downloaded, source: 'download' };
   for (const fallback of fallbacks) {
     const canFetch = fallback.program === undefined || (await findProgram([fallback.program]));
-    if (!isCached(fallback) && canFetch) await attempt(fallback.source, () => installFallback(fallback));
-    if (isCached(fallback)) return runtimeIn(cacheDirectoryOf(fallback), fallback.source);
+    const directory = cacheDirectoryOf(fallback);
+    const install = () => installFallback(fallback, { replace: retryDownload });
+    const question =
+      fallback.needsConsent && !existsSync(directory)
+        ? `Download and run ${fallback.description} (${fallback.archive.megabytes} MB)? It receives no security fixes. Otherwise the window opens in a browser.`
+        : undefined;
+    const isWanted = retryDownload || !isCached(fallback);
+    const wasInstalled = isWanted && canFetch && (await attempt(fallback.source, install, question));
+    if (!isCached(fallback)) continue;
+    if (retryDownload && !wasInstalled)
+      throw new PlainError(
+        `${directory} was not replaced: ${canFetch ? reasons.at(-1) : `${fallback.program} is not installed`}`,
+      );
+    return runtimeIn(directory, fallback.source);
   }
   if (!isFallbackAllowed()) reasons.push('QUORUMLAB_ELECTRON_FALLBACK=off forbids the fallback runtimes');
   else if (fallbacks.length === 0) reasons.push('the fallback runtimes exist only for Linux on x86-64');
@@ -147,12 +191,11 @@ export async function missingLibraries(runtime) {
  */
 export async function missingSandbox({ executable, distPath }) {
   if (process.platform !== 'linux' || process.getuid?.() === 0) return undefined;
-  const env = { ...process.env };
-  delete env.ELECTRON_RUN_AS_NODE;
-  const { output } = await run(executable, ['--version'], { env, timeLimitMs: 5_000 });
+  const options = { env: electronEnvironment(), timeLimitMs: 5_000 };
+  // The start itself reports every other failure.
+  const { output } = await run(executable, ['--version'], options).catch(() => ({ output: '' }));
   const fatal = /FATAL.*/.exec(output)?.[0];
-  if (fatal === undefined) return undefined;
-  if (!/sandbox|zygote/i.test(fatal)) return `Electron aborted at its start (${fatal})`;
+  if (fatal === undefined || !/sandbox|zygote/i.test(fatal)) return undefined;
   if (/\s/.test(distPath))
     return `Chromium's sandbox helper cannot start from a path with a space. Copy "${distPath}" to a path without one, and set ELECTRON_OVERRIDE_DIST_PATH to the copy.`;
   if (!/sandbox/i.test(fatal)) return `Chromium's sandbox failed to start (${fatal})`;

@@ -1,6 +1,6 @@
 // Electron's official download, given up as soon as it stands still: many networks do not reach its host.
 import { statSync } from 'node:fs';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { filesBelow } from './hashing.mjs';
@@ -14,6 +14,9 @@ const PAUSE_LIMIT_MS = 60_000;
 const TOTAL_LIMIT_MS = 600_000;
 const RETRY_DELAYS_MS = [1_000, 3_000, 9_000];
 const TEMPORARY_HTTP_ERROR = /Response code (408|429|5\d\d)\b/;
+const INSTALLER_FILES = ['install.js', 'package.json', 'checksums.json'];
+const UNZIP_FAILURE =
+  'Electron was downloaded, but its unzip library failed to load. On Windows, that library needs VCRUNTIME140.dll, so install the Microsoft Visual C++ Redistributable first';
 
 /** Returns the variables that make Electron's downloader use the proxy of the environment, or else that of npm. */
 export function proxyEnvironment({ env } = process) {
@@ -68,6 +71,7 @@ async function runInstaller(electronPackage, temporary) {
   const result = await run(process.execPath, [script], { env, timeLimitMs: TOTAL_LIMIT_MS, isStuck });
   if (result.timedOut) return "Electron's official download stalled";
   if (result.code === 0) return undefined;
+  if (/(Cannot find|Failed to load) native binding/.test(result.output)) return UNZIP_FAILURE;
   const cause = /^\w*Error\b.*/m.exec(result.output)?.[0] ?? `exit code ${result.code}`;
   return `Electron's official download failed (${cause})`;
 }
@@ -97,5 +101,22 @@ export async function downloadOfficialRuntime({
     });
   } finally {
     await rm(temporary, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+/**
+ * Replaces the electron package's runtime. A copy of the installer first downloads, verifies and extracts the new one.
+ * @throws {PlainError} with the reason when it did not arrive
+ */
+export async function replaceOfficialRuntime(electronPackage = inProject('node_modules', 'electron')) {
+  // Inside the package, the copy finds the installer's dependencies.
+  const staging = await mkdtemp(join(electronPackage, 'replacement-'));
+  try {
+    for (const name of INSTALLER_FILES) await copyFile(join(electronPackage, name), join(staging, name));
+    await downloadOfficialRuntime({ electronPackage: staging });
+    await rename(join(electronPackage, 'dist'), join(staging, 'replaced'));
+    for (const name of ['dist', 'path.txt']) await rename(join(staging, name), join(electronPackage, name));
+  } finally {
+    await rm(staging, { recursive: true, force: true, maxRetries: 5 });
   }
 }

@@ -16,6 +16,7 @@ import { PlainError, say, step, yellow } from './terminal.mjs';
  * @property {{ name: string, sha256: string, megabytes: number }} archive
  * @property {string} executableSha256
  * @property {string[]} addedFiles the project's files that become part of the runtime
+ * @property {boolean} [needsConsent] whether `npm start` asks before the first download
  * @property {string} [program] the program that the download needs
  * @property {(directory: string, timeLimitMs: number) => Promise<void>} download stores the archive below the directory
  * @property {(archive: string, directory: string) => Promise<void>} unpack creates the runtime's directory
@@ -85,13 +86,14 @@ async function fetchArchive({ archive, description, download }, directory) {
 /**
  * Puts the runtime into the cache, or waits for the process that does so.
  * @param {Fallback} fallback
+ * @param {{ replace?: boolean }} [options] `replace` removes a cached runtime, after the new one has been verified
  * @throws {PlainError} if it cannot be fetched or has another hash
  */
-export async function installFallback(fallback) {
+export async function installFallback(fallback, { replace = false } = {}) {
   const target = cacheDirectoryOf(fallback);
   const onWait = () => say('  waiting for another process that prepares the Electron runtime');
   await withLock(`${target}.lock`, { onWait }, async () => {
-    if (isCached(fallback)) return;
+    if (!replace && isCached(fallback)) return;
     const temporary = `${target}.download`;
     const unpacked = join(temporary, 'runtime');
     try {

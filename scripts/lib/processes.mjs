@@ -3,10 +3,13 @@ import { spawn } from 'node:child_process';
 import { accessSync, closeSync, constants as fileConstants, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { basename, delimiter, dirname, join, resolve as resolvePath } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const OUTPUT_CHARS_MAX = 200_000;
 /** One Ctrl-C can arrive twice within this time: from the terminal and from npm. */
 const REPEATED_SIGNAL_MS = 500;
+/** A zombie stays in its group, and some containers never reap it. */
+const GROUP_END_LIMIT_MS = 2_000;
 
 /**
  * @typedef {object} RunResult
@@ -112,15 +115,16 @@ export async function runNpm(args, options) {
  * Runs a program in the foreground, as if the person had started it: its terminal, its signals, its exit code.
  * @param {string} command
  * @param {string[]} args
- * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, ownSession?: boolean }} options
+ * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, ownSession?: boolean, onSpawn?: (pid?: number) => void }} options
  *   With `ownSession`, the terminal's signals reach only the program, and only once. Electron needs this to shut down: a second
  *   SIGHUP kills it, and the first kills its helper processes.
  * @returns {Promise<number>}
  */
-export function runInForeground(command, args, { ownSession = false, ...options }) {
+export function runInForeground(command, args, { ownSession = false, onSpawn, ...options }) {
   return new Promise((resolve, reject) => {
     const detached = ownSession && process.platform !== 'win32';
     const child = spawn(command, args, { ...options, detached, stdio: 'inherit' });
+    onSpawn?.(child.pid);
     let forwardedAt = 0;
     // Ctrl-C in a terminal reaches the child by itself; a signal sent to this process alone does not.
     const passOn = (/** @type {NodeJS.Signals} */ signal) => {
@@ -135,10 +139,25 @@ export function runInForeground(command, args, { ownSession = false, ...options 
     };
     for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) process.on(signal, passOn);
     if (detached) process.on('SIGQUIT', passOn);
-    process.once('SIGHUP', () => process.once('exit', closeStdio));
+    process.once('SIGHUP', () => process.off('exit', closeStdio).once('exit', closeStdio));
     child.on('error', reject);
     child.on('close', (code, signal) => resolve(exitCodeOf(code, signal)));
   });
+}
+
+/**
+ * Kills the processes that a program with its own session has left, and waits for their end. Windows has no such groups.
+ * @param {number} pid
+ */
+export async function killGroup(pid) {
+  if (process.platform === 'win32') return;
+  for (const deadlineMs = Date.now() + GROUP_END_LIMIT_MS; Date.now() < deadlineMs; await sleep(20)) {
+    try {
+      process.kill(-pid, 'SIGKILL');
+    } catch {
+      return;
+    }
+  }
 }
 
 /** Node.js aborts at its exit if it cannot restore the settings of a terminal that was closed. */

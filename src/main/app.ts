@@ -1,12 +1,13 @@
 // The desktop app. Creates the window and the PanelHost, which runs the cluster, and connects the two.
 
-import { closeSync, rmSync } from 'node:fs';
+import { closeSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isatty } from 'node:tty';
 import { app, type BrowserWindow, dialog, session } from 'electron';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
 import { makeFolder } from '../../engine/node/disk/make-folder.ts';
+import { removeTree } from '../../engine/node/disk/remove-path.ts';
 import { printableLines } from '../../engine/protocol/bytes/printable.ts';
 import {
   ANOTHER_FOLDER,
@@ -27,6 +28,7 @@ import { forwardBatches, registerCalls } from './ipc-transport.ts';
 import { installContextMenu, installMenu } from './menu.ts';
 import { filesAmong, OpenedFiles } from './opened-files.ts';
 import { extendSearchPath } from './search-path.ts';
+import { cancelBrowserFallback, hasBrowserFallback } from './start-signal.ts';
 import { createUtilityLauncher } from './utility-launcher.ts';
 import {
   createWindow,
@@ -102,6 +104,7 @@ export async function launch(): Promise<void> {
     });
     app.on('before-quit', (event) => {
       event.preventDefault();
+      cancelBrowserFallback();
       if (!closing) void stop();
       closing = true;
     });
@@ -114,6 +117,7 @@ export async function launch(): Promise<void> {
       `Quorumlab is already running with ${dataDir}. Its window was brought to the front. ` +
         'Set QUORUMLAB_DATA_DIR=DIR to open another cluster, or pass --ephemeral for a temporary one.',
     );
+    cancelBrowserFallback();
     app.exit(0);
   }
 }
@@ -131,6 +135,7 @@ function asked<Answer>(flag: (args: readonly string[]) => Answer): Answer {
     console.error(
       `Quorumlab cannot start: ${printableLines(String(error instanceof Error ? error.message : error))}`,
     );
+    cancelBrowserFallback();
     process.exit(2);
   }
 }
@@ -152,6 +157,7 @@ async function start(): Promise<void> {
   registerCalls(window, host);
   forwardBatches(window, host);
   await loadWindow(window);
+  cancelBrowserFallback();
   opened.showIn(window);
 }
 
@@ -196,7 +202,7 @@ async function stop(): Promise<void> {
     await host?.close();
   } finally {
     try {
-      if (ephemeral) rmSync(dataDir, { recursive: true, force: true });
+      if (ephemeral) removeTree(dataDir);
     } catch {
       // Chromium still writes its own files there. The next start removes what is left.
     }
@@ -211,6 +217,8 @@ function fail(error: unknown): void {
   if (closing) return;
   const message = error instanceof Error ? error.message : String(error);
   console.error(`Quorumlab cannot start: ${printableLines(message)}`);
-  dialog.showErrorBox('Quorumlab cannot start', message);
+  // Once the window exists, the failure is Electron's, and a dialog would delay the browser.
+  if (window === null) cancelBrowserFallback();
+  if (window === null || !hasBrowserFallback) dialog.showErrorBox('Quorumlab cannot start', message);
   app.exit(1);
 }

@@ -1,0 +1,13 @@
+// The desktop app accepts files and Chromium's options, which `quorumlab panel` would reject.
+
+const SWITCHES = ['--ephemeral', '--no-open', '--json', '--help', '-h'];
+const VALUE_OPTIONS = ['--port', '--data-dir', '--engine', '--history', '--history-mib'];
+
+/** Separates the arguments of `quorumlab panel` from the others. @param {string[]} args */
+export function splitBrowserArguments(args) {
+  const isUsable = (/** @type {string} */ arg, /** @type {number} */ index) =>
+    SWITCHES.includes(arg) ||
+    VALUE_OPTIONS.includes(arg.split('=')[0] ?? '') ||
+    VALUE_OPTIONS.includes(args[index - 1] ?? '');
+  return { usable: args.filter(isUsable), ignored: args.filter((arg, index) => !isUsable(arg, index)) };
+}
