@@ -141,6 +141,7 @@ async function findOrFetchRuntime({ retryDownload = false, confirm }) {
       say(`  ${reasons.at(-1)}`);
       // With an unwritable cache, the next start merely tries again.
       await writeFile(failureStamp, `${reasons.at(-1)}\n`).catch(() => {});
+      return false;
     }
   }
 
