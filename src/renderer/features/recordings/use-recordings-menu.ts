@@ -12,8 +12,6 @@ const RANGES: readonly (readonly [label: string, lastMs: number | null])[] = [
   ['Entire history', Number.MAX_SAFE_INTEGER],
 ];
 
-export const VALUES_NOTE = 'Saves values typed in step mode';
-
 export function useRecordingsMenu(): MenuEntry {
   const { tape, actions } = usePanel();
   const { cluster, host } = useMode();
@@ -40,7 +38,7 @@ export function useRecordingsMenu(): MenuEntry {
     entries.push({ kind: 'item', label: shipped.title, onSelect: () => void actions.openShipped(shipped) });
   if (cluster !== 'recording') {
     entries.push({ kind: 'separator', id: 'save' });
-    entries.push({ kind: 'label', label: VALUES_NOTE });
+    entries.push({ kind: 'label', label: 'Saves values typed in step mode' });
     entries.push({ kind: 'sub', label: 'Save as a recording', entries: saves('recording') });
     // The template of a web page is a file that the playground page cannot load.
     if (host !== 'page')

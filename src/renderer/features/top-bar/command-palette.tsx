@@ -27,7 +27,6 @@ import {
 import { SHIPPED } from '../../store/shipped-recordings.ts';
 import { openWhatIf } from '../../store/what-if-store.ts';
 import { focusConsole } from '../console/focus-console.ts';
-import { VALUES_NOTE } from '../recordings/use-recordings-menu.ts';
 import { useCanOpenWhatIf } from '../what-if/what-if-button.tsx';
 import { useTabs } from './use-tabs.ts';
 
@@ -152,6 +151,7 @@ function windowItems({ actions, ui, tape }: Panel, { cluster, time, host }: Mode
   const hasLessons = (cluster === 'own' || cluster === 'sandbox') && time !== 'past';
   const canSwitch = hasLive && cluster !== 'lab';
   const canSave = cluster !== 'recording';
+  const saveHint = 'may contain typed values';
   const item = (label: string, run: () => void, hint?: string) => ({ group: 'Window', label, run, hint });
   const open = (overlay: Overlay) => () => ui.setState({ overlay });
   const save = (format: 'recording' | 'page') => () => {
@@ -165,8 +165,8 @@ function windowItems({ actions, ui, tape }: Panel, { cluster, time, host }: Mode
     cluster === 'own' && item('Compare results', () => showComparison(ui), 'with their timing'),
     gap !== undefined && item('Replay the last failover slowly', () => void tape.replayFailover(gap)),
     item('Open a recording…', () => pickFile((file) => void actions.openRecording(file))),
-    canSave && item('Save the last 10 minutes as a recording', save('recording'), VALUES_NOTE),
-    canSave && host !== 'page' && item('Save the last 10 minutes as a web page', save('page'), VALUES_NOTE),
+    canSave && item('Save the last 10 minutes as a recording', save('recording'), saveHint),
+    canSave && host !== 'page' && item('Save the last 10 minutes as a web page', save('page'), saveHint),
     ...SHIPPED.map(
       (each) => canSwitch && item(`Recording: ${each.title}`, () => void actions.openShipped(each)),
     ),
