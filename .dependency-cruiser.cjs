@@ -40,7 +40,13 @@ const AREAS = {
   'src/sandbox/memory': { uses: REPLICA },
   'src/cluster': { uses: [...CLUSTER, 'src/sandbox'], packages: ['get-port', 'zod'], node: true },
   'src/lab': {
-    uses: ['engine/protocol', 'src/analysis', 'src/cluster/local', 'engine/platform/random.ts'],
+    uses: [
+      'engine/protocol',
+      'src/analysis',
+      'src/cluster/local',
+      'engine/platform/random.ts',
+      'engine/node/disk/remove-path.ts',
+    ],
     node: true,
   },
   'src/lab/inference': { uses: ['engine/protocol', 'src/analysis'], types: ['engine/raft'] },
