@@ -58,7 +58,10 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
     const [survivor] = panel.followersOf(victim);
     const names = ['Kill', 'Disk fault on', 'More for', 'Inspect'].map((name) => `${name} n${survivor}`);
     for (const name of [...names, `Restart n${victim}`]) await expect(panel.button(name)).toHaveCount(1);
-    await expect(panel.node(survivor).getByRole('button')).toHaveCount(names.length);
+    const key = panel.node(survivor).getByTestId(`card-key-n${survivor}`);
+    await expect(key).toContainText('blue');
+    // The remaining button opens that key.
+    await expect(panel.node(survivor).getByRole('button')).toHaveCount(names.length + 1);
   });
 
   await test.step('the console reads the key from the two survivors', async () => {
