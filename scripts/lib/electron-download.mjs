@@ -115,7 +115,11 @@ export async function replaceOfficialRuntime(electronPackage = inProject('node_m
     for (const name of INSTALLER_FILES) await copyFile(join(electronPackage, name), join(staging, name));
     await downloadOfficialRuntime({ electronPackage: staging });
     await rename(join(electronPackage, 'dist'), join(staging, 'replaced'));
-    for (const name of ['dist', 'path.txt']) await rename(join(staging, name), join(electronPackage, name));
+    await rename(join(staging, 'dist'), join(electronPackage, 'dist')).catch(async (error) => {
+      await rename(join(staging, 'replaced'), join(electronPackage, 'dist'));
+      throw error;
+    });
+    await rename(join(staging, 'path.txt'), join(electronPackage, 'path.txt'));
   } finally {
     await rm(staging, { recursive: true, force: true, maxRetries: 5 });
   }

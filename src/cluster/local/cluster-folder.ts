@@ -2,7 +2,7 @@
 // use, and only its owner can read it.
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { checkedText, parseChecked } from '../../../engine/node/disk/checked-json.ts';
@@ -173,7 +173,7 @@ export async function openClusterFolder({
       retire(nodeId, fate) {
         const known = facts.nodes.find((node) => node.nodeId === nodeId);
         const place = fate === 'setAside' ? setAside(root, nodeDir(nodeId)) : null;
-        if (place === null) removeTree(nodeDir(nodeId));
+        if (place === null) removeData([nodeDir(nodeId)]);
         change({
           members: facts.members.filter((member) => member !== nodeId),
           ...(known === undefined ? {} : { nodes: record({ ...known, present: false }) }),
@@ -185,12 +185,9 @@ export async function openClusterFolder({
         const all = [CLUSTER_FILE, REMOVED_FOLDER, ...facts.nodes.map((node) => `n${node.nodeId}`)];
         return keepCopy(root, nodeId === undefined ? all : [`n${nodeId}`]);
       },
-      wipe(nodeId) {
-        removeTree(nodeDir(nodeId));
-      },
+      wipe: (nodeId) => removeData([nodeDir(nodeId)]),
       reset() {
-        for (const { nodeId } of facts.nodes) removeTree(nodeDir(nodeId));
-        removeTree(join(root, REMOVED_FOLDER));
+        removeData([...facts.nodes.map(({ nodeId }) => nodeDir(nodeId)), join(root, REMOVED_FOLDER)]);
         // First in memory, because the folders are empty even if writing the new file fails.
         const foundersCount = facts.nodes.filter(({ joined }) => !joined).length;
         facts = { ...facts, members: [], nodes: founders(foundersCount, facts.nodes) };
@@ -205,6 +202,16 @@ export async function openClusterFolder({
     await lock.release();
     throw error;
   }
+}
+
+/** Removes the directories. If one is a link, it throws and removes none, because the linked data would remain. */
+function removeData(directories: readonly string[]): void {
+  const link = directories.find((path) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink());
+  if (link !== undefined)
+    throw new Error(
+      `${link} is a link, so no data was deleted. Delete its target and the link, then try again.`,
+    );
+  for (const directory of directories) removeTree(directory);
 }
 
 /** Throws if every node would reject its directory, because cluster.json is damaged or belongs to another cluster. */

@@ -157,3 +157,14 @@ test('a node has no memory after a wipe, or while its directory is marked', asyn
   await folder.close();
   expect(results).toEqual([true, false, false]);
 });
+
+test('a wipe or a reset deletes nothing if a data directory is a link', async () => {
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  note(1, folder.clusterId, [1, 2, 3]);
+  mkdirSync(join(path, 'other-disk'));
+  fs.symlinkSync(join(path, 'other-disk'), join(path, 'n2'), 'junction');
+  expect(() => folder.wipe(2)).toThrow('n2 is a link, so no data was deleted');
+  expect(() => folder.reset()).toThrow('n2 is a link, so no data was deleted');
+  expect(fs.readdirSync(join(path, 'n1'))).toEqual(['node.json']);
+  await folder.close();
+});
