@@ -62,6 +62,7 @@ export class EventRecorder {
     if (this.#scheduled) return;
     this.#scheduled = true;
     this.#clock.soon(() => {
+      this.#scheduled = false;
       // A report takes a millisecond or more, which would delay the node's response at each step of an election.
       if (!this.#isTurnDue()) this.flush();
     });

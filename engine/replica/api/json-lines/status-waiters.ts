@@ -7,30 +7,35 @@ import type { Clock } from '../../../platform/clock.ts';
 const WAIT_MS_MAX = 100;
 
 export class StatusWaiters {
-  readonly #clock: Pick<Clock, 'after'>;
+  readonly #clock: Pick<Clock, 'after' | 'now'>;
   /** Each reply occupies a slot of its connection, which bounds their number. */
   readonly #replies: (() => void)[] = [];
-  /** Set while requests wait. */
+  /** When the wait ends, by `clock.now()`. Null if requests do not wait. */
+  #endsAt: number | null = null;
+  /** Set while there are replies. */
   #cancelTimer: (() => void) | null = null;
 
-  constructor(clock: Pick<Clock, 'after'>) {
+  constructor(clock: Pick<Clock, 'after' | 'now'>) {
     this.#clock = clock;
   }
 
   /** Makes the following requests wait. */
   hold(): void {
-    this.#cancelTimer ??= this.#clock.after(WAIT_MS_MAX, () => this.release());
+    this.#endsAt = this.#clock.now() + WAIT_MS_MAX;
   }
 
   /** Calls `reply` now, or when the wait ends. */
   add(reply: () => void): void {
-    if (this.#cancelTimer === null) reply();
-    else this.#replies.push(reply);
+    const waitMs = this.#endsAt === null ? 0 : this.#endsAt - this.#clock.now();
+    this.#replies.push(reply);
+    if (waitMs > 0) this.#cancelTimer ??= this.#clock.after(waitMs, () => this.release());
+    else this.release();
   }
 
   release(): void {
-    if (this.#cancelTimer === null) return;
-    this.#cancelTimer();
+    this.#endsAt = null;
+    if (this.#replies.length === 0) return;
+    this.#cancelTimer?.();
     this.#cancelTimer = null;
     for (const reply of this.#replies.splice(0)) reply();
   }
