@@ -18,6 +18,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import type { excerptOf } from '../../src/analysis/playback/trim-recording.ts';
 import type { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
 import type { removeSolutions } from '../../src/shared/lessons/remove-solutions.ts';
 import { APP_ARCHIVE, appOf, fillApp, readApp, withApp } from './app-directory.ts';
@@ -47,6 +48,7 @@ import {
   PARTITION_RESTART_LINK_SCENARIOS,
 } from './link-scenarios.ts';
 import { createLink, type ExpectedLink, openLink, transcribeLink } from './link-summary.ts';
+import { OUTSIDE_FAULTS_RECORDING, recordOutsideFaults, replayOutsideFaults } from './outside-faults.ts';
 import { clockInThePast } from './past-clock.ts';
 import { ReleaseCluster, readContents } from './release-cluster.ts';
 import { backendOf, importRelease } from './release-sandbox.ts';
@@ -147,8 +149,10 @@ async function generateReplay(name: string, record: (directory: string) => Promi
     const analysis = await analysisOf(checkout);
     const replay = summarizeReplay(bytes.toString(), analysis);
     const expected = { ...(await checkRecording(cli, file)), replay };
+    const playback = new analysis.Playback(analysis.readTape(bytes.toString()));
+    if (name === OUTSIDE_FAULTS_RECORDING) return { ...expected, outside: replayOutsideFaults(playback) };
     if (name !== TYPED_WRITES_RECORDING) return expected;
-    const writes = replayTypedWrites(new analysis.Playback(analysis.readTape(bytes.toString())));
+    const writes = replayTypedWrites(playback);
     assert.ok(writes.length > 0, `${name} contains no typed writes.`);
     return { ...expected, writes };
   });
@@ -157,6 +161,24 @@ async function generateReplay(name: string, record: (directory: string) => Promi
 async function recordLesson(lesson: string, directory: string): Promise<string> {
   const file = join(directory, 'recording.tape.jsonl');
   await runLesson(cli, lesson, '--tape', file);
+  return file;
+}
+
+/** Records through the app's backend, because a lesson sends no signals and opens no incidents. */
+async function recordSignals(directory: string): Promise<string> {
+  const file = join(directory, 'recording.tape.jsonl');
+  const trim = await importRelease<{ excerptOf: typeof excerptOf }>(
+    checkout,
+    'src/analysis/playback/trim-recording.ts',
+  );
+  const app = await appOf(checkout);
+  const text = await withApp(
+    entry,
+    directory,
+    (backend) => recordOutsideFaults(backend, trim.excerptOf),
+    app,
+  );
+  writeFileSync(file, text);
   return file;
 }
 
@@ -277,3 +299,4 @@ if (descendsFrom('a24712fa')) {
   const lesson = join(FIXTURES, '../typed-writes.lesson.yaml');
   await generateReplay(TYPED_WRITES_RECORDING, (directory) => recordLesson(lesson, directory));
 }
+if (descendsFrom('ba2382a1')) await generateReplay(OUTSIDE_FAULTS_RECORDING, recordSignals);

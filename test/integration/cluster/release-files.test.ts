@@ -73,12 +73,13 @@ test.each(findFixtures('.tape.jsonl.br'))(
     const text = brotliDecompressSync(await readFile(path)).toString();
     const file = join(directory, 'recording.tape.jsonl');
     await writeFile(file, text);
-    // release-typed-writes.test.ts compares the writes.
+    // release-typed-writes.test.ts and release-outside-faults.test.ts compare the omitted fields.
     const {
       replay,
-      writes: _,
+      writes: _writes,
+      outside: _outside,
       ...report
-    } = readExpected<{ replay?: object; writes?: object }>(release, name);
+    } = readExpected<{ replay?: object; writes?: object; outside?: object }>(release, name);
     expect(await checkRecording(runHere, file)).toMatchObject(report);
     if (replay !== undefined) {
       const incidents = replay.incidents.map((line) => CORRECTIONS[`${release}/${name}`]?.[line] ?? line);
