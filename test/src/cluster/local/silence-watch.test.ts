@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { LocalCluster } from '../../../../src/cluster/local/local-cluster.ts';
 import { openMemoryCluster } from '../../../../src/cluster/local/memory-cluster.ts';
 import type { NodeLauncher, NodeProcess } from '../../../../src/cluster/local/node-launcher.ts';
+import { controlProcess } from '../../../../src/cluster/local/process-control.ts';
 import { SilenceWatch } from '../../../../src/cluster/local/silence-watch.ts';
 
 function startVirtualTime(): void {
@@ -39,6 +40,20 @@ test('a frozen node stays running, and is silent from its last report until its 
   await vi.advanceTimersByTimeAsync(600);
   expect(node.view).not.toHaveProperty('silentSince');
 });
+
+test.each([
+  ['signal', [[1234, 'SIGCONT']]],
+  ['request', []],
+] as const)(
+  'with pauses by %s, resuming a process that the app did not pause sends %j',
+  (method, signals) => {
+    const kill = vi.spyOn(process, 'kill').mockReturnValue(true);
+    const control = controlProcess({ listener: { onSpawned() {} } }, method);
+    control.spawned(1234);
+    control.methods.resume();
+    expect(kill.mock.calls).toEqual(signals);
+  },
+);
 
 test('an exit ends the silence', async () => {
   const { node, freeze } = await startNode();

@@ -1,6 +1,7 @@
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { readClocks } from '../../../../engine/node/process/clock-reading.ts';
-import { leadOf, nodeLeadOf, risingClock } from '../../../../src/cluster/local/wall-clock.ts';
+import { ManagedNode } from '../../../../src/cluster/local/managed-node.ts';
+import { leadOf, nodeLeadOf, risingClock, wallClockMs } from '../../../../src/cluster/local/wall-clock.ts';
 
 test('the clock follows a machine that slept, and never goes back', () => {
   let timeOfDay = Date.now();
@@ -65,3 +66,51 @@ test('a reading is ignored if it is missing, or if its monotonic clock is not sh
   expect(lead(undefined)).toBe(0);
   expect(lead({ monotonicMs: Number.MAX_SAFE_INTEGER, wallOffsetMs: 0 })).toBe(0);
 });
+
+/** Returns a status, events and log entries in which every time is `at`. */
+function reportsAt(at: unknown) {
+  const stepsAt = (time: unknown) => ({
+    received: time,
+    synced: time,
+    committed: time,
+    applied: time,
+    followers: [{ id: 2, sent: time, acknowledged: time }],
+  });
+  return {
+    status: { at },
+    events: [
+      { at, event: { type: 'roleChanged' } },
+      { at, event: { type: 'messages', messages: [{ at }], entries: stepsAt([[1, 1, at]]) } },
+    ],
+    entries: [{ life: stepsAt(at) }],
+  };
+}
+
+test.each([-800, 800])(
+  'the reports of a node whose clock is off by %i ms have the parent’s times',
+  async (errorMs) => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const at = wallClockMs();
+    const { status, events, entries } = reportsAt(at + errorMs);
+    const clock = readClocks(() => wallClockMs() + errorMs);
+    const launch = vi.fn(({ listener }) => ({
+      send: ({ requestId }) => listener.onMessage({ type: 'entries', requestId, entries, clock }),
+    }));
+    const address = { host: 'memory', port: 0 };
+    const settings = { nodeId: 1, dataDir: '', client: address, peer: address };
+    const listener = { onProcess: vi.fn(), onStatus: vi.fn(), onEvents: vi.fn() };
+    const node = new ManagedNode({ settings, logPath: '', launcher: { launch }, listener });
+    const started = node.start(settings);
+    const { onMessage } = launch.mock.calls[0][0].listener;
+    onMessage({ type: 'ready', pid: 0 });
+    await started;
+    onMessage({ type: 'status', status, clock });
+    onMessage({ type: 'events', events, clock });
+
+    const expected = reportsAt(expect.closeTo(at, -1));
+    expect(listener.onStatus).toHaveBeenCalledWith(expected.status);
+    expect(listener.onEvents).toHaveBeenCalledWith(expected.events);
+    expect((await node.readEntries(1, 1)).entries).toEqual(expected.entries);
+  },
+);
