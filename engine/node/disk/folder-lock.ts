@@ -171,12 +171,14 @@ function createExclusively(path: string, holder: Holder): boolean {
   }
 }
 
-/** Null when there is no such file. */
-function readText(path: string): string | null {
+/** Returns null if the file does not exist or, with `ignoreErrors`, cannot be read. */
+function readText(path: string, { ignoreErrors = false } = {}): string | null {
   try {
     return retryWhileBusySync(() => fs.readFileSync(path, 'utf8'));
-  } catch {
-    return null;
+  } catch (error) {
+    const { code = 'UNKNOWN' } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || ignoreErrors) return null;
+    throw new FileSystemError({ operation: 'read', code, path }, { cause: error });
   }
 }
 
@@ -238,7 +240,8 @@ function isRunning(holder: Holder): boolean {
  * only on Linux. Elsewhere the caller must check that the files did not change.
  */
 export async function lockFolderForReading(folder: string): Promise<FolderLock> {
-  const holder = holderIn(readText(join(folder, LOCK_NAME)));
+  // An unreadable lock must not prevent the recovery of data from a failing disk.
+  const holder = holderIn(readText(join(folder, LOCK_NAME), { ignoreErrors: true }));
   if (holder !== null && (await isAlive(folder, holder))) {
     // A write-protected socket rejects every connection, and so resembles that of a living process.
     const isProtected = await fs.promises.access(join(folder, holder.socket), fs.constants.W_OK).then(

@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { lockFolder } from '../../../../engine/node/disk/folder-lock.ts';
+import { lockFolder, lockFolderForReading } from '../../../../engine/node/disk/folder-lock.ts';
 import { imitatePlatform } from '../../../support/imitate-platform.ts';
 import { temporaryDirectory } from '../../../support/temporary-directory.ts';
 
@@ -153,6 +153,35 @@ it('on Windows, a running pid holds the lock only while the named pipe exists', 
   await expect(lockFolder(folder)).rejects.toThrow(`in use by the running process ${pid}`);
   await lock.release();
   await (await lockFolder(folder)).release();
+});
+
+/** Creates an empty file whose reads fail with `code`, and returns its real path. */
+async function createUnreadable(name: string, code: string): Promise<string> {
+  const path = join(await fs.promises.realpath(folder), name);
+  await writeFile(path, '');
+  const { readFileSync } = fs;
+  vi.spyOn(fs, 'readFileSync').mockImplementation((file, options) => {
+    if (basename(String(file)) === name) throw Object.assign(new Error(code), { code });
+    return readFileSync(file, options);
+  });
+  return path;
+}
+
+it.each([
+  ['lock', 'EIO'],
+  ['lock', 'EACCES'],
+  ['lock.claim', 'EIO'],
+])('reports that reading %s failed with %s, and keeps the file', async (name, code) => {
+  await writeFile(join(folder, 'lock'), '');
+  const path = await createUnreadable(name, code);
+  const names = await readdir(folder);
+  await expect(lockFolder(folder)).rejects.toMatchObject({ operation: 'read', code, path });
+  expect(await readdir(folder)).toEqual(names);
+});
+
+it('is acquired for reading although its file is unreadable', async () => {
+  await createUnreadable('lock', 'EIO');
+  await (await lockFolderForReading(folder)).release();
 });
 
 it('works on exFAT, where Windows rejects a hard link with EISDIR', async () => {
