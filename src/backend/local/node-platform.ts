@@ -1,10 +1,10 @@
 // The platform of a cluster of processes: TCP connections and files in the cluster's directory.
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { tcpDial } from '../../../engine/client/tcp-dial.ts';
+import { renameDurably, syncDirectory } from '../../../engine/node/disk/durable-rename.ts';
 import { removeFile } from '../../../engine/node/disk/remove-path.ts';
-import { renameWithRetry } from '../../../engine/node/disk/retry-busy.ts';
 import { lessonFiles } from '../lessons/lesson-files.ts';
 import { recordingDirectory } from '../recorder/recording-directory.ts';
 import type { StateMarker } from '../state-marker.ts';
@@ -30,12 +30,16 @@ function markerFile(path: string): StateMarker {
       }
     },
     write(text) {
+      // Every launch stores its state, and must not wait for an fsync if that is unchanged.
+      if (text === this.read()) return;
       try {
-        if (text === null) removeFile(path);
-        else {
-          // A kill during the write must leave the previous state.
-          writeFileSync(`${path}.tmp`, text);
-          renameWithRetry(`${path}.tmp`, path);
+        if (text === null) {
+          removeFile(path);
+          syncDirectory(dirname(path));
+        } else {
+          // A kill or power cut during the write must leave the previous state.
+          writeFileSync(`${path}.tmp`, text, { flush: true });
+          renameDurably(`${path}.tmp`, path);
         }
       } catch {
         // The app still works on a full disk; the state is only not remembered.

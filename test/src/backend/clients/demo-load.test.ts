@@ -1,5 +1,5 @@
 // The demo load, on a one-node cluster in memory whose marker is a real file.
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { nodePlatform } from '../../../../src/backend/local/node-platform.ts';
@@ -71,4 +71,18 @@ it('does not start by itself on a cluster of an earlier release, which has no de
   const { show, status } = await open(cluster);
   await show();
   expect(await status()).toMatchObject({ running: false });
+});
+
+it.each([
+  ['on', true],
+  ['cleaning', false],
+  ['', false],
+])('with the marker %j of an earlier release, running is %s', async (text, running) => {
+  const dataDir = temporaryDirectory();
+  const cluster = clusterIn(dataDir);
+  await (await open(cluster)).host.close();
+  writeFileSync(join(dataDir, 'demo-load'), text);
+  const { show, status } = await open(cluster);
+  await show();
+  expect(await status()).toMatchObject({ running });
 });
