@@ -46,6 +46,11 @@ export async function readSurvivingLog(fs: FileSystem, folder: string): Promise<
   const entries = readLegacyEntries(names, replay);
   const hasLostMemory = (await findMemoryLoss(fs, folder)) !== null;
   damage.push(...verdicts.map(describeVerdict));
+  // A start ends the log at the damage, and afterwards only the refetch index records the loss. [E11]
+  if (replay.refetchIndex > lastIndex) {
+    const message = `an earlier start found the log damaged, and the entries after ${lastIndex} have not been repaired`;
+    damage.push({ kind: 'corruption', file: '', message });
+  }
   if (hasLostMemory) {
     const message =
       'the node lost log files and has not caught up, so an unknown number of entries is missing';

@@ -12,6 +12,7 @@ import {
   SEGMENT_HEADER_BYTES,
   segmentName,
 } from '../../../engine/storage/log/segment-format.ts';
+import { readSurvivingLog } from '../../../engine/storage/surviving-log.ts';
 import type { LogStore, Recovered } from '../../../engine/storage/types.ts';
 import { appended, batchOf, described, entries, entry, newestNoted } from './log-store-contract.ts';
 
@@ -302,6 +303,19 @@ describe('corruption in the middle', () => {
     await appended(after.store, batchOf([entry(8, 6)]));
     await after.store.close();
     expect((await open(later.afterKill())).recovered.lastDurableIndexKnown).toBe(8);
+  });
+
+  it('[W15] a surviving log reports the damage that a start has found, until it is repaired', async () => {
+    const { start } = await threeBatches();
+    const disk = changed(1, (bytes) => {
+      bytes[start - 3] = (bytes[start - 3] as number) ^ 1;
+    });
+    const { store } = await open(disk);
+    expect((await readSurvivingLog(disk, FOLDER)).damage).toMatchObject([
+      { kind: 'corruption', message: expect.stringContaining('entries after 5 have not been repaired') },
+    ]);
+    await appended(store, batchOf(entries({ from: 6, to: 9 }, 4)));
+    expect((await readSurvivingLog(disk, FOLDER)).damage).toEqual([]);
   });
 
   it('[W8] a shorter log of the leader counts as whole when the node says so', async () => {
