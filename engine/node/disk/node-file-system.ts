@@ -165,6 +165,10 @@ class NodeFileHandle implements FileHandle {
     return settle('write', this.path, (done) => writeAll(this.#fd, [bytes], position, done));
   }
 
+  rewrite(bytes: Uint8Array, position: number): Promise<void> {
+    return this.write(bytes, position);
+  }
+
   writeDurable(buffers: readonly Uint8Array[], position: number, done: Done): void {
     writeAll(this.#durableFd, buffers, position, (error) => {
       if (error) return done(wrap('write', this.path, error));

@@ -248,6 +248,11 @@ class FaultyFileHandle implements FileHandle {
     return this.#layer.run(['write'], this.path, write, this.#inPlace);
   }
 
+  /** Leaves the content as it is, so a power cut has nothing to undo. Injected faults hit the fsync that follows. */
+  rewrite(bytes: Uint8Array, position: number): Promise<void> {
+    return this.#layer.run([], this.path, () => this.#inner.rewrite(bytes, position));
+  }
+
   writeDurable(buffers: readonly Uint8Array[], position: number, done: Done): void {
     if (this.#layer.hasFaults || this.#layer.isCut || this.#layer.ledger.hasDependentChanges) {
       this.#writeDurableWithFaults(buffers, position).then(

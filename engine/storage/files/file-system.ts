@@ -75,6 +75,11 @@ export interface FileHandle {
   /** Writes all of `bytes`; not durable before the next `sync`. */
   write(bytes: Uint8Array, position: number): Promise<void>;
   /**
+   * Writes bytes that were read from the same position, so that the next `sync` includes them. After a failed write or fsync,
+   * Linux keeps the pages readable but marks them clean. A power cut cannot damage bytes that were already durable. [W17]
+   */
+  rewrite(bytes: Uint8Array, position: number): Promise<void>;
+  /**
    * Writes all of `buffers`, one after the other, and calls `done` when they are durable. One call at a time per handle. The
    * buffers must not change before `done`. For injected faults this is a `write` and a `sync`.
    */

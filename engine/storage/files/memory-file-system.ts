@@ -42,13 +42,17 @@ class Inode {
     this.unsynced.push({ truncatedTo: sizeBytes });
   }
 
+  /** Applies only the pending changes, so bytes whose writeback failed remain volatile. */
   sync(): void {
-    if (this.unsynced.length === 0) return;
-    if (this.durable.length === this.sizeBytes && this.unsynced.every((change) => 'bytes' in change)) {
-      for (const change of this.unsynced)
-        if ('bytes' in change) this.durable.set(change.bytes, change.position);
-    } else {
-      this.durable = this.volatile.slice(0, this.sizeBytes);
+    if (this.durable.length !== this.sizeBytes) {
+      const resized = new Uint8Array(this.sizeBytes);
+      resized.set(this.durable.subarray(0, this.sizeBytes));
+      this.durable = resized;
+    }
+    for (const change of this.unsynced) {
+      if ('truncatedTo' in change) this.durable.fill(0, change.truncatedTo);
+      else if (change.position < this.sizeBytes)
+        this.durable.set(change.bytes.subarray(0, this.sizeBytes - change.position), change.position);
     }
     this.unsynced = [];
   }
@@ -126,6 +130,11 @@ export interface MemoryFileSystem extends FileSystem {
   afterPowerCut(random: Random): MemoryFileSystem;
   /** A copy as another process finds it after this one was killed: everything written is there, and no lock. */
   afterKill(): MemoryFileSystem;
+  /**
+   * Imitates Linux after a device error: the file's unsynced writes stay readable, also after a kill, but no fsync makes
+   * them durable until they are written again. [W17]
+   */
+  failWriteback(path: string): void;
   /** A copy of the file's content; null when there is no such file. */
   contentOf(path: string): Uint8Array | null;
   /** Creates or replaces a file, durably. For tests. */
@@ -246,6 +255,11 @@ class InMemory implements MemoryFileSystem {
     );
   }
 
+  failWriteback(path: string): void {
+    const inode = this.#folders.get(folderOf(path))?.volatile.get(nameOf(path));
+    if (inode !== undefined) inode.unsynced = inode.unsynced.filter((change) => 'truncatedTo' in change);
+  }
+
   contentOf(path: string): Uint8Array | null {
     const inode = this.#folders.get(folderOf(path))?.volatile.get(nameOf(path));
     return inode === undefined ? null : inode.volatile.slice(0, inode.sizeBytes);
@@ -327,6 +341,11 @@ class MemoryFileHandle implements FileHandle {
   async write(bytes: Uint8Array, position: number): Promise<void> {
     this.#inode.write(bytes, position);
     await this.#step('write');
+  }
+
+  async rewrite(bytes: Uint8Array, position: number): Promise<void> {
+    const { durable } = this.#inode;
+    if (bytes.some((byte, at) => byte !== durable[position + at])) await this.write(bytes, position);
   }
 
   writeDurable(buffers: readonly Uint8Array[], position: number, done: Done): void {

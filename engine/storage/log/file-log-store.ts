@@ -186,25 +186,38 @@ async function openTail(
   refetchIndex: number,
 ): Promise<{ sequence: number; active: Tail }> {
   const { fs, folder } = options;
-  const { tail, nextSequence, nextBatch } = found;
-  if (tail === null) {
+  const { tail, lastWrite, nextSequence, nextBatch } = found;
+  if (tail === null || lastWrite === null) {
+    if (lastWrite !== null) await (await rewriteLastWrite(options, lastWrite)).close();
     const active = await beginSegment(options, found, refetchIndex);
     return { sequence: nextSequence + 1, active };
   }
   const { header, positionBytes, sizeBytes, zeroToBytes } = tail;
   const name = segmentName(header.sequence);
   if (zeroToBytes > positionBytes) await eraseRange(fs, joinPath(folder, name), positionBytes, zeroToBytes);
+  const handle = await rewriteLastWrite(options, lastWrite);
+  const maxIndex = found.kept.at(-1)?.maxIndex ?? 0;
+  const segment = { name, sequence: header.sequence, handle, sizeBytes, positionBytes, maxIndex };
+  return { sequence: nextSequence, active: { logId: header.logId, segment, nextBatch } };
+}
+
+/**
+ * Makes the end of the log durable, and returns its open segment. This process acknowledges what it has read, but its
+ * predecessor may have been killed before the fsync [L8], or may have exited because the write failed. [W17]
+ */
+async function rewriteLastWrite(
+  { fs, folder }: FileLogOptions,
+  { name, offsetBytes, bytes }: NonNullable<FoundLog['lastWrite']>,
+): Promise<FileHandle> {
   const handle = await fs.open(joinPath(folder, name), 'write', { overZeros: true, durableWrites: true });
   try {
-    // The previous process may have been killed between a write and its fsync, and this one acknowledges what it read. [L8]
+    await handle.rewrite(bytes, offsetBytes);
     await handle.sync();
+    return handle;
   } catch (error) {
     await handle.close();
     throw error;
   }
-  const maxIndex = found.kept.at(-1)?.maxIndex ?? 0;
-  const segment = { name, sequence: header.sequence, handle, sizeBytes, positionBytes, maxIndex };
-  return { sequence: nextSequence, active: { logId: header.logId, segment, nextBatch } };
 }
 
 async function eraseRange(fs: FileSystem, path: string, start: number, end: number): Promise<void> {
@@ -212,6 +225,10 @@ async function eraseRange(fs: FileSystem, path: string, start: number, end: numb
   try {
     await handle.write(new Uint8Array(end - start), start);
     await handle.sync();
+  } catch (error) {
+    // The zeros may exist only in the page cache. A nonzero last byte makes the next start erase the range again. [W17]
+    await handle.write(Uint8Array.of(0xff), end - 1).catch(() => undefined);
+    throw error;
   } finally {
     await handle.close();
   }

@@ -18,6 +18,8 @@ export interface SegmentFile {
   name: string;
   sequence: number;
   sizeBytes: number;
+  /** The bytes from which the header and the first batch head were validated. */
+  start: Uint8Array;
 }
 
 export interface ChainedSegment extends SegmentFile {
@@ -124,7 +126,7 @@ export async function readSegmentFile(
     // If the header is zeros but the rest is not, the header was lost.
     const lostHeader = reading.status === 'blank' && !trustsHeader && !(await isBlank(handle, sizeBytes));
     const sound = reading.status !== 'whole' || hasFirstHead(start, reading.header);
-    return { name, sequence, sizeBytes, reading: lostHeader || !sound ? { status: 'bad' } : reading };
+    return { name, sequence, sizeBytes, start, reading: lostHeader || !sound ? { status: 'bad' } : reading };
   } finally {
     await handle.close();
   }

@@ -37,6 +37,8 @@ export interface FoundLog {
    * segment is needed.
    */
   tail: { header: SegmentHeader; positionBytes: number; sizeBytes: number; zeroToBytes: number } | null;
+  /** The kept bytes that no later batch proves durable. They may exist only in the page cache. [W17] */
+  lastWrite: { name: string; offsetBytes: number; bytes: Uint8Array } | null;
   /** What a new segment continues, for its header; sequence 0 when it begins the log. */
   previous: { sequence: number; endBytes: number };
   nextSequence: number;
@@ -101,6 +103,7 @@ class Recovery {
       logId: of.files.logId,
       kept: [],
       tail: null,
+      lastWrite: null,
       previous: { sequence: 0, endBytes: 0 },
       nextSequence: of.files.highestSequence + 1,
       nextBatch: first?.firstBatch ?? 1,
@@ -162,6 +165,8 @@ class Recovery {
   /** The segment that was written last: the only one that can end in a torn write. */
   async #replayNewest(segment: ChainedSegment, bytes: Uint8Array): Promise<void> {
     this.#keep(segment);
+    // The kernel may have evicted a page that it failed to write since the header was validated. [W17]
+    bytes.set(segment.start.subarray(0, bytes.length));
     const end = this.#scan(segment, bytes, bytes.length);
     const { endBytes, lastBatch } = end;
     const missing = {
@@ -178,6 +183,10 @@ class Recovery {
       this.#endAt(segment, bytes, { ...end, hole });
       return;
     }
+    // The header is written with the first batch, and needs that batch's head even if the rest is torn.
+    const offsetBytes = end.lastBatchOffsetBytes === SEGMENT_HEADER_BYTES ? 0 : end.lastBatchOffsetBytes;
+    const written = bytes.subarray(offsetBytes, Math.max(endBytes, segment.start.length));
+    this.#found.lastWrite = { name: segment.name, offsetBytes, bytes: written };
     const zeroToBytes = hole === null ? endBytes : lastNonZero(bytes) + 1;
     const { header } = segment;
     // A new segment begins with the hard state. And one whose first batch were erased would pass for destroyed. [E14]
@@ -395,6 +404,7 @@ class Recovery {
     this.#found.replay.hardState = hardState;
     oldSegments.push(...this.#found.kept.map((kept) => kept.name));
     this.#found.kept = [];
+    this.#found.lastWrite = null;
     this.#found.tail = null;
     this.#found.previous = { sequence: 0, endBytes: 0 };
   }

@@ -23,6 +23,8 @@ export interface ScanEnd {
   endBytes: number;
   /** Sequence of the last valid batch; one less than the first one's when there is none. */
   lastBatch: number;
+  /** The offset of the last valid batch, or `endBytes` if there is none. */
+  lastBatchOffsetBytes: number;
   /** Highest index that was added to the replay, even if replaced later; 0 when there was none. */
   maxIndex: number;
   /** The first damage; null when everything up to the end is valid. */
@@ -50,13 +52,15 @@ export function scanSegment(
 ): ScanEnd {
   let { offset, batch } = from;
   let maxIndex = 0;
+  let lastBatchOffsetBytes = offset;
+  let hole: Hole | null = null;
   while (offset < from.endBytes) {
     const head = readBatchHead(bytes, offset);
     const reason = misplaced(head, { header: from.header, batch, lastIndex: replay.lastIndex });
     if (head === null || reason !== null) {
       if (isZero(bytes, offset, from.endBytes)) break;
-      const hole = { offsetBytes: offset, batchSequence: batch, reason: reason ?? 'missing batch header' };
-      return { endBytes: offset, lastBatch: batch - 1, maxIndex, hole };
+      hole = { offsetBytes: offset, batchSequence: batch, reason: reason ?? 'missing batch header' };
+      break;
     }
     // If this batch was torn and the log went on in the next segment, `endBytes` is within the batch.
     const limit = Math.min(offset + head.batchBytes, from.endBytes);
@@ -66,12 +70,14 @@ export function scanSegment(
       maxIndex = Math.max(maxIndex, reached);
     }
     if (broken !== null) {
-      return { endBytes: offset, lastBatch: batch - 1, maxIndex, hole: { ...broken, batchSequence: batch } };
+      hole = { ...broken, batchSequence: batch };
+      break;
     }
+    lastBatchOffsetBytes = offset;
     offset = limit;
     batch++;
   }
-  return { endBytes: offset, lastBatch: batch - 1, maxIndex, hole: null };
+  return { endBytes: offset, lastBatch: batch - 1, lastBatchOffsetBytes, maxIndex, hole };
 }
 
 interface Break {

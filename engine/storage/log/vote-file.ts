@@ -34,8 +34,11 @@ export class VoteFile {
         newest = { ...head.hardState, commitIndex: logged.commitIndex };
         this.#offset = SLOT_BYTES - offset;
       }
-      // The previous process may have been killed between its write and its fsync.
-      if (newest !== logged) await handle.sync();
+      if (newest === logged) return logged;
+      // The previous process may have been killed before its fsync, or the fsync may have failed. [W17]
+      const adoptedOffset = SLOT_BYTES - this.#offset;
+      await handle.rewrite(bytes.subarray(adoptedOffset, adoptedOffset + BATCH_HEAD_BYTES), adoptedOffset);
+      await handle.sync();
       return newest;
     } finally {
       await handle.close();

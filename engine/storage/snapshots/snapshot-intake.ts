@@ -137,11 +137,14 @@ export class SnapshotIntake {
   }
 }
 
-/** How many bytes of an unfinished file can be kept: the valid blocks at its beginning. */
-export async function soundPrefixOf(fs: FileSystem, path: string, totalBytes: number): Promise<number> {
+/**
+ * Returns the length of the valid blocks at the start of an unfinished file. Writes them again, because an earlier fsync may
+ * have failed; the intake's fsync then includes them. [W17]
+ */
+export async function rewriteValidPrefix(fs: FileSystem, path: string, totalBytes: number): Promise<number> {
   const sizeBytes = (await fs.stat(path))?.sizeBytes ?? 0;
   if (sizeBytes > totalBytes) return 0;
-  const handle = await fs.open(path, 'read');
+  const handle = await fs.open(path, 'write');
   try {
     let offset = 0;
     let number = 0;
@@ -150,11 +153,13 @@ export async function soundPrefixOf(fs: FileSystem, path: string, totalBytes: nu
       if (bytes.length < BLOCK_HEADER_BYTES) return offset;
       await handle.read(bytes, offset);
       let at = 0;
-      for (let block = readBlock(bytes, at); block !== null; block = readBlock(bytes, at)) {
-        if (block.number !== number) return offset + at;
+      for (let block = readBlock(bytes, at); block?.number === number; block = readBlock(bytes, at)) {
         number++;
         at += block.length;
       }
+      await handle.rewrite(bytes.subarray(0, at), offset);
+      // One large fsync at the end would delay the log's writes.
+      if (bytes.length === LOOK_BYTES) await handle.sync();
       // A block that `bytes` cuts off is read again from its beginning.
       if (at === 0 || blockLengthAt(bytes, at) === 0) return offset + at;
       offset += at;

@@ -11,7 +11,7 @@ import {
   snapshotName,
   TEMPORARY_SUFFIX,
 } from './snapshot-format.ts';
-import { type IntakePoint, SnapshotIntake, soundPrefixOf } from './snapshot-intake.ts';
+import { type IntakePoint, rewriteValidPrefix, SnapshotIntake } from './snapshot-intake.ts';
 import { peekSnapshot, SnapshotCorruptError, SnapshotReader, verifySnapshot } from './snapshot-reader.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 
@@ -159,7 +159,7 @@ export class SnapshotStore {
       }
       this.#partialIndex = point.lastIncludedIndex;
       const resumes = names.includes(partName);
-      const offset = resumes ? await soundPrefixOf(this.#fs, path, point.totalBytes) : 0;
+      const offset = resumes ? await rewriteValidPrefix(this.#fs, path, point.totalBytes) : 0;
       const handle = await this.#fs.open(path, resumes ? 'write' : 'create');
       return new SnapshotIntake({
         fs: this.#fs,

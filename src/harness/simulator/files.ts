@@ -195,6 +195,11 @@ class SimulatedFile implements FileHandle {
     });
   }
 
+  /** Takes no time of its own: the fsync that follows accounts for it. */
+  rewrite(bytes: Uint8Array, position: number): Promise<void> {
+    return this.#inner.rewrite(bytes, position);
+  }
+
   /** Writes, and syncs a moment later. A power cut between the two tears the write. */
   writeDurable(buffers: readonly Uint8Array[], position: number, done: Done): void {
     this.#files.begin('write', this.path, (error) => {

@@ -29,6 +29,7 @@ export class MemoryDirectory implements DirectoryMarkers {
       path: file.path,
       read: (into, position) => call(() => file.read(into, position)),
       write: (bytes, position) => call(() => file.write(bytes, position)),
+      rewrite: (bytes, position) => file.rewrite(bytes, position),
       writeDurable: (buffers, position, done) =>
         process.post(() => file.writeDurable(buffers, position, (error) => process.post(() => done(error)))),
       sync: () => call(() => file.sync()),
