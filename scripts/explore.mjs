@@ -6,6 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
+import { IN_NAMESPACES, missingForDisks } from './disks/namespace.mjs';
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { run } from './lib/processes.mjs';
@@ -17,6 +18,7 @@ import { missingForWine } from './lib/wine.mjs';
  * @property {string} name
  * @property {string} what
  * @property {(seed: number) => { args: string[], env?: NodeJS.ProcessEnv }[]} commands for Node.js, one after the other
+ * @property {string[]} [launcher] the command prefix that starts Node.js
  * @property {string[]} [needs] programs without which it is skipped
  * @property {() => string | undefined} [skipReason] what else is missing, and how to get it
  * @property {number} [busyLoops] so many threads keep a processor busy meanwhile
@@ -200,6 +202,14 @@ const PARTS = [
     files: ['test/integration/cluster/power-cut.test.ts'],
     volume: 21,
   }),
+  {
+    name: 'disks',
+    what: 'power cuts and device errors of real nodes on ext4 images; needs root on Linux',
+    launcher: IN_NAMESPACES,
+    commands: (seed) => [{ args: ['--import', 'tsx', inProject('scripts', 'try-disks.ts'), String(seed)] }],
+    skipReason: missingForDisks,
+    replay: (seed) => `npm run explore -- disks --seed ${seed}`,
+  },
   tests('broken-build', {
     what: 'chaos runs that must reach every storage condition, and detect nodes that commit before the fsync',
     files: ['test/integration/cluster/chaos.test.ts'],
@@ -337,7 +347,8 @@ async function explore(part, seed) {
   let output = '';
   const loops = Array.from({ length: part.busyLoops ?? 0 }, () => new Worker('for (;;);', { eval: true }));
   for (const { args, env } of part.commands(seed)) {
-    const done = await run(process.execPath, args, {
+    const [program = '', ...rest] = [...(part.launcher ?? []), process.execPath, ...args];
+    const done = await run(program, rest, {
       cwd: projectRoot,
       env: { ...process.env, ...env, NO_COLOR: '1' },
       timeLimitMs: 3_600_000,
