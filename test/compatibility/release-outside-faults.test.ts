@@ -2,8 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { currentElection, electionContext } from '../../src/analysis/election/current-election.ts';
+import { electionContent } from '../../src/analysis/election/election-content.ts';
 import { Playback } from '../../src/analysis/playback/playback.ts';
 import { readTape } from '../../src/analysis/recording/reader.ts';
+import { episodesOf } from '../../src/analysis/timeline/episodes.ts';
+import { OutlineBuilder } from '../../src/analysis/timeline/outline.ts';
+import { chartMarkers } from '../../src/renderer/features/charts/chart-markers.ts';
+import { headlineOf } from '../../src/renderer/model/text/episodes.ts';
 import { findFixtures, readExpected } from './fixture-files.ts';
 import { OUTSIDE_FAULTS_RECORDING, type OutsideFaults, replayOutsideFaults } from './outside-faults.ts';
 
@@ -25,3 +31,40 @@ test.each(findFixtures(`${OUTSIDE_FAULTS_RECORDING}.tape.jsonl.br`))(
     ]);
   },
 );
+
+test('Events, the charts and the election call a frozen leader unresponsive', () => {
+  const { path } = findFixtures(`${OUTSIDE_FAULTS_RECORDING}.tape.jsonl.br`).find(
+    ({ release }) => release === 'ba2382a1',
+  );
+  const playback = new Playback(readTape(brotliDecompressSync(readFileSync(path)).toString()));
+  const view = playback.viewAt(playback.to);
+  const episodes = episodesOf(view.feed);
+  const election = currentElection(episodes, electionContext(view));
+  const outline = OutlineBuilder.from(playback.viewAt(playback.from));
+  for (const { item, at } of playback.items) outline.add(item, at);
+  const { lanes } = electionContent(election, { items: [], spans: outline.outline().spans, nodeIds: [2] });
+  expect(election.steps[0]).toMatchObject({ kind: 'unresponsive', nodeId: 2 });
+  expect(lanes.find(({ nodeId }) => nodeId === 2).spans).toMatchObject([
+    { role: 'leader' },
+    { isUnresponsive: true },
+  ]);
+  expect(
+    [election.episode.cause, election.episode].map((each) => headlineOf(each).text),
+  ).toMatchInlineSnapshot(`
+    [
+      "n2 was unresponsive for 3.57 s",
+      "n1 elected leader (term 3). n2 was unresponsive. Writable again after 1.16 s",
+    ]
+  `);
+  expect(
+    chartMarkers(view.feed)
+      .slice(-3)
+      .map(({ label }) => label),
+  ).toMatchInlineSnapshot(`
+    [
+      "n2 unresponsive",
+      "n1 elected",
+      "n2 resumed",
+    ]
+  `);
+});

@@ -186,7 +186,7 @@ function laneShapes(spans: readonly LaneSpan[], y: number, scale: LaneScale): Sh
         position === 0 || xOf(spans[position + 1]?.at ?? Number.POSITIVE_INFINITY) - xOf(at) > 1,
     )
     .filter(({ role }, position, visible) => role !== visible[position - 1]?.role);
-  return changes.flatMap(({ role, at }, position): Shape[] => {
+  return changes.flatMap(({ role, isUnresponsive, at }, position): Shape[] => {
     const left = xOf(position === 0 ? 0 : at);
     const right = xOf(changes[position + 1]?.at ?? Number.POSITIVE_INFINITY) - 1;
     if (right <= left || role === 'gone') return [];
@@ -194,7 +194,7 @@ function laneShapes(spans: readonly LaneSpan[], y: number, scale: LaneScale): Sh
     const isDashed = role === 'dead' || role === 'unknown';
     const stroke = isDashed ? { width: 1, dash: [4, 4] } : { width: barHeight };
     const barFrom = (x: number): Shape => ({ kind: 'line', points: [x, y, right, y], colour, ...stroke });
-    const text = ROLE_NAMES[role] ?? role;
+    const text = isUnresponsive ? 'unresponsive' : (ROLE_NAMES[role] ?? role);
     const textEnd = left + scale.measure(text, size) + size;
     // Between thin lanes, a repeated name would cover the messages.
     const isRepeated = barHeight < size && role === 'follower' && position > 0 && changes[0]?.role === role;

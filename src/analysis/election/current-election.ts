@@ -4,6 +4,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, FeedItem, NodeView } from '../model/cluster-view.ts';
 import { latestClaimant } from '../model/leader.ts';
 import { votingSides } from '../model/membership.ts';
+import { isResponsive, isSuspended } from '../model/process-state.ts';
 import { type Obstacle, quorumState } from '../model/quorum.ts';
 import { type Campaign, type ElectionFacts, electionFacts, winsIn } from '../timeline/election-facts.ts';
 import type { Leadership } from '../timeline/episode-draft.ts';
@@ -173,9 +174,9 @@ function occasionOf(
 function isFailure(item: FeedItem): boolean {
   if (item.source !== 'process') return false;
   const { state, exit } = item.process;
-  if (state === 'starting' || state === 'running') return false;
+  if (state === 'starting' || isResponsive(item)) return false;
   // A new node is reported as stopped before its first start.
-  return state === 'paused' || !(exitedForTiming(item.process) || (state === 'stopped' && exit === null));
+  return isSuspended(item) || !(exitedForTiming(item.process) || (state === 'stopped' && exit === null));
 }
 
 function isTimingExit(item: FeedItem): boolean {

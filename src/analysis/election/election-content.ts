@@ -12,7 +12,7 @@ import { firstCommitAt } from './election-steps.ts';
 /** A long lane keeps this many spans at each end. */
 const END_SPANS = 20;
 /** These roles and steps are timed by the supervisor's clock, and all others by their node's. */
-const SUPERVISED: readonly string[] = ['dead', 'gone', 'starting', 'paused', 'died', 'stopped', 'fault'];
+const SUPERVISED = ['dead', 'gone', 'starting', 'paused', 'unresponsive', 'died', 'stopped', 'fault'];
 
 interface Recorded {
   /** The items of the election's range, with a margin for late reports. */
@@ -132,6 +132,10 @@ function laneOf(election: Election, nodeId: NodeId, own: readonly OutlineSpan[],
   } else if (loss && next?.role === 'dead') {
     // The exit may be reported only after the election.
     spans = spans.map((span) => (span === next ? { ...span, at: loss.at } : span));
+  } else if (steps[0]?.kind === 'unresponsive' && steps[0].nodeId === nodeId) {
+    // The span can begin slightly before the origin, which would hide that the node was the leader.
+    const silence = spans.findLast(({ at }) => at <= originAt);
+    spans = spans.map((span) => (span === silence && span.isUnresponsive ? { ...span, at: originAt } : span));
   }
   // A node reports its new role before the campaign that dates the cause, and a rival's clock may be behind.
   const cause = steps.find(

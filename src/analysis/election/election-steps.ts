@@ -45,8 +45,9 @@ function lossOf({ before, cause }: Episode, end: LeaderEnd | null): ElectionStep
   switch (end?.how) {
     case 'died':
       return { kind: end.how, isKilled: end.isKilled, nodeId, at: end.at };
-    case 'stopped':
     case 'paused':
+      return { kind: end.isUnresponsive ? 'unresponsive' : end.how, nodeId, at: end.at };
+    case 'stopped':
     case 'handedOver':
       return { kind: end.how, nodeId, at: end.at };
     default:

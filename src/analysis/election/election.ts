@@ -44,7 +44,7 @@ export interface Election {
 
 export type ElectionStep = { nodeId: NodeId; at: number } & (
   | { kind: LeaderEnd['how']; isKilled?: boolean | undefined }
-  | { kind: 'fault' | 'connectionClosed' | 'timedOut' | 'firstCommit' }
+  | { kind: 'unresponsive' | 'fault' | 'connectionClosed' | 'timedOut' | 'firstCommit' }
   | { kind: 'elected'; votes: number }
 );
 

@@ -4,9 +4,10 @@ import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import { SAFETY_SWITCHES } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from '../model/cluster-view.ts';
+import { entriesBehind } from '../model/lag.ts';
 import { leaderOf } from '../model/leader.ts';
 import { majorityOf, membershipOf, membersOf } from '../model/membership.ts';
-import { isDown, isUnresponsive } from '../model/process-state.ts';
+import { isDown, observedState } from '../model/process-state.ts';
 import { quorumState, reaches } from '../model/quorum.ts';
 import { profilesIn } from '../model/reported.ts';
 import type { AcceptedAttempt, TypedWrite } from '../model/typed-write.ts';
@@ -54,8 +55,8 @@ export interface LogDifference {
   cause: LagCause | null;
   /** The committed entries after the end of this log. Null if there are none, or if they are merely in flight. */
   gap: EntryRange | null;
-  /** Why `gap` differs from the lag, which the leader derives from the acknowledgements that it has received. */
-  lagMismatch: 'unacknowledged' | 'lost' | null;
+  /** Whether the node's card shows a Lag, which is then the only count of the entries that it lacks. */
+  hasLag: boolean;
   /** The entries that are neither known to be committed nor in flight. */
   stalled: EntryRange | null;
   /** The entries that will be replaced, because another entry is committed at the first one's index. */
@@ -76,8 +77,6 @@ export interface LogComparison extends Logs {
 }
 
 const NAMED_WRITES_MAX = 3;
-/** Smaller differences arise because the nodes report at different times. */
-const UNACKNOWLEDGED_ENTRIES_MIN = 10;
 
 /** `isDismissed`: the user has closed the latest result, so its repairs are omitted. */
 export function compareLogs(view: ClusterView, isDismissed = false): LogComparison {
@@ -87,6 +86,7 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
   const isReplicating =
     leader !== null && obstacle === null && !withoutMajority.includes(leader.process.nodeId) && !view.step;
   const lagMsMax = durationsOf(view.nodes[0]?.process).writeMs;
+  const showsLag = view.step === undefined && !profilesIn(view).some(({ isPartial }) => isPartial);
   const named = namedEntries(view, logs);
   const since = isDismissed ? Number.POSITIVE_INFINITY : resultStart(view);
   const events = view.feed.filter(({ at }) => at >= since);
@@ -104,7 +104,7 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
       log,
       cause,
       gap: keepsUp ? null : rangeOf(log.lastIndex + 1, logs.commitIndex),
-      lagMismatch: lagMismatchOf(log, progress?.matchIndex ?? 0),
+      hasLag: showsLag && progress !== undefined && entriesBehind(view, progress) !== null,
       stalled: canCommit ? null : rangeOf(log.committedUpTo + 1, log.lastIndex),
       doomed: doomed !== null && followsLeaders(view, node) ? doomed : null,
       isReceivingSnapshot: node.status?.snapshots?.isReceiving === true,
@@ -114,11 +114,6 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
     };
   });
   return { ...logs, differences };
-}
-
-function lagMismatchOf({ lastIndex, risks }: NodeLog, matchIndex: number): LogDifference['lagMismatch'] {
-  if (matchIndex > lastIndex && risks.some(({ kind }) => kind === 'repairing')) return 'lost';
-  return matchIndex > 0 && lastIndex - matchIndex >= UNACKNOWLEDGED_ENTRIES_MIN ? 'unacknowledged' : null;
 }
 
 export function rangeOf(first: number, last: number): EntryRange | null {
@@ -173,10 +168,10 @@ function causeOf(
   leader: NodeView | null,
   voters: readonly NodeId[],
 ): LagCause | null {
-  const { nodeId, state } = node.process;
-  if (state === 'paused' || state === 'unreachable') return state;
+  const { nodeId } = node.process;
+  const state = observedState(node);
+  if (state === 'paused' || state === 'unresponsive' || state === 'unreachable') return state;
   if (isDown(node)) return 'down';
-  if (isUnresponsive(node)) return 'unresponsive';
   const cut = view.nodes.filter((other) => voters.includes(other.process.nodeId) && !reaches(node, other));
   if (cut.length > 0 && voters.length - cut.length < majorityOf(voters.length)) return 'partitioned';
   if (leader !== null && !reaches(node, leader)) return 'cutLink';

@@ -3,7 +3,7 @@
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
 import { latestClaimant, leaderOf } from './leader.ts';
-import { isUnresponsive } from './process-state.ts';
+import { isResponsive } from './process-state.ts';
 
 /** The most nodes that one panel runs. */
 export const NODES_MAX = 7;
@@ -162,8 +162,7 @@ export function isVoterUp(view: Pick<ClusterView, 'nodes'>, nodeId: NodeId): boo
     const leader = leaderOf(view) ?? followedLeader(view);
     return leader === null || node === leader || node.status?.raft.leaderId === leader.process.nodeId;
   }
-  if (node !== undefined && node.process.state !== 'unreachable')
-    return node.process.state === 'running' && !isUnresponsive(node);
+  if (node !== undefined && node.process.state !== 'unreachable') return isResponsive(node);
   if (node !== undefined && followedLeader(view) === node) return true;
   const progress = leaderOf(view)?.status?.raft.progress ?? [];
   return progress.some(({ id, recentActive }) => id === nodeId && recentActive);

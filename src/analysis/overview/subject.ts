@@ -3,6 +3,7 @@ import { exitedForTiming, type ProcessView } from '../../../engine/protocol/cont
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { currentElection, type ElectionContext } from '../election/current-election.ts';
 import type { ClusterView, FeedItem } from '../model/cluster-view.ts';
+import { observedState } from '../model/process-state.ts';
 import type { Episode } from '../timeline/episodes.ts';
 
 export type Subject = 'election' | 'write' | 'logs';
@@ -121,6 +122,7 @@ function processActions(feed: readonly FeedItem[]): Action[] {
 }
 
 /** A new node is reported as stopped, without an exit, before its first start. */
-function hasFailed({ state, exit }: ProcessView): boolean {
-  return state === 'stopped' ? exit !== null : state !== 'starting' && state !== 'running';
+function hasFailed(process: ProcessView): boolean {
+  const state = observedState({ process });
+  return state === 'stopped' ? process.exit !== null : state !== 'starting' && state !== 'running';
 }

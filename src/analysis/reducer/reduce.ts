@@ -19,6 +19,7 @@ import type {
 import { FAILOVERS_MAX, FEED_MAX, RECOVERY_NOTES_MAX, SAMPLES_MAX } from '../model/cluster-view.ts';
 import { withCourse } from '../model/incident-course.ts';
 import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
+import { isUnresponsive } from '../model/process-state.ts';
 import { withResult } from '../model/result-history.ts';
 import { withWrite } from '../model/typed-write.ts';
 import { isReplayedChange } from './replayed-change.ts';
@@ -345,6 +346,12 @@ function applyProcess(draft: Draft, process: ProcessView): void {
   draft.nodes.set(process.nodeId, known === undefined ? nodeOf(process) : withProcess(known, process));
   if (known?.process.state !== process.state) {
     feed(draft, { at: process.at, source: 'process', nodeId: process.nodeId, process });
+  } else if (isUnresponsive(known) !== isUnresponsive({ process })) {
+    // A silence does not change `process.at`. It begins and ends with a report of the node.
+    const { nodeId, silentSince = known.process.silentSince ?? 0 } = process;
+    const event = draft.feed.items.findLast((item) => item.source === 'node' && item.nodeId === nodeId);
+    const at = Math.max(silentSince, known.status?.at ?? 0, event?.at ?? 0);
+    feed(draft, { at, source: 'process', nodeId, process });
   }
 }
 

@@ -1,6 +1,7 @@
 // Finds the injected fault that cost a leader its place. Many do no harm, and are only there when something else happens.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
+import { isResponsive } from '../model/process-state.ts';
 import {
   type ElectionDraft,
   type FaultDraft,
@@ -53,7 +54,7 @@ function runsAt(nodeId: NodeId, at: number, outages: readonly OutageDraft[]): bo
   const last = outages
     .flatMap(({ items }) => items.filter((item) => item.nodeId === nodeId && item.at <= at))
     .findLast(({ source }) => source === 'process');
-  return last?.source !== 'process' || last.process.state === 'running';
+  return last?.source !== 'process' || isResponsive(last);
 }
 
 /** A leader sends heartbeats whatever its disk does: it is lost to its disk only by handing over, or by dying. */

@@ -5,6 +5,7 @@ import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { LogEnd, NodeId, Reason } from '../../../engine/raft/types.ts';
 import type { FailoverGap, FeedItem } from '../model/cluster-view.ts';
+import { isUnresponsive } from '../model/process-state.ts';
 import { endsLeadership, isAboutDisk } from './episode-draft.ts';
 import type { Episode } from './episodes.ts';
 import { delayMsOn, wasCut } from './link-faults.ts';
@@ -54,7 +55,7 @@ export interface Campaign {
 /** How a leader ended, and when that was first noticed. */
 export type LeaderEnd =
   | { how: 'died' | 'stopped'; at: number; reason: string; isKilled?: boolean }
-  | { how: 'paused'; at: number }
+  | { how: 'paused'; at: number; isUnresponsive?: true }
   /** `alarm`: of its disk, which made it do so. `isInVain`: another than `target` was elected. */
   | { how: 'handedOver'; at: number; target: NodeId; alarm: Alarm | null; isInVain?: boolean }
   /**
@@ -318,6 +319,7 @@ function endIn(item: FeedItem): LeaderEnd | null {
   const { at } = item;
   if (item.source === 'process') {
     const { state, exit } = item.process;
+    if (isUnresponsive(item)) return { how: 'paused', at, isUnresponsive: true };
     if (state === 'paused') return { how: 'paused', at };
     if (state === 'unreachable') return { how: 'silent', at, isUnreachable: true };
     if (state !== 'crashed' && state !== 'stopped') return null;

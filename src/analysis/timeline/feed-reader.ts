@@ -3,6 +3,7 @@ import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import { nodeTimingOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId, RaftEvent } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
+import { isSuspended } from '../model/process-state.ts';
 import { disablingFault } from './disabling-fault.ts';
 import { ElectionReader } from './election-reader.ts';
 import {
@@ -124,7 +125,8 @@ export class FeedReader {
   }
 
   #process({ at, nodeId, process }: FeedItem & { source: 'process' }): Draft | null {
-    const { state, exit, isElsewhere = false } = process;
+    const { exit, isElsewhere = false } = process;
+    const state = isSuspended({ process }) ? 'paused' : process.state;
     if (state === 'starting') this.#stopping.delete(nodeId);
     // A node that was just added is reported as stopped before its first start.
     const isNew = state === 'stopped' && exit === null;

@@ -17,6 +17,8 @@ export interface OutlineSpan {
   nodeId: NodeId;
   /** `gone`: it was removed, and its process has ended. */
   role: Role | 'starting' | 'paused' | 'dead' | 'gone';
+  /** Set if the role is `paused` because the node stopped reporting. */
+  isUnresponsive?: true;
   term: number;
   /** Absent for the default timing in real time. */
   timing?: NodeTiming;
@@ -244,7 +246,7 @@ export class OutlineBuilder {
       // The node's role is unknown since its last report, like that of a paused node.
       const since = Math.max(silentSince, before?.at ?? at);
       if (before?.role !== 'paused')
-        this.#span({ at: since, nodeId, role: 'paused', term: before?.term ?? 0 });
+        this.#span({ at: since, nodeId, role: 'paused', isUnresponsive: true, term: before?.term ?? 0 });
       return;
     }
     if (state === 'running') {

@@ -2,6 +2,7 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../model/cluster-view.ts';
 import { leaderOf } from '../model/leader.ts';
+import { isUnresponsive } from '../model/process-state.ts';
 import { type Obstacle, quorumState, reaches } from '../model/quorum.ts';
 import type { AcceptedAttempt, TypedWrite } from '../model/typed-write.ts';
 import { historyOf } from './entry-life.ts';
@@ -17,7 +18,7 @@ export interface WriteLane {
   pastTerm?: number;
   isStored: boolean;
   /** The node's present fault, if its part is unfinished. `partitioned` is relative to the entry's leader. */
-  fault: 'down' | 'paused' | 'partitioned' | null;
+  fault: 'down' | 'paused' | 'unresponsive' | 'partitioned' | null;
 }
 
 export interface WriteProgress extends WriteStages {
@@ -125,6 +126,7 @@ function laneOf({ nodes }: View, nodeId: NodeId, entry: TimedEntry | null, shows
   }
   if (node === undefined || (!showsFaults && (isStored || entry === null))) return lane;
   if (node.process.state === 'paused') lane.fault = 'paused';
+  else if (isUnresponsive(node)) lane.fault = 'unresponsive';
   else if (node.status === null) lane.fault = 'down';
   else if (leader && !reaches(leader, node)) lane.fault = 'partitioned';
   return lane;

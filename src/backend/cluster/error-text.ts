@@ -3,12 +3,10 @@
 
 import { withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { isUnresponsive } from '../../analysis/model/process-state.ts';
+import { observedState } from '../../analysis/model/process-state.ts';
 
 export function errorWords(error: unknown, { nodes }: Pick<ClusterView, 'nodes'>): string {
-  const states = nodes
-    .map((node) => `n${node.process.nodeId} ${isUnresponsive(node) ? 'unresponsive' : node.process.state}`)
-    .join(', ');
+  const states = nodes.map((node) => `n${node.process.nodeId} ${observedState(node)}`).join(', ');
   const names = new Map(
     nodes.map(({ process }) => [withoutTlsScheme(process.clientAddress), `n${process.nodeId}`]),
   );

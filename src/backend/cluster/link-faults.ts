@@ -2,14 +2,13 @@
 import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { isResponsive } from '../../analysis/model/process-state.ts';
 
 const OPPOSITE = { inbound: 'outbound', outbound: 'inbound', both: 'both' } as const;
 
 /** Only a node that is running and reporting can apply a fault. */
-export function isResponsive(processes: readonly ProcessView[], id: NodeId): boolean {
-  return processes.some(
-    ({ nodeId, state, silentSince }) => nodeId === id && state === 'running' && !silentSince,
-  );
+export function canApplyFault(processes: readonly ProcessView[], id: NodeId): boolean {
+  return processes.some((process) => process.nodeId === id && isResponsive({ process }));
 }
 
 /** The sides of a partition. A single group stands against the rest of `all`. */
@@ -56,8 +55,8 @@ export function fromRunningEnd(
   outsiders: readonly NodeId[],
 ): { nodeId: NodeId; peer: NodeId } {
   mustHaveOwnEnd(from, to, outsiders);
-  if (isResponsive(processes, from)) return { nodeId: from, peer: to };
-  if (isResponsive(processes, to)) return { nodeId: to, peer: from };
+  if (canApplyFault(processes, from)) return { nodeId: from, peer: to };
+  if (canApplyFault(processes, to)) return { nodeId: to, peer: from };
   throw new Error(
     `Cannot cut the link n${from}–n${to}, because neither node is running. Resume or restart one of them.`,
   );

@@ -13,12 +13,12 @@ import {
   membersOf,
   votingSides,
 } from '../../analysis/model/membership.ts';
-import { isUnresponsive } from '../../analysis/model/process-state.ts';
+import { isResponsive, observedState } from '../../analysis/model/process-state.ts';
 
 export function statusLines(view: ClusterView): ConsoleLine[] {
   const leader = leaderOf(view) ?? followedLeader(view);
   const term = leader?.status?.raft.role === 'leader' ? ` in term ${leader.status.raft.currentTerm}` : '';
-  const up = view.nodes.filter((node) => node.process.state === 'running' && !isUnresponsive(node)).length;
+  const up = view.nodes.filter(isResponsive).length;
   const head =
     leader === null
       ? `No leader; ${up} of ${view.nodes.length} nodes are running`
@@ -43,7 +43,7 @@ function statusLine({ process, status }: NodeView): ConsoleLine {
   const last = reports(status, 'log') ? `last ${lastIndex}  ` : '';
   const hasVote = !status.alarms.includes('refetching');
   const part = status.raft.configuration.learners.includes(process.nodeId) ? 'learner' : role;
-  const state = isUnresponsive({ process }) ? 'unresponsive' : process.state;
+  const state = observedState({ process });
   const shown = state === 'running' ? (hasVote ? part : 'no vote yet') : state;
   const known = `${name}  ${shown.padEnd(12)} term ${currentTerm}  ${last}commit ${commitIndex}`;
   if (profileOf(status).isPartial) return { tone: 'table', text: known };

@@ -13,7 +13,7 @@ import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { removesLinkFault } from '../../shared/console/state-obstacle.ts';
-import { isResponsive } from '../cluster/link-faults.ts';
+import { canApplyFault } from '../cluster/link-faults.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { nodeOf } from './console.ts';
 
@@ -43,7 +43,7 @@ export async function performFault(
     case 'link': {
       const { direction, effect } = command;
       const [from, to] = [nodeOf(view, command.from), nodeOf(view, command.to)];
-      const runs = (id: NodeId): boolean => isResponsive(supervisor.processes(), id);
+      const runs = (id: NodeId): boolean => canApplyFault(supervisor.processes(), id);
       const apply = (nodeId: NodeId, fault: LinkFault): Promise<void> =>
         supervisor.faults.applyLink(nodeId, fault, command.isStored);
       if (runs(from) || !runs(to) || supervisor.outsiders.includes(from))

@@ -14,6 +14,7 @@ import {
   type StepOutcome,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { isResponsive, isSuspended } from '../../analysis/model/process-state.ts';
 import { type Held, HeldMessages } from './held-messages.ts';
 import type { LocalCluster } from './local-cluster.ts';
 import type { ManagedNode } from './managed-node.ts';
@@ -209,7 +210,9 @@ export class Stepper {
     for (const held of chosen) {
       const { message } = held;
       const receiver = this.#find(message.to);
-      if (isSuspended(receiver) || receiver?.view.state === 'starting' || !this.#held.remove(held)) continue;
+      const process = receiver?.view;
+      if ((process && isSuspended({ process })) || process?.state === 'starting' || !this.#held.remove(held))
+        continue;
       this.#changed();
       outcomes.push({ nodeId: message.to, message, ...(await this.#deliverOne(held)) });
     }
@@ -250,7 +253,8 @@ export class Stepper {
 
   /** Returns null if the node is not running or exits before it replies. A paused node executes the request on resume. */
   async #ask(node: ManagedNode, request: StepRequest): Promise<Explanation | null> {
-    if (isSuspended(node) && request.kind !== 'quiesce') node.step(request).catch(() => undefined);
+    if (isSuspended({ process: node.view }) && request.kind !== 'quiesce')
+      node.step(request).catch(() => undefined);
     if (!isRunning(node)) return null;
     return node.step(request).catch((error: unknown) => {
       if (isRunning(node)) throw error;
@@ -297,11 +301,7 @@ export class Stepper {
   }
 }
 
-function isRunning(node: ManagedNode): boolean {
-  return node.view.state === 'running' && !node.ending && !isSuspended(node);
-}
-
 /** An unresponsive node is treated as a paused one, so that no command waits for it. */
-function isSuspended(node: ManagedNode | undefined): boolean {
-  return node?.view.state === 'paused' || node?.view.silentSince !== undefined;
+function isRunning(node: ManagedNode): boolean {
+  return isResponsive({ process: node.view }) && !node.ending;
 }

@@ -10,6 +10,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { type ClusterView, type NodeView, paceOf, timingOf } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { NODES_MAX } from '../../analysis/model/membership.ts';
+import { isResponsive, observedState } from '../../analysis/model/process-state.ts';
 import { damagesMajority, needsRepair, survivesRestart } from '../../analysis/model/quorum.ts';
 import { killLeaderRefusal, seriesOf, seriesRefusal } from '../failover-experiment.ts';
 import type { Mode } from '../mode.ts';
@@ -214,7 +215,7 @@ function isRecoveringMember({ nodes }: ClusterView, { process }: NodeView): bool
 }
 
 function isControllable(node: NodeView | undefined): boolean {
-  return node?.process.state === 'running' && !node.process.isElsewhere && !node.process.silentSince;
+  return node !== undefined && isResponsive(node) && !node.process.isElsewhere;
 }
 
 function isDownWithLinkFaults({ state, links }: NodeView['process']): boolean {
@@ -234,7 +235,7 @@ function linkObstacle(command: ConsoleCommand, view: ClusterView): string | null
   );
   const stuck = holders.find((node) => !isControllable(node) && !isDownWithLinkFaults(node.process))?.process;
   if (stuck)
-    return `n${stuck.nodeId} has a link fault and is ${stuck.silentSince ? 'unresponsive' : stuck.state}. Choose Heal all.`;
+    return `n${stuck.nodeId} has a link fault and is ${observedState({ process: stuck })}. Choose Heal all.`;
   if (command.type !== 'partition') return unless(holders.length, 'There is no link fault to remove.');
   if (command.groups.flat().some((target) => !findTarget(view, target))) return NO_LEADER;
   const countSides = (nodes: readonly NodeView[]): number =>

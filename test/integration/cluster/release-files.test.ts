@@ -65,6 +65,14 @@ const CORRECTIONS = {
   '1c445716/recording-faults': {
     '  n1 RequestVote term 3 [E6]': '  n1 RequestVote term 3 [E6], n3 granted [E3]',
   },
+  // The release did not recognize a silence as an outage, or as the cause of an election.
+  'ba2382a1/recording-outside-faults': {
+    'election of nodes 2,1, cause: none, old leader: silent, votes: 1,3': [
+      'outage of nodes 2, cause: none',
+      'election of nodes 2,1, cause: outage, old leader: paused, votes: 1,3',
+    ],
+    'other of nodes 2, cause: none': [],
+  },
 };
 
 test.each(findFixtures('.tape.jsonl.br'))(
@@ -82,7 +90,7 @@ test.each(findFixtures('.tape.jsonl.br'))(
     } = readExpected<{ replay?: object; writes?: object; outside?: object }>(release, name);
     expect(await checkRecording(runHere, file)).toMatchObject(report);
     if (replay !== undefined) {
-      const incidents = replay.incidents.map((line) => CORRECTIONS[`${release}/${name}`]?.[line] ?? line);
+      const incidents = replay.incidents.flatMap((line) => CORRECTIONS[`${release}/${name}`]?.[line] ?? line);
       return expect(summarizeReplay(text)).toEqual({ ...replay, incidents });
     }
 

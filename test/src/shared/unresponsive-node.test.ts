@@ -4,6 +4,7 @@ import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { spareVoters } from '../../../src/analysis/model/quorum.ts';
 import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
 import { healReply, resumeReply } from '../../../src/backend/console/heal-reply.ts';
+import { findTarget } from '../../../src/shared/console/command.ts';
 import { killLeaderRefusal } from '../../../src/shared/failover-experiment.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { processOf, START, viewAfter } from '../renderer/sample-view.ts';
@@ -22,6 +23,11 @@ test('an unresponsive follower is no spare voter, and prevents Kill leader', () 
   expect(killLeaderRefusal(view)).toBe(
     'The cluster would have no quorum without n1. Before you kill the leader, resume n3.',
   );
+});
+
+test('the target "follower" prefers a responsive node', () => {
+  expect(findTarget(viewWithSilent(2), { kind: 'follower' })?.process.nodeId).toBe(3);
+  expect(findTarget(viewWithSilent(2, 3), { kind: 'follower' })?.process.nodeId).toBe(2);
 });
 
 test('an unresponsive leader does not lead', () => {

@@ -3,6 +3,7 @@
 import { ChevronDown } from 'lucide-react';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
+import { isResponsive } from '../../../analysis/model/process-state.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { wayOutOf } from '../../../shared/way-out.ts';
 import { ActionButton } from '../../components/action-button.tsx';
@@ -67,11 +68,7 @@ function Dropdown({ label, entries }: { label: string; entries: readonly MenuEnt
 function diskTarget(view: ClusterView): NodeView | undefined {
   const nodes = view.nodes.filter(({ process }) => !process.isElsewhere);
   const leader = leaderOf(view);
-  return (
-    nodes.find((node) => node === leader) ??
-    nodes.find(({ process }) => process.state === 'running') ??
-    nodes[0]
-  );
+  return nodes.find((node) => node === leader) ?? nodes.find(isResponsive) ?? nodes[0];
 }
 
 /** A sandbox has its disk faults only in the menus of the nodes. */
@@ -80,11 +77,14 @@ function diskMenu(mode: Mode, view: ClusterView): ActionEntry[] {
   if (target === undefined || mode.cluster === 'sandbox') return [];
   const others = view.nodes
     .filter((node) => node !== target)
-    .map((node) => ({ label: nodeName(node.process.nodeId), entries: diskActions(mode, view, node) }));
+    .map((node) => ({
+      label: nodeName(node.process.nodeId),
+      entries: diskActions(mode, view, node).filter((entry) => !('note' in entry)),
+    }));
   // Lag is measured against the leader, so only a slow follower shows any.
   const follower = view.nodes.find(
     ({ process, status }) =>
-      process.state === 'running' && !process.isElsewhere && status?.raft.role === 'follower',
+      isResponsive({ process }) && !process.isElsewhere && status?.raft.role === 'follower',
   );
   return [...diskActions(mode, view, target, follower), { label: 'Another node', entries: others }];
 }

@@ -1,19 +1,17 @@
 // The markers of the charts: which events get one, and where their labels go.
 
 import {
+  diskFaultCost,
   diskFaultName,
   LINK_EFFECTS,
   NO_FAULTS,
   type NodeFaults,
 } from '../../../../engine/protocol/control/faults.ts';
-import {
-  exitedForTiming,
-  type ProcessState,
-  type ProcessView,
-} from '../../../../engine/protocol/control/process-view.ts';
+import { exitedForTiming, type ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { exitCause } from '../../../analysis/model/exit-cause.ts';
+import { isSuspended, type ObservedState, observedState } from '../../../analysis/model/process-state.ts';
 import { fittingName } from '../../model/text/appearance.ts';
 
 export interface ChartMarker {
@@ -35,15 +33,17 @@ const TOGETHER_MS = 500;
 /** Returns the newest markers, oldest first. */
 export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
   const markers: (ChartMarker & Description)[] = [];
-  const states = new Map<NodeId, ProcessState>();
+  const states = new Map<NodeId, ObservedState>();
   const faults = new Map<NodeId, NodeFaults>();
+  /** The nodes with a marked fault that ends their process. The exit needs no second marker. */
+  const failing = new Set<NodeId>();
   for (const item of feed) {
     let found: Description | null = null;
     if (item.source === 'process') {
       // A node that is being added is listed as stopped before its first start.
       if (item.process.state === 'stopped' && item.process.pid === 0 && !states.has(item.nodeId)) continue;
       found = describeProcess(item.process, states.get(item.nodeId));
-      states.set(item.nodeId, item.process.state);
+      states.set(item.nodeId, observedState(item));
     } else if (item.source === 'userAction') {
       if (item.isFault) found = { kind: 'fault', label: 'fault' };
     } else if (item.source === 'node' && item.event.type === 'leaderElected') {
@@ -51,6 +51,9 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
     } else if (item.source === 'node' && item.event.type === 'faultsChanged') {
       found = describeFaults(item.nodeId, faults.get(item.nodeId) ?? NO_FAULTS, item.event.faults);
       faults.set(item.nodeId, item.event.faults);
+      if (item.event.faults.disk.some((fault) => diskFaultCost(fault) === 'process'))
+        failing.add(item.nodeId);
+      else if (found?.kind === 'recovery') failing.delete(item.nodeId);
     }
     if (found === null) continue;
     const last = markers.at(-1);
@@ -76,8 +79,9 @@ export function currentMarkers(markers: readonly ChartMarker[], startedAt: numbe
   return startedAt === null ? markers.slice(-1) : markers.filter(({ at }) => at >= startedAt - TOGETHER_MS);
 }
 
-function describeProcess(process: ProcessView, before?: ProcessState): Description | null {
-  const { nodeId, state, exit } = process;
+function describeProcess(process: ProcessView, before?: ObservedState): Description | null {
+  const { nodeId, exit } = process;
+  const state = observedState({ process });
   const nodeIds = [nodeId];
   if (state === before) return null;
   if (exitedForTiming(process) && (state === 'crashed' || before === 'crashed'))
@@ -86,9 +90,10 @@ function describeProcess(process: ProcessView, before?: ProcessState): Descripti
   if (state === 'crashed')
     return { kind: 'kill', nodeIds, label: isKilled ? 'killed' : exit?.code ? 'crashed' : 'down' };
   if (state === 'stopped' || state === 'unreachable') return { kind: 'kill', nodeIds, label: state };
-  if (state === 'paused') return { kind: 'fault', nodeIds, label: state };
+  if (isSuspended({ process })) return { kind: 'fault', nodeIds, label: state };
   if (before === 'crashed' || before === 'stopped') return { kind: 'recovery', nodeIds, label: 'restarted' };
-  return before === 'paused' ? { kind: 'recovery', nodeIds, label: 'resumed' } : null;
+  const isResumed = before === 'paused' || before === 'unresponsive';
+  return isResumed ? { kind: 'recovery', nodeIds, label: 'resumed' } : null;
 }
 
 function describeFaults(nodeId: NodeId, before: NodeFaults, after: NodeFaults): Description | null {
@@ -97,9 +102,10 @@ function describeFaults(nodeId: NodeId, before: NodeFaults, after: NodeFaults): 
   if (disk !== undefined) return { kind: 'fault', nodeIds: [nodeId], label: diskFaultName(disk) };
   const link = after.links.find(({ id }) => !known.has(id));
   if (link !== undefined) return { kind: 'fault', label: `${LINK_EFFECTS[link.effect.kind].adjective} link` };
-  return after.disk.length + after.links.length < known.size
-    ? { kind: 'recovery', label: 'fault ended' }
-    : null;
+  // A fault with a count ends by itself, which is not a recovery.
+  const lasting = ({ disk, links }: NodeFaults): number =>
+    disk.filter(({ countMax }) => countMax === undefined).length + links.length;
+  return lasting(after) < lasting(before) ? { kind: 'recovery', label: 'fault ended' } : null;
 }
 
 export interface MarkerLabel {

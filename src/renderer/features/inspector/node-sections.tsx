@@ -7,7 +7,7 @@ import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { TableHead } from '../../components/table-head.tsx';
 import { target } from '../../model/actions/action.ts';
-import { nodeName } from '../../model/text/appearance.ts';
+import { nodeName, stateLabel } from '../../model/text/appearance.ts';
 import { linkFaultWords } from '../../model/text/faults.ts';
 import { bytes, count, duration, milliseconds, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { useActions, useIsSimulated, useRefusal } from '../../store/panel-context.tsx';
@@ -81,27 +81,18 @@ export function LinksSection({ links, isDown }: { links: readonly LinkStatus[]; 
   );
 }
 
-const STATE_WORDS: Record<ProcessView['state'], string> = {
-  starting: 'starting',
-  running: 'running',
-  paused: 'paused',
-  crashed: 'down',
-  stopped: 'stopped',
-  unreachable: 'unreachable',
-};
-
 export function ProcessSection({ process, status }: { process: ProcessView; status: NodeStatus | null }) {
   const alive = status !== null;
   // The tape of another program tells only whether it lives.
   if (process.pid === 0 && process.clientAddress === '')
     return (
-      <Section title="Process" aside={STATE_WORDS[process.state]}>
+      <Section title="Process" aside={stateLabel({ process })}>
         {process.exit?.reason}
       </Section>
     );
   if (process.isSimulated)
     return (
-      <Section title="Simulated process" aside={STATE_WORDS[process.state]}>
+      <Section title="Simulated process" aside={stateLabel({ process })}>
         <dl className="grid grid-cols-[auto_1fr] gap-x-4 gap-y-1">
           <Line name="Restarts" value={count(process.restarts)} />
           {process.exit === null ? null : <Line name="Last exit" value={exitWords(process)} />}
@@ -109,7 +100,7 @@ export function ProcessSection({ process, status }: { process: ProcessView; stat
       </Section>
     );
   return (
-    <Section title="Process" aside={STATE_WORDS[process.state]}>
+    <Section title="Process" aside={stateLabel({ process })}>
       <Facts
         facts={[
           ['PID', process.pid === 0 ? UNKNOWN : String(process.pid)],
@@ -156,7 +147,7 @@ export function DownNote({ process }: { process: ProcessView }) {
     process.exit === null || process.exit.reason === process.state ? '' : ` (${exitWords(process)})`;
   return (
     <p className="border-b border-line bg-sunken px-4 py-2 text-dim">
-      {nodeName(process.nodeId)} is {STATE_WORDS[process.state]}
+      {nodeName(process.nodeId)} is {stateLabel({ process })}
       {cause}. Last known state:
     </p>
   );

@@ -1,5 +1,6 @@
 // Shows each node's copy of one key, side by side.
 import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
+import { observedState } from '../../../analysis/model/process-state.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import type { ComparedCopy } from '../../model/cluster/key-copies.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
@@ -14,7 +15,8 @@ export function KeyOnNodes({ name }: { name: ByteString }) {
   return (
     <ul className="key-nodes" aria-label="Value on each node">
       {nodes.map(({ process }) => {
-        const { nodeId, state } = process;
+        const { nodeId } = process;
+        const state = observedState({ process });
         const copy = copies?.find((each) => each.nodeId === nodeId);
         if (state === 'running' && copy !== undefined) return <OneNode key={nodeId} copy={copy} />;
         const absence = state !== 'running' ? state : copies === undefined ? '…' : 'no response';

@@ -27,7 +27,7 @@ export function NodeLabel({ nodeId, isPartitioned }: { nodeId: NodeId; isPartiti
     return APPEARANCE_STYLES[node === undefined ? 'outside' : appearanceOf(node)];
   });
   return (
-    <span className="logs-name" title={`${nodeName(nodeId)}: ${word}`}>
+    <span className="logs-name" style={{ gridColumn: 1 }} title={`${nodeName(nodeId)}: ${word}`}>
       <b>{briefName(nodeId)}</b>{' '}
       <span style={{ color: isPartitioned ? 'var(--warn)' : colour }}>
         {isPartitioned ? 'partitioned' : word.toLowerCase()}
@@ -91,12 +91,14 @@ export function NodeRuns({ row, layout, colours, selected, onOpen }: NodeRunsPro
 
 /** Draws the committed entries that the node lacks. They are counted in the last column if they have no other. */
 function Gap({
-  row: { log, gap },
+  row: { log, gap, hasLag },
   layout: { columns, committedColumns },
 }: Pick<NodeRunsProps, 'row' | 'layout'>): ReactNode {
   const missing = (columns[committedColumns - 1]?.last ?? 0) - log.lastIndex;
   if (missing <= 0) return null;
   const start = columns.filter(({ first }) => first <= log.lastIndex).length;
+  const isRepairing = log.risks.some(({ kind }) => kind === 'repairing');
+  const isCounted = gap === null || isRepairing || !hasLag;
   if (gap === null || start === committedColumns) {
     return (
       <span
@@ -104,12 +106,11 @@ function Gap({
         style={{ gridColumn: -2 }}
         title="Committed entries that this node has not reported yet"
       >
-        −{count(missing)}
+        {isCounted ? `−${count(missing)}` : 'missing'}
       </span>
     );
   }
-  const isRepairing = log.risks.some(({ kind }) => kind === 'repairing');
-  const text = `${count(missing)} ${isRepairing ? 'awaiting repair' : 'missing'}`;
+  const text = isCounted ? `${count(missing)} ${isRepairing ? 'awaiting repair' : 'missing'}` : 'missing';
   return (
     <span
       className="logs-gap"

@@ -82,7 +82,7 @@ export function logsSentences(logs: LogComparison): string[] {
   const conflict = doomed.length === 0 ? firstConflict(logs) : null;
   const unknown = nodeIds.filter((id) => !nodes.some(({ nodeId }) => nodeId === id));
   const findings = [
-    ...doomed.flatMap((own) => [...uncommittedSentence(own, logs), ...lagSentence(own)]),
+    ...doomed.flatMap((own) => uncommittedSentence(own, logs)),
     ...(conflict === null ? [] : [`The logs conflict from entry ${count(conflict)}.`]),
     ...differences.flatMap((own) => riskSentences(own, ({ kind }) => kind !== 'unsynced' || own.isSyncHeld)),
     ...others.flatMap((own) => uncommittedSentence(own, logs)),
@@ -95,10 +95,6 @@ export function logsSentences(logs: LogComparison): string[] {
   if (nodes.some(({ runs }) => runs.at(-1)?.term === 0)) return ['The terms of the entries are unknown.'];
   if (repairs.length > 0) return ['The logs match again.', ...repairs];
   return ['The logs match.', ...differences.flatMap((own) => riskSentences(own, () => true))];
-}
-
-function lagSentence({ doomed, gap }: LogDifference): string[] {
-  return doomed && gap ? [`Lag includes ${sizeText(doomed)} to replace and ${sizeText(gap)} missing.`] : [];
 }
 
 function uncommittedSentence({ log, doomed, stalled, writes }: LogDifference, logs: Logs): string[] {
@@ -123,32 +119,32 @@ function retrySentence(write: NamedEntry | undefined): string[] {
     : [`Your write's retry is committed at ${count(write.retryIndex)}.`];
 }
 
-function riskSentences({ log, cause }: LogDifference, isIncluded: (risk: RiskRange) => boolean): string[] {
+function riskSentences(
+  { log, cause, hasLag }: LogDifference,
+  isIncluded: (risk: RiskRange) => boolean,
+): string[] {
   const name = nodeName(log.nodeId);
   return log.risks.filter(isIncluded).map((risk) => {
     const state = riskText(risk.kind, log);
     if (risk.kind === 'damaged') return `Entry ${count(risk.first)} of ${name} is ${state}.`;
     if (risk.kind === 'repairing') return `The log of ${name} is ${state} from entry ${count(risk.first)}.`;
     const reason = cause === 'slowDisk' || cause === 'blockedDisk' ? `, because ${CAUSES[cause]}` : '';
-    return `${name} has ${sizeText(risk)} ${state}${reason}.`;
+    return `${name} has ${hasLag && reason ? 'entries' : sizeText(risk)} ${state}${reason}.`;
   });
 }
 
-function gapSentence({ log, gap, cause, lagMismatch, isReceivingSnapshot }: LogDifference): string[] {
+function gapSentence({ log, gap, cause, hasLag, isReceivingSnapshot }: LogDifference): string[] {
   if (gap === null) return [];
   const name = nodeName(log.nodeId);
   // A node that this app cannot reach may still receive entries.
   if (cause === 'unreachable')
     return [`${name} last reported entry ${count(log.lastIndex)}; ${CAUSES[cause]}.`];
-  const behind = `${name} is ${sizeText(gap)} behind`;
-  if (lagMismatch === 'lost') return [`${behind}; Lag omits those that it lost.`];
   const reason = cause
     ? `, because ${CAUSES[cause]}`
     : isReceivingSnapshot
       ? ' and is receiving a snapshot'
       : '';
-  const note = lagMismatch === 'unacknowledged' ? ['Lag also counts unacknowledged entries.'] : [];
-  return [`${behind}${reason}.`, ...note];
+  return [`${name} is ${hasLag ? '' : `${sizeText(gap)} `}behind${reason}.`];
 }
 
 function repairSentences({ log, replaced, snapshotSender }: LogDifference): string[] {

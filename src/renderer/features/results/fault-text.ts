@@ -16,9 +16,10 @@ import type {
   FaultTrigger,
   InjectedFault,
 } from '../../../analysis/model/fault-result.ts';
+import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { alarmSentence } from '../../model/text/alarms.ts';
-import { isDown, isUp, nodeName } from '../../model/text/appearance.ts';
+import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
 
@@ -214,8 +215,12 @@ function sentenceOf(
       return find(later, 'caughtUp', nodeId) || find(later, 'damageDetected', nodeId)
         ? null
         : `${name} ${observation.kind}.`;
-    case 'discarded':
-      return discardSentence(observation, view);
+    case 'discarded': {
+      const isWaiting =
+        observation.entries === null &&
+        view.nodes.some((node) => node.process.nodeId === nodeId && (isDown(node) || node.status === null));
+      return discardSentence(observation, isWaiting ? ', which are counted at restart' : '');
+    }
     case 'truncated':
       return `${name} removed ${entries(observation.entries)} that conflicted with the leader's log.`;
     case 'damageDetected':
@@ -255,14 +260,12 @@ function exitSentence(
   return cause === 'other' ? `${name} exited${code === null ? '' : ` with code ${code}`}.` : null;
 }
 
-function discardSentence(discarded: Observed<'discarded'>, view: ClusterView): string {
+export function discardSentence(discarded: Observed<'discarded'>, ending = ''): string {
   const name = nodeName(discarded.nodeId);
-  if (discarded.entries !== null) return `${name} discarded ${entries(discarded.entries, 'unsynced ')}.`;
-  const isWaiting = view.nodes.some(
-    (node) => node.process.nodeId === discarded.nodeId && (isDown(node) || node.status === null),
-  );
   // A torn power cut can keep every entry.
-  return `${name} may have discarded unsynced entries${isWaiting ? ', which are counted at restart' : ''}.`;
+  if (discarded.entries === null) return `${name} may have discarded unsynced entries${ending}.`;
+  const amount = discarded.entries === 0 ? 'no entries' : entries(discarded.entries, 'unsynced ');
+  return `${name} discarded ${amount}${ending}.`;
 }
 
 function repairSentence(repair: Observed<'repaired'>): string {
@@ -289,7 +292,9 @@ export function leadershipNow(view: ClusterView): string[] {
 
 function staleLeaders(view: ClusterView): string[] {
   return view.nodes
-    .filter((node) => node !== assess(view).leader && isUp(node) && node.status?.raft.role === 'leader')
+    .filter(
+      (node) => node !== assess(view).leader && isResponsive(node) && node.status?.raft.role === 'leader',
+    )
     .map(({ process }) => `${nodeName(process.nodeId)} is a stale leader and cannot commit.`);
 }
 

@@ -12,6 +12,7 @@ import {
   outageMsMin,
   type WriteAvailability,
 } from '../../../analysis/model/fault-result.ts';
+import { isSuspended } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { killLeaderCount } from '../../../shared/failover-experiment.ts';
 import { linkStates } from '../../model/cluster/links.ts';
@@ -139,7 +140,7 @@ function isOutdated(view: ClusterView, endedAt: number | null, cause?: FeedItem)
 }
 
 function isDisruption(item: FeedItem): boolean {
-  if (item.source === 'process') return item.process.state === 'paused' || item.process.state === 'crashed';
+  if (item.source === 'process') return isSuspended(item) || item.process.state === 'crashed';
   if (item.source !== 'node') return false;
   const { event } = item;
   if (event.type === 'faultsChanged') return event.faults.disk.length + event.faults.links.length > 0;

@@ -3,14 +3,16 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import { deposalOf } from '../../../analysis/election/election-steps.ts';
 import { assess, stalledSince } from '../../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
-import { type FaultResult, pendingFault } from '../../../analysis/model/fault-result.ts';
+import { type FaultResult, lastDiscard, pendingFault } from '../../../analysis/model/fault-result.ts';
+import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
-import { isDown, isUp, nodeName } from '../../model/text/appearance.ts';
+import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { deposalText } from '../../model/text/episodes.ts';
 import {
+  discardSentence,
   entries,
   entryRange,
   faultSentences,
@@ -60,7 +62,9 @@ function unavailability({ phase }: FaultResult, view: ClusterView): string | nul
   if (phase !== 'electing') return stalledSince(view) === null ? null : 'Writes are unavailable.';
   const { withoutMajority } = quorumState(view);
   const candidates = view.nodes
-    .filter((node) => isUp(node) && ['preCandidate', 'candidate'].includes(node.status?.raft.role ?? ''))
+    .filter(
+      (node) => isResponsive(node) && ['preCandidate', 'candidate'].includes(node.status?.raft.role ?? ''),
+    )
     .map(({ process }) => process.nodeId)
     .filter((nodeId) => !withoutMajority.includes(nodeId));
   return candidates.length === 0
@@ -81,14 +85,17 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
   if (leader === null) return 'There is no leader.';
   const name = nodeName(leader.process.nodeId);
   if (fault?.kind === 'partition') return `${name} leads the majority.`;
+  const discard = fault === result.faults.at(-1) && lastDiscard(result);
   const election = result.elections.at(-1);
   if (election?.winner === leader.process.nodeId && election.at >= (fault?.at ?? 0)) {
     const former = formerLeader(result);
     if (former === undefined) return deposalSentence(result, view) ?? `${name} was elected.`;
     // Without a name, the node of the preceding sentence would seem to be the former leader.
     const isImplied = hasOneCause && (fault?.nodeId ?? former) === former;
+    if (discard && isImplied) return `${name} took over. ${discardSentence(discard)}`;
     return `${name} took over${isImplied ? '' : ` from ${nodeName(former)}`}.`;
   }
+  if (discard) return discardSentence(discard);
   if (fault?.kind === 'disk' && nodesWith(result, 'snapshotFailed').includes(fault.nodeId))
     return `${nodeName(fault.nodeId)} aborted a snapshot and kept its log.`;
   const isBehind =
@@ -139,6 +146,8 @@ function recoveryOf(result: FaultResult, view: ClusterView): string {
   const deposal = deposalSentence(result, view);
   if (deposal) return deposal;
   const back = returned.filter((nodeId) => caughtUp.includes(nodeId));
+  const discard = lastDiscard(result);
+  if (back.length === 1 && discard?.nodeId === back[0]) return discardSentence(discard, ' and has caught up');
   if (back.length > 0) return `${subject(back, 'is back and has', 'are back and have')} caught up.`;
   const truncated = observations.findLast((each) => each.kind === 'truncated');
   if (truncated)

@@ -4,7 +4,7 @@ import type { NodeEvent } from '../../../../engine/protocol/control/node-status.
 import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
 import type { MarkKind, OutlineMark } from '../../../analysis/timeline/outline.ts';
 import { alarmWords } from '../../model/text/alarms.ts';
-import { isDown, nodeName } from '../../model/text/appearance.ts';
+import { isDown, nodeName, stateLabel } from '../../model/text/appearance.ts';
 
 export interface MarkStyle {
   shape: 'diamond' | 'cross' | 'triangle' | 'square' | 'circle' | 'bar' | 'alert';
@@ -29,20 +29,11 @@ const MARK_STYLES: Record<MarkKind, MarkStyle> = {
   log: { shape: 'square', colour: '--faint', rank: 5 },
 };
 
-const PROCESS_WORDS = {
-  starting: 'starting',
-  running: 'running',
-  paused: 'paused',
-  crashed: 'down',
-  stopped: 'stopped',
-  unreachable: 'unreachable',
-} as const;
-
 /** `n1 elected (term 5)` */
 export function markWords(mark: OutlineMark): string {
   if (mark.source === 'userAction') return mark.text;
   const name = nodeName(mark.nodeId);
-  if (mark.source === 'process') return `${name} ${PROCESS_WORDS[mark.process.state]}`;
+  if (mark.source === 'process') return `${name} ${stateLabel(mark)}`;
   return eventWords(name, mark.event);
 }
 

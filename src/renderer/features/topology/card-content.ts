@@ -13,6 +13,7 @@ import { otherLeaderOf } from '../../../analysis/model/disagreement.ts';
 import { type ExitCause, exitCause } from '../../../analysis/model/exit-cause.ts';
 import { latestClaimant } from '../../../analysis/model/leader.ts';
 import { membersOf } from '../../../analysis/model/membership.ts';
+import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { reportedFigures } from '../../../analysis/model/reported.ts';
 import { briefName, isDown } from '../../model/text/appearance.ts';
 import { count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
@@ -166,6 +167,8 @@ function lagMetric(lag: number | null): Metric {
 }
 
 function slowSyncMetric({ status }: NodeView): Metric | null {
+  // On a full disk, the write in flight waits for space and not for an fsync.
+  if (status?.alarms.includes('noSpace')) return null;
   const { syncP50Ms = 0, syncInFlightMs = 0 } = status?.disk ?? {};
   const ms = syncInFlightMs > SLOW_SYNC_MS ? Math.max(syncInFlightMs, syncP50Ms) : syncP50Ms;
   return ms > SLOW_SYNC_MS ? { label: 'fsync', value: latency(ms), isBad: true } : null;
@@ -191,7 +194,7 @@ function causeOf({ exit, state, isSimulated }: ProcessView): string | null {
 }
 
 function tallyOf(view: ClusterView, { process, status }: NodeView): Tally | null {
-  if (status === null || process.state !== 'running' || process.silentSince !== undefined) return null;
+  if (status === null || !isResponsive({ process })) return null;
   const { role, votes, currentTerm } = status.raft;
   if (role === 'follower') return null;
   const voters = membersOf(view).voters.length;

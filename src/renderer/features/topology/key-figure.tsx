@@ -1,5 +1,6 @@
 // A card's figure for the node's copy of the last key that the user wrote. It opens that key in the Keys tab.
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
+import { isResponsive } from '../../../analysis/model/process-state.ts';
 import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { UNKNOWN } from '../../model/text/format.ts';
@@ -9,9 +10,8 @@ import { usePanel } from '../../store/panel-context.tsx';
 
 export function KeyFigure({ process, written }: { process: ProcessView; written: ComparedCopies }) {
   const { ui } = usePanel();
-  const { nodeId, state, silentSince } = process;
-  const isReadable = state === 'running' && silentSince === undefined;
-  const copy = isReadable ? written.copies.find((each) => each.nodeId === nodeId) : undefined;
+  const { nodeId } = process;
+  const copy = isResponsive({ process }) ? written.copies.find((each) => each.nodeId === nodeId) : undefined;
   const name = inlineText(keyWords(written.key));
   const value = copy && (copy.record === null ? 'no value' : copyText(copy.record));
   const description = `${name} on ${nodeName(nodeId)}: ${value ?? 'cannot be read'}${copy?.isStale ? ' (stale)' : ''}`;

@@ -4,6 +4,7 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
 import { membershipOf } from '../../../analysis/model/membership.ts';
+import { isSuspended } from '../../../analysis/model/process-state.ts';
 import { RESTART_LOSES_DISK } from '../../../shared/lab.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { nodeName } from '../text/appearance.ts';
@@ -54,11 +55,11 @@ function processAction(label: string, type: 'kill' | 'pause' | 'resume' | 'resta
 }
 
 function processActions(mode: Mode, { process }: NodeView, platform?: string): Action[] {
-  const { nodeId, state, isSimulated, silentSince } = process;
+  const { nodeId, isSimulated } = process;
   const signal = (name: string) => (isSimulated || platform === 'win32' ? undefined : name);
   return [
     { ...mainAction(mode, nodeId, false), hint: signal('SIGKILL') },
-    state === 'paused' || silentSince !== undefined
+    isSuspended({ process })
       ? { ...processAction('Resume', 'resume', nodeId), hint: signal('SIGCONT') }
       : { ...processAction('Pause', 'pause', nodeId), hint: signal('SIGSTOP') },
     { label: 'Stop gracefully', command: { type: 'stop', target: target(nodeId) } },

@@ -9,7 +9,7 @@ import {
 } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
-import { isUp } from '../text/appearance.ts';
+import { isResponsive } from '../../../analysis/model/process-state.ts';
 
 /** One direction of a link, as the faults on both of its ends shape it. */
 export interface LaneState {
@@ -94,7 +94,7 @@ function linkState(left: NodeView, right: NodeView): LinkState {
     backward: laneState(b, a, faults),
     faults,
     roundTripMs: trips.length > 0 ? Number(Math.min(...trips).toPrecision(2)) : null,
-    runs: { a: isUp(left), b: isUp(right) },
+    runs: { a: isResponsive(left), b: isResponsive(right) },
     connected: isConnected(left, b) || isConnected(right, a),
   };
 }

@@ -5,7 +5,7 @@ import type { NodeId, Role } from '../../../../engine/raft/types.ts';
 import { shortNames } from '../../../analysis/diagram/short-names.ts';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { membershipOf } from '../../../analysis/model/membership.ts';
-import { isDown, isUnresponsive } from '../../../analysis/model/process-state.ts';
+import { isDown, observedState } from '../../../analysis/model/process-state.ts';
 
 /** `learner`: follows, and has no vote. `outside`: runs, and is no member. */
 export type Appearance =
@@ -50,9 +50,8 @@ export function isAppearance(word: string | undefined): word is Appearance {
 
 /** What the node may be shown as: never a role that its process can no longer hold. */
 export function appearanceOf(node: NodeView): Appearance {
-  const { state } = node.process;
+  const state = observedState(node);
   if (state !== 'running') return state;
-  if (isUnresponsive(node)) return 'unresponsive';
   if (node.status === null) return 'starting';
   const { role, configuration } = node.status.raft;
   if (role !== 'follower') return role;
@@ -60,8 +59,8 @@ export function appearanceOf(node: NodeView): Appearance {
   return membership === 'learner' || membership === 'outside' ? membership : role;
 }
 
-export function isUp(node: NodeView): boolean {
-  return node.process.state === 'running' && !isUnresponsive(node);
+export function stateLabel(node: Pick<NodeView, 'process'>): string {
+  return node.process.state === 'crashed' ? 'down' : observedState(node);
 }
 
 export { isDown };

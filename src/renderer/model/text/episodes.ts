@@ -5,6 +5,7 @@ import { exitedForTiming, WIPED } from '../../../../engine/protocol/control/proc
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { isResponsive, isSuspended, observedState } from '../../../analysis/model/process-state.ts';
 import {
   type ElectionFacts,
   electionFacts,
@@ -67,7 +68,7 @@ export function endWords(end: LeaderEnd, cause: Episode | null): string {
     case 'stopped':
       return 'was stopped';
     case 'paused':
-      return 'was paused';
+      return end.isUnresponsive ? 'was unresponsive' : 'was paused';
     case 'handedOver': {
       const why = end.alarm === null ? '' : `: ${alarmWords(end.alarm)}`;
       return `${end.isInVain ? 'tried to transfer' : 'transferred'} leadership to ${nodeName(end.target)}${why}`;
@@ -134,8 +135,13 @@ function electionHeadline(episode: Episode): Headline {
   }
   const successor = failedSuccessorIn(episode);
   if (to !== null && before !== null && candidates.length === 0) {
+    const { length } = episode.items.filter(
+      (item) => item.source === 'node' && item.event.type === 'transferEnded' && !item.event.completed,
+    );
     const what =
-      successor === null ? 'was not replaced' : `failed to transfer leadership to ${nodeName(successor)}`;
+      successor === null
+        ? 'was not replaced'
+        : `failed to transfer leadership ${length > 1 ? `${length} times` : `to ${nodeName(successor)}`}`;
     return { text: `${nodeName(before.leaderId)} ${what} and remains the leader`, tone: 'plain' };
   }
   const asked = `${listed(candidates.map(nodeName))} requested votes`;
@@ -155,12 +161,17 @@ export function outageBegin({ items }: Episode): 'start' | 'pause' | 'end' {
   const first = items.find((item) => item.source === 'process')?.process;
   if (first === undefined || first.state === 'crashed' || first.state === 'unreachable') return 'end';
   if (first.state === 'stopped') return first.exit === null ? 'start' : 'end';
-  return first.state === 'paused' ? 'pause' : 'start';
+  return isSuspended({ process: first }) ? 'pause' : 'start';
 }
 
 const OUTAGE_STATES = {
-  ...{ crashed: 'down', stopped: 'down', unreachable: 'unreachable' },
-  ...{ paused: 'paused', starting: 'starting', running: 'running' },
+  crashed: 'down',
+  stopped: 'down',
+  unreachable: 'unreachable',
+  paused: 'paused',
+  unresponsive: 'unresponsive',
+  starting: 'starting',
+  running: 'running',
 } as const;
 
 /** How each node of an outage is at its last item. One that runs is back only when it follows a leader. */
@@ -169,7 +180,7 @@ export function outageStates({ items, nodes, to }: Episode) {
     .filter(({ at }) => at <= (to ?? at))
     .flatMap((item) =>
       item.source === 'process' && nodes.includes(item.nodeId)
-        ? [[item.nodeId, OUTAGE_STATES[item.process.state]] as const]
+        ? [[item.nodeId, OUTAGE_STATES[observedState(item)]] as const]
         : [],
     );
   return new Map(states.sort(([left], [right]) => left - right));
@@ -186,7 +197,7 @@ export function outageSpan(episode: Episode, to: number): string {
   // What was near an outage may have been before it.
   const changes = items.filter(({ source, at }) => source === 'process' && at <= to);
   const last = changes.at(-1);
-  const ranAt = last?.source === 'process' && last.process.state === 'running' ? last.at : to;
+  const ranAt = last?.source === 'process' && isResponsive(last) ? last.at : to;
   const span = spanWords(ranAt - (changes[0]?.at ?? from));
   if (nodes.length !== 1) return `(the last returned after ${span})`;
   const { length: times } = deathsIn(episode, to);
@@ -208,7 +219,7 @@ function openOutageWords(episode: Episode): string {
       const ran = own.findLastIndex((item) => item.source === 'process' && item.process.state === 'running');
       return [own[ran + 1], own.at(-1)];
     });
-    return `${namesOf(ids)} ${is} ${state}${state === 'paused' ? '' : reasonsIn(lasts)}`;
+    return `${namesOf(ids)} ${is} ${state}${state === 'paused' || state === 'unresponsive' ? '' : reasonsIn(lasts)}`;
   });
   return sentences.join('. ');
 }
@@ -241,9 +252,9 @@ function outageHeadline(episode: Episode): Headline {
   )
     return { text: `${names} restarted for a change of timing`, tone: 'plain' };
   if (to === null) return { text: openOutageWords(episode), tone: 'bad' };
-  const state = first?.process.state;
+  const state = first && observedState(first);
   const hasDied = items.some((item) => item.source === 'process' && item.process.state === 'crashed');
-  const paused = hasDied ? 'paused and then down' : 'paused';
+  const paused = hasDied ? `${state} and then down` : state;
   const how = state === 'unreachable' ? 'unreachable' : begin === 'pause' ? paused : 'down';
   // Before a pause, the exit is that of an earlier process.
   const firsts = [...outageStates(episode).keys()].map((id) =>

@@ -6,6 +6,7 @@ import type { ProcessView } from '../../../../engine/protocol/control/process-vi
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { Configuration, NodeId, RaftEvent } from '../../../../engine/raft/types.ts';
 import type { FailoverGap, FeedEvent, FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { observedState } from '../../../analysis/model/process-state.ts';
 import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
 import { ALARMS_OVER, alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
@@ -304,13 +305,15 @@ function processSentence(process: ProcessView): Sentence {
   const at = { kind: 'process', rule: null } as const;
   const why = process.exit === null ? '' : because(process.exit.reason);
   const pid = process.pid === 0 || process.isSimulated ? '' : `${process.pid} `;
-  switch (process.state) {
+  switch (observedState({ process })) {
     case 'starting':
       return { ...at, text: `Process ${pid}is starting`, tone: 'plain' };
     case 'running':
       return { ...at, text: `Process ${pid}is running`, tone: 'good' };
     case 'paused':
       return { ...at, text: `Process ${pid}is paused`, tone: 'warn' };
+    case 'unresponsive':
+      return { ...at, text: `Process ${pid}is unresponsive`, tone: 'warn' };
     case 'crashed':
       return { ...at, text: `Process exited${why}`, tone: 'bad' };
     case 'stopped':

@@ -4,6 +4,7 @@ import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { deposalOf } from '../../../analysis/election/election-steps.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { isResponsive, isSuspended } from '../../../analysis/model/process-state.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { isDown, nodeName } from '../text/appearance.ts';
@@ -92,7 +93,8 @@ function whoLeadsWithout(
     .at(-1);
   const leaderId = open?.before?.leaderId ?? last?.after?.leaderId ?? 0;
   const isAway = episodes.some(
-    (other) => other.to === null && outageStates(other).get(leaderId) === 'paused',
+    (other) =>
+      other.to === null && ['paused', 'unresponsive'].includes(outageStates(other).get(leaderId) ?? ''),
   );
   if (open === undefined && !isAway && (last === undefined || leadsStill(last, context))) {
     const answer =
@@ -346,9 +348,8 @@ function isDetail(item: FeedItem, items: readonly FeedItem[], position: number):
     const former = items
       .slice(0, position)
       .findLast(({ source, nodeId }) => source === 'process' && nodeId === item.nodeId);
-    const isResumed =
-      item.process.state === 'running' && former?.source === 'process' && former.process.state === 'paused';
-    return item.process.state !== 'paused' && !isResumed && (item.process.exit === null || !isDown(item));
+    const isResumed = isResponsive(item) && former?.source === 'process' && isSuspended(former);
+    return !isSuspended(item) && !isResumed && (item.process.exit === null || !isDown(item));
   }
   if (item.source !== 'node') return false;
   if (item.event.type !== 'faultsChanged') return 'peer' in item.event;

@@ -3,6 +3,7 @@
 import type { DiskFault } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { isSuspended } from '../../../analysis/model/process-state.ts';
 import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { wasCut } from '../../../analysis/timeline/link-faults.ts';
@@ -124,5 +125,5 @@ function isGoneBy(item: FeedItem, { campaigns, votes, wonAt }: ElectionFacts): b
   if (item.source !== 'process' || votes.includes(item.nodeId) || item.at > (wonAt ?? item.at)) return false;
   const words = campaigns.flatMap(({ at, candidate, answers }) => [{ at, voter: candidate }, ...answers]);
   const isSilentSince = words.every(({ at, voter }) => voter !== item.nodeId || at <= item.at);
-  return isSilentSince && (hasEnded(item) || item.process.state === 'paused');
+  return isSilentSince && (hasEnded(item) || isSuspended(item));
 }

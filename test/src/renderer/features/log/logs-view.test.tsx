@@ -7,7 +7,7 @@ import { OutlineBuilder } from '../../../../../src/analysis/timeline/outline.ts'
 import { LogsView } from '../../../../../src/renderer/features/log/logs-view.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { openPanel } from '../../open-panel.tsx';
-import { killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
+import { killed, processOf, progressOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 import { openEntry } from './open-entry.ts';
 
 function Log() {
@@ -150,13 +150,28 @@ test('a node that is behind shows its gap, and keeps its row during a restart', 
   expect(names).toEqual(['n1', 'n2', 'n3']);
 });
 
+test('the gap has no count beside a Lag', async () => {
+  const { happen } = await openPanel(<Log />);
+  happen({ type: 'process', process: killed(3) });
+  const progress = [progressOf(2), progressOf(3)];
+  happen(statusItem(1, { raft: { role: 'leader', lastIndex: 500, commitIndex: 500, progress } }));
+  expect(screen.getByText('missing').parentElement?.title).toContain('entries 121–500');
+});
+
+test('the names keep the first column before the first commit', async () => {
+  const { happen } = await openPanel(<Log />);
+  for (const id of [1, 2, 3])
+    happen(statusItem(id, { raft: { lastIndex: 0, commitIndex: 0, logTerms: [] } }));
+  expect(screen.getByTitle(/^n1:/).style.gridColumn).toBe('1');
+});
+
 test('unsynced entries are marked only while the disk is impaired, and are not called stored', async () => {
   const { happen, bridge } = await openPanel(<Log />);
   bridge.answers['node:entries'] = () => ({ entries: [], firstIndex: 1, lastIndex: 120 });
   happen(statusItem(3, { disk: { syncedIndex: 110, syncInFlightMs: 2 } }));
   expect(screen.getByTestId('log').textContent).not.toContain('unsynced');
   happen(statusItem(3, { disk: { syncedIndex: 110 }, alarms: ['noSpace'] }));
-  expect(screen.getByTestId('log-title').textContent).toContain('n3 has 10 entries only in memory');
+  expect(screen.getByTestId('log-title').textContent).toContain('n3 has entries only in memory');
   openEntry(111);
   expect(screen.getByTestId('entry').textContent).toContain('Stored on n1 and n2. On n3: only in memory.');
 });

@@ -102,12 +102,6 @@ test.each([
   expect(logsSentences(compareLogs(view))[0]).toBe(title);
 });
 
-test('the title explains a lag that includes entries to replace', () => {
-  expect(logsSentences(look(...CONFLICT).logs)).toContain(
-    'Lag includes 3 entries to replace and 6 entries missing.',
-  );
-});
-
 test('slow fsyncs without a disk fault do not displace a fault from the title', () => {
   const slow = statusItem(2, { disk: { syncedIndex: 110, syncInFlightMs: 900 } });
   const leader = said(1, [[1, 4]], 120, { ...leading, commitIndex: 120 });
@@ -115,7 +109,7 @@ test('slow fsyncs without a disk fault do not displace a fault from the title', 
     type: 'process',
     process: killed(3),
   });
-  expect(logsSentences(logs)).toEqual(['n3 is 20 entries behind, because it is down.']);
+  expect(logsSentences(logs)).toEqual(['n3 is behind, because it is down.']);
 });
 
 test('the last entries of a leader that is down are undecided', () => {
@@ -266,14 +260,14 @@ test('the oldest columns are folded first, but the end of a lagging log is kept'
 });
 
 test.each([
-  [60, null, /60 entries behind\.$/],
-  [20, null, /60 entries behind\. Lag also counts unacknowledged entries\.$/],
-  [100, { from: 61, to: 100 }, /60 entries behind; Lag omits those that it lost\.$/],
-])('a gap is explained if it differs from the lag (match index %i)', (matchIndex, refetching, title) => {
-  const followers = [progressOf(2), progressOf(3, { matchIndex, lagMs: 2000 })];
+  ['a Lag', 'leader', undefined, 'n3 is behind.'],
+  ['no Lag in step mode', 'leader', {}, 'n3 is 60 entries behind.'],
+  ['no Lag without a leader', 'follower', undefined, 'n3 is 60 entries behind.'],
+])('a gap is counted once if the card shows %s', (_, role, step, title) => {
+  const followers = [progressOf(2), progressOf(3, { matchIndex: 20, lagMs: 2000 })];
   const view = viewAfter(
-    statusItem(1, { raft: { role: 'leader', commitIndex: 120, progress: followers } }),
-    statusItem(3, { raft: { lastIndex: 60, commitIndex: 60, refetching } }),
+    statusItem(1, { raft: { role, commitIndex: 120, progress: followers } }),
+    statusItem(3, { raft: { lastIndex: 60, commitIndex: 60 } }),
   );
-  expect(logsSentences(compareLogs(view)).join(' ')).toMatch(title);
+  expect(logsSentences(compareLogs({ ...view, step }))).toEqual([title]);
 });
