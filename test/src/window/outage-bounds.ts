@@ -125,6 +125,9 @@ export class OutageBounds {
   /** Whether the wait succeeded, and only one group of acknowledgements separates it from another long wait. */
   #mayBeSlowWrite({ from, to, limitMs, hasFailed }: Stall): boolean {
     if (hasFailed) return false;
+    // The user may idle for any time between two slow writes.
+    const lastAt = this.#acknowledgements.findLast((at) => at <= from);
+    if (this.#stalls.some((earlier) => !earlier.hasFailed && earlier.to === lastAt)) return true;
     const times = [this.#launchedAt, ...this.#acknowledgements];
     return this.#acknowledgements.some((end, position) => {
       const start = times[position];

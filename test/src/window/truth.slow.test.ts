@@ -193,6 +193,18 @@ test('a failover without writes does not hide earlier slow writes', async () => 
   await runPlan({ seed: 102_114, nodes: 3, setup: ['load stop'], steps });
 });
 
+test('a slow write that follows slow writes and an idle period is no outage', async () => {
+  const steps = [
+    lesson('leader-dies', 2),
+    click('heal', 1, 1247),
+    REFUSED,
+    writesAfter('fault n1 sync-delay 2000', 'fault n2 sync-delay 2000'),
+    click('sync-lies', 5, 4891),
+    WRITE,
+  ];
+  await runPlan({ seed: 1_110_309, nodes: 3, isUsed: true, setup: ['load stop'], steps });
+});
+
 test('a plan gives the same transcript each time', async () => {
   const plan = {
     seed: SEED,
