@@ -38,7 +38,9 @@ export class RateSampler {
   readonly #newest = new Map<NodeId, Counters>();
   readonly #sampled = new Map<NodeId, Counters>();
   readonly #rates = new Map<NodeId, { at: number; writes: number; reads: number }>();
+  /** The app's own reads: those that each node has served, and those in flight. */
   readonly #probes = new Map<NodeId, number>();
+  #pendingProbes = 0;
   /** Of etcd: the newest, that at the last sample, and the rate up to it. */
   #revisions: { newest: Revision; sampled: Revision; rate: number } | null = null;
   /**
@@ -50,9 +52,12 @@ export class RateSampler {
   /** The last index that each follower shared with the leader at the previous sample. */
   #shared = new Map<NodeId, number>();
 
-  /** Excludes one of the app's own reads from the node's rate. Call it before a status can include that read. */
-  probed(nodeId: NodeId): void {
-    this.#probes.set(nodeId, (this.#probes.get(nodeId) ?? 0) + 1);
+  /** Awaits `count` reads that the app has just sent, and excludes them from the rate of the node that serves them. */
+  async ownRead<T extends { receipt: { nodeId: NodeId | null } }>(read: Promise<T>, count = 1): Promise<T> {
+    this.#pendingProbes += count;
+    const { nodeId } = (await read.finally(() => (this.#pendingProbes -= count))).receipt;
+    if (nodeId !== null) this.#probes.set(nodeId, (this.#probes.get(nodeId) ?? 0) + count);
+    return read;
   }
 
   status(status: NodeStatus): void {
@@ -71,9 +76,9 @@ export class RateSampler {
       hasRevisions,
     };
     const newest = this.#newest.get(status.nodeId);
-    // A probe that is still in flight lowers the count, and its arrival must not look like a client's read.
+    // A status can arrive before or after the reply to a probe, so only the reads that are certain count.
     if (newest?.pid === pid && uptimeMs >= newest.uptimeMs)
-      counters.reads = Math.max(counters.reads, newest.reads);
+      counters.reads = Math.max(counters.reads - this.#pendingProbes, newest.reads);
     const isUnchanged = newest?.writes === counters.writes && newest.reads === counters.reads;
     if (isUnchanged && this.#isBetweenBursts(uptimeMs - newest.uptimeMs)) return;
     this.#newest.set(status.nodeId, counters);

@@ -1,10 +1,9 @@
 // Finds out for the failover stopwatch whether the cluster works again, without writing to it.
 
-import type { Client } from '../../../engine/client/client-api.ts';
+import type { Receipt } from '../../../engine/client/call.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import type { ProbeAnswer } from '../../cluster/failover/failover-stopwatch.ts';
@@ -15,12 +14,10 @@ const SETTLED_MS = 2000;
 
 export interface FailoverProbeOptions {
   profile: Pick<EngineProfile, 'stallsEarlyReads'>;
-  client: () => Pick<Client, 'get'>;
+  read: (key: string, deadlineMs: number) => Promise<{ receipt: Receipt }>;
   view: () => Pick<ClusterView, 'nodes'>;
   /** Milliseconds since 1970. */
   now: () => number;
-  /** This node has answered a read that no client has asked for. */
-  onRead: (nodeId: NodeId) => void;
 }
 
 export class FailoverProbe {
@@ -45,11 +42,10 @@ export class FailoverProbe {
   }
 
   async #read(deadlineMs: number): Promise<ProbeAnswer> {
-    const { client, now, onRead } = this.#options;
+    const { read, now } = this.#options;
     const startedAt = now();
     // Reads of one key are passed to etcd one after the other, and would all be late.
-    const { receipt } = await client().get(`probe at ${startedAt}`, { deadlineMs });
-    if (receipt.nodeId !== null) onRead(receipt.nodeId);
+    const { receipt } = await read(`probe at ${startedAt}`, deadlineMs);
     return { startedAt, at: now(), nodeId: receipt.nodeId };
   }
 

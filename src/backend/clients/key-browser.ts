@@ -106,7 +106,6 @@ export class KeyBrowser {
   }
 
   async write({ key, value, revision }: CallArgument<'keys:write'>): Promise<CallResult<'keys:write'>> {
-    this.#writtenKey = key;
     const name = bytesFromByteString(key);
     const operation =
       value === null
@@ -115,6 +114,7 @@ export class KeyBrowser {
     const { succeeded } = await this.#options
       .client()
       .txn({ compare: [{ key: name, revision }], success: [operation] });
+    if (succeeded) this.#writtenKey = key;
     return { written: succeeded };
   }
 
@@ -198,12 +198,13 @@ export class KeyBrowser {
     const valueBytesMax = nodeId === null ? SHOWN_BYTES_MAX : PREVIEW_BYTES_MAX;
     const prefix = textFromByteString(key);
     const reads = prefix === null ? 2 : 1;
-    const client = nodeId === null ? this.#options.client() : this.#nodes.clientFor(nodeId, reads);
+    const client = nodeId === null ? this.#options.client() : this.#nodes.clientFor(nodeId);
     // A key sorts before all other keys that start with it.
-    const { items, receipt } =
+    const read: Promise<Pick<ScanPage, 'items' | 'receipt'>> =
       prefix === null
-        ? await readBinaryKey(client, key, consistency)
-        : await this.#scan(client, { prefix, limit: 1, consistency, valueBytesMax }, nodeId);
+        ? readBinaryKey(client, key, consistency)
+        : this.#scan(client, { prefix, limit: 1, consistency, valueBytesMax }, nodeId);
+    const { items, receipt } = await (nodeId === null ? read : this.#options.recorder.ownRead(read, reads));
     const [item] = items;
     const index = receipt.index ?? 0;
     if (item === undefined || keyBytes(item.key) !== key) return { index, record: null };

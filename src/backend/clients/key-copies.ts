@@ -4,6 +4,7 @@ import type { Client } from '../../../engine/client/client-api.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { RateSampler } from '../../analysis/reducer/rate-sampler.ts';
 import type { KeyCopy } from '../../shared/key-view.ts';
 
 /** The longest time for which one node can delay the copies of the others. */
@@ -13,7 +14,7 @@ const FAILOVER_POLL_MS = 50;
 export interface CopyReaderOptions {
   /** Creates a client of one node, which the checker does not observe. */
   clientAt: (nodeId: NodeId) => Client;
-  recorder: { view(): ClusterView; probed(nodeId: NodeId): void; windows: { isDeferring: boolean } };
+  recorder: { view(): ClusterView; ownRead: RateSampler['ownRead']; windows: { isDeferring: boolean } };
 }
 
 type ReadCopy = (nodeId: NodeId) => Promise<KeyCopy>;
@@ -28,11 +29,9 @@ export class CopyReader {
     this.#options = options;
   }
 
-  /** Returns the node's client for `reads` reads, which the charts do not count. */
-  clientFor(nodeId: NodeId, reads: number): Client {
+  clientFor(nodeId: NodeId): Client {
     const client = this.#clients.get(nodeId) ?? this.#options.clientAt(nodeId);
     this.#clients.set(nodeId, client);
-    for (let read = 0; read < reads; read++) this.#options.recorder.probed(nodeId);
     return client;
   }
 

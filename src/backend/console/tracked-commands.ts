@@ -20,14 +20,13 @@ export async function trackKeyCommand(
 ): Promise<Answer> {
   if (writes === undefined || readsOnly(command)) return answerKeyCommand(client, command);
   const operations = writesOf(command);
-  const { failure = [] } = command.type === 'txn' ? command.request : {};
   let acknowledged: Answer['write'];
   const tracked: KeyClient = {
     ping: () => client.ping(),
     scanPage: (options) => client.scanPage(options),
     async run(operation) {
       if (operation !== operations.at(-1)) return client.run(operation);
-      const write = writes.begin(labelOf(operation.command, [operation]));
+      const write = writes.begin(labelOf(operation.command, [operation]), keysOf([operation])[0]);
       const options: TracedOptions = { [TRACE]: write.trace };
       const result = await client.run(operation, options).catch(write.rethrow);
       acknowledged = write.acknowledge(result.receipt, result.success === false);
@@ -35,10 +34,17 @@ export async function trackKeyCommand(
     },
     async txn(request) {
       const name = command.type === 'operations' ? operations[0]?.command : undefined;
-      const write = writes.begin(labelOf(name ?? 'txn', operations));
+      const { success = [], failure = [] } =
+        command.type === 'txn' ? command.request : { success: operations };
+      const [thenKey, elseKey] = [success, failure].map((branch) => keysOf(branch.filter(isWrite))[0]);
+      const write = writes.begin(
+        labelOf(name ?? 'txn', operations),
+        elseKey === undefined ? thenKey : undefined,
+      );
       const options: TracedOptions = { [TRACE]: write.trace };
       const result = await client.txn(request, options).catch(write.rethrow);
-      acknowledged = write.acknowledge(result.receipt, !result.succeeded && !failure.some(isWrite));
+      const key = result.succeeded ? thenKey : elseKey;
+      acknowledged = write.acknowledge(result.receipt, !result.succeeded && key === undefined, key);
       return result;
     },
   };
@@ -54,26 +60,13 @@ export async function trackRedisCommand(
 ): Promise<Answer> {
   const spec = RESP_COMMANDS.get(command);
   if (writes === undefined || !spec?.flags.includes('write')) return send();
-  const write = writes.begin({
-    command,
-    key: shorten(shownKey(key)),
-    keyCount: spec.lastKey,
-    isUntraced: true,
-  });
+  const label = { command, key: shorten(shownKey(key)), keyCount: spec.lastKey };
+  const write = writes.begin({ ...label, isUntraced: true }, spec.lastKey === 0 ? undefined : key);
   const answer = await send().catch(write.rethrow);
   const [code = ''] = answer.lines[0]?.text.split(' ') ?? [];
   if (answer.ok && answer.receipt) return { ...answer, write: write.acknowledge(answer.receipt, false) };
   write.fail(code === 'TIMEOUT' ? 'unknown' : 'failed', code);
   return answer;
-}
-
-/** Returns the first key that the command writes, if there is one. */
-export function firstWrittenKey(command: ConsoleCommand): string | Uint8Array | undefined {
-  if (command.type === 'at') return firstWrittenKey(command.command);
-  if (command.type !== 'redis') return keysOf(writesOf(command))[0];
-  const [name = '', key] = command.argv;
-  const spec = RESP_COMMANDS.get(name);
-  return spec?.flags.includes('write') && spec.lastKey !== 0 ? key : undefined;
 }
 
 function writesOf(command: ConsoleCommand): TransactionOperation[] {

@@ -41,7 +41,7 @@ export interface AcknowledgedWrite {
 
 interface PendingWrite {
   trace: WriteTrace;
-  acknowledge(receipt: Receipt, isUnchanged: boolean): AcknowledgedWrite;
+  acknowledge(receipt: Receipt, isUnchanged: boolean, writtenKey?: string | Uint8Array): AcknowledgedWrite;
   fail(type: 'failed' | 'unknown', code: string): void;
   /** Records the client's error as the outcome. */
   rethrow(error: unknown): never;
@@ -58,6 +58,8 @@ interface Tracked {
 }
 
 export class WriteTracker {
+  /** Receives the first key of each write that has taken effect, or whose outcome is unknown. */
+  onWritten?: (key: string | Uint8Array) => void;
   readonly #recorder: Recorder;
   readonly #nodes: Pick<Supervisor, 'readEntries'> | null;
   #tracked: readonly Tracked[] = [];
@@ -69,7 +71,7 @@ export class WriteTracker {
     this.#nodes = nodes;
   }
 
-  begin(label: WriteLabel): PendingWrite {
+  begin(label: WriteLabel, key?: string | Uint8Array): PendingWrite {
     const id = ++this.#lastId;
     const write: TypedWrite = { ...label, id, sentAt: wallClockMs(), attempts: [], outcome: null };
     if (this.#nodes === null) write.isUntraced = true;
@@ -79,7 +81,12 @@ export class WriteTracker {
     });
     this.#tracked = [...this.#tracked, tracked].slice(-TYPED_WRITES_MAX);
     this.#recorder.add({ type: 'typedWrite', write });
+    const noteKey = (written: typeof key): void => {
+      // A write to the previous cluster can end after a reset.
+      if (written !== undefined && this.#tracked.includes(tracked)) this.onWritten?.(written);
+    };
     const fail: PendingWrite['fail'] = (type, code) => {
+      if (type === 'unknown') noteKey(key);
       const outcome = { type, at: wallClockMs(), code };
       const record = (): void => this.#update(tracked, { outcome });
       // An error has no log position, so the nodes' reports must first show whether an entry caused it.
@@ -96,10 +103,11 @@ export class WriteTracker {
         },
         onReply: (reply, nodeId) => this.#takeReply(tracked, reply, nodeId),
       },
-      acknowledge: (receipt, isUnchanged) => {
+      acknowledge: (receipt, isUnchanged, writtenKey = key) => {
         const at = wallClockMs();
         const outcome: WriteOutcome = { type: 'acknowledged', at, nodeId: receipt.nodeId };
         if (isUnchanged) outcome.isUnchanged = true;
+        else noteKey(writtenKey);
         void this.#takeReceipt(tracked, receipt, at).then(() => this.#update(tracked, { outcome }));
         return { id, sentAt: write.sentAt, repliedAt: at };
       },

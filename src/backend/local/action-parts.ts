@@ -94,6 +94,8 @@ export function createActionParts(context: Context): ActionParts {
     perform: (command) => demoLoad.withEvenWrites(() => commands.perform(command)),
     runStepping: (command, line) => stepConsole.perform(command, line),
   });
+  const keys = new KeyBrowser({ client: clients.client, clientAt: (id) => clientAt(context, id), recorder });
+  if (context.writes) context.writes.onWritten = (key) => keys.noteWrite(key);
   return {
     changes,
     workload,
@@ -103,11 +105,7 @@ export function createActionParts(context: Context): ActionParts {
     experiment,
     lessons: createLessons(context, { changes, workload, panelConsole, steps }),
     typed: new TypedLines({ panelConsole, tape, supervisor, engine: cluster.folder.engine }),
-    keys: new KeyBrowser({
-      client: clients.client,
-      clientAt: (nodeId) => clientAt(context, nodeId),
-      recorder,
-    }),
+    keys,
     transfers: new KeyTransfers(clients.client),
   };
 }

@@ -9,7 +9,6 @@ import type { CallHandlers } from '../backend.ts';
 import { createInterceptor } from '../console/intercept-command.ts';
 import { explainFailedRead } from '../console/read-failure.ts';
 import { commandHandlers, type Perform } from '../console/replies.ts';
-import { firstWrittenKey } from '../console/tracked-commands.ts';
 import { replayLink } from '../steps/replay-link.ts';
 import type { Parts } from './parts.ts';
 
@@ -101,8 +100,6 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     // The window must show the state to which the reply or the confirmation refers.
     recorder.resumeWindows();
     return intercepted(command, source, async () => {
-      const key = firstWrittenKey(command);
-      if (key !== undefined) parts.keys.noteWrite(key);
       const reply = await (source.line === undefined
         ? parts.panelConsole.perform(command)
         : parts.typed.perform(command, source.line));

@@ -124,8 +124,7 @@ async function confirmLeader(
 ): Promise<EntryReader> {
   const before = leaderOf(recorder.view())?.status;
   const deadlineMs = READ_BACK_DEADLINE_MS * supervisor.timing.pace;
-  const { receipt } = await client.get('quorumlab:read-back', { deadlineMs });
-  if (receipt.nodeId !== null) recorder.probed(receipt.nodeId);
+  await recorder.ownRead(client.get('quorumlab:read-back', { deadlineMs }));
   return async (index) => {
     if (!before) throw new Error('No leader is known.');
     const read = await supervisor.readEntries(before.nodeId, index, 1);
@@ -147,10 +146,9 @@ function createStopwatch(
 ): FailoverStopwatch {
   const probe = new FailoverProbe({
     profile: PROFILES[engine],
-    client,
+    read: (key, deadlineMs) => recorder.ownRead(client().get(key, { deadlineMs })),
     view: () => recorder.view(),
     now: wallClockMs,
-    onRead: (nodeId) => recorder.probed(nodeId),
   });
   return new FailoverStopwatch({
     now: wallClockMs,

@@ -46,6 +46,7 @@ export class Recorder {
   readonly #frameMs: number;
   readonly #completeSample: NonNullable<RecorderOptions['completeSample']>;
   readonly #sampler = new RateSampler();
+  readonly ownRead: RateSampler['ownRead'] = (read, count) => this.#sampler.ownRead(read, count);
   readonly #listeners = new Set<(batch: ClusterBatch) => void>();
   /** Not null while the windows receive no batches: their view, and the resets that have happened meanwhile. */
   #held: { view: ClusterView; resets: ClusterItem[] } | null = null;
@@ -152,11 +153,6 @@ export class Recorder {
     const isCalm = raft.role === 'leader' || raft.electionElapsedMs * 4 < raft.electionTimeoutMs;
     const isSame = raft.lastIndex === known?.lastIndex && raft.lastApplied === known.lastApplied;
     return isCalm && isSame ? NO_NEWS_MS : STATUSES_MS;
-  }
-
-  /** See `RateSampler.probed`. */
-  probed(nodeId: NodeId): void {
-    this.#sampler.probed(nodeId);
   }
 
   #flushWithin(delayMs: number): void {

@@ -7,7 +7,7 @@ import {
 } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { compact } from '../../../../engine/protocol/bytes/json-source.ts';
 import { escapeInvisible } from '../../../../engine/protocol/bytes/printable.ts';
-import { shownKey } from '../../../shared/console/quoting.ts';
+import { shownKey, shownValue } from '../../../shared/console/quoting.ts';
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
 import { duration } from './format.ts';
 
@@ -60,10 +60,12 @@ export function valueText({ bytes }: StoredBytes, form: ValueForm): string | nul
   return isJsonText(text) ? indented(text) : null;
 }
 
-/** Returns a node's copy as text, or else as hex. An ellipsis marks a value that the node truncated. */
+/** Returns a node's copy as escaped text, or else as hex. An ellipsis marks a value that the node truncated. */
 export function copyText(record: KeyRecord): string {
-  const text = valueText(record, 'text') ?? hexLines(record.bytes);
-  return record.bytes.length < record.valueBytes ? `${text}…` : text || '""';
+  const text = valueText(record, 'text') ?? Array.from(record.bytes, hex).join(' ');
+  const isLegible = !/^$|^ | $|[\t\n]/.test(text) && escapeInvisible(text) === text;
+  const shown = inlineText(isLegible ? text : shownValue(text));
+  return record.bytes.length < record.valueBytes ? `${shown}…` : shown;
 }
 
 /**

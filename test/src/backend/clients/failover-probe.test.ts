@@ -16,8 +16,10 @@ test('by the first commit of a new leader, which is not asked before that, and b
   const get = vi.fn().mockResolvedValue({ receipt: { nodeId: 3 } });
   let [node, now] = [leading(7, 1000), 1000];
   const probe = new FailoverProbe({
-    ...{ client: () => ({ get }), view: () => ({ nodes: [node] }) },
-    ...{ profile: PROFILES.etcd, now: () => now, onRead: () => {} },
+    read: get,
+    view: () => ({ nodes: [node] }),
+    profile: PROFILES.etcd,
+    now: () => now,
   });
   await expect(probe.ask(1, 4)).rejects.toThrow();
   const answer = probe.ask(60_000, 4);

@@ -27,3 +27,22 @@ test('reads the last written key from each running node, also without a quorum',
   await backend.call('console:execute', { line: 'reset', confirmed: true });
   expect(await values()).toBeUndefined();
 }, 30_000);
+
+test('follows only keys that were written', async () => {
+  const backend = await openMemoryBackend();
+  onTestFinished(() => backend.close());
+  const shownKey = async () => (await backend.call('keys:copies', { key: null }))?.key;
+  for (const [line, key] of [
+    ['set first 1', 'first'],
+    ['txn if first = 2 then set winner a else set loser b', 'loser'],
+    ['txn if first = 2 then set winner a', 'loser'],
+    ['txn if first = 1 then get first else set other b', 'loser'],
+    [`set ${'k'.repeat(70_000)} 1`, 'loser'],
+    ['txn if first = 1 then set winner a else set loser b', 'winner'],
+  ]) {
+    await backend.call('console:execute', { line });
+    expect(await shownKey()).toBe(key);
+  }
+  await backend.call('keys:write', { key: 'first', value: null, revision: 999 });
+  expect(await shownKey()).toBe('winner');
+});

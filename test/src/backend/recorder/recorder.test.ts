@@ -116,13 +116,21 @@ it("etcd's writes stop in the chart when they stop, though its counters come eve
   expect(rates).toEqual([300, 300, 300, 300, 300, 0, 0, 100, 100]);
 });
 
-it('the reads that time a failover are not charted as those of clients', () => {
+it.each([
+  ['is answered before the status', 0, true],
+  ['is answered after the status', 700, true],
+  ['fails', 700, false],
+])('charts only the reads of clients if a read of the app %s', async (_name, delayMs, isServed) => {
   recorder.add(status(1, { role: 'leader', readsTotal: 0 }));
-  vi.advanceTimersByTime(501);
-  for (let probe = 0; probe < 30; probe++) recorder.probed(1);
-  recorder.add(status(1, { role: 'leader', readsTotal: 35 }));
-  vi.advanceTimersByTime(500);
-  expect(recorder.view().samples.at(-1)?.readsPerSecond).toBeCloseTo(5 / 0.501, 0);
+  const read = new Promise((resolve, reject) => {
+    setTimeout(isServed ? resolve : reject, delayMs, { receipt: { nodeId: 1 } });
+  });
+  recorder.ownRead(read, 30).catch(() => undefined);
+  for (let round = 0; round < 5; round++) {
+    await vi.advanceTimersByTimeAsync(500);
+    recorder.add(status(1, { role: 'leader', readsTotal: isServed ? 35 : 5 }));
+  }
+  expect(recorder.view().samples.reduce((sum, each) => sum + each.readsPerSecond / 2, 0)).toBe(5);
 });
 
 it('a process that starts anew counts from zero and makes no negative rate', () => {

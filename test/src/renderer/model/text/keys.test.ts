@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { byteStringFromText } from '../../../../../engine/protocol/bytes/byte-string.ts';
 import { writeText } from '../../../../../src/renderer/features/log/logs-text.ts';
 import {
+  copyText,
   endWords,
   inlineCommand,
   keyWords,
@@ -82,4 +83,19 @@ test('a long key is shown by its two ends', () => {
 
 test('a key with a combining accent differs from its composed form', () => {
   expect(['\u00e9', 'e\u0301'].map((key) => keyWords(byteStringFromText(key)))).toEqual(['é', 'e\\u0301']);
+});
+
+test.each([
+  ['light blue', 'light blue'],
+  ['{"a":1}', '{"a":1}'],
+  ['', '""'],
+  [' ', '" "'],
+  ['a\nb', '"a\\nb"'],
+  ['sum\u202e1200', '"sum\\u202e1200"'],
+  ['\u05d0', '\u2068\u05d0\u2069'],
+])('a copy of a value hides and reorders nothing (%#)', (value, shown) => {
+  const bytes = byteStringFromText(value);
+  expect(copyText({ bytes, isJson: false, valueBytes: bytes.length, revision: 1, expiresAt: null })).toBe(
+    shown,
+  );
 });
