@@ -158,6 +158,9 @@ export function diskFaultCost({
   return factsOf(effect).costs(effect);
 }
 
+/** The detail that marks the message of an injected disk error. */
+export const INJECTED_DETAIL = 'injected';
+
 /** The predefined disk faults, used by the console, menus, chaos tests and the simulator. */
 export const NAMED_DISK_FAULTS = {
   'next-sync-fails': {

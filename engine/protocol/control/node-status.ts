@@ -243,6 +243,8 @@ export interface NodeStatus {
   /** Present if an injected fault has flipped a bit in this process's files, or has left acknowledged data unsynced. */
   injectedDamage?: 'bitFlip' | 'unsynced';
   injectedPlaces?: InjectedPlaces;
+  /** As in `NodeEvent`. */
+  isClockMeasured?: true;
   /** The recovery at this process's start. Absent after a first start, for etcd and in older recordings. */
   recovery?: RecoveryStatus;
   alarms: readonly Alarm[];
@@ -300,5 +302,7 @@ export interface NodeEvent {
   sequence: number;
   /** The Unix time in fractional milliseconds, by this node's wall clock. */
   at: number;
+  /** Set by a parent process that has converted `at` to its own clock, so that it is valid however late it arrives. */
+  isClockMeasured?: true;
   event: RaftEvent | HostEvent | MessagesEvent | WriteAcceptedEvent;
 }

@@ -3,7 +3,7 @@
 
 import { type Clock, wait } from '../../platform/clock.ts';
 import type { DiskPlace } from '../../protocol/control/disk-page.ts';
-import type { DiskFault, DiskOperation } from '../../protocol/control/faults.ts';
+import { type DiskFault, type DiskOperation, INJECTED_DETAIL } from '../../protocol/control/faults.ts';
 import type { InjectedPlaces, NodeStatus } from '../../protocol/control/node-status.ts';
 import { FaultInjector, type InjectedFault } from './fault-injector.ts';
 import {
@@ -358,7 +358,7 @@ class FaultyFileHandle implements FileHandle {
 
 function failure(injected: InjectedFault, path: string): FileSystemError {
   const { failed, error } = injected;
-  return new FileSystemError({ operation: failed, code: error ?? 'EIO', path, detail: 'injected' });
+  return new FileSystemError({ operation: failed, code: error ?? 'EIO', path, detail: INJECTED_DETAIL });
 }
 
 function placeOf(path: string, offsetBytes: number): DiskPlace {

@@ -147,7 +147,7 @@ export interface TapeLine extends NodeState {
   event?: NodeEvent['event'];
   /** The number of the event. Each node counts its own. */
   sequence?: number;
-  /** The event happened this long before `t`, which the parser has raised to the time of the preceding frame. */
+  /** The event happened this long before `t`, which the writer or the parser has raised to keep the lines in order. */
   lateMs?: number;
   nodeProcess?: ProcessView;
   /** A client: the line is a call or a reply, as docs/reference/history-format.md has them. */
@@ -236,8 +236,14 @@ export function plainItemOf(line: TapeLine): ClusterItem | null {
 /** When an item happened; when it arrived, if it does not say. Milliseconds since 1970. */
 export function momentOf(item: ClusterItem, now: number): number {
   const said = saidMoment(item);
-  // A clock that differs by more is wrong.
-  return said === null || Math.abs(said - now) > CLOCKS_APART_MS ? now : said;
+  // A clock that was not measured and differs by more is wrong.
+  return measuredMoment(item, now) ?? (said === null || Math.abs(said - now) > CLOCKS_APART_MS ? now : said);
+}
+
+/** Returns the time of a report, at most `arrivedAt`, or null unless the clock of its node was measured. */
+export function measuredMoment(item: ClusterItem | undefined, arrivedAt: number): number | null {
+  const report = item?.type === 'event' ? item.event : item?.type === 'status' ? item.status : null;
+  return report?.isClockMeasured ? Math.min(report.at, arrivedAt) : null;
 }
 
 /** The event by the clock of `now`. */

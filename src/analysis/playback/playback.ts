@@ -1,7 +1,7 @@
 // A stretch of tape, and the picture at any moment of it. Pictures on the way are kept, so that going back costs no
 // more than going on.
 import type { ClusterView } from '../model/cluster-view.ts';
-import type { TimedItem } from '../model/recording-line.ts';
+import { measuredMoment, type TimedItem } from '../model/recording-line.ts';
 import { type Tape, TapeReader } from '../recording/reader.ts';
 import { reduceBatch } from '../reducer/reduce.ts';
 
@@ -20,6 +20,8 @@ export class Playback {
   /** Milliseconds since 1970: of the first line and of the last. */
   readonly from: number;
   readonly to: number;
+  /** The time from which each line of the recording is part of the view. */
+  readonly lineTimes: number[] = [];
   /** By their number of items; the first one has none. */
   readonly #frames: Frame[];
 
@@ -28,13 +30,21 @@ export class Playback {
     const items: TimedItem[] = [];
     const beginning = reader.begin();
     let first: ClusterView | null = null;
+    const nodeTimes = new Map<string | undefined, number>();
+    let frameAt = Number.NEGATIVE_INFINITY;
     for (const { line } of tape.lines) {
       // Later frames only repeat what the items have told.
       if (line.frame !== undefined && first === null && items.length === 0) first = line.frame;
-      const at = reader.timeOf(line);
-      for (const item of reader.items(line)) items.push({ at, item });
+      const [recordedAt, lineItems] = [reader.timeOf(line), reader.items(line)];
+      if (line.frame !== undefined) frameAt = recordedAt;
+      // A late report returns to its own time, but stays after the frame and its node's earlier lines.
+      const ownAt = measuredMoment(lineItems[0], recordedAt) ?? recordedAt;
+      const at = Math.max(ownAt, frameAt, nodeTimes.get(line.n) ?? ownAt);
+      nodeTimes.set(line.n, at);
+      this.lineTimes.push(at);
+      for (const item of lineItems) items.push({ at, item });
     }
-    this.items = items;
+    this.items = items.sort((left, right) => left.at - right.at);
     this.#frames = [{ items: 0, view: first ?? beginning }];
     const last = tape.lines.at(-1);
     this.from = first?.at ?? tape.header.startedAt;

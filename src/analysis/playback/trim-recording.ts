@@ -82,8 +82,9 @@ export function trimTape(text: string, { from, to }: Stretch): string {
   // Lines that were told late have the time of its own first picture, and stay lines: the outline is made of those.
   const own = from <= playback.from && first?.line.frame !== undefined ? first.line : null;
   const frame = own ?? { t: begin - startedAt, frame: playback.viewAt(begin) };
-  const isWanted = (t: number) => (own !== null || frame.t < t) && t <= to - startedAt;
-  const lines = tape.lines.filter(({ line }) => isWanted(line.t) && line.frame === undefined);
+  const lines = tape.lines
+    .filter((_, position) => own !== null || begin < (playback.lineTimes[position] ?? begin))
+    .filter(({ line }) => line.t <= to - startedAt && line.frame === undefined);
   return textOf([
     tape.header,
     frame,
@@ -109,7 +110,9 @@ function toldAfter(tape: Tape, { to, startedAt }: { to: number; startedAt: numbe
     if (lateMs <= 0 || lateMs > LATE_MS) return [];
     if (line.event?.type === 'messages') {
       const messages = line.event.messages.filter(({ at }) => at <= to);
-      return messages.length === 0 ? [] : [{ ...line, t, event: { ...line.event, messages } }];
+      return messages.length === 0
+        ? []
+        : [{ ...line, t, lateMs: undefined, event: { ...line.event, messages } }];
     }
     const item = plainItemOf(line);
     if (item?.type === 'failover') return item.failover.lastAcknowledgedAt <= to ? [{ ...line, t }] : [];

@@ -297,7 +297,8 @@ export class TapeParser {
     this.#isOrdered &&= t >= this.#lastTime;
     this.#lastTime = t;
     if (t === line.t) return { number: this.#number, line };
-    return { number: this.#number, line: { ...line, t, ...(line.event && { lateMs: t - line.t }) } };
+    const lateMs = t - line.t + (typeof line.lateMs === 'number' ? line.lateMs : 0);
+    return { number: this.#number, line: { ...line, t, ...(line.event && { lateMs }) } };
   }
 
   /** Begins the next tape of the file, as when `cat` has joined those of several nodes. */

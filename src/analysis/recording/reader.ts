@@ -138,6 +138,7 @@ export class TapeReader {
     if (line.event !== undefined) {
       const lateMs = typeof line.lateMs === 'number' ? line.lateMs : 0;
       const event: NodeEvent = { nodeId, sequence: line.sequence ?? 0, at: at - lateMs, event: line.event };
+      if (lateMs > 0) event.isClockMeasured = true;
       return [{ type: 'event', event }];
     }
     const known = this.#statuses.get(nodeId);

@@ -8,6 +8,7 @@ import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
 import { logChanges, TERM_RUNS_MAX, TERM_UNTOLD } from '../model/log-runs.ts';
 import { isRecord } from '../model/message-body.ts';
 import {
+  CLOCKS_APART_MS,
   inTime,
   type Life,
   momentOf,
@@ -55,7 +56,9 @@ export class TapeWriter {
 
   /** Null for what is no part of the tape. `now`: when the item arrived, in milliseconds since 1970. */
   line(item: ClusterItem, now: number): TapeLine | null {
-    const at = momentOf(item, now);
+    const happenedAt = momentOf(item, now);
+    // Readers rely on this bound. The added millisecond covers rounding.
+    const at = Math.max(happenedAt, now - CLOCKS_APART_MS + 1);
     switch (item.type) {
       case 'status': {
         const { status } = item;
@@ -68,11 +71,14 @@ export class TapeWriter {
         });
       }
       case 'event': {
-        const { nodeId, sequence, event } = inTime(item.event, now);
+        const { nodeId, sequence, event, isClockMeasured } = inTime(item.event, now);
         // A status that was quicker may know of more than this event.
         const isOld = sequence <= (this.#sequences.get(nodeId) ?? 0);
         if (FOLLOWED_AT_ONCE.has(event.type)) this.#statuses.delete(nodeId);
-        return Object.assign(this.#about(nodeId, at), isOld ? {} : stateIn(event), { event, sequence });
+        const line: TapeLine = this.#about(nodeId, at);
+        const lateMs = Math.round((line.t - this.#time(happenedAt)) * 1000) / 1000;
+        if (isClockMeasured && lateMs > 0) line.lateMs = lateMs;
+        return Object.assign(line, isOld ? {} : stateIn(event), { event, sequence });
       }
       case 'process': {
         const { process } = item;

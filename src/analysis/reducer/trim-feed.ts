@@ -43,8 +43,10 @@ export function trimFeed(feed: readonly FeedItem[], countMax: number): readonly 
     else if (outcome !== feed.at(-1)) kept.delete(outcome);
   }
   const resumed = new Set(newestFirst.flatMap(({ items }) => behindLastGap(items, kept)));
+  // An episode holds a copy of an exit that was noticed late.
+  const keptIds = new Set([...kept].map(({ id }) => id));
   return feed
-    .filter((item) => kept.has(item))
+    .filter(({ id }) => keptIds.has(id))
     .map((item) => (resumed.has(item) ? { ...item, isAfterGap: true } : item));
 }
 

@@ -49,7 +49,8 @@ const KILL_MS_MAX = 400;
 
 /** In the order in which they began. */
 export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
-  const items = feed.filter(isLastReport).sort((left, right) => left.at - right.at);
+  const byTime = (left: FeedItem, right: FeedItem): number => left.at - right.at;
+  const items = feed.filter(isLastReport).sort(byTime).map(withExitTime).sort(byTime);
   const reader = new FeedReader(firstLeadership(items));
   const loose = items.filter((item) => !reader.take(item));
   const troubles = linkTroublesIn(items);
@@ -65,6 +66,26 @@ export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
     .sort(
       (left, right) => left.from - right.from || Number(left.cause !== null) - Number(right.cause !== null),
     );
+}
+
+/** A stalled parent notices an exit late. Dates such an exit to the moment at which the node's connections closed. */
+function withExitTime(item: FeedItem, position: number, items: readonly FeedItem[]): FeedItem {
+  if (item.source !== 'process' || item.process.state !== 'crashed') return item;
+  let { at } = item;
+  for (const earlier of items.slice(0, position).reverse()) {
+    if (earlier.nodeId === item.nodeId) {
+      // The node has reported the time of its end itself.
+      if (earlier.source === 'node' && earlier.event.type === 'diskFailed') return item;
+      break;
+    }
+    if (earlier.source !== 'node' || !('peer' in earlier.event) || earlier.event.peer !== item.nodeId)
+      continue;
+    const { event } = earlier;
+    if (event.type === 'peerConnected') break;
+    if (event.type === 'peerDisconnected' && /closed by the peer|ECONNRESET/.test(event.reason))
+      at = earlier.at;
+  }
+  return item.at - at > KILL_MS_MAX ? { ...item, at } : item;
 }
 
 /** A failover is reported when it begins, and again when it is over. The last report has everything. */

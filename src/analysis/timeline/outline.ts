@@ -8,7 +8,7 @@ import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import type { ClientOperation, ClusterItem, ClusterView, FailoverGap } from '../model/cluster-view.ts';
 import type { Outage } from '../model/fault-result.ts';
 import type { FindingView } from '../model/finding-view.ts';
-import { CLOCKS_APART_MS } from '../model/recording-line.ts';
+import { CLOCKS_APART_MS, measuredMoment } from '../model/recording-line.ts';
 
 /** One node's role until its next span begins. */
 export interface OutlineSpan {
@@ -159,9 +159,10 @@ export class OutlineBuilder {
     return this.#version;
   }
 
-  /** `at`: milliseconds since 1970. */
-  add(item: ClusterItem, at: number): void {
-    this.#to = Math.max(this.#to, at);
+  /** `recordedAt`: milliseconds since 1970. */
+  add(item: ClusterItem, recordedAt: number): void {
+    this.#to = Math.max(this.#to, recordedAt);
+    const at = Math.max(measuredMoment(item, recordedAt) ?? recordedAt, Math.min(this.#from, recordedAt));
     if (item.type === 'process') this.#process(item.process, at);
     else if (item.type === 'status') {
       const { role, currentTerm } = item.status.raft;
@@ -277,7 +278,8 @@ export class OutlineBuilder {
     const before = this.#now.get(nodeId);
     // A late message from before the node died or was paused.
     if (before !== undefined && (isEnded(before) || before.role === 'paused')) return;
-    if (before?.role !== role || before.term !== term) this.#span({ at, nodeId, role, term });
+    if (before?.role !== role || before.term !== term)
+      this.#span({ at: Math.max(at, before?.at ?? at), nodeId, role, term });
   }
 
   #span(change: OutlineSpan): void {

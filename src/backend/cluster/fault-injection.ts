@@ -40,8 +40,6 @@ export class FaultInjection {
   readonly #members: Members;
   readonly #node: (nodeId: NodeId) => ManagedNode;
   readonly #listener: FaultListener;
-  /** The nodes whose current process has had a disk fault. */
-  readonly #faultyDisks = new Set<NodeId>();
 
   /** `node` throws for a node that the app does not manage. */
   constructor(members: Members, node: (nodeId: NodeId) => ManagedNode, listener: FaultListener) {
@@ -72,7 +70,6 @@ export class FaultInjection {
   /** Reports a silence, or an exit that no command or injected fault explains. `before` is the previous report. */
   observe({ nodeId, state, exit, silentSince }: ProcessView, before: ProcessView | undefined): void {
     if (before === undefined || !this.#members.nodeIds.includes(nodeId)) return;
-    if (state === 'starting') this.#faultyDisks.delete(nodeId);
     if (silentSince !== undefined && before.silentSince === undefined) {
       this.#listener.onFault?.({ kind: 'pause', nodeId, observed: 'silence' }, Promise.resolve({}));
       this.#listener.onRemark(`n${nodeId} stopped reporting`, nodeId);
@@ -81,7 +78,7 @@ export class FaultInjection {
       return;
     const { code, signal } = exit;
     // The command that starts a node reports a failed start.
-    const mayFail = before.state === 'starting' || this.#faultyDisks.has(nodeId);
+    const mayFail = before.state === 'starting' || this.#node(nodeId).diskFailure?.isInjected;
     if (mayFail && signal === null && code !== ExitCode.stopped) return;
     this.#listener.onFault?.({ kind: 'kill', nodeId, observed: { code, signal } }, Promise.resolve({}));
   }
@@ -120,8 +117,13 @@ export class FaultInjection {
   async applyDisk(nodeId: NodeId, fault: DiskFault): Promise<void> {
     const node = this.#node(nodeId);
     const disk = [...node.faults.disk.filter(({ id }) => id !== fault.id), fault];
-    this.#faultyDisks.add(nodeId);
-    await this.run({ kind: 'disk', nodeId, fault }, () => node.setFaults({ ...node.faults, disk }));
+    node.mustAnswer();
+    await this.run({ kind: 'disk', nodeId, fault }, () =>
+      node.setFaults({ ...node.faults, disk }).catch((error: unknown) => {
+        // A node's only fault can end the process before its reply is delivered.
+        if (disk.length > 1 || !node.diskFailure?.isInjected) throw error;
+      }),
+    );
     this.#listener.onRemark(`Disk fault on n${nodeId}: ${diskFaultWords(fault)}`, nodeId);
   }
 

@@ -60,8 +60,6 @@ export class Supervisor {
     (nodeId, faultId) => this.faults.remove(nodeId, faultId),
   );
   readonly faults: FaultInjection;
-  /** The nodes whose latest process has reported a disk failure, after which it exits. */
-  readonly #failing = new Set<NodeId>();
   /** Whether all nodes are being restarted for a reset, a repair or a change of timing. */
   isResetting = false;
   #timing = USUAL_TIMING;
@@ -78,7 +76,6 @@ export class Supervisor {
     const settings = (nodeId: NodeId) => panelSettings(nodeId, this.#timing, this.stepper);
     const onProcess = (process: ProcessView): void => {
       if (process.state === 'starting') this.#damage.starting(process.nodeId);
-      if (process.state === 'starting') this.#failing.delete(process.nodeId);
       this.stepper.processChanged(process);
       this.#report(process);
       void this.network.endObsolete(process.nodeId);
@@ -99,10 +96,6 @@ export class Supervisor {
         ...options.listener,
         onProcess,
         onStatus,
-        onEvents: (events) => {
-          for (const { nodeId, event } of events) if (event.type === 'diskFailed') this.#failing.add(nodeId);
-          options.listener.onEvents(events);
-        },
         onHeld: (messages) => this.stepper.hold(messages),
       },
     });
@@ -449,10 +442,10 @@ export class Supervisor {
     const { disk, links } = withoutPace(node.faults);
     if (disk.length + links.length === 0) return;
     await this.clearFaults(node.nodeId).catch((error: unknown) => {
-      if (!this.#failing.has(node.nodeId)) throw error;
+      if (node.diskFailure === null) throw error;
     });
     // A disk fault can strike just before it is removed.
-    if (this.#failing.has(node.nodeId)) await node.gone().then(() => this.#healNode(node));
+    if (node.diskFailure !== null) await node.gone().then(() => this.#healNode(node));
   }
 
   /** Returns null if this app manages every member. */

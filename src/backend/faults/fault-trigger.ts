@@ -45,6 +45,8 @@ export function nextTrigger(injected: InjectedFault, evidence: Evidence): FaultT
       if (awaits === 'write' && status && status.raft.lastIndex > lastIndex) return undefined;
       return until('lagging', 'alarmRaised');
     default:
+      // The node's report of the error can be lost, but not its exit code.
+      if (later.some((each) => each.kind === 'exited' && each.cause === 'diskError')) return undefined;
       return place ? undefined : until('diskError', 'snapshotFailed');
   }
 }

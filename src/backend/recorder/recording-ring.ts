@@ -2,6 +2,7 @@
 // Each file of it begins with the whole picture, so that any moment is found by reading one of them.
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
 import {
+  CLOCKS_APART_MS,
   momentOf,
   TAPE_VERSION,
   type TapeHeader,
@@ -92,6 +93,8 @@ export class TapeRing {
   /** Work on the disk, one after the other. */
   #disk: Promise<void>;
   #hasTrouble = false;
+  #lastBatchAt = Number.POSITIVE_INFINITY;
+  #stallEndedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: TapeRingOptions) {
     this.#options = options;
@@ -136,7 +139,11 @@ export class TapeRing {
       this.#tell(current, { t: Math.max(0, batch.at - this.#header.startedAt), dropped: batch.dropped });
     }
     const { fileMs, fileBytes } = this.#limits;
-    if (current.size - current.pictureSize < fileBytes && batch.at - current.from < fileMs) return;
+    if (batch.at - this.#lastBatchAt > CLOCKS_APART_MS) this.#stallEndedAt = batch.at;
+    this.#lastBatchAt = batch.at;
+    // The reports that a stall has delayed belong in the file that covers their time.
+    const isDue = batch.at - current.from >= fileMs && batch.at - this.#stallEndedAt >= CLOCKS_APART_MS;
+    if (current.size - current.pictureSize < fileBytes && !isDue) return;
     // Also what the disk did not take before.
     for (const file of this.#all) if (file.text !== null) this.#store(file);
     this.#begin(view);

@@ -1,11 +1,11 @@
 // Starts, pauses, stops and kills one node's process, and talks to it. Its state is never guessed: it is `running` when the
 // process has said so, and `stopped` or `crashed` after the process's exit event.
 
-import type { NodeAction, NodeMessage } from '../../../engine/protocol/control/control.ts';
+import { ExitCode, type NodeAction, type NodeMessage } from '../../../engine/protocol/control/control.ts';
 import type { CorruptionRequest } from '../../../engine/protocol/control/corruption-request.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { type EntriesRead, shiftedLife } from '../../../engine/protocol/control/entry-view.ts';
-import { NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
+import { INJECTED_DETAIL, NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
@@ -76,6 +76,8 @@ export class ManagedNode {
   lastPowerCut: PowerCutLoss | null = null;
   /** Whether a power cut is in progress. It may have discarded data even if a signal then ends the process. */
   isLosingPower = false;
+  /** The disk failure because of which the latest process is exiting or has exited. */
+  diskFailure: { isInjected: boolean } | null = null;
   readonly nodeId: NodeId;
   readonly name: string;
   readonly #options: ManagedNodeOptions;
@@ -95,7 +97,7 @@ export class ManagedNode {
   #nextRequestId = 1;
   readonly #requests = new Map<number, Waiting<NodeMessage>>();
   readonly #watchers = new Set<Watcher>();
-  #leadMs = nodeLeadOf(wallClockMs);
+  #lead = nodeLeadOf(wallClockMs);
   readonly #silence = new SilenceWatch((silentSince) => {
     // A node that is about to exit sends no more reports.
     if (!this.#ending && this.#struckAt === null) this.#change('running', { silentSince });
@@ -161,7 +163,8 @@ export class ManagedNode {
     this.#killed = null;
     this.#struckAt = null;
     this.#ending = false;
-    this.#leadMs = nodeLeadOf(wallClockMs);
+    this.diskFailure = null;
+    this.#lead = nodeLeadOf(wallClockMs);
     const { links } = this.faults;
     this.#faults = { disk: [], links };
     // Late messages of an earlier process are ignored.
@@ -293,7 +296,7 @@ export class ManagedNode {
     if (answer.type !== 'entries')
       throw new Error(`${this.name} sent an unexpected reply of type ${answer.type}.`);
     const { firstIndex, lastIndex } = answer;
-    const leadMs = this.#leadMs(answer.clock);
+    const { leadMs } = this.#lead(answer.clock);
     const entries = answer.entries.map((entry) => ({ ...entry, life: shiftedLife(entry.life, leadMs) }));
     return { entries, firstIndex, lastIndex };
   }
@@ -337,18 +340,24 @@ export class ManagedNode {
       case 'ready':
         if (this.#view.state === 'starting') this.#change('running', { pid: message.pid });
         break;
-      case 'status':
-        this.#status = { ...message.status, at: message.status.at + this.#leadMs(message.clock) };
+      case 'status': {
+        const { leadMs, measuredSince = Infinity } = this.#lead(message.clock);
+        this.#status = { ...message.status, at: message.status.at + leadMs };
+        if (this.#status.at >= measuredSince) this.#status.isClockMeasured = true;
         if (this.#isWokenFromOutside(this.#status.at)) this.resume();
         this.#livedUntil(this.#status.at);
         this.#options.listener.onStatus(this.#status);
         if (this.#view.silentSince === undefined) this.#watchSilence();
         else this.#change('running');
         break;
+      }
       case 'events': {
-        const leadMs = this.#leadMs(message.clock);
+        const { leadMs, measuredSince = Infinity } = this.#lead(message.clock);
         const events = message.events.map((said) => movedTo(said, said.at + leadMs));
-        this.#struckAt ??= events.find(({ event }) => event.type === 'diskFailed')?.at ?? null;
+        for (const report of events) {
+          if (report.at >= measuredSince) report.isClockMeasured = true;
+          if (report.event.type === 'diskFailed') this.#diskFailed(report.event.message, report.at);
+        }
         this.#livedUntil(events.at(-1)?.at ?? 0);
         this.#options.listener.onEvents(events);
         break;
@@ -372,7 +381,14 @@ export class ManagedNode {
     if (this.#struckAt !== null) this.#struckAt = Math.max(this.#struckAt, at);
   }
 
+  #diskFailed(message: string, at: number): void {
+    this.#struckAt ??= at;
+    this.diskFailure ??= { isInjected: message.includes(`(${INJECTED_DETAIL})`) };
+  }
+
   #ended(end: ProcessEnd): void {
+    // Electron can drop the last reports of a process that exits.
+    if (end.code === ExitCode.diskFailed) this.#diskFailed(end.errorTail, wallClockMs());
     this.lastPowerCut = powerCutLoss(end.errorTail);
     this.#process = null;
     this.#status = null;

@@ -5,16 +5,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { judgeTape } from '../../../../src/analysis/checks/recording/check-recording.ts';
 import type { ClusterItem, ClusterView } from '../../../../src/analysis/model/cluster-view.ts';
 import type { TapeLine } from '../../../../src/analysis/model/recording-line.ts';
 import { Playback } from '../../../../src/analysis/playback/playback.ts';
-import { excerptOf } from '../../../../src/analysis/playback/trim-recording.ts';
+import { TapeIndex } from '../../../../src/analysis/playback/recording-index.ts';
+import { excerptOf, trimTape } from '../../../../src/analysis/playback/trim-recording.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { recordingDirectory } from '../../../../src/backend/recorder/recording-directory.ts';
 import { TapeRing } from '../../../../src/backend/recorder/recording-ring.ts';
 import { memoryRecordingStorage } from '../../../../src/backend/recorder/recording-storage.ts';
-import { sampleProcess, sampleStatus } from '../sample-values.ts';
+import { roleEvent, sampleProcess, sampleStatus } from '../sample-values.ts';
 
 const START = 1_700_000_000_000;
 const KIB = 1024;
@@ -219,4 +221,44 @@ it('its folder is made again when somebody has removed it', async () => {
   await ring.close();
   expect(troubles).toEqual([]);
   expect(await termAt(START + 1550)).toBe(1);
+});
+
+it('a stalled run keeps its order when it is saved and reopened, and passes the checks', async () => {
+  for (const id of [1, 2, 3]) happen({ type: 'status', status: sampleStatus(id, { at: now, term: 2 }) });
+  now += 6000;
+  happen({ type: 'userAction', at: now, nodeId: null, text: 'The first line after the stall' });
+  // All reports of n2 arrive before those of n3.
+  for (const [id, from, to, ms] of [
+    [2, 'follower', 'candidate', 100],
+    [2, 'candidate', 'leader', 120],
+    [3, 'follower', 'candidate', 110],
+    [3, 'candidate', 'follower', 130],
+  ] as const) {
+    now += 1;
+    const at = START + ms;
+    happen({
+      type: 'event',
+      event: { ...roleEvent(id, { from, to, term: 2, at, sequence: ms }), isClockMeasured: true },
+    });
+    happen({
+      type: 'status',
+      status: { ...sampleStatus(id, { role: to, term: 2, at }), isClockMeasured: true },
+    });
+  }
+  const text = (await excerptOf((at) => ring.chunk(at), { from: START, to: now })).join('');
+  const index = new TapeIndex();
+  for (const row of text.trimEnd().split('\n')) index.add(row);
+  expect(index.isOrdered).toBe(true);
+  for (const { spans } of [ring.outline(), index.outline()])
+    expect(
+      spans
+        .filter(({ at }) => at > START)
+        .map(({ at }) => at - START)
+        .sort(),
+    ).toEqual([100, 110, 120, 130]);
+  for (const saved of [text, trimTape(text, { from: START + 115, to: now })]) {
+    const { feed } = new Playback(readTape(saved)).viewAt(START + 200);
+    expect(feed.map(({ at }) => at - START)).toEqual([100, 110, 120, 130]);
+    expect(judgeTape(readTape(saved))).toMatchObject({ verdict: 'ok', findings: [] });
+  }
 });

@@ -55,16 +55,29 @@ test.each([
     }
     const sent = { at: nodeTime(), expectedAt: clock(), reading: readClocks(nodeTime) };
     steadyMs += 40.7;
-    leads.add(lead(sent.reading));
-    expect(Math.abs(sent.at + lead(sent.reading) - sent.expectedAt)).toBeLessThanOrEqual(1);
+    leads.add(lead(sent.reading).leadMs);
+    expect(Math.abs(sent.at + lead(sent.reading).leadMs - sent.expectedAt)).toBeLessThanOrEqual(1);
   }
   expect(leads.size).toBeLessThanOrEqual(2);
 });
 
 test('a reading is ignored if it is missing, or if its monotonic clock is not shared', () => {
   const lead = nodeLeadOf(() => Date.now());
-  expect(lead(undefined)).toBe(0);
-  expect(lead({ monotonicMs: Number.MAX_SAFE_INTEGER, wallOffsetMs: 0 })).toBe(0);
+  expect(lead(undefined)).toEqual({ leadMs: 0 });
+  expect(lead({ monotonicMs: Number.MAX_SAFE_INTEGER, wallOffsetMs: 0 })).toEqual({ leadMs: 0 });
+});
+
+test('a measurement covers a delayed report, but not the time before a step of the clock', () => {
+  vi.useFakeTimers({ now: 1000 });
+  onTestFinished(() => void vi.useRealTimers());
+  const lead = nodeLeadOf(Date.now);
+  const reading = readClocks(Date.now);
+  vi.advanceTimersByTime(5000);
+  expect(lead(reading).measuredSince).toBe(1000);
+  vi.setSystemTime(60_000);
+  expect(lead(reading).measuredSince).toBe(60_000);
+  vi.setSystemTime(90_000);
+  expect(lead(readClocks(Date.now)).measuredSince).toBe(90_000);
 });
 
 /** Returns a status, events and log entries in which every time is `at`. */
@@ -91,7 +104,7 @@ test.each([-800, 800])(
   async (errorMs) => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
-    const at = wallClockMs();
+    const at = wallClockMs() + 100;
     const { status, events, entries } = reportsAt(at + errorMs);
     const clock = readClocks(() => wallClockMs() + errorMs);
     const launch = vi.fn(({ listener }) => ({
@@ -105,12 +118,15 @@ test.each([-800, 800])(
     const { onMessage } = launch.mock.calls[0][0].listener;
     onMessage({ type: 'ready', pid: 0 });
     await started;
+    vi.advanceTimersByTime(5000);
     onMessage({ type: 'status', status, clock });
     onMessage({ type: 'events', events, clock });
 
     const expected = reportsAt(expect.closeTo(at, -1));
-    expect(listener.onStatus).toHaveBeenCalledWith(expected.status);
-    expect(listener.onEvents).toHaveBeenCalledWith(expected.events);
+    expect(listener.onStatus).toHaveBeenCalledWith({ ...expected.status, isClockMeasured: true });
+    expect(listener.onEvents).toHaveBeenCalledWith(
+      expected.events.map((each) => ({ ...each, isClockMeasured: true })),
+    );
     expect((await node.readEntries(1, 1)).entries).toEqual(expected.entries);
   },
 );

@@ -1,0 +1,81 @@
+// Lost reports, unexplained exits and the app's own reads, on production nodes in memory, in virtual time.
+import { expect, test } from 'vitest';
+import { sleep } from '../../../../engine/client/timer.ts';
+import { ExitCode, type NodeMessage } from '../../../../engine/protocol/control/control.ts';
+import type { ProcessEnd } from '../../../../src/cluster/local/node-launcher.ts';
+import { inVirtualTime } from '../../window/virtual-time.ts';
+import { persistentMemoryCluster } from '../memory-launches.ts';
+import { host, run, view, watch } from '../watch-backend.ts';
+
+const SETTLE_MS = 3000;
+
+interface Channel {
+  dropsReports?: boolean;
+  exit(end?: Partial<ProcessEnd>): void;
+}
+
+function withChannels(work: (channels: Record<number, Channel>) => Promise<void>): Promise<void> {
+  return inVirtualTime(1, async () => {
+    const { launch, launcher } = persistentMemoryCluster();
+    const channels: Record<number, Channel> = {};
+    const launchNode = launcher.launch;
+    launcher.launch = ({ listener, ...request }) => {
+      let ending: Partial<ProcessEnd> | undefined;
+      const channel: Channel = {
+        exit(end) {
+          ending = end;
+          node.kill();
+        },
+      };
+      channels[request.settings.nodeId] = channel;
+      const onMessage = (message: NodeMessage): void => {
+        if (!channel.dropsReports) listener.onMessage(message);
+      };
+      const onExit = (end: ProcessEnd) => listener.onExit({ ...end, ...ending });
+      const node = launchNode({ ...request, listener: { ...listener, onMessage, onExit } });
+      return node;
+    };
+    await watch(await launch());
+    for (const line of ['load stop', 'set a 1']) await run(line);
+    await sleep(SETTLE_MS);
+    await work(channels).finally(() => host.close());
+  });
+}
+
+test.each(['next-sync-fails', 'torn-write'])(
+  '%s was hit if its node exits without a reply or report',
+  (name) =>
+    withChannels(async (channels) => {
+      await run('load 20');
+      channels[1].dropsReports = true;
+      await run(`fault n1 ${name}`);
+      await sleep(SETTLE_MS);
+      expect(view.faultResult?.faults.map(({ kind, awaits }) => [kind, awaits])).toEqual([
+        ['disk', undefined],
+      ]);
+    }),
+);
+
+test.each([ExitCode.dataLost, ExitCode.diskFailed])(
+  'exit code %i opens an incident after a healed disk fault',
+  (code) =>
+    withChannels(async (channels) => {
+      for (const line of ['fault n1 sync-delay 100', 'set a 2', 'heal']) await run(line);
+      await sleep(SETTLE_MS);
+      channels[1].exit({ code, signal: null });
+      await sleep(SETTLE_MS);
+      expect(view.faultResult?.faults).toMatchObject([{ kind: 'kill', nodeId: 1, observed: { code } }]);
+    }),
+);
+
+test.each(['kill leader', 'pause leader', 'partition leader', 'kill follower,kill leader'])(
+  'an idle cluster charts no reads after "%s"',
+  (lines) =>
+    withChannels(async () => {
+      for (const line of [...lines.split(','), 'heal']) {
+        await run(line);
+        await sleep(SETTLE_MS);
+      }
+      expect(view.samples.map(({ readsPerSecond }) => readsPerSecond).filter(Boolean)).toEqual([]);
+    }),
+);
