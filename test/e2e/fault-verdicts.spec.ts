@@ -46,7 +46,7 @@ const CASES: readonly Case[] = [
     during: 'n# (may have )?discarded',
     replacesLeader: true,
     remedy: 'Restart n#',
-    after: 'n# discarded \\d+ unsynced entr',
+    after: 'n# discarded (no|\\d+ unsynced) entr',
   },
   {
     item: 'Corrupt record',
@@ -80,7 +80,7 @@ for (const role of ['leader', 'follower'] as const) {
         const hitLeader = (await panel.view()).faultResult?.faults.at(-1)?.wasLeader;
         if (hitLeader !== (role === 'leader')) expect((await panel.leader()).term).toBeGreaterThan(term);
         const story = await panel.story();
-        await expect(story).toContainText(new RegExp(named(during)));
+        await expect(item === 'Power cut' ? sentence : story).toContainText(new RegExp(named(during)));
         if (hitLeader && replacesLeader)
           await expect(story).toContainText(/was elected in term|transferred leadership/);
         if (item === 'Corrupt record') await expect(panel.node(target)).toContainText(/entry [\d,]+ corrupt/);

@@ -41,6 +41,10 @@ export type DiskRecord = DiskPlace & {
     | { kind: 'bad'; damage: DiskDamage; reason: string; index: number | null }
   );
 
+export function isDamaged(record: DiskRecord): boolean {
+  return record.kind === 'bad' && record.damage !== 'writing';
+}
+
 /** The records of one write that are on the page. A segment header is a group of its own. */
 export interface DiskBatch extends DiskPlace {
   /** Null for a segment header, and if the batch head is invalid. */

@@ -412,6 +412,8 @@ export class LogWriter implements LogStore {
   #writeAgainLater(): void {
     this.#writeFull = true;
     void this.#options.wait(this.#options.retryMs).then(() => {
+      // The wait for space is not part of the fsync latency.
+      this.#startedAt = this.#options.now();
       if (this.#state === 'open') this.#writePiece();
     });
   }

@@ -2,6 +2,7 @@
 
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
+import type { DiskFault } from '../../../engine/protocol/control/faults.ts';
 import type { Alarm, FollowerProgress, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { awaitsStart, type NodeDamage } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -54,6 +55,8 @@ export interface Assessment {
 const SILENT_MS = 5000;
 /** After this uptime, a restarted node that has not rejoined is reported by its lag or its `noQuorum` alarm. */
 const REJOINING_MS_MAX = 10_000;
+/** An injected fault can still raise its alarm for this long after its removal. */
+const LATE_ALARM_MS = 2000;
 
 const assessments = new WeakMap<ClusterView, Assessment>();
 
@@ -90,6 +93,24 @@ export function stalledSince(view: ClusterView): number | null {
     (item) => item.source === 'node' && item.event.type === 'leaderElected',
   );
   return view.at - (election?.at ?? 0) < outageMsMin(paceOf(view)) ? null : outage.from;
+}
+
+/** Whether a process that the app started has a `noSpace` alarm that no injected fault has raised. */
+export function isRealDiskFull({ nodes, feed }: ClusterView): boolean {
+  const fillsDisk = ({ effect }: DiskFault): boolean => effect.kind === 'error' && effect.code === 'ENOSPC';
+  return nodes.some(({ process, status, disk }) => {
+    if (process.isSimulated || process.isElsewhere || !status?.alarms.includes('noSpace')) return false;
+    let [raisedAt, injectedUntil] = [status.at, -Infinity];
+    for (const item of feed) {
+      if (item.source !== 'node' || item.nodeId !== process.nodeId) continue;
+      const { event, at } = item;
+      if (event.type === 'started') injectedUntil = -Infinity;
+      if (event.type === 'alarmRaised' && event.alarm === 'noSpace') raisedAt = at;
+      if (event.type === 'faultsChanged')
+        injectedUntil = event.faults.disk.some(fillsDisk) ? Infinity : Math.min(injectedUntil, at);
+    }
+    return !disk.some(fillsDisk) && raisedAt > injectedUntil + LATE_ALARM_MS;
+  });
 }
 
 export function lossIn(incident: FaultResult | undefined): Assessment['loss'] {

@@ -124,6 +124,16 @@ export type FaultObservation = { at: number; nodeId: NodeId } & (
   | { kind: 'caughtUp'; index: number }
 );
 
+/** Returns what the newest fault discarded, if it is a completed power cut. */
+export function lastDiscard({ faults, observations }: FaultResult): Discard | undefined {
+  const fault = faults.at(-1);
+  if (fault?.kind !== 'powerCut') return undefined;
+  const discards = observations.filter((each) => each.kind === 'discarded');
+  return discards.findLast(({ nodeId, at }) => nodeId === fault.nodeId && at >= fault.at);
+}
+
+type Discard = Extract<FaultObservation, { kind: 'discarded' }>;
+
 export interface DamagedEntry {
   nodeId: NodeId;
   index: number;

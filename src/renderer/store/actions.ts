@@ -8,6 +8,7 @@ import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts'
 import { confirmationOf, type Warning } from '../../shared/console/confirmation.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { IN_REPLAY } from '../../shared/console/refusal.ts';
+import { TEST_RUNS } from '../../shared/console/state-obstacle.ts';
 import type { AttachRequest, Bridge, CallArgument, Confirmed, ConsoleReply } from '../../shared/contract.ts';
 import { isLesson } from '../../shared/openable.ts';
 import { historyOf, remembered } from '../model/console/console-history.ts';
@@ -57,6 +58,8 @@ export function createActions(options: ActionsOptions) {
       // The backend may know of damage that the window does not show yet.
       if (reply.warning) return warn(reply.warning, () => send(command, { confirmed: true }));
       const message = reply.lines.map(({ text }) => text).join(' ');
+      // A second click can arrive before the view has disabled the button.
+      if (command.type === 'killLeader' && message.includes(TEST_RUNS)) return;
       // A snapshot that hits an injected fault is the expected outcome, which the result and the event log report.
       const isExpected = command.type === 'snapshot' && message.includes('(injected)');
       if (!reply.ok && !isExpected) throw new Error(message);
@@ -121,7 +124,8 @@ function showIfSlow({ type }: ConsoleCommand): () => void {
   // These commands show their own progress.
   if (/^(member|killLeader|play)/.test(type)) return () => {};
   const id = `slow-command-${++slowCommandCount}`;
-  const title = type === 'corrupt' ? 'Corrupting a record…' : 'Running the command…';
+  const name = type.replace(/[A-Z]/g, ' $&').toLowerCase();
+  const title = type === 'corrupt' ? 'Corrupting a record…' : `Running “${name}”…`;
   const timer = setTimeout(() => toast(title, { id, duration: Infinity }), SLOW_COMMAND_MS);
   return () => {
     clearTimeout(timer);

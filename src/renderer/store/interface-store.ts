@@ -111,7 +111,7 @@ export interface InterfaceState {
   /** The Overview shows the comparison of results in place of its subject. */
   isComparing: boolean;
   /** The place that the Disk tab shows next. The tab clears it. */
-  diskRequest: { nodeId: NodeId | null; anchor: DiskAnchor } | null;
+  diskRequest: DiskRequest | null;
   theme: Theme;
   overlay: Overlay;
   /** The action for which a dialog asks for input. */
@@ -158,6 +158,14 @@ export const WATCH_LINES_MAX = 200;
 export const THEMES: readonly Theme[] = ['system', 'dark', 'light'];
 export const DEFAULT_TAB = { tab: 'overview', isTabChosen: false, isComparing: false } as const;
 const KINDS: readonly EventKind[] = ['election', 'members', 'vote', 'log', 'process', 'fault', 'you'];
+
+export interface DiskRequest {
+  /** Null selects a node that is damaged or down, or else the one that exited last, or else the leader. */
+  nodeId: NodeId | null;
+  anchor: DiskAnchor;
+  /** Set if a fault opens the tab. The details then show only a damaged record, or the node's snapshots. */
+  focus?: 'damage' | 'snapshots';
+}
 
 export type InterfaceStore = StoreApi<InterfaceState>;
 

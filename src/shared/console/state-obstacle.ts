@@ -23,7 +23,7 @@ export const RULES_LOCKED =
   'The rules cannot be changed or reset during a challenge. Undo your moves, or close the lesson.';
 export const NOTHING_HELD = 'No message is held.';
 const NO_LEADER = 'The cluster has no leader.';
-const TEST_RUNS = 'A failover test is running. Stop it, or wait until it ends.';
+export const TEST_RUNS = 'A failover test is running. Stop it, or wait until it ends.';
 const RESTART_UNSAFE =
   'This restarts all nodes, and a majority has damaged data. Choose Heal all or run "heal --repair" first.';
 const CHANGE_RUNS = 'A membership change is in progress. Wait until it completes.';

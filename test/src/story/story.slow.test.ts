@@ -17,6 +17,32 @@ const SCENARIOS: Record<string, Scenario> = {
   transfer: { lines: ['step-down'] },
   'cut-links': { lines: ['cut n1 n2', 'cut n2 n3'] },
   'idle-link': { nodes: 5, lines: ['cut n3 n4', 'cut n3 n5'] },
+  'full-disk': { isAboutDisks: true, lines: ['fill follower', 'heal', 'fill leader', 'heal'] },
+  'power-cut': {
+    isAboutDisks: true,
+    lines: [
+      'power-cut follower --discard',
+      'heal',
+      'fault leader sync-delay 200',
+      'power-cut leader --discard',
+      'heal',
+    ],
+  },
+  'torn-power-cut': {
+    isAboutDisks: true,
+    lines: ['fault follower sync-lies', 'power-cut follower 3', 'heal'],
+  },
+  'disk-faults': {
+    isAboutDisks: true,
+    lines: [
+      'fault leader next-sync-fails',
+      'fault follower write-fails',
+      'fault follower sync-hangs',
+      'fault follower torn-write',
+      'fault follower snapshot-fails',
+      'corrupt follower',
+    ].flatMap((line) => [line, 'heal --repair']),
+  },
 };
 
 test.each(Object.keys(SCENARIOS))('the texts of %s match the transcript', async (name) => {

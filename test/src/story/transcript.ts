@@ -2,6 +2,7 @@
 import { sleep } from '../../../engine/client/timer.ts';
 import { currentElection, electionContext } from '../../../src/analysis/election/current-election.ts';
 import { electionContent } from '../../../src/analysis/election/election-content.ts';
+import { isRealDiskFull } from '../../../src/analysis/model/assessment.ts';
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { momentOf, type TimedItem } from '../../../src/analysis/model/recording-line.ts';
 import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
@@ -14,6 +15,7 @@ import { persistentMemoryCluster } from '../backend/memory-launches.ts';
 import { HeadlessWindow } from '../window/headless-window.ts';
 import { whyContext } from '../window/texts.ts';
 import { inVirtualTime } from '../window/virtual-time.ts';
+import { diskTexts, menuNotes, withRealNodes } from './disk-texts.ts';
 
 const SEED = 1;
 /** The time after each command in real time. It covers an election, the catch-up and the read-back. */
@@ -27,10 +29,12 @@ export interface Scenario {
   lines: readonly string[];
   /** The time after each command in Slow, for elections of several rounds. */
   slowWaitMs?: number;
+  /** Prints the disk menu's note and the view that opens, instead of the drawing and the events. */
+  isAboutDisks?: boolean;
 }
 
 export function transcriptOf(
-  { nodes = 3, setup = [], lines, slowWaitMs = SLOW_WAIT_MS }: Scenario,
+  { nodes = 3, setup = [], lines, slowWaitMs = SLOW_WAIT_MS, isAboutDisks = false }: Scenario,
   pace: number,
 ): Promise<string> {
   return inVirtualTime(SEED, async () => {
@@ -39,7 +43,9 @@ export function transcriptOf(
     await window.open(host);
     const outline = OutlineBuilder.from(window.view);
     const items: TimedItem[] = [];
+    let blamesComputer = false;
     host.onBatch((batch) => {
+      blamesComputer ||= isRealDiskFull(withRealNodes(window.view));
       for (const item of batch.items) {
         const at = momentOf(item, batch.at);
         outline.add(item, at);
@@ -55,11 +61,17 @@ export function transcriptOf(
     await run(`load ${20 / pace}`, WAIT_MS);
     const since = Date.now();
     const output = [`=== ${[pace === 1 ? 'Real time' : 'Slow', ...setup].join(', ')}`];
+    if (isAboutDisks) output.push(...menuNotes(window));
     const printed = new Set<string>();
     for (const line of lines) {
       await run(line, pace === 1 ? WAIT_MS : slowWaitMs);
       const { view } = window;
       output.push('', `> ${line}`, resultText(view));
+      if (blamesComputer) throw new Error(`After "${line}", an injected fault was reported as a real one.`);
+      if (isAboutDisks) {
+        output.push(...(await diskTexts(view, host)));
+        continue;
+      }
       for (const text of [drawingText(view, items, outline), ...eventTexts(view, since)]) {
         // A part that has not changed since an earlier command is reduced to its first line.
         const [heading, ...body] = text.split('\n');

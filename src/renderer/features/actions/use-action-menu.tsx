@@ -63,6 +63,7 @@ export function useActionMenu(list: ActionList, hasIcons = false): MenuEntry[] {
 function menuOf(entries: readonly ActionEntry[], panel: Panel, hasIcons = false): MenuEntry[] {
   return entries.map((entry, position) => {
     if ('isSeparator' in entry) return { kind: 'separator', id: String(position) };
+    if ('note' in entry) return { kind: 'label', label: entry.note };
     const type = actionsIn([entry]).at(-1)?.command.type;
     const Icon = hasIcons && type ? ICONS[type] : undefined;
     const icon = Icon && <Icon size={14} />;

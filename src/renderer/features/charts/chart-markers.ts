@@ -44,8 +44,15 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
       if (item.process.state === 'stopped' && item.process.pid === 0 && !states.has(item.nodeId)) continue;
       found = describeProcess(item.process, states.get(item.nodeId));
       states.set(item.nodeId, observedState(item));
+      const { exit } = item.process;
+      if (found?.kind === 'kill' && exit !== null) {
+        // Disk faults end with their process.
+        faults.set(item.nodeId, { disk: [], links: faults.get(item.nodeId)?.links ?? [] });
+        if (failing.delete(item.nodeId) && exitCause(exit) === 'diskError') continue;
+      }
     } else if (item.source === 'userAction') {
       if (item.isFault) found = { kind: 'fault', label: 'fault' };
+      else if (item.text.startsWith('Corrupted entry')) found = { kind: 'fault', label: 'corrupt record' };
     } else if (item.source === 'node' && item.event.type === 'leaderElected') {
       found = { kind: 'election', label: `${fittingName(item.nodeId)} elected` };
     } else if (item.source === 'node' && item.event.type === 'faultsChanged') {

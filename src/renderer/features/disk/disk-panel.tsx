@@ -80,8 +80,14 @@ function ClusterDisks() {
     select({ nodeId, anchor: index ? { kind: 'index', index } : NEWEST });
   };
   const showsBytes = isStacked || size.height >= TOOLBAR_AND_BYTES_PX + (disks?.rows.length ?? 0) * ROW_PX;
-  const record = disks && <SelectedRecord disks={disks} anchor={selection.anchor} onNavigate={navigate} />;
-  const files = disks && <NodeFiles disk={disks.selected} onNavigate={navigate} />;
+  const onlySnapshots = selection.focus === 'snapshots';
+  const record = disks && !onlySnapshots && (
+    <SelectedRecord disks={disks} anchor={selection.anchor} onNavigate={navigate} />
+  );
+  const files = disks && (
+    <NodeFiles disk={disks.selected} onlySnapshots={onlySnapshots} onNavigate={navigate} />
+  );
+  const hasInlineFiles = isStacked || (onlySnapshots && showsBytes);
   return (
     <div ref={ref} className="disk" data-testid="disk">
       <Toolbar disks={disks} anchor={selection.anchor} onNavigate={navigate} />
@@ -105,12 +111,12 @@ function ClusterDisks() {
             ))}
           </div>
           {showsBytes && (
-            <ScrollRegion label="Selected record" className="disk-details">
+            <ScrollRegion label={onlySnapshots ? 'Snapshots' : 'Selected record'} className="disk-details">
               {record}
-              {isStacked && files}
+              {hasInlineFiles && files}
             </ScrollRegion>
           )}
-          {isInspecting && !isStacked && (
+          {isInspecting && !hasInlineFiles && (
             <InInspector
               title={`Disk of ${nodeName(disks.selected.process.nodeId)}`}
               onClose={() => setInspecting(false)}

@@ -14,19 +14,24 @@ import { usePolled } from './use-polled.ts';
 
 interface NodeFilesProps {
   disk: NodeDisk;
+  onlySnapshots: boolean;
   onNavigate: (anchor: DiskAnchor) => void;
 }
 
-export function NodeFiles({ disk: { process, view }, onNavigate }: NodeFilesProps) {
-  const files = view?.page.files.filter(({ kind }) => kind !== 'other');
+export function NodeFiles({ disk: { process, view }, onlySnapshots, onNavigate }: NodeFilesProps) {
+  const files = view?.page.files.filter(({ kind }) =>
+    onlySnapshots ? kind === 'snapshot' || kind === 'partialSnapshot' : kind !== 'other',
+  );
   const isSegment = ({ kind }: DiskFile): number => Number(kind === 'segment');
   return (
     <div className="flex min-w-0 flex-col gap-3" data-testid="node-files">
-      <Recovery key={`${process.nodeId} ${process.at}`} process={process} />
+      {!onlySnapshots && <Recovery key={`${process.nodeId} ${process.at}`} process={process} />}
       {files && (
         <div>
           <div className="flex items-center justify-between">
-            <h3 className="text-body font-semibold">Files of {nodeName(process.nodeId)}</h3>
+            <h3 className="text-body font-semibold">
+              {onlySnapshots ? 'Snapshots' : 'Files'} of {nodeName(process.nodeId)}
+            </h3>
             {process.isSimulated ? null : (
               <Button
                 kind="quiet"
@@ -38,7 +43,9 @@ export function NodeFiles({ disk: { process, view }, onNavigate }: NodeFilesProp
               </Button>
             )}
           </div>
-          {files.length === 0 ? <p className="text-dim">No segments or snapshots.</p> : null}
+          {files.length === 0 ? (
+            <p className="text-dim">No {onlySnapshots ? '' : 'segments or '}snapshots.</p>
+          ) : null}
           <ul>
             {files
               .toSorted((a, b) => isSegment(a) - isSegment(b))

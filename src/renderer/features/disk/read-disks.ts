@@ -1,10 +1,11 @@
 // Reads the content of the Disk tab: a page of each node's log, and the bytes of the selected record.
 
-import type {
-  DiskAnchor,
-  DiskPlace,
-  DiskRecord,
-  RecordDetail,
+import {
+  type DiskAnchor,
+  type DiskPlace,
+  type DiskRecord,
+  isDamaged,
+  type RecordDetail,
 } from '../../../../engine/protocol/control/disk-page.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
@@ -12,13 +13,11 @@ import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import type { DiskView } from '../../../shared/disk-view.ts';
 import { isDown } from '../../model/text/appearance.ts';
 import type { Actions } from '../../store/actions.ts';
+import type { DiskRequest } from '../../store/interface-store.ts';
 
 export const NEWEST: DiskAnchor = { kind: 'newest' };
 
-export interface DiskSelection {
-  /** Null selects a node that is damaged or down, or else the one that exited last, or else the leader. */
-  nodeId: NodeId | null;
-  anchor: DiskAnchor;
+export interface DiskSelection extends DiskRequest {
   /** The pages that stay in place. Any other node shows the same entries as the selected node. */
   pinned?: ReadonlyMap<NodeId, DiskAnchor>;
   record?: DiskPlace;
@@ -76,7 +75,9 @@ export async function readDisks(
   const place = isRequested ? (record ?? targetOf(selected)) : defaultRecord(selected);
   const detail =
     place && selected.view ? await actions.readDiskRecord({ nodeId: node.process.nodeId, place }) : null;
-  return { rows, selected, detail, isMissing: isRequested && selected.view !== null && detail === null };
+  const isMissing = isRequested && selected.view !== null && detail === null;
+  const isHidden = selection.focus !== undefined && detail !== null && !isDamaged(detail.record);
+  return { rows, selected, detail: isHidden ? null : detail, isMissing };
 }
 
 /** Whether the requested place is that of a write for which the disk has no space. */
@@ -100,7 +101,7 @@ function defaultRecord(disk: NodeDisk): DiskPlace | undefined {
   const records = recordsOf(disk).filter(({ isDiscarded }) => !isDiscarded);
   const { damage } = disk.process;
   return (
-    records.find((record) => record.kind === 'bad' && record.damage !== 'writing') ??
+    records.find(isDamaged) ??
     (damage?.cause === 'unsynced' ? undefined : damagePlaceOf(disk)) ??
     records.findLast(({ kind }) => kind === 'entry')
   );

@@ -2,6 +2,7 @@
 
 import type { FeedItem, Judgement } from '../../../analysis/model/cluster-view.ts';
 import type { FindingView } from '../../../analysis/model/finding-view.ts';
+import { electionFacts, failedSuccessorIn } from '../../../analysis/timeline/election-facts.ts';
 import type { EpisodeKind } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -62,7 +63,7 @@ export function rowsOf(
   { hidden, search, unfolded }: RowFilter,
 ): readonly Row[] {
   const wanted = search.trim().toLowerCase();
-  const listed = wanted === '' ? withSnapshotsJoined(episodes) : episodes;
+  const listed = wanted === '' ? withTransfersJoined(withSnapshotsJoined(episodes)) : episodes;
   const groups = listed.flatMap((episode): readonly Group[] => {
     if (episode.kind !== 'other' && hidden.includes(KINDS[episode.kind])) return [];
     const events = folded(episode).filter(({ sentence }) => !hidden.includes(sentence.kind));
@@ -105,6 +106,26 @@ function withSnapshotsJoined(episodes: readonly Episode[]): readonly Episode[] {
   if (first === undefined || latest === undefined) return episodes;
   const others = episodes.filter((episode) => !hasOnlySnapshots(episode));
   return [...others, { ...first, items, from: latest.at, to: latest.at }];
+}
+
+function isFailedTransfer(episode: Episode): boolean {
+  if (episode.to === null || episode.after !== null || failedSuccessorIn(episode) === null) return false;
+  return episode.before !== null && electionFacts(episode).candidates.length === 0;
+}
+
+/** Joins failed transfers of leadership into one episode, unless another incident lies between them. */
+function withTransfersJoined(episodes: readonly Episode[]): readonly Episode[] {
+  let run: FeedItem[] | null = null;
+  return episodes.flatMap((episode) => {
+    if (!isFailedTransfer(episode)) {
+      if (episode.kind !== 'other') run = null;
+      return episode;
+    }
+    const isFirst = run === null;
+    run ??= [];
+    run.push(...episode.items);
+    return isFirst ? { ...episode, items: run } : [];
+  });
 }
 
 export interface ViolationRow {

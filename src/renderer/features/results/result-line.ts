@@ -147,7 +147,8 @@ function recoveryOf(result: FaultResult, view: ClusterView): string {
   if (deposal) return deposal;
   const back = returned.filter((nodeId) => caughtUp.includes(nodeId));
   const discard = lastDiscard(result);
-  if (back.length === 1 && discard?.nodeId === back[0]) return discardSentence(discard, ' and has caught up');
+  if (discard && back.length === 1 && discard.nodeId === back[0])
+    return discardSentence(discard, ' and has caught up');
   if (back.length > 0) return `${subject(back, 'is back and has', 'are back and have')} caught up.`;
   const truncated = observations.findLast((each) => each.kind === 'truncated');
   if (truncated)

@@ -2,7 +2,13 @@
 
 import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { type Assessment, assess, lossIn, stalledSince } from '../../../analysis/model/assessment.ts';
+import {
+  type Assessment,
+  assess,
+  isRealDiskFull,
+  lossIn,
+  stalledSince,
+} from '../../../analysis/model/assessment.ts';
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import type { FaultResult } from '../../../analysis/model/fault-result.ts';
 import type { FindingView } from '../../../analysis/model/finding-view.ts';
@@ -10,6 +16,7 @@ import { profilesIn } from '../../../analysis/model/reported.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { type Remedy, triggerStepOf, wayOutOf } from '../../../shared/way-out.ts';
 import { describeProblems, rivalLeaders } from '../../model/cluster/health.ts';
+import { REAL_DISK_FULL } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { findingWords } from '../../model/text/findings.ts';
 import { count } from '../../model/text/format.ts';
@@ -34,10 +41,21 @@ export interface StripContent extends Result {
 const LAST_RESORTS =
   'Repair merges the logs and loses the writes that it cannot recover. Start over loses all keys.';
 
+const FREE_SPACE: Result = {
+  kind: 'advice',
+  headline: `${REAL_DISK_FULL}. Free some space, and the nodes will resume.`,
+  story: ['No injected fault caused this, so Heal all cannot end it.'],
+};
+
 /** `dismissedKey` is the key of a result to omit. A loss is shown regardless. */
-export function stripOf(view: ClusterView, dismissedKey: string | null = null, now = view.at): StripContent {
+export function stripOf(
+  view: ClusterView,
+  dismissedKey: string | null = null,
+  now = view.at,
+  isPast = false,
+): StripContent {
   const { phase, loss, needsRepair } = assess(view);
-  const latest = latestResult(view);
+  const latest = !isPast && isRealDiskFull(view) ? FREE_SPACE : latestResult(view);
   const result = latest === null || (latest.key === dismissedKey && loss === null) ? adviceOf(view) : latest;
   const { availability, loss: check } = result.verdict ?? {};
   const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
@@ -88,7 +106,7 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
 /** Returns the strip of a past moment, without its actions. Without a recorded result, it describes the leadership. */
 export function replayStripOf(view: ClusterView, at: number, finding?: FindingView): StripContent {
   const strip = {
-    ...stripOf(withLatestElection(view), null, at),
+    ...stripOf(withLatestElection(view), null, at, true),
     key: undefined,
     remedies: [],
     announcement: null,

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { usePast } from '../../components/use-past.ts';
 import { useToldFaults } from '../../components/use-told-faults.ts';
 import { type Health, healthOf } from '../../model/cluster/health.ts';
-import { useView } from '../../store/panel-context.tsx';
+import { useMode, useView } from '../../store/panel-context.tsx';
 
 const HEALTH_ICONS: Record<Health['level'], ReactNode> = {
   good: <CircleCheck size={15} />,
@@ -26,8 +26,9 @@ const DEGRADED = 'Degraded: ';
 
 export function HealthSummary() {
   const told = useToldFaults();
-  const words = useView((view) => healthOf(view, told).words);
-  const level = useView((view) => healthOf(view, told).level);
+  const isPast = useMode().time === 'past';
+  const words = useView((view) => healthOf(view, told, isPast).words);
+  const level = useView((view) => healthOf(view, told, isPast).level);
   const past = usePast();
   return (
     <output

@@ -1,10 +1,11 @@
 // Opens the tab and the Overview's subject that show the effect of the latest action, unless the user has chosen them.
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'react';
 import { shallow } from 'zustand/shallow';
-import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.ts';
+import { type DiskAnchor, isDamaged } from '../../../../engine/protocol/control/disk-page.ts';
+import { diskFaultCost } from '../../../../engine/protocol/control/faults.ts';
 import { electionContext } from '../../../analysis/election/current-election.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
-import type { InjectedFault } from '../../../analysis/model/fault-result.ts';
+import { type InjectedFault, lastDiscard } from '../../../analysis/model/fault-result.ts';
 import {
   chooseSubject,
   LINK_REPORTS_MS,
@@ -13,22 +14,28 @@ import {
 } from '../../../analysis/overview/subject.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
-import { DEFAULT_TAB, type InterfaceStore } from '../../store/interface-store.ts';
+import type { Actions } from '../../store/actions.ts';
+import { DEFAULT_TAB, type DiskRequest, type InterfaceStore } from '../../store/interface-store.ts';
 import { useInterface, useMode, usePanel, useView } from '../../store/panel-context.tsx';
 
+/** The number of records that are searched for the damage of a power cut. */
+const SEARCHED_RECORDS = 100;
+
 export function useAutomaticTab(): void {
-  const { ui } = usePanel();
+  const { ui, actions } = usePanel();
   const mode = useMode();
   useAutomaticSubject();
   const fault = useView(({ faultResult }) => faultResult?.faults.at(-1));
-  // The place of a disk fault may become known after its injection.
-  const key = JSON.stringify([fault?.at, fault?.place]);
+  const hasLostPower = useView(({ faultResult }) => faultResult && lastDiscard(faultResult) !== undefined);
+  // The place of a disk fault and the outcome of a power cut become known after the injection.
+  const key = JSON.stringify([fault?.at, fault?.place, hasLostPower]);
   const handled = useRef(key);
   useEffect(() => {
     if (mode.time === 'past' || fault === undefined || key === handled.current) return;
     handled.current = key;
-    if (hasDiskFiles(mode)) showFault(ui, fault);
-  }, [ui, mode, fault, key]);
+    if (!hasDiskFiles(mode)) return;
+    void diskRequestOf(fault, actions).then((request) => key === handled.current && showFault(ui, request));
+  }, [ui, actions, mode, fault, key]);
   // A sandbox starts with its logs in view.
   const isSandbox = mode.cluster === 'sandbox';
   useEffect(() => {
@@ -82,23 +89,38 @@ function subjectSelector(): (view: ClusterView) => SubjectChoice {
 function needsTab({ lesson, faultResult }: ClusterView, { subject, at }: SubjectChoice): boolean {
   if (lesson !== null) return true;
   const fault = faultResult?.faults.at(-1);
-  if (!fault || !isVisibleOnDisk(fault) || at > (faultResult?.endedAt ?? at)) return false;
+  if (!fault || diskFocusOf(fault) === null || at > (faultResult?.endedAt ?? at)) return false;
   return subject !== 'write' || fault.kind === 'disk';
 }
 
-function isVisibleOnDisk(fault: InjectedFault): boolean {
-  if (fault.kind !== 'disk') return fault.kind === 'corrupt' || fault.kind === 'powerCut';
-  const { effect, operations } = fault.fault;
-  if (effect.kind === 'error') return effect.code === 'ENOSPC' || operations.includes('write');
-  return effect.kind !== 'delay' && effect.kind !== 'hang';
+/** Returns null if the fault cannot leave evidence in the files. */
+function diskFocusOf(fault: InjectedFault): NonNullable<DiskRequest['focus']> | null {
+  if (fault.kind !== 'disk') return fault.kind === 'corrupt' || fault.kind === 'powerCut' ? 'damage' : null;
+  const cost = diskFaultCost(fault.fault);
+  if (cost === 'snapshot') return 'snapshots';
+  return cost === 'data' || fault.fault.effect.kind === 'shortWrite' ? 'damage' : null;
 }
 
-export function showFault(ui: InterfaceStore, fault: InjectedFault): void {
+/** Returns the place at which Disk shows the fault, or null if the Overview shows its effect. */
+export async function diskRequestOf(
+  fault: InjectedFault,
+  { readDiskPage }: Pick<Actions, 'readDiskPage'>,
+): Promise<DiskRequest | null> {
+  const { nodeId, place } = fault;
+  const focus = diskFocusOf(fault);
+  if (focus === null) return null;
+  const anchor: DiskAnchor = place && focus === 'damage' ? { kind: 'around', place } : { kind: 'newest' };
+  if (fault.kind !== 'powerCut') return { nodeId, anchor, focus };
+  // Only the files show whether a power cut has torn a record.
+  const disk = await readDiskPage({ nodeId, anchor, limit: SEARCHED_RECORDS }).catch(() => null);
+  const damaged = disk?.page.batches
+    .flatMap(({ records }) => records)
+    .find((record) => isDamaged(record) && !record.isDiscarded);
+  return damaged ? { nodeId, anchor: { kind: 'around', place: damaged }, focus } : null;
+}
+
+export function showFault(ui: InterfaceStore, diskRequest: DiskRequest | null): void {
   const { isTabChosen, isComparing } = ui.getState();
   if (isTabChosen || isComparing) return;
-  const { nodeId, place } = fault;
-  const anchor: DiskAnchor = place ? { kind: 'around', place } : { kind: 'newest' };
-  ui.setState(
-    isVisibleOnDisk(fault) ? { tab: 'disk', diskRequest: { nodeId, anchor } } : { tab: 'overview' },
-  );
+  ui.setState(diskRequest ? { tab: 'disk', diskRequest } : { tab: 'overview' });
 }

@@ -21,7 +21,11 @@ export interface Action {
 }
 
 export const SEPARATOR = { isSeparator: true } as const;
-export type ActionEntry = Action | { label: string; entries: readonly ActionEntry[] } | typeof SEPARATOR;
+export type ActionEntry =
+  | Action
+  | { label: string; entries: readonly ActionEntry[] }
+  | { note: string }
+  | typeof SEPARATOR;
 export type ActionList = (mode: Mode, view: ClusterView) => readonly ActionEntry[];
 
 export const HEAL_ALL: ConsoleCommand = { type: 'heal', repair: true };
@@ -39,7 +43,7 @@ export function partitionCommand(side: readonly NodeId[]): ConsoleCommand {
 /** Omits the entries that never work in this mode, and sets the obstacle of those that do not work now. */
 export function offered(entries: readonly ActionEntry[], mode: Mode, view: ClusterView): ActionEntry[] {
   const supported = entries.flatMap((entry): ActionEntry[] => {
-    if ('isSeparator' in entry) return [entry];
+    if ('isSeparator' in entry || 'note' in entry) return [entry];
     if ('entries' in entry) {
       const children = offered(entry.entries, mode, view);
       return children.length === 0 ? [] : [{ ...entry, entries: children }];

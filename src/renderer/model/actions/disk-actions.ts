@@ -24,6 +24,10 @@ const START_LOAD: Action = {
   command: { type: 'loadDemo' },
 };
 
+const REAL_DISK_NOTE =
+  'Errors, delays and power cuts are simulated inside the node. Corruption changes its real file.';
+const SIMULATED_DISK_NOTE = 'The disk and all of its faults are simulated. No real file changes.';
+
 /** Lists the five most instructive faults, then a submenu with all faults. `slowed` is the target of Slow fsync. */
 export function diskActions(
   mode: Mode,
@@ -31,7 +35,7 @@ export function diskActions(
   node: NodeView,
   slowed = node,
 ): ActionEntry[] {
-  const { nodeId, isElsewhere } = node.process;
+  const { nodeId, isElsewhere, isSimulated } = node.process;
   const name = nodeName(nodeId);
   const powerCut = powerCutAction(nodeId);
   if (isElsewhere || modeRefusalOf(powerCut.command, mode)?.code === 'UNSUPPORTED') return [];
@@ -59,6 +63,7 @@ export function diskActions(
       description: `${isDown(node) ? 'At restart' : 'Restart the node afterwards'}: a checksum detects the damage.`,
       command: { type: 'corrupt', target: target(nodeId), index: null },
     },
+    { note: isSimulated ? SIMULATED_DISK_NOTE : REAL_DISK_NOTE },
     SEPARATOR,
     { label: 'More faults', entries: allFaults(node) },
   ];

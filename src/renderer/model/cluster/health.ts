@@ -1,10 +1,10 @@
 // Turns the assessment into the text of the header.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { assess } from '../../../analysis/model/assessment.ts';
+import { assess, isRealDiskFull } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, type NodeView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import { membersOf } from '../../../analysis/model/membership.ts';
-import { alarmSentence } from '../text/alarms.ts';
+import { alarmSentence, REAL_DISK_FULL } from '../text/alarms.ts';
 import { nodeName } from '../text/appearance.ts';
 import { describeDamage } from '../text/damage.ts';
 import { count, listed } from '../text/format.ts';
@@ -18,8 +18,8 @@ export interface Health {
   words: string;
 }
 
-/** `recorded` are the active faults of a third-party recording. */
-export function healthOf(view: ClusterView, recorded: readonly LastingFault[] = []): Health {
+/** `recorded` are the active faults of a third-party recording. `isPast` is set in a replay or a recording. */
+export function healthOf(view: ClusterView, recorded: readonly LastingFault[] = [], isPast = false): Health {
   if (view.step !== undefined) {
     const { length } = view.step.held;
     const messages = `${count(length)} ${length === 1 ? 'message' : 'messages'}`;
@@ -28,6 +28,7 @@ export function healthOf(view: ClusterView, recorded: readonly LastingFault[] = 
   }
   const { phase, loss } = assess(view);
   if (phase === 'starting') return { level: 'waiting', words: 'Starting…' };
+  if (!isPast && loss === null && isRealDiskFull(view)) return { level: 'bad', words: REAL_DISK_FULL };
   const failure = rivalLeaders(view.nodes) ?? describeObstacle(view)?.words ?? (loss && 'Data loss');
   if (failure !== null) return { level: 'bad', words: failure };
   if (phase === 'electing') return { level: 'warn', words: 'Electing…' };

@@ -27,6 +27,8 @@ export const ALARMS_OVER: Record<Alarm, string> = {
   noQuorum: 'the node has a leader again',
 };
 
+export const REAL_DISK_FULL = "This computer's disk is full";
+
 /** `n2's disk is stalled` */
 export function alarmSentence(alarm: Alarm, name: string): string {
   switch (alarm) {

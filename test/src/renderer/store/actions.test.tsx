@@ -1,6 +1,7 @@
 import { toast } from 'sonner';
 import { afterEach, expect, test, vi } from 'vitest';
 import { HEAL_ALL } from '../../../../src/renderer/model/actions/action.ts';
+import { TEST_RUNS } from '../../../../src/shared/console/state-obstacle.ts';
 import type { ConsoleReply } from '../../../../src/shared/contract.ts';
 import { closePanels, notices, openPanel } from '../open-panel.tsx';
 
@@ -28,6 +29,13 @@ test('a slow command shows a notice until its reply arrives', async () => {
   resolveReply({ ok: true, lines: [], receipt: null });
   await done;
   expect(toast.getToasts()).toEqual([]);
+});
+
+test('a second Kill leader during the failover test shows no error', async () => {
+  const { actions, bridge } = await openPanel(null);
+  bridge.answers.command = () => ({ ok: false, lines: [{ tone: 'error', text: TEST_RUNS }], receipt: null });
+  expect(await actions.perform({ type: 'killLeader' })).toBe(false);
+  expect(notices).toEqual([]);
 });
 
 test('a failed snapshot shows an error only if the fault was not injected', async () => {

@@ -1,5 +1,6 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
+import type { FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import { episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { rowsOf } from '../../../../../src/renderer/features/events/event-rows.ts';
 
@@ -19,4 +20,24 @@ test('the snapshots of all nodes share one row, which expands and can be searche
   expect(rows('')).toMatchObject([{ headline: { text: '4 snapshots taken' } }]);
   expect(rows('', 0)).toHaveLength(5);
   expect(rows('n2')).toMatchObject([{ item: { id: 1 } }]);
+});
+
+test('consecutive failed transfers of leadership share one row with their count', () => {
+  const feed = [2, 3, 2].flatMap((target, round): FeedItem[] =>
+    (
+      [
+        { type: 'transferStarted', term: 1, target, rule: 'E10' },
+        { type: 'transferEnded', term: 1, target, completed: false, rule: 'E10' },
+      ] as const
+    ).map((event, step) => ({
+      id: 2 * round + step,
+      at: 1000 * round + 300 * step,
+      source: 'node',
+      nodeId: 1,
+      event,
+    })),
+  );
+  expect(rowsOf(episodesOf(feed), { hidden: [], search: '', unfolded: new Set() })).toMatchObject([
+    { headline: { text: 'n1 failed to transfer leadership 3 times and remains the leader' } },
+  ]);
 });

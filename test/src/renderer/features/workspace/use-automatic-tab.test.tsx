@@ -8,24 +8,14 @@ import { killed, processOf, START } from '../../sample-view.ts';
 
 test('a fault opens Disk or Overview until the user chooses a tab', () => {
   const ui = createInterfaceStore();
-  const tabAfter = (kind: 'kill' | 'powerCut') => {
-    showFault(ui, { kind, nodeId: 2, at: 0, wasLeader: false, endedAt: null });
-    return ui.getState().tab;
-  };
-  expect([tabAfter('powerCut'), tabAfter('kill')]).toEqual(['disk', 'overview']);
+  const tabs = () =>
+    [{ nodeId: 2, anchor: { kind: 'newest' } } as const, null].map((request) => {
+      showFault(ui, request);
+      return ui.getState().tab;
+    });
+  expect(tabs()).toEqual(['disk', 'overview']);
   openTab(ui, 'keys');
-  expect([tabAfter('powerCut'), tabAfter('kill')]).toEqual(['keys', 'keys']);
-});
-
-test.each([
-  [{ kind: 'delay', delayMs: 100 }, 'overview'],
-  [{ kind: 'lyingSync' }, 'disk'],
-] as const)('an fsync with the effect %o opens %s', (effect, tab) => {
-  const ui = createInterfaceStore();
-  ui.setState({ tab: 'keys' });
-  const fault = { id: 'custom', operations: ['sync' as const], effect };
-  showFault(ui, { kind: 'disk', fault, nodeId: 2, at: 0, wasLeader: false, endedAt: null });
-  expect(ui.getState().tab).toBe(tab);
+  expect(tabs()).toEqual(['keys', 'keys']);
 });
 
 test('the switch selects a subject until the next action', async () => {

@@ -142,7 +142,7 @@ test('the symptoms of a fault are not counted as further faults', () => {
     statusItem(1, { raft: { role: 'leader', progress }, at: START + 1 }),
     statusItem(3, { alarms: ['noSpace'], at: START + 1 }),
   );
-  expect(healthOf(full).words).toBe("Degraded: n3's disk is full");
+  expect(healthOf(full, [], true).words).toBe("Degraded: n3's disk is full");
   const cut = viewAfter(
     statusItem(1, { raft: { role: 'leader', progress }, faults: cutFrom(3), at: START + 1 }),
     statusItem(3, { raft: { leaderId: 0 }, alarms: ['noQuorum'], at: START + 1 }),
@@ -165,7 +165,7 @@ test('where waiting does not help, nobody is said to be electing, or merely degr
   const cutOff = statusItem(2, { faults: cutFrom(1, 3), at: START + 1 });
   expect(healthOf(viewAfter(cutOff, dead(1)))).toEqual({ level: 'bad', words: 'No quorum: partitioned' });
   const full = [2, 3].map((id) => statusItem(id, { alarms: ['noSpace'], at: START + 1 }));
-  expect(healthOf(viewAfter(...full, dead(1))).words).toBe('Writes blocked: disk on n2 and n3');
+  expect(healthOf(viewAfter(...full, dead(1)), [], true).words).toBe('Writes blocked: disk on n2 and n3');
 });
 
 test('a disk that was made to hang stops writes before its alarm, which comes only with the next one', () => {
@@ -191,7 +191,7 @@ test('two leaders of one term are not healthy', () => {
 
 test('many troubles are counted, not listed', () => {
   const view = viewAfter(
-    statusItem(2, { faults: cutFrom(1, 3), alarms: ['diskHung', 'noSpace'], at: START + 1 }),
+    statusItem(2, { faults: cutFrom(1, 3), alarms: ['diskHung', 'storeFull'], at: START + 1 }),
   );
   expect(healthOf(view).words).toBe('Partitioned: n2 isolated, 2 more faults');
 });
