@@ -137,7 +137,7 @@ export class FailoverStopwatch {
   /** A repeated write that the old leader had committed gets its first reply again, with the old term, from the new one. */
   #isUnderNextLeader(ack: Acknowledgement, from: { nodeId: NodeId; term: number }): boolean {
     if (ack.term !== null && ack.term > from.term) return true;
-    return isFromOther(ack, from) && ack.nodeId === this.#leaderAfter(from)?.nodeId;
+    return ack.nodeId === this.#leaderAfter(from)?.nodeId;
   }
 
   #leaderAfter({ term }: { term: number }): { nodeId: NodeId; term: number } | null {

@@ -205,6 +205,11 @@ test('a slow write that follows slow writes and an idle period is no outage', as
   await runPlan({ seed: 1_110_309, nodes: 3, isUsed: true, setup: ['load stop'], steps });
 });
 
+test('a retried write that the re-elected leader acknowledges ends the outage', async () => {
+  const steps = [writesAfter('kill follower', 'lose leader follower 70')];
+  await runPlan({ seed: 3_170_037, nodes: 3, isUsed: true, setup: ['load 5 --clients 1'], steps });
+});
+
 test('a plan gives the same transcript each time', async () => {
   const plan = {
     seed: SEED,

@@ -76,7 +76,7 @@ describe('while clients write', () => {
       elect(1, 4);
       vi.advanceTimersByTime(30);
       acknowledge(1, 4);
-      expect(gaps.at(-1)?.gapMs).toBe(isKnown ? 1130 : 3030);
+      expect(gaps.at(-1)?.gapMs).toBe(isKnown ? 1100 : 3030);
     },
   );
 
