@@ -57,6 +57,8 @@ export interface LogDifference {
   gap: EntryRange | null;
   /** Whether the node's card shows a Lag, which is then the only count of the entries that it lacks. */
   hasLag: boolean;
+  /** Whether a power cut after a lying fsync may have shortened the log since the node last reported it. */
+  isOutdated: boolean;
   /** The entries that are neither known to be committed nor in flight. */
   stalled: EntryRange | null;
   /** The entries that will be replaced, because another entry is committed at the first one's index. */
@@ -105,6 +107,7 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
       cause,
       gap: keepsUp ? null : rangeOf(log.lastIndex + 1, logs.commitIndex),
       hasLag: showsLag && progress !== undefined && entriesBehind(view, progress) !== null,
+      isOutdated: node.status === null && node.process.damage?.isLost === true,
       stalled: canCommit ? null : rangeOf(log.committedUpTo + 1, log.lastIndex),
       doomed: doomed !== null && followsLeaders(view, node) ? doomed : null,
       isReceivingSnapshot: node.status?.snapshots?.isReceiving === true,

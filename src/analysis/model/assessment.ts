@@ -2,7 +2,7 @@
 
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
-import type { DiskFault } from '../../../engine/protocol/control/faults.ts';
+import { type DiskFault, INJECTED_DETAIL } from '../../../engine/protocol/control/faults.ts';
 import type { Alarm, FollowerProgress, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { awaitsStart, type NodeDamage } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -95,12 +95,16 @@ export function stalledSince(view: ClusterView): number | null {
   return view.at - (election?.at ?? 0) < outageMsMin(paceOf(view)) ? null : outage.from;
 }
 
-/** Whether a process that the app started has a `noSpace` alarm that no injected fault has raised. */
+/** Whether a process that the app started has run out of space without an injected fault. */
 export function isRealDiskFull({ nodes, feed }: ClusterView): boolean {
   const fillsDisk = ({ effect }: DiskFault): boolean => effect.kind === 'error' && effect.code === 'ENOSPC';
   return nodes.some(({ process, status, disk }) => {
-    if (process.isSimulated || process.isElsewhere || !status?.alarms.includes('noSpace')) return false;
-    let [raisedAt, injectedUntil] = [status.at, -Infinity];
+    if (process.isSimulated || process.isElsewhere) return false;
+    const reason = (process.state === 'crashed' && process.exit?.reason) || '';
+    if (reason.includes('ENOSPC')) return !reason.includes(`(${INJECTED_DETAIL})`);
+    if (!status?.alarms.includes('noSpace')) return false;
+    let raisedAt = status.at;
+    let injectedUntil = -Infinity;
     for (const item of feed) {
       if (item.source !== 'node' || item.nodeId !== process.nodeId) continue;
       const { event, at } = item;

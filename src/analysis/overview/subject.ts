@@ -57,7 +57,10 @@ export function chooseSubject(
   const isAfterLesson = lesson?.ended && action.at > (lesson.lines.at(-1)?.at ?? 0);
   if (lesson?.show && requested && !isAfterLesson) return choiceOf(requested, lesson.show.at);
 
-  const faultSubject = costsLeader ? 'election' : 'logs';
+  // A leader keeps its role when only disks block the commit.
+  const keepsLeader =
+    context.obstacle?.kind === 'disks' && context.leader !== null && election?.isEarlier !== false;
+  const faultSubject = costsLeader && !keepsLeader ? 'election' : 'logs';
   const choice = choiceOf(action.kind === 'fault' ? faultSubject : action.kind, action.at);
   if (election === null) return choice;
 

@@ -35,7 +35,8 @@ export class Playback {
     for (const { line } of tape.lines) {
       // Later frames only repeat what the items have told.
       if (line.frame !== undefined && first === null && items.length === 0) first = line.frame;
-      const [recordedAt, lineItems] = [reader.timeOf(line), reader.items(line)];
+      const recordedAt = reader.timeOf(line);
+      const lineItems = reader.items(line);
       if (line.frame !== undefined) frameAt = recordedAt;
       // A late report returns to its own time, but stays after the frame and its node's earlier lines.
       const ownAt = measuredMoment(lineItems[0], recordedAt) ?? recordedAt;

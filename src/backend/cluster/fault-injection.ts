@@ -72,7 +72,7 @@ export class FaultInjection {
     if (before === undefined || !this.#members.nodeIds.includes(nodeId)) return;
     if (silentSince !== undefined && before.silentSince === undefined) {
       this.#listener.onFault?.({ kind: 'pause', nodeId, observed: 'silence' }, Promise.resolve({}));
-      this.#listener.onRemark(`n${nodeId} stopped reporting`, nodeId);
+      this.#listener.onRemark(`n${nodeId} became unresponsive`, nodeId);
     }
     if (state !== 'crashed' || before.state === 'crashed' || exit === null || this.#node(nodeId).ending)
       return;

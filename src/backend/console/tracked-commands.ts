@@ -36,7 +36,8 @@ export async function trackKeyCommand(
       const name = command.type === 'operations' ? operations[0]?.command : undefined;
       const { success = [], failure = [] } =
         command.type === 'txn' ? command.request : { success: operations };
-      const [thenKey, elseKey] = [success, failure].map((branch) => keysOf(branch.filter(isWrite))[0]);
+      const [thenKey] = keysOf(success.filter(isWrite));
+      const [elseKey] = keysOf(failure.filter(isWrite));
       const write = writes.begin(
         labelOf(name ?? 'txn', operations),
         elseKey === undefined ? thenKey : undefined,

@@ -62,11 +62,18 @@ function fullDiskTexts(view: ClusterView): string[] {
     nodes: view.nodes.map((node) => ({ ...node, disk: [] })),
     feed: view.feed.filter((item) => item.source !== 'node' || item.event.type !== 'faultsChanged'),
   });
+  const exit = { code: 3, signal: null, reason: 'write lock: ENOSPC', at: view.at };
+  const down = real.nodes.map((node) => ({
+    ...node,
+    status: null,
+    process: { ...node.process, state: 'crashed', exit },
+  }));
   return [
     `Card: ${cardContent(view, full)
       .metrics.map(({ label }) => label)
       .join(' | ')}`,
     `If not injected: ${healthOf(real).words} | ${stripOf(real).headline}`,
+    `    After a failed start: ${healthOf({ ...real, nodes: down }).words}`,
     `    In a recording: ${healthOf(real, [], true).words} | ${replayStripOf(real, real.at).headline}`,
     `    Attached: ${healthOf(withRealNodes(real, { isElsewhere: true })).words}`,
   ];

@@ -18,6 +18,11 @@ const SCENARIOS: Record<string, Scenario> = {
   'cut-links': { lines: ['cut n1 n2', 'cut n2 n3'] },
   'idle-link': { nodes: 5, lines: ['cut n3 n4', 'cut n3 n5'] },
   'full-disk': { isAboutDisks: true, lines: ['fill follower', 'heal', 'fill leader', 'heal'] },
+  'full-disks': {
+    isAboutDisks: true,
+    lines: ['fill n3', 'fill follower', 'power-cut n3 --discard', 'fill leader'],
+  },
+  'lost-entries': { isAboutDisks: true, lines: ['fault follower sync-lies', 'power-cut follower --discard'] },
   'power-cut': {
     isAboutDisks: true,
     lines: [

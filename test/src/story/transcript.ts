@@ -2,10 +2,12 @@
 import { sleep } from '../../../engine/client/timer.ts';
 import { currentElection, electionContext } from '../../../src/analysis/election/current-election.ts';
 import { electionContent } from '../../../src/analysis/election/election-content.ts';
-import { isRealDiskFull } from '../../../src/analysis/model/assessment.ts';
+import { compareLogs } from '../../../src/analysis/logs/log-differences.ts';
+import { assess, isRealDiskFull } from '../../../src/analysis/model/assessment.ts';
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { momentOf, type TimedItem } from '../../../src/analysis/model/recording-line.ts';
 import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
+import { logsSentences } from '../../../src/renderer/features/log/logs-text.ts';
 import { electionCaptions, electionTitle } from '../../../src/renderer/features/results/election-text.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import { episodesIn } from '../../../src/renderer/model/playback/feed-episodes.ts';
@@ -68,6 +70,7 @@ export function transcriptOf(
       const { view } = window;
       output.push('', `> ${line}`, resultText(view));
       if (blamesComputer) throw new Error(`After "${line}", an injected fault was reported as a real one.`);
+      output.push(...logsText(view));
       if (isAboutDisks) {
         output.push(...(await diskTexts(view, host)));
         continue;
@@ -95,6 +98,15 @@ function joined(parts: readonly { label: string; value: string }[]): string {
 function resultText(view: ClusterView): string {
   const { headline, figures, warning, story } = stripOf(view);
   return section(`Result: ${headline}`, [joined(figures), warning, story.join(' ')]);
+}
+
+/** Returns the title of Logs beside the cards' Lag, while a node is hindered. */
+function logsText(view: ClusterView): string[] {
+  const logs = compareLogs(view);
+  const lags = logs.differences.flatMap(({ cause, log: { nodeId } }) =>
+    cause === null ? [] : `n${nodeId} Lag ${assess(view).lag.get(nodeId) ?? 'unknown'}`,
+  );
+  return lags.length === 0 ? [] : [`Logs (${lags.join(', ')}): ${logsSentences(logs).join(' ')}`];
 }
 
 function drawingText(view: ClusterView, items: readonly TimedItem[], outline: OutlineBuilder): string {

@@ -82,6 +82,9 @@ export function logsSentences(logs: LogComparison): string[] {
   const conflict = doomed.length === 0 ? firstConflict(logs) : null;
   const unknown = nodeIds.filter((id) => !nodes.some(({ nodeId }) => nodeId === id));
   const findings = [
+    ...differences
+      .filter(({ isOutdated }) => isOutdated)
+      .map(({ log }) => `${nodeName(log.nodeId)} may have lost entries shown here, because its fsync lied.`),
     ...doomed.flatMap((own) => uncommittedSentence(own, logs)),
     ...(conflict === null ? [] : [`The logs conflict from entry ${count(conflict)}.`]),
     ...differences.flatMap((own) => riskSentences(own, ({ kind }) => kind !== 'unsynced' || own.isSyncHeld)),
@@ -129,7 +132,7 @@ function riskSentences(
     if (risk.kind === 'damaged') return `Entry ${count(risk.first)} of ${name} is ${state}.`;
     if (risk.kind === 'repairing') return `The log of ${name} is ${state} from entry ${count(risk.first)}.`;
     const reason = cause === 'slowDisk' || cause === 'blockedDisk' ? `, because ${CAUSES[cause]}` : '';
-    return `${name} has ${hasLag && reason ? 'entries' : sizeText(risk)} ${state}${reason}.`;
+    return `${name} has ${hasLag ? 'entries' : sizeText(risk)} ${state}${reason}.`;
   });
 }
 

@@ -66,12 +66,13 @@ function ageText(ageMs: number): string {
 
 export function obstacleText(obstacle: Obstacle, polledIds: Election['polledIds'] = []): string {
   if (obstacle.kind === 'links') return 'no majority is connected';
-  const activity = obstacle.kind === 'down' && obstacle.hasUnresponsive ? 'responding' : 'running';
+  const activity =
+    obstacle.kind === 'down' && obstacle.hasUnresponsive ? 'unresponsive or not running' : 'not running';
   const problems = {
     down:
       polledIds.length > 0
         ? 'cannot be reached'
-        : `${obstacle.nodeIds.length === 1 ? 'is' : 'are'} not ${activity}`,
+        : `${obstacle.nodeIds.length === 1 ? 'is' : 'are'} ${activity}`,
     lostEntries: 'lost entries',
     diverged: 'diverged',
     disks: 'cannot write to disk',

@@ -72,7 +72,7 @@ function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
   const isOver = fault.endedAt !== null;
   const [were, is] = [subject(nodeIds, 'was', 'were'), isOver ? 'was' : 'is'];
   const { observed } = fault;
-  if (observed === 'silence') return subject(nodeIds, 'stopped reporting');
+  if (observed === 'silence') return subject(nodeIds, 'became unresponsive');
   if (observed)
     return subject(
       nodeIds,

@@ -43,7 +43,7 @@ const LAST_RESORTS =
 
 const FREE_SPACE: Result = {
   kind: 'advice',
-  headline: `${REAL_DISK_FULL}. Free some space, and the nodes will resume.`,
+  headline: `${REAL_DISK_FULL}. Free some space, and restart any node that is down.`,
   story: ['No injected fault caused this, so Heal all cannot end it.'],
 };
 

@@ -47,7 +47,9 @@ export function useElectionProgress(election: Election, showsAll: boolean): Elec
   );
   const spans = useTape(({ outline }) => outline?.spans);
   const ids = useView(({ nodes }) => nodes.map(({ process }) => process.nodeId).join(' '));
-  const inputs = isSettled ? [to, spans === undefined] : [election, spans];
+  // A silence is detected after the election that it caused, and then adds an earlier origin and span.
+  const silence = spans && (spans.findLast(({ isUnresponsive, at }) => isUnresponsive && at <= to)?.at ?? 0);
+  const inputs = isSettled ? [`${election.originAt} ${to}`, silence] : [election, spans];
   // biome-ignore lint/correctness/useExhaustiveDependencies: `inputs` omits the changes after a settled election.
   const progress = useMemo(() => {
     const nodeIds = ids.split(' ').map(Number);

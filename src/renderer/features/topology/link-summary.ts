@@ -27,7 +27,7 @@ export function summarizeLink(
     const { from, to } = link.forward.cut ? link.forward : link.backward;
     return silent('fault', `${briefName(from)} → ${briefName(to)} cut`, 'one-way');
   }
-  if (!link.runs.a || !link.runs.b) return silent('idle', 'a node is not running or not responding');
+  if (!link.runs.a || !link.runs.b) return silent('idle', 'a node is not running or is unresponsive');
   if (!link.connected) return silent('fault', 'disconnected');
   const lane = [link.forward, link.backward].find(({ from }) => leaders.includes(from));
   if (lane === undefined) return silent('idle', 'idle');

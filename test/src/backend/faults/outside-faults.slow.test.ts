@@ -61,7 +61,7 @@ it('includes the election that preceded the detection of a frozen leader', () =>
     const leader = leaderId();
     await freeze(processes.get(leader));
     await sleep(SETTLE_MS);
-    expect(stripOf(view).headline).toBe(`Leader n${leader} stopped reporting. n${leaderId()} took over.`);
+    expect(stripOf(view).headline).toBe(`Leader n${leader} became unresponsive. n${leaderId()} took over.`);
     const { startedAt, elections, verdict } = view.faultResult as FaultResult;
     expect(verdict.loss).toMatchObject({ kind: 'checked', acknowledged: 1, lost: 0 });
     // The bound includes the election timeout, during which no node had noticed anything.
