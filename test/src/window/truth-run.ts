@@ -146,6 +146,8 @@ export class TruthRun {
 
   strikeFromOutside(fault: OutsideFault, nodeIds: readonly number[]): Promise<void> {
     this.#outages.interrupt();
+    // The app cannot warn before an outside kill, so its warning about the damage still counts.
+    if (fault === 'kill') this.#workedAt = this.#healthyAt;
     return this.outside.strike(this.window, fault, nodeIds);
   }
 

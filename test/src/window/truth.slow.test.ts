@@ -113,6 +113,13 @@ const CASES: Record<string, Step[]> = {
   ],
   'an outside kill of the leader': [WRITE, outside('kill', 'leader'), WRITE],
   'an outside kill of all nodes': [WRITE, outside('kill', 'all'), WRITE],
+  'an outside kill of a damaged majority': [
+    WRITE,
+    typed('corrupt n1'),
+    typed('corrupt n2'),
+    WRITE,
+    outside('kill', 'all'),
+  ],
   'an outside freeze of the leader': [WRITE, outside('freeze', 'leader'), WRITE],
   'an outside freeze of both followers': [WRITE, outside('freeze', 'followers'), WRITE],
   'an outside freeze of all nodes for 11 s': [WRITE, outside('freeze', 'all', 7000)],

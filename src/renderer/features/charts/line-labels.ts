@@ -59,9 +59,11 @@ export function endLabels(lines: readonly Line[], right: number): LineLabel[] {
 export function peakLabels(lines: readonly Line[], left: number, bottom: number): LineLabel[] {
   const peaks = lines.flatMap(({ isNode, points, name, colour }): LineLabel[] => {
     const visible = isNode ? points.filter(({ x }) => x >= left) : [];
-    const y = Math.min(...visible.map((point) => point.y ?? bottom));
-    const x = visible.find((point) => point.y === y)?.x;
-    if (x === undefined || (points.at(-1)?.y ?? bottom) - y < 1.5 * HEIGHT_PX) return [];
+    const peakY = Math.min(...visible.map((point) => point.y ?? bottom));
+    const x = visible.find((point) => point.y === peakY)?.x;
+    if (x === undefined || (points.at(-1)?.y ?? bottom) - peakY < 1.5 * HEIGHT_PX) return [];
+    // The chart would clip a label above a peak at its top.
+    const y = Math.max(peakY, HEIGHT_PX);
     const fitsLeft = x - left > LINE_LABELS_PX;
     return [{ text: name, colour, x: x + (fitsLeft ? -6 : 6), y, anchor: fitsLeft ? 'end' : 'start' }];
   });

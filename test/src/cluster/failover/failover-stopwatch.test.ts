@@ -62,7 +62,7 @@ describe('while clients write', () => {
   });
 
   it.each([true, false])(
-    'a leader that is elected again does not shorten the gap by old replies (known: %s)',
+    'an old reply of a re-elected leader does not move the start of the gap (known: %s)',
     (isKnown) => {
       const { gaps, stopwatch, acknowledge, elect } = setUp();
       elect(1, 3);

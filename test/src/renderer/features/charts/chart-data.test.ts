@@ -254,6 +254,14 @@ test('nodes whose lines end together share a label, and a past peak gets its own
     { text: 'n3', y: 40 },
   ]);
   expect(peakLabels(lines, 0, 100)).toMatchObject([{ text: 'n2', y: 20 }]);
+  const atTop = {
+    ...lines[0],
+    points: [
+      { x: 60, y: 4 },
+      { x: 90, y: 100 },
+    ],
+  };
+  expect(peakLabels([atTop], 0, 100)).toMatchObject([{ y: 14 }]);
 });
 
 test.each([
