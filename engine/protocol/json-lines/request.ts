@@ -248,11 +248,8 @@ export function parseRequest(line: string, limits: JsonLimits = DEFAULT_JSON_LIM
     body = JSON.parse(line) as Body;
   } catch (error) {
     // The parser's message may quote the line, which may be many MiB long.
-    return refused(
-      null,
-      'INVALID_JSON',
-      error instanceof SyntaxError ? error.message.slice(0, 200) : 'the line is not valid JSON',
-    );
+    const cause = error instanceof SyntaxError ? error.message.slice(0, 200) : 'the line is not valid JSON';
+    return refused(null, 'INVALID_JSON', `${cause}; a request is one JSON object on one line`);
   }
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
     return refused(null, 'INVALID_JSON', 'a request must be a JSON object on a single line');

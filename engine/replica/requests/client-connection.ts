@@ -3,7 +3,12 @@
 import type { ByteStream } from '../../platform/byte-stream.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { ClientLimits } from './client-limits.ts';
-import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';
+import {
+  byteOrderMarkBytes,
+  type ClientProtocol,
+  type ProtocolHandler,
+  recognizeProtocol,
+} from './client-protocol.ts';
 import { Inflow } from './inflow.ts';
 import type { GatedConnection, InputGate } from './input-gate.ts';
 import type { ReadingTime } from './reading-time.ts';
@@ -257,7 +262,8 @@ export class ClientConnection implements GatedConnection {
     this.#firstBytes = protocol === null ? first : null;
     if (protocol === null) return null;
     this.#handler = this.#host.recognized(this, protocol);
-    if (this.#handler !== null) return first;
+    const start = protocol === 'jsonLines' ? byteOrderMarkBytes(first) : 0;
+    if (this.#handler !== null) return first.subarray(start);
     this.#handOver(first);
     return null;
   }

@@ -1,25 +1,33 @@
 // The client port of a node that waits to form a new cluster. It serves `auth` and `status` and rejects other requests.
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
-import { z } from 'zod';
 import { acceptClients } from '../../../engine/node/server/client-tls.ts';
-import { JsonLineSplitter } from '../../../engine/protocol/bytes/json-line-splitter.ts';
+import {
+  JsonLineSplitter,
+  LINE_TOO_LONG,
+  type SplitLine,
+} from '../../../engine/protocol/bytes/json-line-splitter.ts';
 import type { NodeConfig } from '../../../engine/protocol/control/node-config.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
-import { errorReply, type StatusReply, statusReply } from '../../../engine/protocol/json-lines/reply.ts';
+import {
+  errorReply,
+  lineFaultReply,
+  type StatusReply,
+  statusReply,
+} from '../../../engine/protocol/json-lines/reply.ts';
+import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { ClientAuth } from '../../../engine/replica/api/json-lines/auth.ts';
+import {
+  byteOrderMarkBytes,
+  type ClientProtocol,
+  recognizeProtocol,
+} from '../../../engine/replica/requests/client-protocol.ts';
 import { startupError } from '../common/exit-code.ts';
 import { remark } from '../common/terminal.ts';
 import type { StartingNode } from './serve-peer-query.ts';
 
 const REQUEST_BYTES_MAX = 64 * 1024;
-
-const requestSchema = z.object({
-  id: z.union([z.string(), z.number()]).nullable().default(null),
-  command: z.string(),
-  password: z.string().default(''),
-});
 
 /** Resolves to a function that closes the port. `waitingFor` returns the peers whose reports the node still needs. */
 export async function openWaitingPort(
@@ -58,25 +66,30 @@ function serveConnection(socket: Socket, config: NodeConfig, waitingFor: () => r
       if (!socket.write(line)) socket.pause();
     },
   };
-  const serve = ({ id, command, password }: z.output<typeof requestSchema>): void => {
-    const request =
-      command === 'auth' ? ({ type: 'auth', id, password } as const) : ({ type: 'status', id } as const);
-    if (!auth.admits(request, { id, slot: 0, connection })) return;
-    const reply =
-      command === 'status'
-        ? statusReply(id, statusOf(config, waitingFor()))
-        : errorReply(id, 'UNAVAILABLE', `n${config.nodeId} is waiting for its peers to form a new cluster`);
-    connection.reply(0, reply);
+  const waiting = `n${config.nodeId} is waiting for its peers to form a new cluster`;
+  const serve = (line: SplitLine): void => {
+    if (line === LINE_TOO_LONG) return void socket.end(errorReply(null, 'UNAVAILABLE', waiting));
+    if (typeof line !== 'string') return void connection.reply(0, lineFaultReply(line, null));
+    const request = parseRequest(line, config.limits);
+    const { id } = request;
+    if (request.type === 'refused') connection.reply(0, request.reply);
+    else if (!auth.admits(request, { id, slot: 0, connection })) return;
+    else if (request.type === 'status') connection.reply(0, statusReply(id, statusOf(config, waitingFor())));
+    else connection.reply(0, errorReply(id, 'UNAVAILABLE', waiting));
   };
+  const read = (bytes: Uint8Array): void => splitter.push(bytes).forEach(serve);
+  let opening = Buffer.alloc(0);
+  let protocol: ClientProtocol | null = null;
   socket.on('error', () => {});
   socket.on('drain', () => socket.resume());
+  socket.on('end', () => read(Buffer.from('\n')));
   socket.on('data', (chunk: Buffer) => {
-    try {
-      for (const line of splitter.push(chunk)) serve(requestSchema.parse(JSON.parse(String(line))));
-    } catch {
-      // Redis and HTTP clients reconnect after the cluster has formed.
-      socket.destroy();
-    }
+    if (protocol === 'jsonLines') return read(chunk);
+    opening = Buffer.concat([opening, chunk]);
+    protocol = recognizeProtocol(opening);
+    if (protocol === 'jsonLines') read(opening.subarray(byteOrderMarkBytes(opening)));
+    // Redis and HTTP clients reconnect after the cluster has formed.
+    else if (protocol !== null) socket.destroy();
   });
 }
 

@@ -7,6 +7,7 @@ import type { CommandIndex } from './command-index.ts';
 import { abort, failWatch } from './commands/transactions.ts';
 import { unsupportedReason } from './errors.ts';
 import type { RespSink } from './handler.ts';
+import { jsonHint } from './inline.ts';
 import { sizeRefusal } from './key-command.ts';
 import type { RespArgs } from './parser.ts';
 import { error, QUEUED } from './reply.ts';
@@ -228,5 +229,6 @@ function unknownCommand(argv: readonly ByteString[]): ByteString {
   for (let at = 1; at < argv.length && words.length < 128; at++) {
     words += `'${quoted(argv[at] as string, 128 - words.length)}' `;
   }
-  return error(`ERR unknown command '${quoted(argv[0] as string, 128)}', with args beginning with: ${words}`);
+  const detail = jsonHint(argv[0] as string) ?? `with args beginning with: ${words}`;
+  return error(`ERR unknown command '${quoted(argv[0] as string, 128)}', ${detail}`);
 }

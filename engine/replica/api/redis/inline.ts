@@ -122,3 +122,9 @@ function readSingle(source: Uint8Array, begin: number, end: number, put: (byte: 
   }
   return -1;
 }
+
+/** Returns the explanation for a rejected command that looks like JSON, or null for any other. */
+export function jsonHint(command: string): string | null {
+  if (!/^\s*[{[]/.test(command)) return null;
+  return "this connection speaks the Redis protocol, because it did not begin with '{'; to use JSON, reconnect and send a JSON object first";
+}

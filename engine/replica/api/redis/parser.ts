@@ -3,7 +3,7 @@
 
 import type { ByteString } from '../../../protocol/bytes/byte-string.ts';
 import { readByteString } from '../../../protocol/bytes/byte-string.ts';
-import { looksLikeHttp, splitInline } from './inline.ts';
+import { jsonHint, looksLikeHttp, splitInline } from './inline.ts';
 
 export interface RespLimits {
   /** Elements of one command's array. */
@@ -198,7 +198,10 @@ export class RespParser implements RespArgs {
     const lineEnd =
       newline > this.#at && this.#buffer[newline - 1] === CARRIAGE_RETURN ? newline - 1 : newline;
     const line = splitInline(this.#buffer, this.#at, lineEnd);
-    if (line === null) return this.#fail('unbalanced quotes in request');
+    if (line === null) {
+      const hint = jsonHint(readByteString(this.#buffer, this.#at, lineEnd));
+      return this.#fail(hint ?? 'unbalanced quotes in request');
+    }
     if (looksLikeHttp(line)) return this.#fail('expected a command, got an HTTP request');
     this.#at = newline + 1;
     if (line.ends.length === 0) {

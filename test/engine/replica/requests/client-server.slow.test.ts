@@ -534,6 +534,10 @@ describe('protocols on one port', () => {
     ['a command for a method', 'set /key HTTP/1.1\r\n', 'http'],
     ['another version', 'PRI * HTTP/2.0\r\n', 'http'],
     ['an endless request line', `GET /${'x'.repeat(9000)}`, 'resp'],
+    ['half a byte order mark', '\xef\xbb', null],
+    ['JSON after half a byte order mark', '\xef\xbb{', 'resp'],
+    ['JSON after a byte order mark', '\xef\xbb\xbf {', 'jsonLines'],
+    ['HTTP after a byte order mark', '\xef\xbb\xbfGET / HTTP/1.1\r\n', 'resp'],
     ['TLS', '\u0016\u0003\u0001', 'resp'],
   ];
   for (const [name, opening, protocol] of openings) {
