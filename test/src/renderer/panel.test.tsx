@@ -277,11 +277,11 @@ test('pasted lines that wait can still be forgotten after a look at another tab'
     new Promise((resolve) => {
       answer = () => resolve({ ok: true, lines: [], receipt: null });
     });
-  const paste = 'set a 1\nset b 2\nset c 3\n';
+  const paste = 'set a 1\nset b 2\n';
   fireEvent.paste(screen.getByTestId('console-input'), { clipboardData: { getData: () => paste } });
   fireEvent.mouseDown(screen.getByRole('tab', { name: /Overview/ }));
   fireEvent.mouseDown(screen.getByRole('tab', { name: /Console/ }));
-  expect(screen.getByText(/2 more lines/)).toBeTruthy();
+  expect(screen.getByText(/^1 more line is queued/)).toBeTruthy();
   fireEvent.keyDown(screen.getByTestId('console-input'), { key: 'Escape' });
   answer();
   await act(settled);

@@ -39,7 +39,7 @@ export function ConsolePrompt() {
         {shown.length > 0 ? <Candidates id={listId} prompt={prompt} shown={shown} /> : null}
         <p id={hintId} className="px-4 py-1 font-sans text-small text-faint empty:hidden">
           {prompt.waiting > 0 ? (
-            `${prompt.waiting} more lines are queued. Press Esc to cancel them.`
+            `${prompt.waiting} more ${prompt.waiting === 1 ? 'line is' : 'lines are'} queued. Press Esc to cancel.`
           ) : (
             <Signature prompt={prompt} />
           )}
