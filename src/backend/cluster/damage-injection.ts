@@ -79,6 +79,7 @@ export class DamageInjection {
     const { nodes, folder } = cluster;
     // One that was never taken in has nothing to remember, and will never catch up.
     const members = nodes.filter((other) => other !== node && !damage.isOutside(other.nodeId));
+    for (const other of members) cluster.requireStartable(other);
     const forgetful = members.filter(
       (other) => this.#beingWiped.has(other) || !folder.hasMemory(other.nodeId),
     );

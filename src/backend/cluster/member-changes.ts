@@ -117,13 +117,14 @@ export class MemberChanges {
         return this.#options.onRemark(`n${nodeId} has left the cluster; ${END_IT}`, null);
       }
       this.#enter(work, 'stopping', `n${nodeId} is no longer a member`);
+      const deleted = this.#options.folder.describeUnlink?.(nodeId) ? 'directory link' : 'data directory';
       const place = await this.#options.supervisor.removeNode(nodeId, fate);
       // Without the way to the data folder, since recordings are given to others.
       const kept =
         place === null ? null : place.slice(this.#options.folder.path.length).replace(/^[\\/]/, '');
       const folder =
         kept === null
-          ? 'its data directory was deleted'
+          ? `its ${deleted} was deleted`
           : `its data is kept in ${kept} in the cluster’s data directory`;
       this.#options.onRemark(`n${nodeId} has left the cluster; ${folder}`, null);
     });

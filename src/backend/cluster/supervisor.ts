@@ -349,13 +349,14 @@ export class Supervisor {
 
   async #startAnew<Result>(why: string, purpose: string, prepare: () => Promise<Result>): Promise<Result> {
     this.mustNotReset();
+    if (purpose !== RESET_RESTART) for (const node of this.#nodes) this.#cluster.requireStartable(node);
     this.isResetting = true;
     try {
       this.#tell(why, null);
       this.#changes.end();
       await this.#cluster.kill(purpose);
       for (const nodeId of this.nodeIds) this.network.remove(nodeId);
-      // The nodes also start if `prepare` fails, unless `stopAll` has canceled the restart.
+      // Nodes whose data is untouched also start if `prepare` fails, unless `stopAll` has canceled the restart.
       return await prepare().finally(() => this.isResetting && this.startAll());
     } finally {
       this.isResetting = false;

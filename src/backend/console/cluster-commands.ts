@@ -13,6 +13,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, FailoverSeries } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { describeOutlook } from '../../analysis/model/covered-damage.ts';
+import type { ClusterFolder } from '../../cluster/local/cluster-host.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';
@@ -28,6 +29,7 @@ import { healReply, resumeReply } from './heal-reply.ts';
 
 export interface ClusterCommandsOptions {
   supervisor: Supervisor;
+  folder: ClusterFolder;
   changes: MemberChanges;
   view: () => ClusterView;
   loads: { start(request: WorkloadRequest): void; startDemo(): void; stop(): void };
@@ -145,7 +147,7 @@ export class ClusterCommands {
   }
 
   async #everything(command: WholeCommand): Promise<ConsoleLine[]> {
-    const { supervisor, setTiming, reset, heal } = this.#options;
+    const { supervisor, setTiming, reset, heal, folder } = this.#options;
     switch (command.type) {
       case 'heal': {
         await heal(command.repair);
@@ -173,8 +175,10 @@ export class ClusterCommands {
       case 'timingShow':
         return timingLines(supervisor.timing);
       case 'reset': {
+        const links = supervisor.nodeIds.flatMap((nodeId) => folder.describeUnlink?.(nodeId) ?? []);
         const path = await reset(command.keep);
-        return done(`A new, empty cluster is up${path === null ? '' : `. The old files are in ${path}`}`);
+        const kept = path === null ? '' : `. The old files are in ${path}`;
+        return done(['A new, empty cluster is up', ...links].join('; ') + kept);
       }
     }
   }
@@ -208,9 +212,9 @@ export class ClusterCommands {
       case 'memberRemove': {
         const nodeId = this.#nodeOf(command.target);
         const isOutsider = this.#options.supervisor.outsiders.includes(nodeId);
+        const deleted = this.#options.folder.describeUnlink?.(nodeId) ?? 'its data directory was deleted';
         await changes.remove(nodeId, command.folder);
-        const folder =
-          command.folder === 'delete' ? 'its data directory was deleted' : 'its data directory was kept';
+        const folder = command.folder === 'delete' ? deleted : 'its data directory was kept';
         const rest = isOutsider ? END_IT : `its process has stopped and ${folder}`;
         return [...done(`n${nodeId} was removed; ${rest}`), ...memberLines(view())];
       }
@@ -249,17 +253,13 @@ export class ClusterCommands {
       case 'snapshot':
         await supervisor.act(nodeId, { kind: 'snapshot' });
         return done(`Requested a snapshot on n${nodeId}. The event log shows the result`);
-      case 'wipe':
+      case 'wipe': {
+        const disk = isSimulated ? 'simulated disk' : 'data directory';
+        const result = this.#options.folder.describeUnlink?.(nodeId) ?? `its ${disk} is empty`;
         await supervisor.wipe(nodeId);
-        return [
-          ...done(
-            `n${nodeId} is stopped and its ${isSimulated ? 'simulated disk' : 'data directory'} is empty`,
-          ),
-          {
-            tone: 'note',
-            text: `Run "restart n${nodeId}". The node cannot vote until it has contacted all other members and caught up`,
-          },
-        ];
+        const text = `Run "restart n${nodeId}". The node cannot vote until it has contacted all other members and caught up`;
+        return [...done(`n${nodeId} is stopped and ${result}`), { tone: 'note', text }];
+      }
     }
   }
 

@@ -71,6 +71,7 @@ export function createActionParts(context: Context): ActionParts {
   });
   const experiment = createExperiment(context);
   const commands = new ClusterCommands({
+    folder: cluster.folder,
     supervisor,
     changes,
     loads,

@@ -2,7 +2,15 @@
 // use, and only its owner can read it.
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { checkedText, parseChecked } from '../../../engine/node/disk/checked-json.ts';
@@ -44,6 +52,7 @@ const clusterFile = z.object({
         joined: z.boolean(),
         told: z.boolean(),
         present: z.boolean(),
+        failedCommand: z.string().optional(),
       }),
     )
     .max(1000)
@@ -123,22 +132,11 @@ export async function openClusterFolder({
     const isEmpty = (nodeId: NodeId) => isEmptyFolder(nodeDir(nodeId));
     const found = readClusterFile(root);
     const engine = found === null ? (wanted ?? 'quorumlab') : (found.engine ?? 'quorumlab');
-    if (wanted !== undefined && wanted !== engine) {
+    if (wanted !== undefined && wanted !== engine)
       throw new Error(`${root} contains ${engine} data, not ${wanted} data. Use ${wayOut}.`);
-    }
-    let facts: ClusterFacts;
-    if (found === null) facts = rebuiltCluster(root, engine, count);
-    else {
-      const nodes = found.nodes ?? founders(count);
-      // An older file has no `members`: nodes with data in their folder have run.
-      const served = nodes.flatMap(({ nodeId }) => (isEmpty(nodeId) ? [] : [nodeId]));
-      facts = { ...found, engine, members: found.members ?? served, nodes };
-      refuseOtherCluster(root, facts);
-    }
+    let facts = found === null ? rebuiltCluster(root, engine, count) : storedCluster(root, found, count);
     // All folders are empty, so no node could tell the others anything: they begin as a new cluster.
-    if (facts.nodes.every(({ nodeId }) => isEmpty(nodeId))) {
-      facts = restartedCluster(root, facts, count);
-    }
+    if (facts.nodes.every(({ nodeId }) => isEmpty(nodeId))) facts = restartedCluster(root, facts, count);
     const change = (changes: Partial<ClusterFacts>) => {
       const changed = { ...facts, ...changes };
       writeClusterFile(root, changed);
@@ -149,6 +147,16 @@ export async function openClusterFolder({
       const others = facts.nodes.filter(({ nodeId }) => nodes.every((node) => node.nodeId !== nodeId));
       return [...others, ...nodes].sort((left, right) => left.nodeId - right.nodeId);
     };
+    /** Deletes as much as possible. If a file remains, marks `nodes` so that they cannot start, and throws. */
+    const erase = (command: string, nodes: readonly NodeRecord[], ...otherPaths: string[]): void => {
+      const [file] = [...nodes.map(({ nodeId }) => nodeDir(nodeId)), ...otherPaths].flatMap(removeData);
+      const failedCommand = file === undefined ? undefined : command;
+      facts = { ...facts, nodes: record(...nodes.map((node) => ({ ...node, failedCommand }))) };
+      // On a full disk, the marks stay in memory until the next write.
+      attempt(() => writeClusterFile(root, facts));
+      if (file !== undefined) throw new Error(`Cannot delete ${file}. ${ADVICE} Run "${command}" again.`);
+    };
+    const recordsOf = (id: NodeId): NodeRecord[] => facts.nodes.filter(({ nodeId }) => nodeId === id);
     return {
       path: root,
       hostname: HOST,
@@ -160,6 +168,10 @@ export async function openClusterFolder({
         return facts.clusterId;
       },
       nodeDir,
+      describeUnlink(nodeId) {
+        const target = attempt(() => resolve(root, readlinkSync(nodeDir(nodeId))));
+        return target && `the link to n${nodeId}'s data was removed, but the data remains in ${target}`;
+      },
       logPath: (nodeId) => join(root, 'logs', `n${nodeId}.log`),
       isMember: (nodeId) => facts.members.includes(nodeId),
       noteMember(nodeId) {
@@ -171,12 +183,11 @@ export async function openClusterFolder({
       },
       recordNode: (...nodes) => change({ nodes: record(...nodes) }),
       retire(nodeId, fate) {
-        const known = facts.nodes.find((node) => node.nodeId === nodeId);
         const place = fate === 'setAside' ? setAside(root, nodeDir(nodeId)) : null;
-        if (place === null) removeData([nodeDir(nodeId)]);
+        if (place === null) erase(`member remove n${nodeId} --delete`, recordsOf(nodeId));
         change({
           members: facts.members.filter((member) => member !== nodeId),
-          ...(known === undefined ? {} : { nodes: record({ ...known, present: false }) }),
+          nodes: record(...recordsOf(nodeId).map((node) => ({ ...node, present: false }))),
         });
         return place;
       },
@@ -185,9 +196,9 @@ export async function openClusterFolder({
         const all = [CLUSTER_FILE, REMOVED_FOLDER, ...facts.nodes.map((node) => `n${node.nodeId}`)];
         return keepCopy(root, nodeId === undefined ? all : [`n${nodeId}`]);
       },
-      wipe: (nodeId) => removeData([nodeDir(nodeId)]),
+      wipe: (nodeId) => erase(`wipe n${nodeId}`, recordsOf(nodeId)),
       reset() {
-        removeData([...facts.nodes.map(({ nodeId }) => nodeDir(nodeId)), join(root, REMOVED_FOLDER)]);
+        erase('reset', facts.nodes, join(root, REMOVED_FOLDER));
         // First in memory, because the folders are empty even if writing the new file fails.
         const foundersCount = facts.nodes.filter(({ joined }) => !joined).length;
         facts = { ...facts, members: [], nodes: founders(foundersCount, facts.nodes) };
@@ -204,18 +215,32 @@ export async function openClusterFolder({
   }
 }
 
-/** Removes the directories. If one is a link, it throws and removes none, because the linked data would remain. */
-function removeData(directories: readonly string[]): void {
-  const link = directories.find((path) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink());
-  if (link !== undefined)
-    throw new Error(
-      `${link} is a link, so no data was deleted. Delete its target and the link, then try again.`,
-    );
-  for (const directory of directories) removeTree(directory);
+const isData = (name: string): boolean => !FILE_MANAGER_FILES.has(name) && name !== 'lost+found';
+
+/** Removes `path` without following links, and returns the files that remain. An emptied directory may stay. */
+function removeData(path: string): string[] {
+  try {
+    removeTree(path);
+    return [];
+  } catch (error) {
+    const names = attempt(() => (lstatSync(path).isDirectory() ? readdirSync(path) : null));
+    if (names === null) return [`${path} (${(error as NodeJS.ErrnoException).code})`];
+    return names.filter(isData).flatMap((name) => removeData(join(path, name)));
+  }
 }
 
-/** Throws if every node would reject its directory, because cluster.json is damaged or belongs to another cluster. */
-function refuseOtherCluster(root: string, { clusterId, nodes }: ClusterFacts): void {
+/** Returns null if `operation` throws. */
+function attempt<Result>(operation: () => Result): Result | null {
+  try {
+    return operation();
+  } catch {
+    return null;
+  }
+}
+
+/** Returns the facts in `file`. Throws if the nodes' directories belong to another cluster. */
+function storedCluster(root: string, file: ClusterFile, count: number): ClusterFacts {
+  const { clusterId, engine = 'quorumlab', nodes = founders(count) } = file;
   const ids = new Set(
     nodes.flatMap(({ nodeId }) => readNodeOwner(join(root, `n${nodeId}`))?.clusterId ?? []),
   );
@@ -223,6 +248,9 @@ function refuseOtherCluster(root: string, { clusterId, nodes }: ClusterFacts): v
     throw new Error(
       `${join(root, CLUSTER_FILE)} and the nodes' data directories belong to different clusters. ${WITHOUT_CLUSTER_FILE}`,
     );
+  // An older file has no `members`: nodes with data in their folder have run.
+  const served = nodes.flatMap(({ nodeId }) => (isEmptyFolder(join(root, `n${nodeId}`)) ? [] : [nodeId]));
+  return { ...file, engine, members: file.members ?? served, nodes };
 }
 
 /** Returns the facts of a cluster whose nodes have all lost their data. */
@@ -236,7 +264,7 @@ function restartedCluster(root: string, facts: ClusterFacts, count: number): Clu
 /** What cannot be looked into is not empty: its node will say what is wrong with it, and the others start. */
 function isEmptyFolder(path: string): boolean {
   try {
-    return readdirSync(path).every((name) => FILE_MANAGER_FILES.has(name));
+    return !readdirSync(path).some(isData);
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOENT';
   }
@@ -275,6 +303,8 @@ function setAside(root: string, folder: string): string | null {
   return place;
 }
 
+const ADVICE =
+  'Other data that could be deleted is already gone. Close any program that uses the file, and check its permissions.';
 const WITHOUT_CLUSTER_FILE =
   "Restore the file from a backup, or move it aside and start again. The data is in the nodes' directories.";
 
@@ -303,11 +333,7 @@ function readOne(path: string): ClusterFile | 'damaged' | null {
     // Without `instanceof Error`, which is false for the system's errors when jest runs this.
     return (error as NodeJS.ErrnoException).code === 'ENOENT' ? null : 'damaged';
   }
-  try {
-    return z.union([clusterFile, firstClusterFile]).parse(parseChecked(text));
-  } catch {
-    return 'damaged';
-  }
+  return attempt(() => z.union([clusterFile, firstClusterFile]).parse(parseChecked(text))) ?? 'damaged';
 }
 
 /** What the folders of nodes say of themselves. */

@@ -33,6 +33,8 @@ export interface NodeRecord {
   told: boolean;
   /** False when it has left the cluster. Its record is kept, because its id and ports may still be in the logs of others. */
   present: boolean;
+  /** The console command that failed to delete all data. The node must not start until that command succeeds. */
+  failedCommand?: string | undefined;
 }
 
 export interface ClusterFolder {
@@ -53,6 +55,8 @@ export interface ClusterFolder {
   /** Records that the node has left. It must not be running. Returns where its folder is now; null when it was deleted. */
   retire(nodeId: NodeId, fate: FolderFate): string | null;
   nodeDir(nodeId: NodeId): string;
+  /** Describes the result of deleting the node's directory. Returns null unless it is a link now. */
+  describeUnlink?(nodeId: NodeId): string | null;
   logPath(nodeId: NodeId): string;
   /** True when the node has run before, so that its folder should have its votes and entries. */
   isMember(nodeId: NodeId): boolean;

@@ -118,8 +118,8 @@ export class LocalCluster {
   }
 
   #recordOf({ nodeId, client, peer }: NodePorts): NodeRecord {
-    const { joined = false, told = false } = this.folder.nodes.find((known) => known.nodeId === nodeId) ?? {};
-    return { nodeId, client, peer, joined, told, present: true };
+    const known = this.folder.nodes.find((node) => node.nodeId === nodeId);
+    return { joined: false, told: false, ...known, nodeId, client, peer, present: true };
   }
 
   #manage({ nodeId, client, peer }: NodePorts): ManagedNode {
@@ -154,8 +154,18 @@ export class LocalCluster {
     this.#nodes = this.#nodes.filter((other) => other !== node);
   }
 
+  /** Throws if a command failed to delete the node's data, and reports that as the reason why the node is down. */
+  requireStartable(node: ManagedNode): void {
+    const command = this.folder.nodes.find(({ nodeId }) => nodeId === node.nodeId)?.failedCommand;
+    if (command === undefined) return;
+    const reason = `"${command}" could not delete all data; run it again in the app's console`;
+    node.noteWiped(reason);
+    throw new Error(`${node.name} cannot start: ${reason}.`);
+  }
+
   /** Resolves when the node accepts requests. Rejects with the reason when its process ends before. */
   async start(node: ManagedNode): Promise<void> {
+    this.requireStartable(node);
     this.#isStopping = false;
     const { folder, settings, outsiders } = this.#options;
     await node.start({ ...settingsOf(folder, node.nodeId, outsiders?.()), ...settings?.(node.nodeId) });

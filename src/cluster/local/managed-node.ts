@@ -278,9 +278,9 @@ export class ManagedNode {
     this.isLosingPower = false;
   }
 
-  /** To be called when the folder of the stopped node was emptied. */
-  noteWiped(): void {
-    this.#change('stopped', { exit: { code: null, signal: null, reason: WIPED, at: wallClockMs() } });
+  /** To be called when the folder of the stopped node was emptied, or partly emptied with another `reason`. */
+  noteWiped(reason: string = WIPED): void {
+    this.#change('stopped', { exit: { code: null, signal: null, reason, at: wallClockMs() } });
   }
 
   /** How often the node reports its status, in milliseconds. 0: never. */

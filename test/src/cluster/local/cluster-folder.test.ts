@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { writeNodeOwner } from '../../../../engine/node/disk/node-owner.ts';
 import type { ClusterEngine } from '../../../../engine/protocol/control/engine-profile.ts';
 import { findClusterIn, openClusterFolder } from '../../../../src/cluster/local/cluster-folder.ts';
+import { LocalCluster } from '../../../../src/cluster/local/local-cluster.ts';
 
 let path: string;
 
@@ -29,17 +30,62 @@ function note(nodeId: number, clusterId: string, founders: readonly number[]): v
   writeNodeOwner(join(path, `n${nodeId}`), { nodeId, clusterId, founders, promiseMs: 0 });
 }
 
-test('a wipe or a reset fails if a file cannot be removed', async () => {
+afterEach(() => void vi.restoreAllMocks());
+
+function makeBusy(operation: 'unlinkSync' | 'rmdirSync', busyPath: string): void {
+  const original = fs[operation];
+  vi.spyOn(fs, operation).mockImplementation((target: fs.PathLike) => {
+    if (target === busyPath) throw Object.assign(new Error('busy'), { code: 'EBUSY' });
+    original(target);
+  });
+}
+
+test.each([
+  { command: 'reset', blocked: [1, 2, 3] },
+  { command: 'wipe n2', blocked: [2] },
+])(
+  'a failed $command keeps its nodes down across a relaunch, until it succeeds',
+  async ({ command, blocked }) => {
+    let folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+    const run = () => (command === 'reset' ? folder.reset() : folder.wipe(2));
+    for (const nodeId of [1, 2, 3]) note(nodeId, folder.clusterId, [1, 2, 3]);
+    const file = join(path, 'n2', 'busy');
+    writeFileSync(file, '');
+    makeBusy('unlinkSync', file);
+    expect(run).toThrow(`Cannot delete ${file} (EBUSY). Other data that could be deleted is already gone.`);
+    expect(run).toThrow(`Run "${command}" again`);
+    expect(fs.readdirSync(join(path, 'n2'))).toEqual(['busy']);
+    await folder.close();
+
+    folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+    const launch = (): never => {
+      throw new Error('launched');
+    };
+    const cluster = new LocalCluster({
+      folder,
+      ports: folder.nodes,
+      choosePorts: async () => [],
+      launcher: { launch, runTask: launch },
+    });
+    for (const node of cluster.nodes) {
+      const expected = blocked.includes(node.nodeId) ? `cannot start: "${command}"` : 'launched';
+      await expect(cluster.start(node)).rejects.toThrow(expected);
+    }
+    vi.restoreAllMocks();
+    run();
+    for (const node of cluster.nodes) await expect(cluster.start(node)).rejects.toThrow('launched');
+    await folder.close();
+  },
+);
+
+test('an emptied directory that cannot be removed counts as deleted', async () => {
   const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
   const { clusterId } = folder;
-  note(1, clusterId, [1, 2, 3]);
-  const unlink = vi.spyOn(fs, 'unlinkSync').mockImplementation(() => {
-    throw Object.assign(new Error('EIO'), { code: 'EIO' });
-  });
-  expect(() => folder.wipe(1)).toThrow('EIO');
-  expect(() => folder.reset()).toThrow('EIO');
-  expect(folder.clusterId).toBe(clusterId);
-  unlink.mockRestore();
+  note(2, clusterId, [1, 2, 3]);
+  makeBusy('rmdirSync', join(path, 'n2'));
+  folder.reset();
+  expect(fs.readdirSync(join(path, 'n2'))).toEqual([]);
+  expect(folder.clusterId).not.toBe(clusterId);
   await folder.close();
 });
 
@@ -158,13 +204,17 @@ test('a node has no memory after a wipe, or while its directory is marked', asyn
   expect(results).toEqual([true, false, false]);
 });
 
-test('a wipe or a reset deletes nothing if a data directory is a link', async () => {
+test('a wipe, a reset and a removal delete a link and keep its target', async () => {
   const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
-  note(1, folder.clusterId, [1, 2, 3]);
-  mkdirSync(join(path, 'other-disk'));
-  fs.symlinkSync(join(path, 'other-disk'), join(path, 'n2'), 'junction');
-  expect(() => folder.wipe(2)).toThrow('n2 is a link, so no data was deleted');
-  expect(() => folder.reset()).toThrow('n2 is a link, so no data was deleted');
-  expect(fs.readdirSync(join(path, 'n1'))).toEqual(['node.json']);
+  const target = join(path, 'other-disk');
+  mkdirSync(target);
+  writeFileSync(join(target, 'data'), '');
+  for (const run of [() => folder.wipe(2), () => folder.reset(), () => folder.retire(2, 'delete')]) {
+    fs.symlinkSync(target, join(path, 'n2'), 'junction');
+    expect(folder.describeUnlink?.(2)).toContain(`the data remains in ${target}`);
+    run();
+    expect(fs.existsSync(join(path, 'n2'))).toBe(false);
+    expect(fs.readdirSync(target)).toEqual(['data']);
+  }
   await folder.close();
 });
