@@ -52,6 +52,7 @@ runMain(async () => {
   const wine = new WinePrefix(directory);
   process.on('exit', () => {
     wine.stop();
+    // An exit handler cannot await, and this script never runs on Windows, where rmSync can skip a path.
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   });
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));

@@ -1,6 +1,6 @@
 // An ext4 image on a loop device that can fail and lose power.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { waitFor } from '../windows/support.mjs';
 
@@ -51,7 +51,7 @@ export class Disk {
       return after.inFlight === 0 && after.writes === before.writes;
     });
     execute('umount', this.directory);
-    rmSync(this.#image);
+    unlinkSync(this.#image);
     renameSync(copy, this.#image);
     this.#mount();
   }

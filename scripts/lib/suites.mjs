@@ -1,5 +1,6 @@
 // The test suites: where each one's files are, what it needs, and how it is run. test.mjs decides which and adds up.
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { missingLibraries, resolveElectronRuntime } from '../electron-runtime.mjs';
 import {
@@ -204,7 +205,7 @@ export function strayFiles() {
 export async function runSuite(suite, { command, args, env }, files) {
   const report = reportOf(suite.name);
   mkdirSync(inProject('test-results', 'reports'), { recursive: true });
-  rmSync(report, { force: true });
+  await rm(report, { force: true });
   // Tests reach nothing but loopback, and each of their hundreds of processes would take 90 ms to read a proxy's certificates.
   const { NODE_EXTRA_CA_CERTS: _unneeded, ...needed } = env ?? process.env;
   const options = { cwd: projectRoot, show: true, timeLimitMs: suite.timeLimitMs, env: needed };

@@ -5,7 +5,8 @@
 //
 // A NAME selects the checks whose names start with it. FILE replaces scripts/chaos.ts where tsx cannot run.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { release, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -43,7 +44,7 @@ async function passes(name, check) {
   try {
     await check().finally(killStarted);
     process.chdir(tmpdir());
-    rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
+    await rm(directory, { recursive: true, force: true, maxRetries: 10 });
     say(`passed  ${name} (${elapsed(startedAtMs)})`);
     return true;
   } catch (error) {
