@@ -19,6 +19,7 @@ const MAIN_ENTRIES = {
   'engine-node': resolve(root, 'engine/node/entry.ts'),
   'engine-etcd': resolve(root, 'src/cluster/etcd/main.ts'),
   cli: resolve(root, 'src/cli/main.ts'),
+  'needs-cli': resolve(root, 'src/main/needs-cli.ts'),
   search: resolve(root, 'src/backend/what-if/thread-entry.ts'),
   serve: resolve(root, 'src/cli/serve-entry.ts'),
 };

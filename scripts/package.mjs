@@ -21,6 +21,8 @@ const TOOLS = ['@electron/packager@18.4.4', 'electron-installer-debian@3.2.0', '
 const toolsFolder = join(cacheRoot, 'packaging-2');
 /** The packager's extractor asks for yauzl 2, which never finishes a large file on Node.js 24.16 and later. */
 const OVERRIDES = { yauzl: '3.4.0' };
+/** The script that chooses between the app and its command line on Linux. */
+const LAUNCHER = 'quorumlab.sh';
 const dist = inProject('dist');
 
 /** A package out of the cache. @param {string} name */
@@ -122,6 +124,8 @@ async function buildFolder(work) {
   }
   if (process.platform === 'linux') {
     await cp(inProject('scripts', 'desktop', 'README.txt'), join(folder, 'README.txt'));
+    await cp(inProject('scripts', 'desktop', LAUNCHER), join(folder, LAUNCHER));
+    await chmod(join(folder, LAUNCHER), 0o755);
   }
   if (process.platform === 'darwin') await signAdHoc(folder);
   return { folder, name, version: app.version };
@@ -159,7 +163,7 @@ async function buildDebianPackage({ folder, name }) {
     ...{ src: folder, dest: dist, arch: process.arch === 'x64' ? 'amd64' : process.arch },
     ...{ rename: (/** @type {string} */ to, /** @type {string} */ file) => join(to, file), logger: () => {} },
     options: {
-      ...{ name, bin: 'quorumlab', compression: 'gzip', section: 'devel' },
+      ...{ name, bin: LAUNCHER, compression: 'gzip', section: 'devel' },
       maintainer: 'Quorumlab contributors <nobody@localhost>',
       categories: ['Development', 'Education'],
       mimeType: ['application/x-quorumlab-tape', 'application/x-quorumlab-lesson'],

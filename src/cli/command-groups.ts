@@ -1,39 +1,18 @@
 // Arranges the commands of the top-level help in groups.
 import { type Command, Help } from 'commander';
+import { COMMAND_GROUPS } from '../shared/subcommands.ts';
 
-/** The headings and their commands, in the order of the help. */
-const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Visualize and learn:': ['panel', 'lesson', 'what-if', 'playground', 'attach', 'recording'],
-  'Run a cluster:': ['cluster', 'serve', 'status', 'member', 'bench'],
-  'Read and write keys:': [
-    'get',
-    'set',
-    'delete',
-    'scan',
-    'watch',
-    'incr',
-    'append',
-    'getrange',
-    'strlen',
-    'expire',
-    'ttl',
-    'persist',
-  ],
-  'Transactions and retries:': ['cas', 'txn', 'bulk-set', 'session'],
-  'Back up and repair:': ['backup', 'restore', 'recover', 'wal', 'snapshot'],
-  'Test your software:': ['lab', 'testbed', 'check'],
-};
 const OTHER = 'Other:';
 
 /** Sets the heading and order of each command. Commands that are not in a group come last. */
 export function groupCommands(program: Command): void {
-  const order = Object.values(GROUPS).flat();
+  const order = Object.values(COMMAND_GROUPS).flat();
   const position = (command: Command) => {
     const index = order.indexOf(command.name());
     return index === -1 ? order.length : index;
   };
   const heading = (command: Command) =>
-    Object.entries(GROUPS).find(([, names]) => names.includes(command.name()))?.[0] ?? OTHER;
+    Object.entries(COMMAND_GROUPS).find(([, names]) => names.includes(command.name()))?.[0] ?? OTHER;
   for (const command of program.commands) command.helpGroup(heading(command));
   program.commandsGroup(OTHER).helpCommand('help [command]', 'show help for a command');
   program.configureHelp({

@@ -1,11 +1,9 @@
 // What `quorumlab` does when its first word is no command.
 import { existsSync } from 'node:fs';
 import { isLesson, isOpenable } from '../shared/openable.ts';
+import { CLIENT_VALUE_FLAG, HELP_OR_VERSION_FLAG } from '../shared/subcommands.ts';
 
-const OF_THE_PROGRAM = ['-h', '--help', '-V', '--version'];
-
-/** The options of clients. */
-const WITH_VALUE = /^(-e|--endpoints|-d|--deadline|--ca|--cert|--key|--key-file)$/;
+/** The options of clients that are a single argument. */
 const ALONE = /^(--json$|--stale$|--(endpoints|deadline|ca|cert|key|key-file)=|-[ed].)/;
 
 /**
@@ -23,7 +21,7 @@ export function withCommand(args: readonly string[]): string[] {
     return withCommand([...args.slice(at, end), ...leading, ...args.slice(end)]);
   }
   const [first] = args;
-  if (first === undefined || (first.startsWith('-') && !OF_THE_PROGRAM.includes(first)))
+  if (first === undefined || (first.startsWith('-') && !HELP_OR_VERSION_FLAG.test(first)))
     return ['panel', ...args];
   if (!isOpenable(first) || !existsSync(first)) return [...args];
   return [...(isLesson(first) ? ['lesson'] : ['recording', 'open']), ...args];
@@ -31,6 +29,6 @@ export function withCommand(args: readonly string[]): string[] {
 
 function behindClientOptions(args: readonly string[], at = 0): number {
   const word = args[at] ?? '';
-  if (WITH_VALUE.test(word)) return behindClientOptions(args, at + 2);
+  if (CLIENT_VALUE_FLAG.test(word)) return behindClientOptions(args, at + 2);
   return ALONE.test(word) ? behindClientOptions(args, at + 1) : at;
 }

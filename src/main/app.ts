@@ -9,6 +9,7 @@ import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts'
 import { makeFolder } from '../../engine/node/disk/make-folder.ts';
 import { removeTree } from '../../engine/node/disk/remove-path.ts';
 import { printableLines } from '../../engine/protocol/bytes/printable.ts';
+import { VERSION } from '../../engine/protocol/control/version.ts';
 import {
   ANOTHER_FOLDER,
   clusterDirIn,
@@ -16,7 +17,6 @@ import {
   defaultDataDir,
   engineFlag,
   programFiles,
-  readVersion,
   wantedPorts,
 } from '../backend/app-paths.ts';
 import type { WindowHost } from '../backend/backend.ts';
@@ -24,6 +24,7 @@ import { createPanelHost } from '../backend/local-backend.ts';
 import { createSwitchableHost } from '../backend/switchable-backend.ts';
 import { searchThread } from '../backend/what-if/search-thread.ts';
 import { ENGINES } from '../cluster/engines.ts';
+import { findSubcommand } from '../shared/subcommands.ts';
 import { forwardBatches, registerCalls } from './ipc-transport.ts';
 import { installContextMenu, installMenu } from './menu.ts';
 import { filesAmong, OpenedFiles } from './opened-files.ts';
@@ -40,6 +41,7 @@ import {
 } from './window.ts';
 import { rememberPlace } from './window-state.ts';
 
+asked(rejectSubcommand);
 extendSearchPath(process.env);
 
 const STORAGE_FLUSH_MS = 1000;
@@ -128,6 +130,15 @@ function raiseWindow(): void {
   window.focus();
 }
 
+function rejectSubcommand(argv: readonly string[]): void {
+  const command = findSubcommand(argv.slice(1), process.defaultApp);
+  if (command === undefined) return;
+  throw new Error(
+    `the desktop app does not run the command "${command}". Set ELECTRON_RUN_AS_NODE=1, and pass the command to:\n` +
+      `  "${process.execPath}" "${join(import.meta.dirname, 'cli.js')}"`,
+  );
+}
+
 function asked<Answer>(flag: (args: readonly string[]) => Answer): Answer {
   try {
     return flag(process.argv);
@@ -164,7 +175,7 @@ async function start(): Promise<void> {
 async function openHost(): Promise<void> {
   const program = {
     host: 'desktop' as const,
-    version: readVersion(files.packageFile),
+    version: VERSION,
     runtime: `Electron ${process.versions.electron}`,
   };
   const own = await createPanelHost({
@@ -217,8 +228,8 @@ function fail(error: unknown): void {
   if (closing) return;
   const message = error instanceof Error ? error.message : String(error);
   console.error(`Quorumlab cannot start: ${printableLines(message)}`);
-  // Once the window exists, the failure is Electron's, and a dialog would delay the browser.
-  if (window === null) cancelBrowserFallback();
-  if (window === null || !hasBrowserFallback) dialog.showErrorBox('Quorumlab cannot start', message);
+  // Once the cluster is open, the failure is Electron's, and a dialog would delay the browser.
+  if (host === null) cancelBrowserFallback();
+  if (host === null || !hasBrowserFallback) dialog.showErrorBox('Quorumlab cannot start', message);
   app.exit(1);
 }

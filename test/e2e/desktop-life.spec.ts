@@ -1,5 +1,6 @@
 // The desktop app as a program: it keeps its data, leaves nothing behind, and stays in its box.
-import { mkdir } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
@@ -99,6 +100,39 @@ test('the app exits cleanly if it is asked to quit during its launch', async ({ 
     await expect.poll(() => processesOn(dataDir)).toEqual([]);
   }
 });
+
+for (const { cause, args, before, code, message, usesBrowser } of [
+  {
+    cause: 'a subcommand',
+    args: ['set', 'a', '1'],
+    code: 2,
+    message: 'the command "set"',
+    usesBrowser: false,
+  },
+  {
+    cause: "Electron's error before the window",
+    before:
+      "electron.Menu.buildFromTemplate = () => { throw new Error('injected'); }; electron.Menu.setApplicationMenu(null)",
+    code: 1,
+    message: 'cannot start: injected',
+    usesBrowser: true,
+  },
+]) {
+  test(`${cause} ends the launch with exit code ${code}`, async ({ dataDir }) => {
+    // `npm start` uses the browser if this file remains.
+    const pendingFile = join(dataDir, 'pending');
+    await writeFile(pendingFile, '');
+    const env = { QUORUMLAB_DATA_DIR: dataDir, QUORUMLAB_START_PENDING_FILE: pendingFile };
+    const app = await launchPlainApp('.', env, { args, before });
+    try {
+      await expect.poll(() => app.child.exitCode).toBe(code);
+    } finally {
+      app.child.kill('SIGKILL');
+    }
+    await expect.poll(app.errors).toContain(message);
+    expect(existsSync(pendingFile)).toBe(usesBrowser);
+  });
+}
 
 test('a hidden window pauses the demo load, and is current when it returns', async ({ dataDir }) => {
   // The window of another test can cover this one, which would also count as hidden.

@@ -1,0 +1,53 @@
+// Recognizes the command line's subcommands without loading them. A test compares these lists with the real program.
+
+/** The headings and their commands, in the order of the help. */
+export const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
+  'Visualize and learn:': ['panel', 'lesson', 'what-if', 'playground', 'attach', 'recording'],
+  'Run a cluster:': ['cluster', 'serve', 'status', 'member', 'bench'],
+  'Read and write keys:': [
+    'get',
+    'set',
+    'delete',
+    'scan',
+    'watch',
+    'incr',
+    'append',
+    'getrange',
+    'strlen',
+    'expire',
+    'ttl',
+    'persist',
+  ],
+  'Transactions and retries:': ['cas', 'txn', 'bulk-set', 'session'],
+  'Back up and repair:': ['backup', 'restore', 'recover', 'wal', 'snapshot'],
+  'Test your software:': ['lab', 'testbed', 'check'],
+};
+const ALIASES = ['put', 'del', 'bulk_set', 'mset', 'rehearse', 'tape'];
+export const COMMAND_NAMES: readonly string[] = Object.values(COMMAND_GROUPS)
+  .flat()
+  .concat(ALIASES, 'completion', 'help');
+
+export const HELP_OR_VERSION_FLAG: RegExp = /^(-h|--help|-V|--version)$/;
+export const CLIENT_VALUE_FLAG: RegExp = /^(-e|--endpoints|-d|--deadline|--ca|--cert|--key|--key-file)$/;
+/** The panel's flags that take a value, and Electron's `--require`. Chromium's flags take theirs after "=". */
+const APP_VALUE_FLAG = /^(--port|--data-dir|--engine|--history|--history-mib|-r|--require)$/;
+
+/** Returns the first argument that is not a flag, a flag's value or the app's path, if it names a command. */
+export function findSubcommand(args: readonly string[], hasAppPath = false): string | undefined {
+  const operands = withoutFlagValues(args).filter((arg) => !arg.startsWith('-'));
+  const first = operands[hasAppPath ? 1 : 0];
+  return COMMAND_NAMES.find((name) => name === first);
+}
+
+/** Returns whether the arguments ask for a subcommand, the help or the version. */
+export function needsCommandLine(args: readonly string[]): boolean {
+  if (findSubcommand(args) !== undefined) return true;
+  return withoutFlagValues(args).some((arg) => HELP_OR_VERSION_FLAG.test(arg));
+}
+
+function withoutFlagValues(args: readonly string[]): string[] {
+  return args.filter((_arg, index) => {
+    const previous = args[index - 1] ?? '';
+    return !CLIENT_VALUE_FLAG.test(previous) && !APP_VALUE_FLAG.test(previous);
+  });
+}

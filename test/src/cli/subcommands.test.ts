@@ -1,0 +1,47 @@
+import { Command } from 'commander';
+import { expect, test } from 'vitest';
+import { withReadOptions } from '../../../src/cli/common/client-options.ts';
+import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
+import { createProgram } from '../../../src/cli/program.ts';
+import { COMMAND_NAMES, findSubcommand, needsCommandLine } from '../../../src/shared/subcommands.ts';
+
+const program = createProgram(PANEL_COMMANDS);
+
+test.each([
+  ['set color blue', 'set'],
+  ['-e HOST set a 1', 'set'],
+  ['--data-dir=d cluster', 'cluster'],
+  ['lesson x.yaml', 'lesson'],
+  ['--data-dir cluster', undefined],
+  ['--data-dir -h', undefined],
+  ['x.yaml', undefined],
+  ['x.tape.jsonl status', undefined],
+  ['--inspect=0 --remote-debugging-port=0 --ephemeral', undefined],
+])('the subcommand of "%s" is %s', (line, command) => {
+  const args = line.split(' ');
+  expect(findSubcommand(args)).toBe(command);
+  expect(needsCommandLine(args)).toBe(command !== undefined);
+  // Playwright launches a checkout whose directory has a command's name.
+  const playwright = ['-r', 'loader.js', '--inspect=0', '--remote-debugging-port=0', '--no-sandbox', 'lab'];
+  expect(findSubcommand([...playwright, ...args], true)).toBe(command);
+});
+
+test.each(['--help', '-h', '--version', '-V', '--ephemeral --help'])(
+  '"%s" needs the command line',
+  (line) => {
+    expect(needsCommandLine(line.split(' '))).toBe(true);
+  },
+);
+
+test("the names are the program's commands and aliases", () => {
+  const names = program.commands.flatMap((command) => [command.name(), ...command.aliases()]);
+  expect(COMMAND_NAMES.toSorted()).toEqual([...names, 'help'].sort());
+});
+
+test('a flag of the panel or a client hides the next argument only if it takes a value', () => {
+  const panel = program.commands.find((command) => command.name() === 'panel') as Command;
+  for (const { short, long, required } of [...panel.options, ...withReadOptions(new Command()).options]) {
+    for (const flag of [short, long].filter((name) => name !== undefined))
+      expect(findSubcommand([flag, 'cluster', 'get']), flag).toBe(required ? 'get' : 'cluster');
+  }
+});
