@@ -249,9 +249,9 @@ module.exports = {
       reachable: true,
     }),
     // This also keeps the sandbox's rules out of a real node.
-    forbid('the store imports nothing from outside engine/', at('engine'), {
+    forbid('the store imports no code from outside engine/', at('engine'), {
       dependencyTypes: ['local'],
-      pathNot: at('engine'),
+      pathNot: ['engine', 'package.json'].map(at),
     }),
     forbid('no cycles, even of types', '^(engine|src)/', { circular: true }),
     {

@@ -17,15 +17,62 @@ const USAGE = `Usage: node scripts/release.mjs check|build|finish TAG [${TEST_BU
 
 ${TEST_BUILD_FLAG} accepts an app on a fallback Electron, and a release without the apps for macOS and Windows.`;
 const CHECKSUMS_FILE = 'SHA256SUMS';
+/** Covers the downloads, the build and the archives. It ends before the workflow's limit, which would discard the output. */
+const PACKAGING_LIMIT_MS = 25 * 60_000;
+
+/** @type {Record<string, string>} */
+const PROCESSORS = {
+  x64: 'x86-64 (Intel or AMD)',
+  amd64: 'x86-64 (Intel or AMD)',
+  arm64: 'ARM64 (such as Apple silicon)',
+};
+
+const OPENING_NOTES = `## First launch
+
+The apps are not signed with a developer's certificate. Compare your download with \`${CHECKSUMS_FILE}\`, and unpack an archive with \`tar -xzf FILE\`.
+
+- **macOS:** Open \`quorumlab.app\`. When macOS blocks it, choose **Open Anyway** in **System Settings > Privacy & Security**.
+- **Windows:** Run \`quorumlab.exe\`. If SmartScreen blocks it, choose **More info**, then **Run anyway**.
+- **Linux:** Install the Debian package with \`sudo apt install ./FILE\`, or follow the archive's \`README.txt\`.`;
 
 /** The files of a release, with VERSION for its version. scripts/package.mjs adds "-test-build" on a fallback runtime. */
 const FILE_KINDS = [
-  { label: 'the Linux app', name: /^quorumlab(-test-build)?-linux-\w+-VERSION\.tar\.gz$/, isFromLinux: true },
-  { label: 'the Debian package', name: /^quorumlab(-test-build)?_VERSION_\w+\.deb$/, isFromLinux: true },
-  { label: 'the playground', name: /^quorumlab-playground-VERSION\.html$/, isFromLinux: true },
-  { label: 'the npm tarball', name: /^quorumlab-VERSION\.tgz$/, isFromLinux: true },
-  { label: 'the macOS app', name: /^quorumlab-darwin-\w+-VERSION\.tar\.gz$/, isFromLinux: false },
-  { label: 'the Windows app', name: /^quorumlab-win32-\w+-VERSION\.tar\.gz$/, isFromLinux: false },
+  {
+    label: 'the Linux app',
+    system: 'Linux',
+    name: /^quorumlab(-test-build)?-linux-(?<arch>\w+)-VERSION\.tar\.gz$/,
+    isFromLinux: true,
+  },
+  {
+    label: 'the Debian package',
+    system: 'Debian or Ubuntu',
+    name: /^quorumlab(-test-build)?_VERSION_(?<arch>\w+)\.deb$/,
+    isFromLinux: true,
+  },
+  {
+    label: 'the playground',
+    system: 'A browser, without installation',
+    name: /^quorumlab-playground-VERSION\.html$/,
+    isFromLinux: true,
+  },
+  {
+    label: 'the npm tarball',
+    system: 'Node.js: the command line and the library',
+    name: /^quorumlab-VERSION\.tgz$/,
+    isFromLinux: true,
+  },
+  {
+    label: 'the macOS app',
+    system: 'macOS 13 or later',
+    name: /^quorumlab-darwin-(?<arch>\w+)-VERSION\.tar\.gz$/,
+    isFromLinux: false,
+  },
+  {
+    label: 'the Windows app',
+    system: 'Windows',
+    name: /^quorumlab-win32-(?<arch>\w+)-VERSION\.tar\.gz$/,
+    isFromLinux: false,
+  },
 ];
 
 /**
@@ -65,8 +112,12 @@ function checkFileName({ version, allowsTestBuild }, name) {
 }
 
 /** Returns the output of a program that must succeed. @param {string} label @param {ReturnType<typeof run>} running */
-async function outputOf(label, running) {
-  const { code, output } = await running;
+export async function outputOf(label, running) {
+  const { code, output, timedOut } = await running;
+  if (timedOut)
+    throw new PlainError(
+      `${output.trim()}\n\n${label} exceeded its time limit and was stopped. Check its last step above, and try again.`,
+    );
   if (code !== 0) throw new PlainError(`${output.trim()}\n\n${label} failed (exit code ${code}).`);
   return output;
 }
@@ -87,7 +138,10 @@ async function verifyArchive({ directory, version }, name) {
     const electron = join(resources, '..', process.platform === 'darwin' ? 'MacOS' : '', 'quorumlab');
     const executable = name.endsWith('.tgz') ? process.execPath : electron;
     const env = { ...process.env, ELECTRON_RUN_AS_NODE: '1' };
-    const printed = await outputOf(`Running ${name}`, run(executable, [cli, '--version'], { cwd, env }));
+    const running = name.endsWith('.deb')
+      ? run(join(cwd, 'usr', 'bin', name.slice(0, name.indexOf('_'))), ['--version'], { cwd })
+      : run(executable, [cli, '--version'], { cwd, env });
+    const printed = await outputOf(`Running ${name}`, running);
     if (!printed.split(/\r?\n/).includes(version))
       throw new PlainError(`${name} prints the version "${printed.trim()}" instead of ${version}.`);
   } finally {
@@ -99,7 +153,10 @@ async function verifyArchive({ directory, version }, name) {
 async function build(release) {
   const { root, directory, version } = release;
   await rm(directory, { recursive: true, force: true, maxRetries: 5 });
-  const packaging = run(process.execPath, [join(root, 'scripts', 'package.mjs')], { cwd: root });
+  const packaging = run(process.execPath, [join(root, 'scripts', 'package.mjs')], {
+    cwd: root,
+    timeLimitMs: PACKAGING_LIMIT_MS,
+  });
   const output = await step('packaging the app', () => outputOf('Packaging', packaging));
   // dist/ can hold older packages, so only the paths that this run printed count.
   const packages = output.split(/\r?\n/).filter((line) => /\.(tar\.gz|deb)$/.test(line) && existsSync(line));
@@ -115,6 +172,17 @@ async function build(release) {
   for (const name of await readdir(directory)) {
     if (!name.endsWith('.html')) await step(`verifying ${name}`, () => verifyArchive(release, name));
   }
+}
+
+/** Returns the section that gives each file's system and processor. @param {Release} release @param {string[]} names */
+function describeDownloads(release, names) {
+  const rows = names.map((name) => {
+    const kind = checkFileName(release, name);
+    const arch = kind.name.exec(name.replace(release.version, 'VERSION'))?.groups?.arch;
+    const processor = arch === undefined ? 'Any' : (PROCESSORS[arch] ?? arch);
+    return `| \`${name}\` | ${kind.system} | ${processor} |`;
+  });
+  return ['## Downloads', '', '| File | System | Processor |', '|---|---|---|', ...rows].join('\n');
 }
 
 /** @param {Release} release */
@@ -133,7 +201,8 @@ async function finish(release) {
   for (const name of names) checksums += `${await sha256OfFile(join(directory, name))}  ${name}\n`;
   await writeFile(join(directory, CHECKSUMS_FILE), checksums);
   const warning = allowsTestBuild ? '**This is a test build. Do not publish it.**\n\n' : '';
-  await writeFile(`${directory}-notes.md`, `${warning}${notes}\n`);
+  const sections = [notes, describeDownloads(release, names), OPENING_NOTES];
+  await writeFile(`${directory}-notes.md`, `${warning}${sections.join('\n\n')}\n`);
 }
 
 /** Runs the command in `args` on the checkout in `root`. @param {string[]} args @param {string} root */

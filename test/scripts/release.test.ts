@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { runRelease } from '../../scripts/release.mjs';
+import { run } from '../../scripts/lib/processes.mjs';
+import { outputOf, runRelease } from '../../scripts/release.mjs';
 
 const CHANGELOG =
   '# Changelog\n\n## 1.2.30\n\n- Later.\n\n## 1.2.3\n\n- One.\n- Two.\n\n## 1.2.2\n\n- Earlier.\n';
@@ -34,7 +35,29 @@ test('finish writes the checksums and the section of the changelog, and can be r
   await runRelease(['finish', 'v1.2.3'], root);
   const lines = ALL_FILES.toSorted().map((name) => `${SHA256_OF_ABC}  ${name}\n`);
   expect(readFileSync(join(root, 'dist/release/SHA256SUMS'), 'utf8')).toBe(lines.join(''));
-  expect(readFileSync(join(root, 'dist/release-notes.md'), 'utf8')).toBe('- One.\n- Two.\n');
+  expect(readFileSync(join(root, 'dist/release-notes.md'), 'utf8')).toMatch(
+    /^- One.\n- Two.\n\n## Downloads\n/,
+  );
+});
+
+test("the notes give each file's system and processor, and explain how to open an unsigned app", async () => {
+  const root = checkout(ALL_FILES);
+  await runRelease(['finish', 'v1.2.3'], root);
+  const notes = readFileSync(join(root, 'dist/release-notes.md'), 'utf8');
+  expect(notes.match(/^\| `.*/gm)).toEqual([
+    '| `quorumlab-1.2.3.tgz` | Node.js: the command line and the library | Any |',
+    '| `quorumlab-darwin-arm64-1.2.3.tar.gz` | macOS 13 or later | ARM64 (such as Apple silicon) |',
+    '| `quorumlab-linux-x64-1.2.3.tar.gz` | Linux | x86-64 (Intel or AMD) |',
+    '| `quorumlab-playground-1.2.3.html` | A browser, without installation | Any |',
+    '| `quorumlab-win32-x64-1.2.3.tar.gz` | Windows | x86-64 (Intel or AMD) |',
+    '| `quorumlab_1.2.3_amd64.deb` | Debian or Ubuntu | x86-64 (Intel or AMD) |',
+  ]);
+  expect(notes).toMatch(/macOS.*Open Anyway.*\n.*Windows.*Run anyway/);
+});
+
+test('a step that exceeds its time limit reports that cause', async () => {
+  const running = run(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { timeLimitMs: 1 });
+  await expect(outputOf('Packaging', running)).rejects.toThrow('Packaging exceeded its time limit');
 });
 
 test.each([
@@ -69,7 +92,7 @@ test.each([
 test('--allow-test-build accepts a test build for Linux alone, and marks the notes', async () => {
   const root = checkout(TEST_BUILD_FILES);
   await runRelease(['finish', 'v1.2.3', '--allow-test-build'], root);
-  expect(readFileSync(join(root, 'dist/release-notes.md'), 'utf8')).toBe(
+  expect(readFileSync(join(root, 'dist/release-notes.md'), 'utf8')).toContain(
     '**This is a test build. Do not publish it.**\n\n- One.\n- Two.\n',
   );
 });

@@ -1,3 +1,4 @@
-// The version that nodes, the command line and the panel report. Equal to the package's; a test holds it there.
+// The version that nodes, the command line and the panel report.
+import manifest from '../../../package.json' with { type: 'json' };
 
-export const VERSION = '0.10.0';
+export const VERSION: string = manifest.version;

@@ -1,6 +1,7 @@
 // Runs a user's Maelstrom programs with the window open on them.
 
-import { type programFiles, readVersion } from '../../backend/app-paths.ts';
+import { VERSION } from '../../../engine/protocol/control/version.ts';
+import type { programFiles } from '../../backend/app-paths.ts';
 import { createLabHost } from '../../backend/lab-backend.ts';
 import { type PanelServer, startPanelServer } from '../../backend/web/panel-server.ts';
 import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
@@ -28,7 +29,7 @@ export async function serveLab(cluster: MaelstromCluster, options: ServeLabOptio
   const host = createLabHost(cluster, {
     program: {
       host: 'browser',
-      version: readVersion(files.packageFile),
+      version: VERSION,
       runtime: `Node.js ${process.versions.node}`,
     },
     lab: { command: command.join(' '), ratePerSecond: rate || FALLBACK_RATE },

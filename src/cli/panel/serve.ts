@@ -3,13 +3,8 @@
 
 import { resolve } from 'node:path';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
-import {
-  clusterDirIn,
-  defaultDataDir,
-  type programFiles,
-  readVersion,
-  wantedPorts,
-} from '../../backend/app-paths.ts';
+import { VERSION } from '../../../engine/protocol/control/version.ts';
+import { clusterDirIn, defaultDataDir, type programFiles, wantedPorts } from '../../backend/app-paths.ts';
 import { createAttachedHost } from '../../backend/attached-backend.ts';
 import type { WindowHost } from '../../backend/backend.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
@@ -73,7 +68,7 @@ function stopOnSignals(starting: Promise<WindowHost>, serving: { server: PanelSe
 
 /** Resolves when the panel can be opened. Signals end the process, and its nodes with it. */
 export async function servePanel(flags: PanelFlags, files: ProgramFiles): Promise<void> {
-  const program = programOf(files);
+  const program = programInfo();
   const starting = createPanelHost({
     launcher: createChildProcessLauncher({ entryPath: files.nodeEntry }),
     dataDir: flags.ephemeral ? null : clusterDirIn(resolve(flags.dataDir ?? defaultDataDir()), flags.engine),
@@ -93,17 +88,17 @@ export async function serveAttached(
   request: AttachRequest,
   files: ProgramFiles,
 ): Promise<void> {
-  const program = programOf(files);
+  const program = programInfo();
   await serveHost(createAttachedHost({ request, program, canDetach: false }), flags, files);
 }
 
-function programOf(files: ProgramFiles): Pick<AppInfo, 'host' | 'version' | 'runtime'> {
+function programInfo(): Pick<AppInfo, 'host' | 'version' | 'runtime'> {
   const runtime = `Node.js ${process.versions.node}`;
-  return { host: 'browser', version: readVersion(files.packageFile), runtime };
+  return { host: 'browser', version: VERSION, runtime };
 }
 
 async function serveHost(first: Promise<WindowHost>, flags: PageFlags, files: ProgramFiles): Promise<void> {
-  const program = programOf(files);
+  const program = programInfo();
   const starting = first.then((own) =>
     createSwitchableHost({
       own,

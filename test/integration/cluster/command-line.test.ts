@@ -474,9 +474,10 @@ describe('status and errors', () => {
   });
 
   test('--version is the package version', async () => {
+    const { version } = JSON.parse(await readFile('package.json', 'utf8'));
     expect(await runHere(['--version'])).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/),
+      stdout: `${version}\n`,
     });
   });
 });
