@@ -111,8 +111,9 @@ for (const { cause, args, before, code, message, usesBrowser } of [
   },
   {
     cause: "Electron's error before the window",
-    before:
-      "electron.Menu.buildFromTemplate = () => { throw new Error('injected'); }; electron.Menu.setApplicationMenu(null)",
+    before: `electron.app.once('ready', () => {
+      electron.Menu.setApplicationMenu = () => { throw new Error('injected'); };
+    })`,
     code: 1,
     message: 'cannot start: injected',
     usesBrowser: true,
