@@ -106,6 +106,7 @@ const AREAS = {
       'engine/node',
       'engine/storage',
       'engine/replica/api/json-lines/auth.ts',
+      'engine/replica/requests/client-protocol.ts',
       'src/harness/bench',
       'src/lab',
       'src/sandbox/rule-language',

@@ -1,6 +1,5 @@
 // Files, folders and flags that the desktop app and the browser host have in common.
 
-import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import envPaths from 'env-paths';
 import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
@@ -15,15 +14,7 @@ export function programFiles(entryDir: string) {
     preload: join(entryDir, '../preload/index.cjs'),
     rendererDir: join(entryDir, '../renderer'),
     lessonsDir: join(entryDir, '../../lessons'),
-    packageFile: join(entryDir, '../../package.json'),
   };
-}
-
-export function readVersion(packageFile: string): string {
-  const content: unknown = JSON.parse(readFileSync(packageFile, 'utf8'));
-  return typeof content === 'object' && content !== null && 'version' in content
-    ? String(content.version)
-    : 'unknown';
 }
 
 /** The platform's folder for application data. */

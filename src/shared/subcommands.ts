@@ -39,10 +39,12 @@ export function findSubcommand(args: readonly string[], hasAppPath = false): str
   return COMMAND_NAMES.find((name) => name === first);
 }
 
-/** Returns whether the arguments ask for a subcommand, the help or the version. */
+/** Returns whether the arguments ask for a subcommand, the help or the version, or have a flag that only clients take. */
 export function needsCommandLine(args: readonly string[]): boolean {
   if (findSubcommand(args) !== undefined) return true;
-  return withoutFlagValues(args).some((arg) => HELP_OR_VERSION_FLAG.test(arg));
+  return withoutFlagValues(args).some(
+    (arg) => HELP_OR_VERSION_FLAG.test(arg) || CLIENT_VALUE_FLAG.test(arg.replace(/=.*/, '')),
+  );
 }
 
 function withoutFlagValues(args: readonly string[]): string[] {

@@ -212,9 +212,9 @@ export class ClusterCommands {
       case 'memberRemove': {
         const nodeId = this.#nodeOf(command.target);
         const isOutsider = this.#options.supervisor.outsiders.includes(nodeId);
-        const deleted = this.#options.folder.describeUnlink?.(nodeId) ?? 'its data directory was deleted';
+        const link = this.#options.folder.describeUnlink?.(nodeId);
         await changes.remove(nodeId, command.folder);
-        const folder = command.folder === 'delete' ? deleted : 'its data directory was kept';
+        const folder = link ?? `its data directory was ${command.folder === 'delete' ? 'deleted' : 'kept'}`;
         const rest = isOutsider ? END_IT : `its process has stopped and ${folder}`;
         return [...done(`n${nodeId} was removed; ${rest}`), ...memberLines(view())];
       }

@@ -149,12 +149,12 @@ export async function openClusterFolder({
     };
     /** Deletes as much as possible. If a file remains, marks `nodes` so that they cannot start, and throws. */
     const erase = (command: string, nodes: readonly NodeRecord[], ...otherPaths: string[]): void => {
-      const [file] = [...nodes.map(({ nodeId }) => nodeDir(nodeId)), ...otherPaths].flatMap(removeData);
-      const failedCommand = file === undefined ? undefined : command;
+      const failure = removeAll([...nodes.map(({ nodeId }) => nodeDir(nodeId)), ...otherPaths]);
+      const failedCommand = failure === null ? undefined : command;
       facts = { ...facts, nodes: record(...nodes.map((node) => ({ ...node, failedCommand }))) };
       // On a full disk, the marks stay in memory until the next write.
       attempt(() => writeClusterFile(root, facts));
-      if (file !== undefined) throw new Error(`Cannot delete ${file}. ${ADVICE} Run "${command}" again.`);
+      if (failure !== null) throw new Error(`${failure}. ${ADVICE} Run "${command}" again.`);
     };
     const recordsOf = (id: NodeId): NodeRecord[] => facts.nodes.filter(({ nodeId }) => nodeId === id);
     return {
@@ -168,10 +168,7 @@ export async function openClusterFolder({
         return facts.clusterId;
       },
       nodeDir,
-      describeUnlink(nodeId) {
-        const target = attempt(() => resolve(root, readlinkSync(nodeDir(nodeId))));
-        return target && `the link to n${nodeId}'s data was removed, but the data remains in ${target}`;
-      },
+      describeUnlink: (nodeId) => describeUnlink(nodeDir(nodeId)),
       logPath: (nodeId) => join(root, 'logs', `n${nodeId}.log`),
       isMember: (nodeId) => facts.members.includes(nodeId),
       noteMember(nodeId) {
@@ -217,6 +214,14 @@ export async function openClusterFolder({
 
 const isData = (name: string): boolean => !FILE_MANAGER_FILES.has(name) && name !== 'lost+found';
 
+/** Returns null on success, and otherwise names a remaining file and the links that were removed. */
+function removeAll(paths: readonly string[]): string | null {
+  const results = paths.map((path) => ({ link: describeUnlink(path), remaining: removeData(path) }));
+  const [file] = results.flatMap(({ remaining }) => remaining);
+  const links = results.flatMap(({ link, remaining }) => (link && remaining.length === 0 ? link : []));
+  return file === undefined ? null : [`Cannot delete ${file}`, ...links].join('; ');
+}
+
 /** Removes `path` without following links, and returns the files that remain. An emptied directory may stay. */
 function removeData(path: string): string[] {
   try {
@@ -227,6 +232,12 @@ function removeData(path: string): string[] {
     if (names === null) return [`${path} (${(error as NodeJS.ErrnoException).code})`];
     return names.filter(isData).flatMap((name) => removeData(join(path, name)));
   }
+}
+
+function describeUnlink(path: string): string | null {
+  const target = attempt(() => resolve(path, '..', readlinkSync(path)));
+  const rest = existsSync(path) ? `the data remains in ${target}` : `its target ${target} was not found`;
+  return target && `the link to ${basename(path)}'s data was removed, but ${rest}`;
 }
 
 /** Returns null if `operation` throws. */
@@ -293,13 +304,20 @@ interface ClusterFacts {
   nodes: readonly NodeRecord[];
 }
 
-/** Null when there is no such folder. */
+/** Returns null if there is no directory to move. A relative link would break if it moved. */
 function setAside(root: string, folder: string): string | null {
-  if (!existsSync(folder)) return null;
+  if (!existsSync(folder) || lstatSync(folder).isSymbolicLink()) return null;
   const at = new Date().toISOString().replace(/[:.]/g, '-');
   const place = join(root, REMOVED_FOLDER, `${basename(folder)}-${at}`);
   mkdirSync(join(root, REMOVED_FOLDER), { recursive: true, mode: 0o700 });
-  renameDurably(folder, place);
+  try {
+    renameDurably(folder, place);
+  } catch (error) {
+    const advice = 'Copy it if you need it, and repeat the command with --delete.';
+    throw new Error(
+      `The member has left, but its data cannot be moved: ${(error as Error).message}. ${advice}`,
+    );
+  }
   return place;
 }
 

@@ -26,12 +26,17 @@ test.each([
   expect(findSubcommand([...playwright, ...args], true)).toBe(command);
 });
 
-test.each(['--help', '-h', '--version', '-V', '--ephemeral --help'])(
-  '"%s" needs the command line',
-  (line) => {
-    expect(needsCommandLine(line.split(' '))).toBe(true);
-  },
-);
+test.each([
+  '--help',
+  '-h',
+  '--version',
+  '-V',
+  '--ephemeral --help',
+  '-e HOST sett a 1',
+  '--endpoints=HOST --ttl 5s set a 1',
+])('"%s" needs the command line', (line) => {
+  expect(needsCommandLine(line.split(' '))).toBe(true);
+});
 
 test("the names are the program's commands and aliases", () => {
   const names = program.commands.flatMap((command) => [command.name(), ...command.aliases()]);

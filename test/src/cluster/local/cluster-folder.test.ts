@@ -209,12 +209,19 @@ test('a wipe, a reset and a removal delete a link and keep its target', async ()
   const target = join(path, 'other-disk');
   mkdirSync(target);
   writeFileSync(join(target, 'data'), '');
-  for (const run of [() => folder.wipe(2), () => folder.reset(), () => folder.retire(2, 'delete')]) {
+  for (const run of [
+    () => folder.wipe(2),
+    () => folder.reset(),
+    () => folder.retire(2, 'delete'),
+    () => expect(folder.retire(2, 'setAside')).toBeNull(),
+  ]) {
     fs.symlinkSync(target, join(path, 'n2'), 'junction');
     expect(folder.describeUnlink?.(2)).toContain(`the data remains in ${target}`);
     run();
     expect(fs.existsSync(join(path, 'n2'))).toBe(false);
     expect(fs.readdirSync(target)).toEqual(['data']);
   }
+  fs.symlinkSync(join(path, 'absent'), join(path, 'n2'), 'junction');
+  expect(folder.describeUnlink?.(2)).toMatch(/absent.? was not found/);
   await folder.close();
 });
