@@ -42,6 +42,9 @@ export interface ClusterCommandsOptions {
 }
 
 type MemberCommand = Extract<ConsoleCommand, { type: 'memberAdd' | 'memberPromote' | 'memberRemove' }>;
+type FailoverCommand = Extract<ConsoleCommand, { type: `killLeader${string}` }>;
+type DiskCommand = Extract<ConsoleCommand, { type: 'repair' | 'powerCut' | 'corrupt' }>;
+type LoadCommand = Extract<ConsoleCommand, { type: 'load' | 'loadDemo' | 'loadStop' }>;
 
 /** Of all nodes at once. */
 type WholeCommand = Extract<ConsoleCommand, { type: 'heal' | 'pace' | 'timing' | 'timingShow' | 'reset' }>;
@@ -55,7 +58,7 @@ export class ClusterCommands {
 
   /** Rejects with what the cluster refused. */
   async perform(command: ClusterCommand): Promise<ConsoleLine[]> {
-    const { supervisor, view, loads, experiment, dismiss } = this.#options;
+    const { supervisor, view, dismiss } = this.#options;
     switch (command.type) {
       case 'memberAdd':
       case 'memberPromote':
@@ -76,6 +79,34 @@ export class ClusterCommands {
       case 'faultClear':
         return done(await performFault(command, supervisor, view()));
       case 'killLeader':
+      case 'killLeaderRepeat':
+      case 'killLeaderStop':
+        return this.#controlFailoverTest(command);
+      case 'repair':
+      case 'powerCut':
+      case 'corrupt':
+        return this.#changeDisks(command);
+      case 'load':
+      case 'loadDemo':
+      case 'loadStop':
+        return this.#controlLoad(command);
+      case 'dismiss':
+        dismiss();
+        return done('Dismissed');
+      case 'stepDown': {
+        const nodeId = this.#nodeOf(command.target);
+        await supervisor.act(nodeId, { kind: 'stepDown', target: command.successor ?? undefined });
+        return done(`n${nodeId} is transferring leadership`);
+      }
+      default:
+        return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node(command.type, id));
+    }
+  }
+
+  #controlFailoverTest(command: FailoverCommand): ConsoleLine[] {
+    const { experiment } = this.#options;
+    switch (command.type) {
+      case 'killLeader':
         experiment.start();
         return done('Started the failover test');
       case 'killLeaderRepeat':
@@ -84,9 +115,12 @@ export class ClusterCommands {
       case 'killLeaderStop':
         experiment.stop();
         return done('The failover test is stopped');
-      case 'dismiss':
-        dismiss();
-        return done('Dismissed');
+    }
+  }
+
+  async #changeDisks(command: DiskCommand): Promise<ConsoleLine[]> {
+    const { supervisor } = this.#options;
+    switch (command.type) {
       case 'repair':
         return [{ tone: 'note', text: await supervisor.repair() }];
       case 'powerCut': {
@@ -112,6 +146,12 @@ export class ClusterCommands {
           { tone: 'note', text },
         ];
       }
+    }
+  }
+
+  #controlLoad(command: LoadCommand): ConsoleLine[] {
+    const { loads } = this.#options;
+    switch (command.type) {
       case 'load': {
         const { type: _, ...request } = command;
         loads.start(request);
@@ -124,13 +164,6 @@ export class ClusterCommands {
       case 'loadStop':
         loads.stop();
         return done('Load stopped');
-      case 'stepDown': {
-        const nodeId = this.#nodeOf(command.target);
-        await supervisor.act(nodeId, { kind: 'stepDown', target: command.successor ?? undefined });
-        return done(`n${nodeId} is transferring leadership`);
-      }
-      default:
-        return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node(command.type, id));
     }
   }
 

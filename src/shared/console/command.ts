@@ -94,7 +94,9 @@ export type ConsoleCommand =
   /** Removes every link fault, every cut, or the faults of the link between two nodes. */
   | { type: 'healLinks'; links: 'all' | 'cuts' | readonly [NodeTarget, NodeTarget] }
   | { type: 'killLeaderRepeat'; rounds: number }
-  | { type: 'killLeader' | 'killLeaderStop' | 'dismiss' | 'repair' }
+  | { type: 'killLeader' | 'killLeaderStop' }
+  | { type: 'dismiss' }
+  | { type: 'repair' }
   | { type: 'load'; ratePerSecond: number; clients: number; valueBytes: number; writeRatio: number }
   | { type: 'loadStop' | 'loadDemo' }
   /** Carries out a command on keys by a client that uses only this node. */
