@@ -281,13 +281,25 @@ describe('leaders', () => {
   });
 });
 
-test('docs/internals/figure-2.md names existing declarations and exactly the tests above', () => {
-  const page = readFileSync('docs/internals/figure-2.md', 'utf8');
-  const links = [...page.matchAll(/\[`(\w+)`\]\(\.\.\/\.\.\/(.+?)\)/g)];
+/** Returns whether `source` declares a top-level name or a `Class.method`. Imports, calls and comments do not count. */
+function declares(source: string, name: string): boolean {
+  const [outer, method] = name.split('.');
+  const declaration = `^(export )?(async )?(function|class|interface) ${outer}\\b`;
+  const body = source.match(new RegExp(`${declaration}.*?^}`, 'ms'))?.[0];
+  if (body === undefined) return false;
+  return method === undefined || new RegExp(`^ {2}(async |readonly )?${method}( = )?[(<]`, 'm').test(body);
+}
+
+test.each(['figure-2.md', 'tour.md'])('docs/internals/%s links each name to its declaration', (pageName) => {
+  const page = readFileSync(`docs/internals/${pageName}`, 'utf8');
+  const links = [...page.matchAll(/\[`([^`]+)`\]\(\.\.\/\.\.\/((?:engine|src)\/.+?)\)/g)];
   expect(links.length).toBeGreaterThan(0);
-  for (const [, name, file] of links) {
-    expect(readFileSync(file as string, 'utf8')).toMatch(new RegExp(`(function|class|interface) ${name}\\b`));
-  }
+  const stale = links.filter(([, name = '', file = '']) => !declares(readFileSync(file, 'utf8'), name));
+  expect(stale.map(([link]) => link)).toEqual([]);
+});
+
+test('docs/internals/figure-2.md names exactly the tests of the figure', () => {
+  const page = readFileSync('docs/internals/figure-2.md', 'utf8');
   const titles = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, title]) => title);
   const tests = titles(readFileSync('test/engine/raft/figure-2.test.ts', 'utf8'), /^ {2}test\('(.+?)'/gm);
   expect(titles(page, /\| "(.+)" \|$/gm)).toEqual(tests);
