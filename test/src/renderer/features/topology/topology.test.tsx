@@ -2,6 +2,7 @@
 import { act, fireEvent, screen } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { beforeEach, expect, test } from 'vitest';
+import { namedDiskFault } from '../../../../../engine/protocol/control/faults.ts';
 import { FaultControls } from '../../../../../src/renderer/features/actions/fault-controls.tsx';
 import { Topology } from '../../../../../src/renderer/features/topology/topology.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
@@ -149,7 +150,8 @@ test.each([
   ['refetching', 'wait until n2 has repaired its log'],
 ] as const)('Kill leader is disabled while a follower has the alarm %s', async (alarm, text) => {
   const { bridge, happen } = await openPanel(<Stage />);
-  happen(statusItem(2, { alarms: [alarm] }));
+  const disk = alarm === 'noSpace' ? [namedDiskFault('disk-full')] : [];
+  happen(statusItem(2, { alarms: [alarm], faults: { disk, links: [] } }));
   expect(await why()).toContain(text);
   expect(button('Kill leader').getAttribute('aria-disabled')).toBe('true');
   await press('Kill leader');
