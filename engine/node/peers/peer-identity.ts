@@ -2,10 +2,10 @@
 
 import { encodeHandshake, type Handshake } from '../../protocol/peer/handshake.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { isClusterUid, type Origin } from '../../replica/runtime/cluster-origin.ts';
+import { isClusterUid, ORIGIN_UNKNOWN, type Origin } from '../../replica/runtime/cluster-origin.ts';
 import type { NodeTls } from '../tls/node-tls.ts';
 
-export { isClusterUid, type Origin };
+export { isClusterUid, ORIGIN_UNKNOWN, type Origin };
 
 export interface PeerIdentity {
   nodeId: NodeId;

@@ -12,7 +12,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { OriginStatus } from '../driver/status-builder.ts';
 import type { DirectoryMarkers } from './directory-markers.ts';
 
-const ORIGIN_UNKNOWN = 0;
+export const ORIGIN_UNKNOWN = 0;
 /** What a founder tells until its cluster has one. */
 const ORIGIN_TO_COME = 1;
 /** A cluster UID is drawn from [min, max). */

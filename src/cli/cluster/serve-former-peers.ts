@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HANDSHAKE_MS_MAX } from '../../../engine/node/peers/incoming-connection.ts';
-import { isClusterUid } from '../../../engine/node/peers/peer-identity.ts';
+import { ORIGIN_UNKNOWN } from '../../../engine/node/peers/peer-identity.ts';
 import { REDIAL_MS_MAX } from '../../../engine/node/peers/peer-link.ts';
 import { readHandshake } from '../../../engine/protocol/peer/handshake.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -32,8 +32,9 @@ export async function detectFormerPeer(
       socket.destroy();
       if (reading.status !== 'whole') return;
       const { clusterId, origin, from, to } = reading.handshake;
-      // A node that was started with --join also dials, but has no cluster UID yet.
-      if (clusterId === config.clusterId && to === config.nodeId && isClusterUid(origin)) found = from;
+      // A node that was started with --join also dials, and sends ORIGIN_UNKNOWN. An initial member counts even without a
+      // cluster UID, because it never receives one if the first leader dies early.
+      if (clusterId === config.clusterId && to === config.nodeId && origin !== ORIGIN_UNKNOWN) found = from;
     });
   };
   const acceptor = tls?.acceptor({

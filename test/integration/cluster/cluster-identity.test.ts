@@ -64,6 +64,15 @@ test('the first node of a cluster that has grown does not form another after it 
   expect(again.stderr).toContain('n2 belongs to an existing cluster');
 });
 
+test('an empty node without peers detects an initial member that has no cluster UID', async () => {
+  const { serve } = await setUp();
+  const member = await serve(2, [1, 2], '--new-cluster');
+  await eventually(() => expect(member.stdout).toContain(' is up'));
+  const alone = await serve(1, [1]);
+  expect(await alone.exited()).toMatchObject({ code: 2 });
+  expect(alone.stderr).toContain('n2 belongs to an existing cluster');
+});
+
 test('status and get report endpoints of two clusters', async () => {
   const { serve, run, awaitUid } = await setUp();
   for (const id of [1, 2]) await serve(id, [id], '--new-cluster');
