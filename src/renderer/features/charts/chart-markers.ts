@@ -93,9 +93,10 @@ function describeProcess(process: ProcessView, before?: ObservedState): Descript
   if (state === before) return null;
   if (exitedForTiming(process) && (state === 'crashed' || before === 'crashed'))
     return state === 'crashed' ? { kind: 'recovery', label: 'timing changed' } : null;
-  const isKilled = exit !== null && exitCause(exit) === 'killed';
+  const cause = exit && exitCause(exit);
+  if (state === 'crashed' && cause === 'powerCut') return { kind: 'kill', nodeIds, label: 'lost power' };
   if (state === 'crashed')
-    return { kind: 'kill', nodeIds, label: isKilled ? 'killed' : exit?.code ? 'crashed' : 'down' };
+    return { kind: 'kill', nodeIds, label: cause === 'killed' ? 'killed' : exit?.code ? 'crashed' : 'down' };
   if (state === 'stopped' || state === 'unreachable') return { kind: 'kill', nodeIds, label: state };
   if (isSuspended({ process })) return { kind: 'fault', nodeIds, label: state };
   if (before === 'crashed' || before === 'stopped') return { kind: 'recovery', nodeIds, label: 'restarted' };
