@@ -48,10 +48,14 @@ function stepAgainst(obstacle: Obstacle, { nodes }: Pick<ClusterView, 'nodes'>, 
   if (obstacle.kind === 'links') return 'heal the network';
   const nodeId = obstacle.nodeIds.find((id) => id !== leaderId);
   if (nodeId === undefined) return 'add nodes until there are three voters';
-  if (obstacle.kind === 'disks') return `remove the disk fault from n${nodeId}`;
+  const node = nodes.find(({ process }) => process.nodeId === nodeId);
+  if (obstacle.kind === 'disks')
+    return node?.disk.length
+      ? `remove the disk fault from n${nodeId}`
+      : `wait until n${nodeId}'s disk accepts writes`;
   if (obstacle.kind === 'diverged') return `repair n${nodeId} with Heal all`;
   if (obstacle.kind === 'lostEntries') return `wait until n${nodeId} has repaired its log`;
-  const { state, silentSince } = nodes.find(({ process }) => process.nodeId === nodeId)?.process ?? {};
+  const { state, silentSince } = node?.process ?? {};
   if (state === 'starting') return `wait until n${nodeId} has started`;
   if (state === 'paused' || silentSince !== undefined) return `resume n${nodeId}`;
   return `${state === 'running' ? 'reconnect' : 'restart'} n${nodeId}`;

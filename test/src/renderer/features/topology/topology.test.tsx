@@ -146,11 +146,11 @@ test('when a majority has lost entries, the strip explains how to recover [E11]'
 });
 
 test.each([
-  ['noSpace', 'Before you kill the leader, remove the disk fault from n2.'],
-  ['refetching', 'wait until n2 has repaired its log'],
-] as const)('Kill leader is disabled while a follower has the alarm %s', async (alarm, text) => {
+  ['noSpace', 'Before you kill the leader, remove the disk fault from n2.', [namedDiskFault('disk-full')]],
+  ['diskHung', "wait until n2's disk accepts writes", []],
+  ['refetching', 'wait until n2 has repaired its log', []],
+] as const)('Kill leader is disabled while a follower has the alarm %s: %s', async (alarm, text, disk) => {
   const { bridge, happen } = await openPanel(<Stage />);
-  const disk = alarm === 'noSpace' ? [namedDiskFault('disk-full')] : [];
   happen(statusItem(2, { alarms: [alarm], faults: { disk, links: [] } }));
   expect(await why()).toContain(text);
   expect(button('Kill leader').getAttribute('aria-disabled')).toBe('true');
