@@ -80,7 +80,7 @@ export class ReleaseCluster {
     await Promise.all(this.#nodes.map((node) => node.stop(signal)));
   }
 
-  /** Returns the leader's reply. Repeats the request only after replies that guarantee that it had no effect. */
+  /** Returns the leader's reply. Repeats a request that had no effect, or an idempotent one that timed out. */
   async request(request: Json): Promise<Json> {
     return (await this.#onLeader(request)).reply;
   }
@@ -95,7 +95,11 @@ export class ReleaseCluster {
     while (performance.now() < deadline) {
       for (const node of this.running) {
         reply = await node.request(request);
-        const isTemporary = reply.code === 'UNAVAILABLE' || reply.refusal === 'learnerBehind';
+        const isTemporary =
+          reply.code === 'UNAVAILABLE' ||
+          reply.refusal === 'learnerBehind' ||
+          // A slow fsync can replace the leader while the request is pending.
+          (reply.code === 'TIMEOUT' && isIdempotent(request));
         if (reply.status !== 'redirect' && !isTemporary) return { node, reply };
       }
       await sleep(20);
@@ -120,6 +124,10 @@ export class ReleaseCluster {
     }
     return index;
   }
+}
+
+function isIdempotent({ command, seq, only_if }: Json): boolean {
+  return seq !== undefined || command === 'get' || (command === 'set' && only_if === undefined);
 }
 
 /** Reads a node's own state with stale reads, which the leader does not serve in its place. */
