@@ -64,7 +64,11 @@ for (const role of ['leader', 'follower'] as const) {
     const strip = window.getByTestId('experiment');
     const sentence = strip.locator('.experiment-headline');
     const health = window.getByTestId('health');
+    // A slow disk adds a figure for slow writes between the outage and the lost writes.
+    const figures = strip.locator('dl > :is(:first-child, :last-child) > dd');
     const verdict = [/^(No outage|[\d.]+ m?s)$/, /^0 of [1-9]/];
+    // Undetected damage passes no check, but a measured delay is still reported.
+    const untested = [/^(Not tested|[\d.]+ m?s)$/, 'Not tested'];
     await panel.ready();
     await panel.setLoad(true);
     await panel.tab('Overview').click();
@@ -85,9 +89,7 @@ for (const role of ['leader', 'follower'] as const) {
           await expect(story).toContainText(/was elected in term|transferred leadership/);
         if (item === 'Corrupt record') await expect(panel.node(target)).toContainText(/entry [\d,]+ corrupt/);
         await expect(health).not.toContainText(/Healthy|more fault/);
-        await expect(strip.locator('dd')).toHaveText(
-          item === 'Corrupt record' ? ['Not tested', 'Not tested'] : verdict,
-        );
+        await expect(figures).toHaveText(item === 'Corrupt record' ? untested : verdict);
         expect(await panel.layout()).toEqual(layout);
         await expect(panel.tab('Overview')).toHaveAttribute('aria-selected', 'true');
 
@@ -95,7 +97,7 @@ for (const role of ['leader', 'follower'] as const) {
         await expect(strip).toHaveAttribute('data-tone', 'good');
         await expect(sentence).toContainText(/has ended|caught up|restored/);
         await expect(story).toContainText(new RegExp(named(after)));
-        await expect(strip.locator('dd')).toHaveText(verdict);
+        await expect(figures).toHaveText(verdict);
         await expect(health).toHaveText('Healthy');
       });
     }
