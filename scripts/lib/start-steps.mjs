@@ -3,6 +3,7 @@ import { expect as baseExpect } from '@playwright/test';
 
 const expect = baseExpect.configure({ timeout: 60_000 });
 const NO_LOSS = /Acknowledged writes lost\s*0 of [1-9]/;
+const ISOLATION_ATTEMPTS_MAX = 8;
 
 /** @typedef {import('@playwright/test').Page} Page */
 /** @typedef {(name: string) => Promise<void>} OnPicture Called when the window shows the subject of a picture. */
@@ -22,6 +23,17 @@ async function submit(page, line, reply) {
 /** @param {Page} page */
 function expectHealthy(page) {
   return expect(page.getByTestId('health')).toHaveText('Healthy');
+}
+
+/** Isolates the leader, writes to the majority and opens Logs. @param {Page} page */
+async function isolateLeader(page) {
+  await choose(page, 'Partition');
+  await page.getByRole('menuitem', { name: /^Isolate the leader/ }).click();
+  await expect(page.getByTestId('election-sequence')).toContainText(/n\d elected/);
+  await submit(page, 'set color red', 'OK');
+  await expect(page.getByTestId(/^card-key-/).filter({ hasText: 'blue stale' })).toHaveCount(1);
+  await expect(page.getByTestId(/^card-key-/).filter({ hasText: /^red$/ })).toHaveCount(2);
+  await choose(page, 'Logs');
 }
 
 /** The steps by their headings. @type {Record<string, (page: Page, onPicture: OnPicture) => Promise<void>>} */
@@ -61,13 +73,16 @@ export const START_STEPS = {
   },
 
   async 'Isolate the leader'(page, onPicture) {
-    await choose(page, 'Partition');
-    await page.getByRole('menuitem', { name: /^Isolate the leader/ }).click();
-    await expect(page.getByTestId('election-sequence')).toContainText(/n\d elected/);
-    await submit(page, 'set color red', 'OK');
-    await expect(page.getByTestId(/^card-key-/).filter({ hasText: 'blue stale' })).toHaveCount(1);
-    await expect(page.getByTestId(/^card-key-/).filter({ hasText: /^red$/ })).toHaveCount(2);
-    await choose(page, 'Logs');
+    await isolateLeader(page);
+    // On a slow disk, every client may already be waiting for a replicated entry, so that the logs do not diverge.
+    for (let attempt = 1; attempt < ISOLATION_ATTEMPTS_MAX; attempt++) {
+      if ((await page.getByTestId('log-title').innerText()).includes('will be replaced')) break;
+      await choose(page, /^Next step: Heal/);
+      await expectHealthy(page);
+      await submit(page, 'set color blue', 'OK');
+      await expect(page.getByTestId(/^card-key-/)).toHaveText(['blue', 'blue', 'blue']);
+      await isolateLeader(page);
+    }
     await expect(page.getByTestId('log-title')).toContainText('will be replaced');
     await onPicture('logs');
     await choose(page, /^Next step: Heal/);
