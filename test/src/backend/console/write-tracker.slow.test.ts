@@ -36,6 +36,8 @@ it('keeps the position and times of a write across a restart, until a reset', as
   await run('load 500');
   const { receipt } = await type('set color blue');
   await appliedByAll();
+  // A node can apply a committed entry before its own fsync ends.
+  await waitUntil('all nodes sync the entry', () => entries()[0].lives.every(({ life }) => life.synced));
   const [{ nodeId, lives }] = entries();
   expect(last()).toMatchObject({
     id: receipt.writeId,

@@ -60,7 +60,11 @@ it('a file says what it will do, and does nothing before its reader agrees', asy
   expect(lesson?.lines).toMatchObject([{ text: expect.stringContaining('› wipe n1\n› wipe $former\n') }]);
   await host.call('lesson:stop', undefined);
   expect(await shown()).toBeNull();
-  const { nodes } = await host.call('cluster:view', undefined);
+  const stoppedAt = Date.now();
+  const { nodes } = await eventually('every node reports its faults again', async () => {
+    const view = await host.call('cluster:view', undefined);
+    return view.nodes.every(({ status }) => status?.at > stoppedAt) ? view : null;
+  });
   expect(nodes.flatMap(({ links }) => links)).toHaveLength(1);
   await run('heal');
 });
