@@ -19,9 +19,11 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { excerptOf } from '../../src/analysis/playback/trim-recording.ts';
+import type { openClusterFolder } from '../../src/cluster/local/cluster-folder.ts';
 import type { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
 import type { removeSolutions } from '../../src/shared/lessons/remove-solutions.ts';
 import { APP_ARCHIVE, appOf, fillApp, readApp, withApp } from './app-directory.ts';
+import { FAILED_WIPE_ARCHIVE, failWipe, readFailedCommands } from './failed-wipe.ts';
 import {
   ARCHIVE_SUFFIX,
   compress,
@@ -237,6 +239,18 @@ async function writeAppDirectory(directory: string): Promise<unknown> {
   return withApp(entry, directory, readApp, app);
 }
 
+async function writeFailedWipe(directory: string): Promise<unknown> {
+  const app = await appOf(checkout);
+  const { openClusterFolder: open } = await importRelease<{ openClusterFolder: typeof openClusterFolder }>(
+    checkout,
+    'src/cluster/local/cluster-folder.ts',
+  );
+  await withApp(entry, directory, async () => {}, app);
+  await failWipe(app.clusterDirIn(directory), open);
+  pack(directory, readdirSync(directory), join(target, FAILED_WIPE_ARCHIVE));
+  return readFailedCommands(app.clusterDirIn(directory), open);
+}
+
 async function writeStoredWork(): Promise<unknown> {
   const items = {};
   Object.defineProperty(globalThis, 'localStorage', { value: storageOver(items) });
@@ -254,6 +268,7 @@ for (const [name, { since }] of Object.entries(SCENARIOS)) {
   await generate(name, (directory) => writeDataDirectories(name, directory));
 }
 if (descendsFrom('5dabc026')) await generate('app-directory', writeAppDirectory);
+if (descendsFrom('6b199f9a')) await generate('failed-wipe', writeFailedWipe);
 delete process.env.NODE_OPTIONS;
 const help = await runCli(cli, '--help');
 if (/^ {2}backup /m.test(help)) await generate('backup', writeBackup);
