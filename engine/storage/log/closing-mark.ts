@@ -54,20 +54,12 @@ export function closesSegment({ head }: ClosingMark, logId: Uint8Array | null, s
   return head.segmentSequence === sequence && sameBytes(head.logId, logId ?? head.logId);
 }
 
-/** How far a segment is whole: up to this batch, which ends at `endBytes`. `logId` null: unknown. */
-interface WholePart {
-  logId: Uint8Array | null;
-  sequence: number;
-  lastBatch: number;
-  endBytes: number;
-}
-
-/** Puts the mark back into the bytes of its segment, if batches before it are missing. True when they are. */
-export function restoreClosingMark(mark: ClosingMark | null, bytes: Uint8Array, whole: WholePart): boolean {
-  if (mark === null || !closesSegment(mark, whole.logId, whole.sequence)) return false;
-  const { head, offsetBytes } = mark;
-  const fits = whole.endBytes <= offsetBytes && offsetBytes + BATCH_HEAD_BYTES <= bytes.length;
-  if (!fits || head.batchSequence <= whole.lastBatch + 1) return false;
-  if (readBatchHead(bytes, offsetBytes) === null) writeBatchHead(bytes, offsetBytes, head);
-  return true;
+/** Returns the mark's batch head if it was written after `batch` of this log, and so proves that batch durable. */
+export function markAfter(
+  mark: ClosingMark | null,
+  logId: Uint8Array | null,
+  batch: number,
+): BatchHead | null {
+  if (mark === null || mark.head.batchSequence <= batch) return null;
+  return closesSegment(mark, logId, mark.head.segmentSequence) ? mark.head : null;
 }

@@ -13,12 +13,13 @@ import {
   UNDO_SUFFIX,
 } from '../files/file-system.ts';
 import { type LogStore, LogStoreError, type Recovered, type RecoveryVerdict } from '../types.ts';
+import type { FoundLog } from './found-log.ts';
 import { migrateLegacyEntries } from './legacy-log.ts';
 import { LogWriter } from './log-writer.ts';
 import { FILES_OF_A_NODE, markMemoryLoss } from './memory-mark.ts';
 import { noteNewest } from './newest-segments.ts';
 import type { OpenedLog } from './opened-log.ts';
-import { type FoundLog, recoverLog } from './recovery.ts';
+import { recoverLog } from './recovery.ts';
 import {
   BATCH_HEAD_BYTES,
   LOG_ID_BYTES,

@@ -199,16 +199,16 @@ export class LogWriter implements LogStore {
         await this.#untilIdle();
       }
     }
-    const isMarked = this.#state === 'open' && this.#marked;
+    const isDurable = this.#state === 'open';
     this.#state = 'closed';
     await this.#options.pool.close();
     await this.#voteWrite;
     const { active, nextBatch } = this.#log;
-    const mark = {
-      head: this.#headOf(nextBatch - 1, 0),
-      offsetBytes: active.positionBytes - BATCH_HEAD_BYTES,
-    };
-    if (isMarked) await saveClosingMark(this.#options.fs, this.#options.folder, mark);
+    // If the segment had no room for the empty batch, the file holds the batch that would have followed. [W8]
+    const mark = this.#marked
+      ? { head: this.#headOf(nextBatch - 1, 0), offsetBytes: active.positionBytes - BATCH_HEAD_BYTES }
+      : { head: this.#headOf(nextBatch, 0), offsetBytes: active.positionBytes };
+    if (isDurable) await saveClosingMark(this.#options.fs, this.#options.folder, mark);
     await active.handle.close();
     await this.#options.lock.release();
   }

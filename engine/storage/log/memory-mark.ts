@@ -2,8 +2,10 @@
 // is written before anything else, so that a node that crashes while it catches up is not taken for a whole one. [E14]
 import { createSynced, type FileSystem, FileSystemError, joinPath } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
-import { findMissingSegment } from './newest-segments.ts';
-import { sequenceOfSegmentName } from './segment-format.ts';
+import { CLOSING_MARK_NAME, closesSegment, readClosingMark } from './closing-mark.ts';
+import { readLogFolder } from './log-folder.ts';
+import { findMissingSegment, hasBegunSegment } from './newest-segments.ts';
+import { segmentName, sequenceOfSegmentName } from './segment-format.ts';
 
 const MARK_NAME = 'memory-lost';
 /** Segments, snapshots, damaged ones that were renamed, the node's notes, which are written once there is a log, and the mark. */
@@ -50,13 +52,24 @@ async function howItWasLost(
   { folder, wasMember }: { folder: string; wasMember: boolean },
 ): Promise<string | null> {
   if ((await fs.stat(joinPath(folder, MARK_NAME))) !== null) return MARKED;
-  const missing = await findMissingSegment(fs, folder);
+  const missing = (await findMissingSegment(fs, folder)) ?? (await findMissingClosedSegment(fs, folder));
   if (missing !== null) return `${missing} is missing, overwritten or truncated`;
-  const names = await fs.readdir(folder);
-  if (names.some((name) => sequenceOfSegmentName(name) !== null)) return null;
-  if (names.some((name) => FILES_OF_A_NODE.test(name)))
-    return 'the data directory contains node files but no log';
-  return wasMember ? 'the data directory was emptied' : null;
+  const names = (await fs.readdir(folder)).filter((name) => FILES_OF_A_NODE.test(name));
+  if (names.length === 0) return wasMember ? 'the data directory was emptied' : null;
+  // The other files are created after the first write to a segment, so segments alone can be an interrupted first start.
+  if (names.every((name) => sequenceOfSegmentName(name) !== null)) return null;
+  return (await hasBegunSegment(fs, folder)) ? null : 'the data directory contains node files but no log';
+}
+
+/** Returns the name of the segment in which the log was last closed, if neither it nor a later segment remains. */
+async function findMissingClosedSegment(fs: FileSystem, folder: string): Promise<string | null> {
+  if ((await fs.stat(joinPath(folder, CLOSING_MARK_NAME))) === null) return null;
+  const mark = await readClosingMark(fs, folder);
+  if (mark === null) return null;
+  const { segmentSequence } = mark.head;
+  if (await hasBegunSegment(fs, folder, segmentSequence)) return null;
+  const { logId } = await readLogFolder(fs, folder, 0);
+  return closesSegment(mark, logId, segmentSequence) ? segmentName(segmentSequence) : null;
 }
 
 /** The node has caught up: removes the mark. If it crashes before that is durable, it only catches up once more. */

@@ -3,6 +3,7 @@
 import { crc32 } from '../../protocol/bytes/crc32.ts';
 import { createSynced, type FileSystem, FileSystemError, joinPath, readInto } from '../files/file-system.ts';
 import {
+  BATCH_HEAD_BYTES,
   readBatchHead,
   readSegmentHeader,
   SEGMENT_HEADER_BYTES,
@@ -44,17 +45,29 @@ export async function findMissingSegment(fs: FileSystem, folder: string): Promis
   return isWhole || (await isBegun(fs, folder, next)) ? null : written.name;
 }
 
+/** Returns true if a segment with at least this sequence number was written to. */
+export async function hasBegunSegment(fs: FileSystem, folder: string, sequenceMin = 1): Promise<boolean> {
+  for (const name of (await fs.readdir(folder)).toSorted()) {
+    if ((sequenceOfSegmentName(name) ?? 0) < sequenceMin) continue;
+    const sizeBytes = (await fs.stat(joinPath(folder, name)))?.sizeBytes ?? 0;
+    if (await isBegun(fs, folder, { name, sizeBytes })) return true;
+  }
+  return false;
+}
+
 /**
  * Whether it shows that it was written to: by its header and first batch, or else by a later batch, from which recovery
  * learns what is gone. Zeros do not, and neither does garbage, which recovery alone would take for a torn first write.
  */
 async function isBegun(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
-  const bytes = await readInto(fs, joinPath(folder, name), new Uint8Array(sizeBytes));
+  const path = joinPath(folder, name);
+  const start = await readInto(fs, path, new Uint8Array(SEGMENT_HEADER_BYTES + BATCH_HEAD_BYTES));
   const segmentSequence = sequenceOfSegmentName(name) ?? 0;
-  const { status } = readSegmentHeader(bytes);
+  const { status } = readSegmentHeader(start);
   if (status === 'unknownVersion') return true;
-  const first = status === 'whole' ? readBatchHead(bytes, SEGMENT_HEADER_BYTES) : null;
+  const first = status === 'whole' ? readBatchHead(start, SEGMENT_HEADER_BYTES) : null;
   if (first?.segmentSequence === segmentSequence) return true;
+  const bytes = await readInto(fs, path, new Uint8Array(sizeBytes));
   const wanted = { logId: null, segmentSequence, afterBatch: 0 };
   return findLaterBatch(bytes, SEGMENT_HEADER_BYTES + 1, wanted) !== null;
 }

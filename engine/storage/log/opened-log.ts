@@ -1,6 +1,6 @@
 // What opening a log hands to its writer.
 import type { HardState } from '../../raft/types.ts';
-import type { KeptSegment } from './recovery.ts';
+import type { KeptSegment } from './found-log.ts';
 import type { PreparedSegment } from './segment-pool.ts';
 
 /** The state of a log when it is opened. */

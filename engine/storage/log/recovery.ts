@@ -3,53 +3,20 @@
 import type { HardState } from '../../raft/types.ts';
 import { type FileSystem, joinPath, readInto } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
-import { restoreClosingMark } from './closing-mark.ts';
+import { closesSegment, markAfter } from './closing-mark.ts';
+import type { FoundLog } from './found-log.ts';
 import { type ChainedSegment, type LogFolder, readLogFolder, type SegmentFile } from './log-folder.ts';
 import { LogReplay, type SnapshotPoint } from './log-replay.ts';
 import { findMissingSegment } from './newest-segments.ts';
 import {
   BATCH_HEAD_BYTES,
+  type BatchHead,
   lastNonZero,
   readBatchHead,
   SEGMENT_HEADER_BYTES,
-  type SegmentHeader,
 } from './segment-format.ts';
 import { findLaterBatch, type Hole, lastIndexOfBatch, type ScanEnd, scanSegment } from './segment-scan.ts';
-
-/** A segment that belongs to the log. */
-export interface KeptSegment {
-  name: string;
-  sequence: number;
-  sizeBytes: number;
-  /** Highest index in it, even of an entry that was replaced later; 0 when it has no entry. */
-  maxIndex: number;
-}
-
-export interface FoundLog {
-  /** The names of all files in the directory before recovery. */
-  names: readonly string[];
-  replay: LogReplay;
-  /** Null when there is no log. */
-  logId: Uint8Array | null;
-  kept: KeptSegment[];
-  /**
-   * The segment to go on writing in, at `positionBytes`, after the bytes up to `zeroToBytes` were set to zero. Null: a new
-   * segment is needed.
-   */
-  tail: { header: SegmentHeader; positionBytes: number; sizeBytes: number; zeroToBytes: number } | null;
-  /** The kept bytes that no later batch proves durable. They may exist only in the page cache. [W17] */
-  lastWrite: { name: string; offsetBytes: number; bytes: Uint8Array } | null;
-  /** What a new segment continues, for its header; sequence 0 when it begins the log. */
-  previous: { sequence: number; endBytes: number };
-  nextSequence: number;
-  nextBatch: number;
-  lastDurableIndexKnown: number;
-  /** Files to be removed: they hold nothing that was acknowledged. */
-  discard: string[];
-  /** Files to be renamed: no longer part of the log, but kept for people to look at. */
-  setAside: string[];
-  verdicts: RecoveryVerdict[];
-}
+import { isNewer } from './vote-file.ts';
 
 /** What the batches behind the damage tell about the log that was lost. */
 interface Beyond {
@@ -130,6 +97,7 @@ class Recovery {
       else this.#replayInner(segment, { bytes, next });
     }
     await this.#judgeSuspects();
+    this.#applyClosingMark();
     this.#finish();
     return this.#found;
   }
@@ -174,11 +142,12 @@ class Recovery {
       batchSequence: lastBatch + 1,
       reason: 'records are missing',
     };
-    const wasLonger = this.#restoreClosingMark(segment, bytes, end);
-    const hole = end.hole ?? (wasLonger ? missing : null);
+    const mark = this.#markAfter(lastBatch + 1);
+    const hole = end.hole ?? (mark?.segmentSequence === segment.sequence ? missing : null);
     this.#found.previous = { sequence: segment.sequence, endBytes };
     const goesOn =
-      hole !== null && (this.#laterBatch(segment, bytes, hole) !== null || (await this.#suspectsGoOn(hole)));
+      hole !== null &&
+      (mark !== null || this.#laterBatch(segment, bytes, hole) !== null || (await this.#suspectsGoOn(hole)));
     if (hole !== null && goesOn) {
       this.#endAt(segment, bytes, { ...end, hole });
       return;
@@ -231,12 +200,26 @@ class Recovery {
     }
   }
 
-  #restoreClosingMark(
-    { sequence }: SegmentFile,
-    bytes: Uint8Array,
-    end: Pick<ScanEnd, 'lastBatch' | 'endBytes'>,
-  ): boolean {
-    return restoreClosingMark(this.#files.closingMark, bytes, { ...end, sequence, logId: this.#files.logId });
+  #markAfter(batch: number): BatchHead | null {
+    return markAfter(this.#files.closingMark, this.#files.logId, batch);
+  }
+
+  /** Takes the last index, term and vote from `closing-mark` if the segments no longer reach it. [W8] */
+  #applyClosingMark(): void {
+    const mark = this.#markAfter(this.#beyond?.lastBatch ?? this.#found.nextBatch - 1);
+    if (mark === null) return;
+    const newest = this.#files.chain.at(-1);
+    // If no damage was found, the mark's segment may be missing. memory-mark.ts reports that.
+    if (this.#beyond === null && (newest === undefined || newest.sequence >= mark.segmentSequence)) return;
+    const { hardState } = this.#beyond ?? this.#found.replay;
+    this.#beyond = {
+      lastIndex: mark.lastIndexBefore,
+      lastBatch: mark.batchSequence,
+      // Releases up to 0.10.0 reused batch numbers after a loss, so their mark can be older than the log.
+      hardState: isNewer(hardState, mark.hardState) ? hardState : mark.hardState,
+      refetchIndex: mark.refetchIndex,
+    };
+    this.#found.nextSequence = Math.max(this.#found.nextSequence, mark.segmentSequence + 1);
   }
 
   #laterBatch(segment: ChainedSegment, bytes: Uint8Array, hole: Hole): ReturnType<typeof findLaterBatch> {
@@ -263,7 +246,10 @@ class Recovery {
     this.#reach(partial.maxIndex);
     previous.endBytes = hole.offsetBytes;
     this.#openBeyond(end.lastBatch);
-    const lostBytes = Math.max(0, lastNonZero(bytes) + 1 - hole.offsetBytes);
+    const { closingMark, logId } = this.#files;
+    const isClosed = closingMark !== null && closesSegment(closingMark, logId, segment.sequence);
+    const usedBytes = Math.max(lastNonZero(bytes) + 1, isClosed ? closingMark.offsetBytes : 0);
+    const lostBytes = Math.max(0, usedBytes - hole.offsetBytes);
     this.#sayCorrupt(segment, { offsetBytes: hole.offsetBytes, lostBytes }, hole.reason);
     this.#survey(bytes, hole.offsetBytes, segment.sequence);
   }
@@ -305,9 +291,9 @@ class Recovery {
     for (const suspect of this.#files.suspects) {
       const bytes = await this.#read(suspect);
       const firstBatch = this.#found.nextBatch;
-      this.#restoreClosingMark(suspect, bytes, { lastBatch: firstBatch - 1, endBytes: 0 });
       const wanted = { logId: this.#files.logId, segmentSequence: suspect.sequence, afterBatch: firstBatch };
-      if (this.#beyond === null && findLaterBatch(bytes, 0, wanted) === null) {
+      const wasDurable = this.#markAfter(firstBatch) !== null || findLaterBatch(bytes, 0, wanted) !== null;
+      if (this.#beyond === null && !wasDurable) {
         await this.#judgeBatchless(suspect, lastNonZero(bytes) + 1);
         continue;
       }
@@ -345,7 +331,6 @@ class Recovery {
     if (beyond !== null) {
       replay.hardState = beyond.hardState;
       this.#found.nextBatch = Math.max(this.#found.nextBatch, beyond.lastBatch + 1);
-      this.#found.nextSequence = this.#files.highestSequence + 1;
       this.#found.tail = null;
     }
     const refetchIndex = beyond?.refetchIndex ?? replay.refetchIndex;

@@ -85,7 +85,7 @@ export class VoteFile {
 }
 
 /** Terms only increase, and within a term a vote is cast at most once. */
-function isNewer(state: HardState, other: HardState): boolean {
+export function isNewer(state: HardState, other: HardState): boolean {
   if (state.currentTerm !== other.currentTerm) return state.currentTerm > other.currentTerm;
   return state.votedFor !== 0 && other.votedFor === 0;
 }

@@ -7,8 +7,10 @@ import {
   type MemoryFileSystem,
 } from '../../../engine/storage/files/memory-file-system.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
+import { verifyLog } from '../../../engine/storage/log/log-inspect.ts';
 import { forgetLoss } from '../../../engine/storage/log/memory-mark.ts';
 import { SEGMENT_HEADER_BYTES, segmentName } from '../../../engine/storage/log/segment-format.ts';
+import { readSurvivingLog } from '../../../engine/storage/surviving-log.ts';
 import type { LogStore, Recovered } from '../../../engine/storage/types.ts';
 import { appended, batchOf, entries } from './log-store-contract.ts';
 
@@ -124,6 +126,41 @@ it.each([
   expect((await open(disk)).recovered.hasLostMemory).toBe(true);
   expect(disk.paths()).toContain(`${FOLDER}/${segmentName(1)}.bad`);
   expect((await open(disk.afterKill())).recovered.hasLostMemory).toBe(true);
+});
+
+it.each([
+  ['emptied', () => new Uint8Array(0)],
+  ['zeroed', (bytes) => bytes.fill(0)],
+  ['overwritten', (bytes) => bytes.fill(0xff)],
+])(
+  '[E14] a start, verify and recover report the loss if all segments and their note are %s',
+  async (_, change) => {
+    const segments = await killedAfterVote();
+    await fs.unlink(`${FOLDER}/closing-mark`);
+    for (const path of [...segments, `${FOLDER}/newest-segments`]) fs.plant(path, change(fs.contentOf(path)));
+    const loss = expect.objectContaining({ kind: 'memoryLost' });
+    expect((await verifyLog(fs, FOLDER)).verdicts).toContainEqual(loss);
+    expect((await readSurvivingLog(fs, FOLDER)).damage).toContainEqual(loss);
+    expect((await open(fs)).recovered.hasLostMemory).toBe(true);
+  },
+);
+
+it('[W8] closing-mark supplies the last index and vote when an older segment is damaged too', async () => {
+  const [oldest, ...rest] = await killedAfterVote();
+  const newest = rest.findLast((path) => fs.contentOf(path).some(Boolean));
+  fs.plant(oldest, fs.contentOf(oldest).fill(0, 300, 310));
+  fs.plant(newest, fs.contentOf(newest).fill(0, 200));
+  expect((await open(fs)).recovered).toMatchObject({ hardState: VOTE, lastDurableIndexKnown: 40 });
+});
+
+it('[W8] a log that was closed in a full segment detects damage to its last batch', async () => {
+  const { store } = await open(fs);
+  await appended(store, batchOf(entries({ from: 1, to: 1 }, 1, 760), VOTE));
+  await store.close();
+  expect((await open(fs.afterKill())).recovered.verdicts).toEqual([]);
+  const path = `${FOLDER}/${segmentName(1)}`;
+  fs.plant(path, fs.contentOf(path).fill(0, 500, 510));
+  expect((await open(fs)).recovered).toMatchObject({ hardState: VOTE, lastDurableIndexKnown: 1 });
 });
 
 it('[E14] a snapshot without a log beside it is a loss too', async () => {

@@ -1,0 +1,39 @@
+// The result of recovery: the entries that were read, and the changes that a start must make to the files.
+import type { RecoveryVerdict } from '../types.ts';
+import type { LogReplay } from './log-replay.ts';
+import type { SegmentHeader } from './segment-format.ts';
+
+/** A segment that belongs to the log. */
+export interface KeptSegment {
+  name: string;
+  sequence: number;
+  sizeBytes: number;
+  /** Highest index in it, even of an entry that was replaced later; 0 when it has no entry. */
+  maxIndex: number;
+}
+
+export interface FoundLog {
+  /** The names of all files in the directory before recovery. */
+  names: readonly string[];
+  replay: LogReplay;
+  /** Null when there is no log. */
+  logId: Uint8Array | null;
+  kept: KeptSegment[];
+  /**
+   * The segment to go on writing in, at `positionBytes`, after the bytes up to `zeroToBytes` were set to zero. Null: a new
+   * segment is needed.
+   */
+  tail: { header: SegmentHeader; positionBytes: number; sizeBytes: number; zeroToBytes: number } | null;
+  /** The kept bytes that no later batch proves durable. They may exist only in the page cache. [W17] */
+  lastWrite: { name: string; offsetBytes: number; bytes: Uint8Array } | null;
+  /** What a new segment continues, for its header; sequence 0 when it begins the log. */
+  previous: { sequence: number; endBytes: number };
+  nextSequence: number;
+  nextBatch: number;
+  lastDurableIndexKnown: number;
+  /** Files to be removed: they hold nothing that was acknowledged. */
+  discard: string[];
+  /** Files to be renamed: no longer part of the log, but kept for people to look at. */
+  setAside: string[];
+  verdicts: RecoveryVerdict[];
+}
