@@ -21,7 +21,7 @@ import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode, startupError } from '../common/exit-code.ts';
 import { whenAskedToStop, whenNpmEnds } from '../common/stop-signals.ts';
-import { goOnWithoutOutput, printJson, printLine, remark } from '../common/terminal.ts';
+import { goOnWithoutOutput, printJson, printLine, queueWhilePaused, remark } from '../common/terminal.ts';
 import { createNodeDescriber } from './event-text.ts';
 import { awaitNewCluster } from './serve-bootstrap.ts';
 import { queryPeer, type StartingNode } from './serve-peer-query.ts';
@@ -50,6 +50,7 @@ export async function serveNode(
   for (const flag of runtimeFlags(availableParallelism())) setFlagsFromString(flag);
   installHostCodecs(config);
   goOnWithoutOutput();
+  queueWhilePaused();
   process.on('uncaughtException', (error) => {
     remark(`internal error: ${error.stack}`);
     process.exit(CliExitCode.internal);

@@ -8,10 +8,14 @@ import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import { printable, printableLines } from '../../../engine/protocol/bytes/printable.ts';
 import { escapeAroundColors, pc, withoutMarks } from './colours.ts';
 import { CliExitCode, type ErrorReport } from './exit-code.ts';
+import { reopenTerminal, type Terminal, TerminalQueue } from './terminal-queue.ts';
 
 const output = new AbortController();
 /** Aborted when the reader has closed standard output, so that a command that only prints can end. */
 export const outputClosed: AbortSignal = output.signal;
+
+const queue = new TerminalQueue();
+const terminals = new Map<NodeJS.WriteStream, Terminal | null>();
 
 let mustPrint = true;
 let exitCodeWithoutOutput: number = CliExitCode.usage;
@@ -38,6 +42,18 @@ export function printsReplies(): void {
 /** For programs that serve others and only tell about it: they go on when their output goes to a disk that is full. */
 export function goOnWithoutOutput(): void {
   mustPrint = false;
+}
+
+/** Makes `printLine` and `writeError` return immediately while the terminal is paused. Only the exit waits for it. */
+export function queueWhilePaused(): void {
+  for (const stream of [process.stdout, process.stderr]) terminals.set(stream, reopenTerminal(stream));
+  process.on('exit', () => queue.drain());
+}
+
+function write(stream: NodeJS.WriteStream, text: string): void {
+  const terminal = terminals.get(stream);
+  if (terminal) queue.write(terminal, text);
+  else stream.write(text);
 }
 
 /** Returns the text as it is written to a terminal: escaped, except for line feeds, tabs and the program's colors. */
@@ -79,11 +95,11 @@ export function showProgress(): { show(text: string): void; end(): void } {
 }
 
 export function printLine(text: string): void {
-  process.stdout.write(`${terminalText(text)}\n`);
+  write(process.stdout, `${terminalText(text)}\n`);
 }
 
 export function writeError(text: string): void {
-  process.stderr.write(terminalText(text));
+  write(process.stderr, terminalText(text));
 }
 
 /** As `JSON.stringify`, which cannot write a bigint or JsonText with all their digits. The result is printable. */
