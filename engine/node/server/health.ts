@@ -41,11 +41,7 @@ function healthChecks(status: NodeStatus, facts: RaftFacts): Health {
   };
   const vote = checkOf('vote', facts.isRemoved ? 'the node was removed' : reasonForNoVote(status));
   const quorum = checkOf('quorum', reasonForNoCommit(status, facts));
-  const snapshot: HealthCheck = {
-    name: 'snapshot',
-    passed: status.snapshots?.isReceiving !== true,
-    message: 'the node is receiving a snapshot',
-  };
+  const snapshot = checkOf('snapshot', describeTransfer(status));
   const link = checkOf('link', reasonForNoLeaderLink(status));
   return {
     live: [{ name: 'loop', passed: true }],
@@ -55,6 +51,13 @@ function healthChecks(status: NodeStatus, facts: RaftFacts): Health {
 
 function checkOf(name: string, failure: string | null): HealthCheck {
   return failure === null ? { name, passed: true } : { name, passed: false, message: failure };
+}
+
+/** Describes the snapshot transfer that the node is waiting for, or returns null if there is none. */
+function describeTransfer({ snapshots }: NodeStatus): string | null {
+  if (snapshots?.isReceiving !== true) return null;
+  const failure = snapshots.receiveError ? `; the last error was: ${snapshots.receiveError}` : '';
+  return `the node is receiving a snapshot${failure}`;
 }
 
 /** Returns why the node cannot reply to a known leader, or null. Heartbeats arrive on a separate connection. */

@@ -142,6 +142,8 @@ export interface SnapshotStatus {
   transfersFailedTotal: number;
   /** Whether a leader has begun to send this node a snapshot that it still needs and has not installed yet. */
   isReceiving: boolean;
+  /** While `isReceiving`, the error of the last attempt that failed. Absent if none has failed. */
+  receiveError?: string;
 }
 
 /** Client statistics since this process started. */

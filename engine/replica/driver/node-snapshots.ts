@@ -8,6 +8,7 @@ import type { DiskSnapshot, HostEvent, SnapshotStatus } from '../../protocol/con
 import { snapshotIntervalOf } from '../../protocol/control/snapshot-settings.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { InstallSnapshot, InstallSnapshotResponse, Message, NodeId } from '../../raft/types.ts';
+import { FileSystemError } from '../../storage/files/file-system.ts';
 import type { SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
 import type { LogStore } from '../../storage/types.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
@@ -114,7 +115,11 @@ export class NodeSnapshots {
   }
 
   get status(): SnapshotStatus {
-    return { ...this.#totals, isReceiving: this.#receiver.isReceiving };
+    const { isReceiving, lastError } = this.#receiver;
+    if (lastError === null) return { ...this.#totals, isReceiving };
+    // /readyz shows this error without a password, so it omits the path.
+    const path = lastError instanceof FileSystemError ? ` ${lastError.path}` : '';
+    return { ...this.#totals, isReceiving, receiveError: reasonOf(lastError).replace(path, '') };
   }
 
   get onDisk(): readonly DiskSnapshot[] {

@@ -36,6 +36,7 @@ export class SnapshotReceiver {
   #queued = 0;
   /** The last index of the snapshot that the most recent chunk belonged to. */
   #offeredIndex = 0;
+  #lastError: unknown = null;
 
   constructor(options: SnapshotReceiverOptions) {
     this.#options = options;
@@ -50,8 +51,14 @@ export class SnapshotReceiver {
     return this.#offeredIndex > this.#options.raft.commitIndex;
   }
 
+  /** The error of the last failed attempt to receive a snapshot, while the node still needs one. Otherwise null. */
+  get lastError(): unknown {
+    return this.isReceiving ? this.#lastError : null;
+  }
+
   /** A leader sends one chunk at a time. If several wait already, this one is a repetition and is dropped. */
   take(chunk: InstallSnapshot): void {
+    if (!this.isReceiving) this.#lastError = null;
     this.#offeredIndex = chunk.lastIncludedIndex;
     if (this.#queued >= 4) return;
     this.#enqueue(() => this.#take(chunk));
@@ -74,7 +81,10 @@ export class SnapshotReceiver {
     this.#queued++;
     this.#queue = this.#queue
       .then(task)
-      .catch((error: unknown) => this.#options.onFailed(error))
+      .catch((error: unknown) => {
+        this.#lastError = error;
+        this.#options.onFailed(error);
+      })
       .finally(() => {
         this.#queued--;
       });

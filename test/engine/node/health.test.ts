@@ -72,6 +72,35 @@ test('/readyz fails on a leader whose only running follower has a full disk', as
   await expect.poll(readiness).toContain('[-]quorum failed: fewer than a majority');
 });
 
+test('/readyz gives the error of a failed snapshot transfer, without an alarm, until one succeeds', async () => {
+  cluster = await startCluster(3, { snapshotTrailingBytes: 0 });
+  const leader = await cluster.elected();
+  const follower = cluster.nodes.find((each) => each !== leader);
+  await follower.node.stop('to fall behind');
+  const client = new JsonClient(leader.node.clientAddress);
+  await client.ask({ command: 'set', key: 'a', value: '1' });
+  client.close();
+  await leader.node.act({ kind: 'snapshot' });
+  await rm(follower.node.config.dataDir, { recursive: true });
+  // The cut link delays the transfer until the disk fault is set.
+  const links = [{ id: 'cut', peer: follower.id, direction: 'both', effect: { kind: 'cut' } }];
+  leader.node.setFaults({ disk: [], links });
+  const { node } = await cluster.restart(follower.id);
+  node.setFaults({
+    disk: [{ ...namedDiskFault('disk-full'), id: 'full', pathContains: '.part' }],
+    links: [],
+  });
+  leader.node.setFaults({ disk: [], links: [] });
+  const readiness = async () => (await fetch(`http://${node.clientAddress}/readyz`)).text();
+  await expect
+    .poll(readiness)
+    .toContain('[-]snapshot failed: the node is receiving a snapshot; the last error was: write: ENOSPC');
+  expect(node.status().alarms).not.toContain('noSpace');
+  node.setFaults({ disk: [], links: [] });
+  await expect.poll(readiness).toBe('ok\n');
+  expect(node.status().snapshots).not.toHaveProperty('receiveError');
+});
+
 test('/metrics reports each alarm, the snapshot totals and entries of every kind', async () => {
   const { node, pagesWith } = await startLeader();
   const { body } = await pagesWith({ alarms: ['noSpace'], snapshots: SNAPSHOTS }).metrics();
