@@ -35,10 +35,20 @@ export async function checkTarget(shown: string, source: Source): Promise<Target
     throw new UsageError(`cannot use --to ${shown} (${error.code}). Choose another directory`);
   });
   if (stats !== null && !(await isEmpty(path)))
-    throw new UsageError(
-      `--to ${shown} already exists and is not an empty directory. Choose a new directory`,
-    );
+    throw new UsageError(`--to ${shown} ${await describeOccupied(path)}`);
   return { shown, path };
+}
+
+/** Nothing proves that a recovery wrote the other files or that no node has used them, so the user must remove them. */
+async function describeOccupied(path: string): Promise<string> {
+  const names = await readdir(path).catch((): string[] => []);
+  const partial = names.find(isPartialName);
+  const advice = 'delete its contents and repeat the command. Otherwise, choose a new directory';
+  if (partial !== undefined && names.some((name) => moveRank(name) === 0))
+    return `contains ${partial} and node files, as an interrupted recovery leaves them. Do not start a node on it. If no recovery is running and no node has run on it, ${advice}`;
+  if (names.some((name) => name.startsWith('recovered-')) && names.includes('node.json'))
+    return `already exists and contains the result of an earlier recovery. If no node has run on it, ${advice}`;
+  return 'already exists and is not an empty directory. Choose a new directory';
 }
 
 /** A new ext4 file system contains lost+found. */

@@ -48,6 +48,25 @@ test('the partial copies of killed runs are removed, and that of a running proce
   expect(names.filter((name) => name.startsWith('.'))).toEqual([running]);
 });
 
+test('a target with the files of an interrupted or earlier recovery is explained and left unchanged', async () => {
+  const { target, recover } = await setUp('new');
+  await recover();
+  const earlier = expect.stringContaining('contains the result of an earlier recovery');
+  expect(await recover()).toMatchObject({ code: 2, stderr: earlier });
+
+  const partial = '.recover-2147483646-0123456789ab.partial';
+  const segment = 'segment-000000000001.log';
+  fs.mkdirSync(join(target, partial));
+  fs.renameSync(join(target, segment), join(target, partial, segment));
+  const names = fs.readdirSync(target, { recursive: true });
+  const interrupted = expect.stringMatching(/interrupted recovery.* delete its contents and repeat/);
+  expect(await recover()).toMatchObject({ code: 2, stderr: interrupted });
+  expect(fs.readdirSync(target, { recursive: true })).toEqual(names);
+
+  for (const name of fs.readdirSync(target)) fs.rmSync(join(target, name), { recursive: true });
+  expect(await recover()).toMatchObject({ code: 0 });
+});
+
 test('with --tls, every printed command uses TLS', async () => {
   const { recover } = await setUp();
   const { commands } = JSON.parse((await recover('--tls', '--json')).stdout);
