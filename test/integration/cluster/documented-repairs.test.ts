@@ -1,0 +1,121 @@
+// Runs the shell commands that the manual prints for repairing and copying a data directory.
+import { execFileSync, spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { createClient } from '../../../engine/client/client.ts';
+import { DEADLINE_MS, program } from './harness.ts';
+import { serveFixture } from './serve-fixture.ts';
+
+function commandOf(page: string, heading: string): string {
+  const text = fs.readFileSync(`docs/operations/${page}`, 'utf8');
+  return /```sh\n(.*?)```/s.exec(text.slice(text.indexOf(`## ${heading}\n`)))[1];
+}
+
+const REPAIR = commandOf('upgrading.md', 'From ba2382a1').replaceAll(/\bdata\b/g, 'n1');
+const COPY = commandOf('backup-and-recovery.md', 'Copying and moving data');
+
+async function setUp() {
+  const { cwd, client, serve } = await serveFixture();
+  const data = join(cwd, 'n1');
+  const bin = join(cwd, 'bin');
+  fs.mkdirSync(bin);
+  const install = (name, script) =>
+    fs.writeFileSync(join(bin, name), `#!/bin/sh\n${script}`, { mode: 0o755 });
+  install('quorumlab', `exec "${process.execPath}" "${await program('cli.js')}" "$@"`);
+  const env = { ...process.env, NO_COLOR: '1', PATH: `${bin}:${process.env.PATH}` };
+  const increment = async () => {
+    const node = await serve(1, [1], fs.existsSync(join(data, 'node.json')) ? [] : ['--new-cluster']);
+    const writer = createClient({ addresses: [client(1)], deadlineMs: DEADLINE_MS });
+    const { value } = await writer.incr('count').finally(() => writer.close());
+    return { node, count: Number(value) };
+  };
+  return {
+    cwd,
+    data,
+    install,
+    increment,
+    uninstall: (name) => fs.rmSync(join(bin, name)),
+    run: (command) => spawnSync('sh', ['-c', command], { cwd, env, encoding: 'utf8' }),
+    /** Starts the node, increments a counter, stops the node, and returns the count. */
+    async count(signal = 'SIGTERM') {
+      const { node, count } = await increment();
+      node.signal(signal);
+      await node.exited();
+      return count;
+    },
+  };
+}
+
+/** Opens each file, so that its inode number is not reused. The result lists the files that have not been replaced. */
+function watchFiles(directory: string): () => string[] {
+  const names = fs.readdirSync(directory).filter((name) => !name.startsWith('lock'));
+  const descriptors = names.map((name) => fs.openSync(join(directory, name), 'r'));
+  return () =>
+    names.filter((_, at) => {
+      const { nlink } = fs.fstatSync(descriptors[at]);
+      fs.closeSync(descriptors[at]);
+      return nlink > 0;
+    });
+}
+
+const REPAIRED = { status: 0, stdout: expect.stringMatching(/repaired\n$/) };
+
+describe.runIf(process.platform === 'linux')('the commands of the manual', () => {
+  test.for(['directory', 'link', 'mount point'])(
+    'the repair replaces every file of a killed node in a %s',
+    async (kind, { skip }) => {
+      const { cwd, data, run, count } = await setUp();
+      fs.mkdirSync(kind === 'link' ? join(cwd, 'volume') : data);
+      if (kind === 'link') fs.symlinkSync('volume', data);
+      if (kind === 'mount point') {
+        skip(spawnSync('mount', ['-t', 'tmpfs', 'none', data]).status !== 0, 'only root can mount');
+        onTestFinished(() => void execFileSync('umount', ['-l', data]));
+      }
+      await count('SIGKILL');
+      const { ino } = fs.lstatSync(data);
+      const notReplaced = watchFiles(data);
+      expect(run(REPAIR)).toMatchObject(REPAIRED);
+      expect(notReplaced()).toEqual([]);
+      expect(fs.lstatSync(data).ino).toBe(ino);
+      expect(await count()).toBe(2);
+    },
+  );
+
+  test('the repair rejects a running node', async () => {
+    const { data, run, increment } = await setUp();
+    await increment();
+    const segment = join(data, 'segment-000000000001.log');
+    const { ino } = fs.statSync(segment);
+    expect(run(REPAIR)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringContaining('in use') });
+    expect(fs.statSync(segment).ino).toBe(ino);
+  });
+
+  test.each(['cp', 'sync', 'mv'])(
+    'a repair in which %s failed can be repeated after later writes',
+    async (name) => {
+      const { data, run, count, install, uninstall } = await setUp();
+      await count();
+      install(name, 'echo partial > n1/copy.tmp; exit 1');
+      expect(run(REPAIR)).toMatchObject({ status: 1, stdout: expect.not.stringContaining('repaired') });
+      uninstall(name);
+      await count();
+      expect(run(REPAIR)).toMatchObject(REPAIRED);
+      expect(fs.readdirSync(data)).not.toContain('copy.tmp');
+      expect(await count()).toBe(3);
+    },
+  );
+
+  test('the copy follows a link, accepts a killed node and keeps an earlier copy', async () => {
+    const { cwd, data, run, count } = await setUp();
+    fs.mkdirSync(join(cwd, 'volume'));
+    fs.symlinkSync('volume', data);
+    await count('SIGKILL');
+    expect(run(COPY).status).toBe(0);
+    await count();
+    expect(run(COPY).status).toBe(1);
+    fs.unlinkSync(data);
+    fs.renameSync(join(cwd, 'n1-copy'), data);
+    expect(await count()).toBe(2);
+  });
+});
