@@ -200,8 +200,11 @@ class Recovery {
     }
   }
 
+  /** Releases up to 0.10.0 reused batch numbers after a loss, so a mark with a higher number can be older than the log. */
   #markAfter(batch: number): BatchHead | null {
-    return markAfter(this.#files.closingMark, this.#files.logId, batch);
+    const { closingMark, logId, chain } = this.#files;
+    const mark = markAfter(closingMark, logId, batch);
+    return mark !== null && mark.segmentSequence >= (chain.at(-1)?.sequence ?? 0) ? mark : null;
   }
 
   /** Takes the last index, term and vote from `closing-mark` if the segments no longer reach it. [W8] */
@@ -211,11 +214,10 @@ class Recovery {
     const newest = this.#files.chain.at(-1);
     // If no damage was found, the mark's segment may be missing. memory-mark.ts reports that.
     if (this.#beyond === null && (newest === undefined || newest.sequence >= mark.segmentSequence)) return;
-    const { hardState } = this.#beyond ?? this.#found.replay;
+    const { lastIndex, hardState } = this.#beyond ?? this.#found.replay;
     this.#beyond = {
-      lastIndex: mark.lastIndexBefore,
+      lastIndex: Math.max(lastIndex, mark.lastIndexBefore),
       lastBatch: mark.batchSequence,
-      // Releases up to 0.10.0 reused batch numbers after a loss, so their mark can be older than the log.
       hardState: isNewer(hardState, mark.hardState) ? hardState : mark.hardState,
       refetchIndex: mark.refetchIndex,
     };

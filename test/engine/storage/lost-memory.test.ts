@@ -6,8 +6,10 @@ import {
   createMemoryFileSystem,
   type MemoryFileSystem,
 } from '../../../engine/storage/files/memory-file-system.ts';
+import { readClosingMark, saveClosingMark } from '../../../engine/storage/log/closing-mark.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
 import { verifyLog } from '../../../engine/storage/log/log-inspect.ts';
+import { repairLog } from '../../../engine/storage/log/log-repair.ts';
 import { forgetLoss } from '../../../engine/storage/log/memory-mark.ts';
 import { SEGMENT_HEADER_BYTES, segmentName } from '../../../engine/storage/log/segment-format.ts';
 import { readSurvivingLog } from '../../../engine/storage/surviving-log.ts';
@@ -151,6 +153,29 @@ it('[W8] closing-mark supplies the last index and vote when an older segment is 
   fs.plant(oldest, fs.contentOf(oldest).fill(0, 300, 310));
   fs.plant(newest, fs.contentOf(newest).fill(0, 200));
   expect((await open(fs)).recovered).toMatchObject({ hardState: VOTE, lastDurableIndexKnown: 40 });
+});
+
+it.each([1, 99])(
+  '[W8] an outdated closing-mark of segment %i does not shorten the missing range',
+  async (segmentSequence) => {
+    const [oldest] = await killedAfterVote();
+    const { head, offsetBytes } = await readClosingMark(fs, FOLDER);
+    const hardState = { currentTerm: 1, votedFor: 1, commitIndex: 0 };
+    const outdated = { ...head, segmentSequence, batchSequence: 500, lastIndexBefore: 8, hardState };
+    await saveClosingMark(fs, FOLDER, { head: outdated, offsetBytes });
+    fs.plant(oldest, fs.contentOf(oldest).fill(0, 300, 310));
+    expect((await open(fs)).recovered).toMatchObject({ hardState: VOTE, lastDurableIndexKnown: 40 });
+  },
+);
+
+it('[E14] a single node can vote again after the steps of its alarm', async () => {
+  const segments = await killedAfterVote();
+  await fs.unlink(segments.findLast((path) => fs.contentOf(path).some(Boolean)));
+  await (await open(fs)).store.close();
+  await forgetLoss(fs, FOLDER);
+  await repairLog({ fs, folder: FOLDER, clock: PROCESS_CLOCK, loseAcknowledged: true });
+  const { recovered } = await open(fs);
+  expect(recovered).toMatchObject({ hasLostMemory: false, lastDurableIndexKnown: recovered.entries.length });
 });
 
 it('[W8] a log that was closed in a full segment detects damage to its last batch', async () => {
