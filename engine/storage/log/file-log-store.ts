@@ -89,10 +89,10 @@ async function openLocked(
   lock: FolderLock,
 ): Promise<{ store: LogStore; recovered: Recovered }> {
   const { fs, folder } = options;
-  const memoryLoss = await markMemoryLoss(fs, { folder, wasMember: options.wasMember === true });
   const point = { index: options.snapshot?.index ?? 0, term: options.snapshot?.term ?? 0 };
   const found = await recoverLog(fs, folder, point, options.lostSnapshot ?? null);
-  const { replay } = found;
+  const { replay, lostSegment } = found;
+  const memoryLoss = await markMemoryLoss(fs, { folder, wasMember: options.wasMember === true, lostSegment });
   const voteFile = new VoteFile(fs, folder);
   replay.hardState = await voteFile.recover(found.logId, replay.hardState);
   // The term was lost too, but it cannot be earlier than that of the last entry.

@@ -31,6 +31,8 @@ export interface FoundLog {
   nextSequence: number;
   nextBatch: number;
   lastDurableIndexKnown: number;
+  /** The segment in which the log was last closed, if no batch of it remains. It may have held later votes. [E14] */
+  lostSegment: string | null;
   /** Files to be removed: they hold nothing that was acknowledged. */
   discard: string[];
   /** Files to be renamed: no longer part of the log, but kept for people to look at. */

@@ -172,13 +172,13 @@ export async function verifyLog(
   snapshot: { index: number; term: number } = { index: 0, term: 0 },
   lostSnapshot: { index: number; term: number } | null = null,
 ): Promise<LogVerification> {
-  const { replay, kept, verdicts, lastDurableIndexKnown } = await recoverLog(
+  const { replay, kept, verdicts, lastDurableIndexKnown, lostSegment } = await recoverLog(
     fs,
     folder,
     snapshot,
     lostSnapshot,
   );
-  const memoryLoss = await findMemoryLoss(fs, folder);
+  const memoryLoss = await findMemoryLoss(fs, folder, lostSegment);
   if (memoryLoss !== null) verdicts.push(memoryLoss);
   return {
     sound: verdicts.length === 0 && lastDurableIndexKnown <= replay.lastIndex,

@@ -2,10 +2,8 @@
 // is written before anything else, so that a node that crashes while it catches up is not taken for a whole one. [E14]
 import { createSynced, type FileSystem, FileSystemError, joinPath } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
-import { CLOSING_MARK_NAME, closesSegment, readClosingMark } from './closing-mark.ts';
-import { readLogFolder } from './log-folder.ts';
-import { findMissingSegment, hasBegunSegment } from './newest-segments.ts';
-import { segmentName, sequenceOfSegmentName } from './segment-format.ts';
+import { findMissingIn, hasBegunSegment, readNote } from './newest-segments.ts';
+import { sequenceOfSegmentName } from './segment-format.ts';
 
 const MARK_NAME = 'memory-lost';
 /** Segments, snapshots, damaged ones that were renamed, the node's notes, which are written once there is a log, and the mark. */
@@ -14,11 +12,15 @@ export const FILES_OF_A_NODE =
 
 const MARKED = 'it has not caught up since an earlier loss';
 
+interface Evidence {
+  folder: string;
+  wasMember: boolean;
+  /** See FoundLog. */
+  lostSegment: string | null;
+}
+
 /** Finds the loss, and marks it until `forgetLoss`. Rejects with a FileSystemError. */
-export async function markMemoryLoss(
-  fs: FileSystem,
-  of: { folder: string; wasMember: boolean },
-): Promise<RecoveryVerdict | null> {
+export async function markMemoryLoss(fs: FileSystem, of: Evidence): Promise<RecoveryVerdict | null> {
   const how = await howItWasLost(fs, of);
   if (how === null) return null;
   await markLoss(fs, of.folder);
@@ -33,8 +35,12 @@ export async function markLoss(fs: FileSystem, folder: string): Promise<void> {
 }
 
 /** What a start would find. Only reads. */
-export async function findMemoryLoss(fs: FileSystem, folder: string): Promise<RecoveryVerdict | null> {
-  const how = await howItWasLost(fs, { folder, wasMember: false });
+export async function findMemoryLoss(
+  fs: FileSystem,
+  folder: string,
+  lostSegment: string | null,
+): Promise<RecoveryVerdict | null> {
+  const how = await howItWasLost(fs, { folder, wasMember: false, lostSegment });
   return how === null ? null : verdictOf(how);
 }
 
@@ -49,27 +55,19 @@ function verdictOf(how: string): RecoveryVerdict {
  */
 async function howItWasLost(
   fs: FileSystem,
-  { folder, wasMember }: { folder: string; wasMember: boolean },
+  { folder, wasMember, lostSegment }: Evidence,
 ): Promise<string | null> {
   if ((await fs.stat(joinPath(folder, MARK_NAME))) !== null) return MARKED;
-  const missing = (await findMissingSegment(fs, folder)) ?? (await findMissingClosedSegment(fs, folder));
+  const note = await readNote(fs, folder);
+  const missing = (note && (await findMissingIn(fs, folder, note))) ?? lostSegment;
   if (missing !== null) return `${missing} is missing, overwritten or truncated`;
   const names = (await fs.readdir(folder)).filter((name) => FILES_OF_A_NODE.test(name));
   if (names.length === 0) return wasMember ? 'the data directory was emptied' : null;
   // The other files are created after the first write to a segment, so segments alone can be an interrupted first start.
-  if (names.every((name) => sequenceOfSegmentName(name) !== null)) return null;
-  return (await hasBegunSegment(fs, folder)) ? null : 'the data directory contains node files but no log';
-}
-
-/** Returns the name of the segment in which the log was last closed, if neither it nor a later segment remains. */
-async function findMissingClosedSegment(fs: FileSystem, folder: string): Promise<string | null> {
-  if ((await fs.stat(joinPath(folder, CLOSING_MARK_NAME))) === null) return null;
-  const mark = await readClosingMark(fs, folder);
-  if (mark === null) return null;
-  const { segmentSequence } = mark.head;
-  if (await hasBegunSegment(fs, folder, segmentSequence)) return null;
-  const { logId } = await readLogFolder(fs, folder, 0);
-  return closesSegment(mark, logId, segmentSequence) ? segmentName(segmentSequence) : null;
+  if (note !== null || names.every((name) => sequenceOfSegmentName(name) !== null)) return null;
+  return (await hasBegunSegment(fs, folder, names))
+    ? null
+    : 'the data directory contains node files but no log';
 }
 
 /** The node has caught up: removes the mark. If it crashes before that is durable, it only catches up once more. */

@@ -3,7 +3,6 @@
 import { crc32 } from '../../protocol/bytes/crc32.ts';
 import { createSynced, type FileSystem, FileSystemError, joinPath, readInto } from '../files/file-system.ts';
 import {
-  BATCH_HEAD_BYTES,
   readBatchHead,
   readSegmentHeader,
   SEGMENT_HEADER_BYTES,
@@ -16,15 +15,16 @@ export interface NotedSegment {
   sizeBytes: number;
 }
 
+interface Note {
+  written: NotedSegment;
+  next: NotedSegment;
+}
+
 const NOTE_NAME = 'newest-segments';
 const TEMPORARY_NAME = `${NOTE_NAME}.tmp`;
 
 /** Notes the segment that is being written and the next one: both must exist from now on. */
-export async function noteNewest(
-  fs: FileSystem,
-  folder: string,
-  { written, next }: { written: NotedSegment; next: NotedSegment },
-): Promise<void> {
+export async function noteNewest(fs: FileSystem, folder: string, { written, next }: Note): Promise<void> {
   const text = [written, next].map(({ name, sizeBytes }) => `${name} ${sizeBytes}\n`).join('');
   const bytes = new TextEncoder().encode(text);
   const path = joinPath(folder, TEMPORARY_NAME);
@@ -36,19 +36,21 @@ export async function noteNewest(
 
 /** The name of a noted segment that is missing, too short or overwritten. Null when there is none, or no valid note. */
 export async function findMissingSegment(fs: FileSystem, folder: string): Promise<string | null> {
-  const noted = await readNote(fs, folder);
-  if (noted === null) return null;
-  const { written, next } = noted;
+  const note = await readNote(fs, folder);
+  return note && findMissingIn(fs, folder, note);
+}
+
+export async function findMissingIn(fs: FileSystem, folder: string, note: Note): Promise<string | null> {
+  const { written, next } = note;
   if (!(await isThere(fs, folder, next))) return next.name;
   // Once the next segment is in use, a snapshot may have replaced the one before.
   const isWhole = (await isThere(fs, folder, written)) && (await isBegun(fs, folder, written));
   return isWhole || (await isBegun(fs, folder, next)) ? null : written.name;
 }
 
-/** Returns true if a segment with at least this sequence number was written to. */
-export async function hasBegunSegment(fs: FileSystem, folder: string, sequenceMin = 1): Promise<boolean> {
-  for (const name of (await fs.readdir(folder)).toSorted()) {
-    if ((sequenceOfSegmentName(name) ?? 0) < sequenceMin) continue;
+/** Returns true if one of the named files is a segment that was written to. */
+export async function hasBegunSegment(fs: FileSystem, folder: string, names: string[]): Promise<boolean> {
+  for (const name of names.filter((each) => sequenceOfSegmentName(each) !== null)) {
     const sizeBytes = (await fs.stat(joinPath(folder, name)))?.sizeBytes ?? 0;
     if (await isBegun(fs, folder, { name, sizeBytes })) return true;
   }
@@ -60,14 +62,12 @@ export async function hasBegunSegment(fs: FileSystem, folder: string, sequenceMi
  * learns what is gone. Zeros do not, and neither does garbage, which recovery alone would take for a torn first write.
  */
 async function isBegun(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
-  const path = joinPath(folder, name);
-  const start = await readInto(fs, path, new Uint8Array(SEGMENT_HEADER_BYTES + BATCH_HEAD_BYTES));
+  const bytes = await readInto(fs, joinPath(folder, name), new Uint8Array(sizeBytes));
   const segmentSequence = sequenceOfSegmentName(name) ?? 0;
-  const { status } = readSegmentHeader(start);
+  const { status } = readSegmentHeader(bytes);
   if (status === 'unknownVersion') return true;
-  const first = status === 'whole' ? readBatchHead(start, SEGMENT_HEADER_BYTES) : null;
+  const first = status === 'whole' ? readBatchHead(bytes, SEGMENT_HEADER_BYTES) : null;
   if (first?.segmentSequence === segmentSequence) return true;
-  const bytes = await readInto(fs, path, new Uint8Array(sizeBytes));
   const wanted = { logId: null, segmentSequence, afterBatch: 0 };
   return findLaterBatch(bytes, SEGMENT_HEADER_BYTES + 1, wanted) !== null;
 }
@@ -77,10 +77,7 @@ async function isThere(fs: FileSystem, folder: string, { name, sizeBytes }: Note
   return found !== null && found.sizeBytes >= sizeBytes;
 }
 
-async function readNote(
-  fs: FileSystem,
-  folder: string,
-): Promise<{ written: NotedSegment; next: NotedSegment } | null> {
+export async function readNote(fs: FileSystem, folder: string): Promise<Note | null> {
   let text: string;
   try {
     text = new TextDecoder().decode(await readInto(fs, joinPath(folder, NOTE_NAME), new Uint8Array(256)));

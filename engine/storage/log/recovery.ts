@@ -14,12 +14,15 @@ import {
   lastNonZero,
   readBatchHead,
   SEGMENT_HEADER_BYTES,
+  segmentName,
 } from './segment-format.ts';
 import { findLaterBatch, type Hole, lastIndexOfBatch, type ScanEnd, scanSegment } from './segment-scan.ts';
 import { isNewer } from './vote-file.ts';
 
 /** What the batches behind the damage tell about the log that was lost. */
 interface Beyond {
+  /** The segment of the last batch that was found. */
+  lastSequence?: number;
   lastIndex: number;
   lastBatch: number;
   hardState: HardState;
@@ -75,6 +78,7 @@ class Recovery {
       nextSequence: of.files.highestSequence + 1,
       nextBatch: first?.firstBatch ?? 1,
       lastDurableIndexKnown: 0,
+      lostSegment: null,
       discard: [...of.files.blank],
       setAside: [...of.files.orphans],
       verdicts: [],
@@ -212,8 +216,10 @@ class Recovery {
     const mark = this.#markAfter(this.#beyond?.lastBatch ?? this.#found.nextBatch - 1);
     if (mark === null) return;
     const newest = this.#files.chain.at(-1);
-    // If no damage was found, the mark's segment may be missing. memory-mark.ts reports that.
-    if (this.#beyond === null && (newest === undefined || newest.sequence >= mark.segmentSequence)) return;
+    const isLost = Math.max(newest?.sequence ?? 0, this.#beyond?.lastSequence ?? 0) < mark.segmentSequence;
+    if (isLost) this.#found.lostSegment = segmentName(mark.segmentSequence);
+    // Otherwise only the empty batch is missing, or the whole log, which then begins again.
+    if (this.#beyond === null && (!isLost || newest === undefined)) return;
     const { lastIndex, hardState } = this.#beyond ?? this.#found.replay;
     this.#beyond = {
       lastIndex: Math.max(lastIndex, mark.lastIndexBefore),
@@ -280,6 +286,7 @@ class Recovery {
       const wanted = { logId: this.#files.logId, segmentSequence: sequence, afterBatch: beyond.lastBatch };
       const later = findLaterBatch(bytes, at, wanted);
       if (later === null) return;
+      beyond.lastSequence = sequence;
       beyond.lastBatch = later.head.batchSequence;
       beyond.lastIndex = lastIndexOfBatch(bytes, later);
       beyond.hardState = later.head.hardState;

@@ -33,7 +33,7 @@ const peers = /^\s*PEERS=(\S+)$/m.exec(texts.join('\n'))?.[1] ?? '';
 function commandsIn(text: string): string[] {
   const plain = text.replaceAll(/\$\([^)]*\)/g, 'printed').replaceAll('$PEERS', peers);
   const lines = plain.matchAll(/(?:^\s*|\| )(?:npx )?quorumlab (?!<)([^\n`…]+)/gm);
-  return Array.from(lines, ([, rest = '']) => rest.split(/ {3,}| +# | [|<>] | && /)[0]?.trim() ?? '');
+  return Array.from(lines, ([, rest = '']) => rest.split(/ {3,}| +# | [|<>] | &&/)[0]?.trim() ?? '');
 }
 
 function words(command: string): string[] {

@@ -83,8 +83,8 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: 'storage/log/memory-mark.ts',
-        from: "return 'the data directory contains node files but no log';",
-        to: 'return null;',
+        from: "'the data directory contains node files but no log'",
+        to: 'null',
       },
     ],
     detections: [{ harness: 'simulator', checker: 'durability', seed: 64, theme: 'lag' }],
