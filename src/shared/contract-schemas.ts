@@ -24,6 +24,15 @@ export const CONSOLE_LINE_CHARACTERS_MAX = 16 * 1024 * 1024;
 /** A call may change a cluster of somebody else only with it. */
 const permitted = z.string().max(100).optional();
 const confirmed = z.boolean().optional();
+const sentence = z.string().max(1000);
+const shownWarning = z
+  .strictObject({
+    title: sentence,
+    description: sentence,
+    details: z.array(sentence).max(10),
+    confirm: sentence,
+  })
+  .optional();
 const path = z.string().min(1).max(4096).optional();
 const secret = z.string().max(10_000).optional();
 
@@ -96,11 +105,12 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'whatIf:progress': nothing,
   'whatIf:cancel': nothing,
   'link:create': nothing,
-  command: z.strictObject({ command: commandSchema, permitted, confirmed }),
+  command: z.strictObject({ command: commandSchema, permitted, confirmed, shownWarning }),
   'console:execute': z.strictObject({
     line: z.string().max(CONSOLE_LINE_CHARACTERS_MAX),
     permitted,
     confirmed,
+    shownWarning,
   }),
   'keys:list': z.strictObject({ ...keysBatch, limit: z.int().min(1).max(KEYS_PAGE_MAX) }),
   'keys:read': z.strictObject({ key: byteString, nodeId: nodeId.nullable() }),

@@ -23,7 +23,7 @@ export interface ConsoleReply {
   ok: boolean;
   /** Set on failure: the code of a `Refusal` or a `ClientError`, `SYNTAX` for an invalid line, or else `FAILED`. */
   code?: string;
-  /** Set with the code `UNCONFIRMED`. Nothing has changed; repeat the call with `confirmed` to run the command. */
+  /** Set with the code `UNCONFIRMED`, unless `shownWarning` differs. Nothing has changed; repeat the call with `confirmed` to run the command. */
   warning?: Warning;
   lines: readonly ConsoleLine[];
   /** For `watch`, and for a pending read or write: further lines come as `watch` items of batches with this id. */
@@ -104,6 +104,8 @@ export interface Permitted {
 export interface Confirmed {
   /** Accepts the command's warning, if it has one. It does not override a refusal. */
   confirmed?: boolean | undefined;
+  /** The warning that the user has accepted. The command fails with `UNCONFIRMED` unless it still has exactly this one. */
+  shownWarning?: Warning | undefined;
 }
 
 export interface LessonBrief {
@@ -300,6 +302,8 @@ export interface OpenedFile {
 export interface SavedFile {
   name: string;
   path: string | null;
+  /** Why the file was not saved, as a sentence. Absent if the user canceled. */
+  error?: string;
 }
 
 /** Messages that the host sends without being asked. */

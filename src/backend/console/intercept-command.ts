@@ -2,6 +2,7 @@
 
 import { sleep } from '../../../engine/client/timer.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { confirmationOf } from '../../shared/console/confirmation.ts';
@@ -15,10 +16,13 @@ import { failed, succeeded } from './replies.ts';
 /** The time in which even a busy node reports the effect of a command. */
 const REPORT_MS = 250;
 
+const OUTDATED =
+  'The command was not run, because its target or its risk changed while the confirmation was open. Repeat the command.';
+
 type Interceptor = (
   command: ConsoleCommand,
   source: Confirmed,
-  run: () => Promise<ConsoleReply>,
+  run: (command: ConsoleCommand) => Promise<ConsoleReply>,
 ) => Promise<ConsoleReply>;
 
 /** Returns a function that runs a command unless it is intercepted. A pasted line is not refused for an outdated report. */
@@ -38,7 +42,7 @@ export function createInterceptor(info: AppInfo, view: () => ClusterView): Inter
       reply = interceptCommand(command, source, info, view());
     }
     if (reply !== null) return reply;
-    return run().finally(() => {
+    return run(withResolvedTarget(command, view())).finally(() => {
       reportedAt = performance.now() + REPORT_MS;
     });
   };
@@ -47,7 +51,7 @@ export function createInterceptor(info: AppInfo, view: () => ClusterView): Inter
 /** Returns the reply to a command that is needless, refused or unconfirmed, or null if it may run. */
 export function interceptCommand(
   command: ConsoleCommand,
-  { confirmed }: Confirmed,
+  { confirmed, shownWarning }: Confirmed,
   info: AppInfo,
   view: ClusterView,
 ): ConsoleReply | null {
@@ -56,10 +60,18 @@ export function interceptCommand(
   const refusal = refusalOf(command, modeOf(info, view), view);
   // A pasted schedule may settle or drop when no message is held, which changes nothing.
   if (refusal !== null && refusal.reason !== NOTHING_HELD) return failed(refusal.code, refusal.reason);
-  const warning = confirmed ? null : confirmationOf(command, view);
-  if (warning === null) return null;
+  const warning = confirmationOf(command, view);
+  if (shownWarning !== undefined && !sameJson(shownWarning, warning)) return failed('UNCONFIRMED', OUTDATED);
+  if (confirmed || warning === null) return null;
   const text = `${warning.title} ${warning.description} To continue, repeat the call with "confirmed": true.`;
   return { ...failed('UNCONFIRMED', text), warning };
+}
+
+/** Replaces `leader` or `follower` with its node, so that the command runs on the node that was checked. */
+function withResolvedTarget(command: ConsoleCommand, view: ClusterView): ConsoleCommand {
+  if (!('target' in command) || !command.target) return command;
+  const nodeId = findTarget(view, command.target)?.process.nodeId;
+  return nodeId === undefined ? command : { ...command, target: { kind: 'node', nodeId } };
 }
 
 /** Returns the reply to a user's `start` of a node that is not down, and null for any other command. */

@@ -99,10 +99,10 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
   const perform: Perform = (command, source) => {
     // The window must show the state to which the reply or the confirmation refers.
     recorder.resumeWindows();
-    return intercepted(command, source, async () => {
+    return intercepted(command, source, async (resolved) => {
       const reply = await (source.line === undefined
-        ? parts.panelConsole.perform(command)
-        : parts.typed.perform(command, source.line));
+        ? parts.panelConsole.perform(resolved)
+        : parts.typed.perform(resolved, source.line));
       return explainFailedRead(reply, command, recorder.view());
     });
   };

@@ -29,7 +29,7 @@ interface ActionsOptions extends RecordingActionsOptions {
   cluster: ClusterFeed;
 }
 
-type Warn = (warning: Warning, proceed: () => unknown) => void;
+type Warn = (warning: Warning, proceed: (answer: Confirmed) => unknown) => void;
 
 export function createActions(options: ActionsOptions) {
   const { bridge, ui, tape, notify, cluster } = options;
@@ -41,7 +41,7 @@ export function createActions(options: ActionsOptions) {
     const onConfirm = (): void => {
       // The console also accepts commands during a replay.
       tape.live();
-      proceed();
+      proceed({ confirmed: true, shownWarning: warning });
     };
     ui.setState({ warning: { ...warning, onConfirm } });
   };
@@ -56,7 +56,7 @@ export function createActions(options: ActionsOptions) {
     const endNotice = showIfSlow(command);
     await ask('run the command', 'command', { command, ...answer }, (reply) => {
       // The backend may know of damage that the window does not show yet.
-      if (reply.warning) return warn(reply.warning, () => send(command, { confirmed: true }));
+      if (reply.warning) return warn(reply.warning, (accepted) => send(command, accepted));
       const message = reply.lines.map(({ text }) => text).join(' ');
       // A second click can arrive before the view has disabled the button.
       if (command.type === 'killLeader' && message.includes(TEST_RUNS)) return;
@@ -76,7 +76,7 @@ export function createActions(options: ActionsOptions) {
   const perform = async (command: ConsoleCommand): Promise<boolean> => {
     const warning = confirmationOf(command, { nodes: cluster.liveNodes });
     if (warning === null) return await send(command);
-    warn(warning, () => send(command, { confirmed: true }));
+    warn(warning, (accepted) => send(command, accepted));
     return false;
   };
   const recordings = recordingActions({ bridge, ui, tape, notify });
@@ -183,20 +183,20 @@ function consoleActions(
   const askFirst = (line: string, warning: Warning): ConsoleReply => {
     const rest = queue.waiting === 0 ? '' : ' The remaining lines were not run. Paste them again afterwards.';
     queue.clear();
-    warn(warning, () => execute(line, { confirmed: true }));
+    warn(warning, (answer) => execute(line, { answer }));
     return {
       ok: true,
       lines: [{ tone: 'note', text: `Confirm the command in the dialog.${rest}` }],
       receipt: null,
     };
   };
-  const run = async (line: string, confirmed: boolean) => {
+  const run = async (line: string, answer: Confirmed) => {
     // Only the window knows that it shows a replay, in which the controls of nodes and faults are disabled.
     const command = tape.store.getState().at === null ? null : shortCommandOf(line);
     if (command !== null && !COMMAND_TABLE[command.type].isClient && !readsOnly(command))
       throw new Error(IN_REPLAY);
     if (!changesOthers(line, attached)) {
-      const reply = await bridge.call('console:execute', confirmed ? { line, confirmed } : { line });
+      const reply = await bridge.call('console:execute', { line, ...answer });
       return reply.warning ? askFirst(line, reply.warning) : reply;
     }
     const permission = await permit(line);
@@ -214,13 +214,13 @@ function consoleActions(
   /** Adds the line and its reply to the console. Never rejects. */
   const execute = async (
     line: string,
-    { isQuiet = false, confirmed = false } = {},
+    { isQuiet = false, answer = {} }: { isQuiet?: boolean; answer?: Confirmed } = {},
   ): Promise<ConsoleReply> => {
     // Help is of no use as one line.
     if (shortCommandOf(line)?.type === 'help') openTab(ui, 'console');
     const id = addEntry(line, null, isQuiet);
     ui.setState((state) => ({ consoleLines: remembered(historyOf(state.consoleLines), line).lines }));
-    const reply = await run(line, confirmed).catch(refusal);
+    const reply = await run(line, answer).catch(refusal);
     ui.setState((state) => ({
       consoleEntries: state.consoleEntries.map((entry) => (entry.id === id ? { ...entry, reply } : entry)),
     }));

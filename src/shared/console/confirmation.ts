@@ -13,7 +13,7 @@ export interface Warning {
   confirm: string;
 }
 
-/** Returns null if the command runs without a confirmation. */
+/** Returns null if the command runs without a confirmation. A warning names its nodes, so it changes with the target. */
 export function confirmationOf(command: ConsoleCommand, view: Pick<ClusterView, 'nodes'>): Warning | null {
   const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
   const copy = isSimulated

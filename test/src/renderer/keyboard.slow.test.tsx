@@ -95,7 +95,9 @@ test.each([
   expect(bridge.asked('console:execute')).toEqual([{ line: 'reset' }]);
   fireEvent.click(screen.getByText('Delete all data'));
   await act(settled);
-  expect(bridge.asked('console:execute').slice(1)).toEqual([{ line: 'reset', confirmed: true }]);
+  expect(bridge.asked('console:execute').slice(1)).toEqual([
+    { line: 'reset', confirmed: true, shownWarning: warning },
+  ]);
 });
 
 test('the prompt has the focus again when a reset is not wanted', async () => {

@@ -136,6 +136,7 @@ test('reset asks first', async () => {
   fireEvent.click(dialog.getByRole('button', { name: 'Delete all data' }));
   await act(settled);
   expect(bridge.commands).toEqual([{ type: 'reset' }]);
+  expect(bridge.asked('command')).toMatchObject([{ shownWarning: { title: 'Delete all data?' } }]);
 });
 
 test('Start over shows where the old files are', async () => {

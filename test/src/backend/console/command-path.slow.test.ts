@@ -1,9 +1,11 @@
 // Controls, console lines and lessons share one command path.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { createInterceptor } from '../../../../src/backend/console/intercept-command.ts';
 import type { ConsoleCommand } from '../../../../src/shared/console/command.ts';
 import { commandSchema } from '../../../../src/shared/console/command-schema.ts';
 import { COMMAND_TABLE, readsOnly } from '../../../../src/shared/console/command-table.ts';
 import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
+import { confirmationOf } from '../../../../src/shared/console/confirmation.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { modeRefusalOf, refusalOf } from '../../../../src/shared/console/refusal.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
@@ -127,4 +129,40 @@ test('a lesson reports the cause of a rejection and of a mismatch', async () => 
     expect.objectContaining({ ok: false, reply: expect.stringContaining('leader') }),
   );
   expect(lesson?.stall).toMatchObject({ unmet: [{ instead: 'n1 stores job = timed out' }] });
+});
+
+test.each([
+  { line: 'wipe leader', setup: [], change: 'timeout n2, settle', why: 'has another target' },
+  { line: 'wipe n1', setup: [], change: 'kill n1', why: 'has another warning' },
+  {
+    line: 'power-cut leader',
+    setup: ['fault n1 sync-lies'],
+    change: 'timeout n2, settle',
+    why: 'has a target that needs no warning',
+  },
+])('a confirmed "$line" is rejected if it $why', async ({ line, setup, change }) => {
+  const { host, run, view } = await openSandbox();
+  await run(['timeout n1', 'settle', ...setup].join(', '));
+  const { warning: shownWarning } = await host.call('console:execute', { line });
+  expect(JSON.stringify(shownWarning)).toContain('n1');
+  await run(change);
+  const processes = async () => (await view()).nodes.map(({ process }) => process);
+  const before = await processes();
+  const answer = { confirmed: true, shownWarning };
+  const rejection = { ok: false, code: 'UNCONFIRMED' };
+  expect(await host.call('console:execute', { line, ...answer })).toMatchObject(rejection);
+  expect(await host.call('command', { command: commandOf(line), ...answer })).toMatchObject(rejection);
+  expect(await processes()).toEqual(before);
+  expect(await host.call('console:execute', { line, confirmed: true })).toMatchObject({ ok: true });
+});
+
+test('a command runs on the node that the guard has checked', async () => {
+  const { host, run, view } = await openSandbox();
+  await run('timeout n2, settle');
+  const checked = await view();
+  const command = commandOf('wipe leader');
+  const answer = { confirmed: true, shownWarning: confirmationOf(command, checked) };
+  const perform = vi.fn(async () => ({ ok: true }));
+  await createInterceptor(host.info, () => checked)(command, answer, perform);
+  expect(perform.mock.calls).toEqual([[commandOf('wipe n2')]]);
 });
