@@ -13,6 +13,7 @@ import {
 } from 'electron';
 import { contentSecurityPolicy, staticFile } from '../backend/web/static-files.ts';
 import type { SavedFile } from '../shared/contract.ts';
+import { cleanUpDownload } from './failed-download.ts';
 import type { OpenedFiles } from './opened-files.ts';
 import { fitToWorkArea, showWhenLoaded, windowSizes } from './show-window.ts';
 import { rememberedPlace, rememberPlace } from './window-state.ts';
@@ -115,8 +116,12 @@ export function createWindow(preloadPath: string, folder: string): BrowserWindow
   window.on('close', () => rememberPlace(window, folder));
   window.webContents.session.on('will-download', (_event, item) => {
     const name = item.getFilename();
+    const startedAt = Date.now();
     item.once('done', (_done, state) => {
-      const saved: SavedFile = { name, path: state === 'completed' ? item.getSavePath() : null };
+      const path = item.getSavePath();
+      const saved: SavedFile = { name, path: state === 'completed' ? path : null };
+      if (state === 'interrupted')
+        saved.error = `Writing ${path} failed: ${cleanUpDownload(path, item.getTotalBytes(), startedAt)}.`;
       if (!window.isDestroyed()) window.webContents.send('file:saved', saved);
     });
   });

@@ -89,7 +89,8 @@ function saveBackup(
     if (saved.name !== name) return;
     unsubscribe();
     if (ui.getState().keyWork?.stop != null) return;
-    const words = saved.path === null ? `${backup} was not saved.` : `${backup} was saved to ${saved.path}.`;
+    const failure = `${backup} was not saved.${saved.error ? ` ${saved.error} Choose another location.` : ''}`;
+    const words = saved.path === null ? failure : `${backup} was saved to ${saved.path}.`;
     ui.setState({ keyWork: { words, share: null, stop: null } });
   });
   saveFile(name, ...parts);

@@ -68,6 +68,9 @@ test('a backup is said to be there when it is on disk', async () => {
   bridge.onSaved({ name: link.download, path: null });
   expect(work()?.words).toBe('The backup of 5 keys was not saved.');
   await actions.backUpKeys();
+  bridge.onSaved({ name: link.download, path: null, error: 'Writing failed.' });
+  expect(work()?.words).toBe('The backup of 5 keys was not saved. Writing failed. Choose another location.');
+  await actions.backUpKeys();
   bridge.onSaved({ name: link.download, path: '/home/monday.jsonl' });
   expect(work()?.words).toBe('The backup of 5 keys was saved to /home/monday.jsonl.');
   vi.unstubAllGlobals();
