@@ -366,6 +366,8 @@ export class ClusterFeed {
   #lose(error: unknown): void {
     const message = error instanceof Error ? error.message : String(error);
     const { connection } = this.store.getState();
+    // A browser delays a connection after failed ones, so a timeout must not replace their error.
+    if (connection.state === 'lost' && error instanceof ResponseTimeout) return;
     const since = connection.state === 'lost' ? connection.since : this.#heardAt;
     this.store.setState({
       connection: { state: 'lost', since, message, isTimeout: error instanceof ResponseTimeout },

@@ -118,6 +118,16 @@ test('a bridge that never answers is lost too', async () => {
   });
 });
 
+test('a timeout does not replace the error of a rejected connection', async () => {
+  const host = new HandTurnedHost();
+  const bridge = { call: () => Promise.reject(new Error('Rejected.')), on: () => () => {} };
+  const feed = new ClusterFeed(bridge, host);
+  await host.pass(RETRY_MS);
+  bridge.call = () => new Promise(() => {});
+  await host.pass(ANSWER_WITHIN_MS + 2 * RETRY_MS);
+  expect(feed.store.getState().connection).toMatchObject({ message: 'Rejected.', isTimeout: false });
+});
+
 test('after dispose nothing listens and no timer runs', async () => {
   const { bridge, host, feed } = await connected();
   feed.dispose();
