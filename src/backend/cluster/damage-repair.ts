@@ -127,11 +127,12 @@ export class DamageRepair {
     if (!this.#hasDiverged(node)) return supervisor.restart(nodeId);
     await supervisor.restart(nodeId, async () => {
       const copy = await cluster.folder.keepCopy(nodeId);
+      const link = cluster.folder.describeUnlink?.(nodeId);
       cluster.folder.wipe(nodeId);
       damage.wiped(nodeId);
       node.noteWiped();
       listener.onRemark(
-        `Discarded the diverged log of ${name}${copy === null ? '' : `; a copy is in ${copy}`}`,
+        `Discarded the diverged log of ${name}${link ? `; ${link}` : ''}${copy === null ? '' : `; a copy is in ${copy}`}`,
         nodeId,
       );
     });

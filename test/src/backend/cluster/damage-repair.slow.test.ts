@@ -52,8 +52,9 @@ test('a discarding power cut loses every unsynced write, also on a paused node',
   expect(await present(...KEYS, 'e', 'f')).toEqual(KEYS);
 });
 
-test('healing replaces the log of a diverged node', async () => {
-  const { supervisor, write, causes, present } = await start();
+test('healing replaces the log of a diverged node, and names a link that it removes', async () => {
+  const { supervisor, write, causes, present, folder, remarks } = await start();
+  folder.describeUnlink = (nodeId) => `the data of n${nodeId} remains in /disk`;
   for (const id of [1, 2]) await supervisor.faults.applyDisk(id, namedDiskFault('sync-lies'));
   await write('e', 'f');
   await supervisor.pause(3);
@@ -64,6 +65,7 @@ test('healing replaces the log of a diverged node', async () => {
   await waitUntil('n3 diverges', () => causes().includes('diverged'));
   await supervisor.heal({ repair: true });
   expect(causes()).toEqual([]);
+  expect(remarks).toContain('Discarded the diverged log of n3; the data of n3 remains in /disk');
   await supervisor.kill(1);
   expect(await present('e', 'g')).toEqual(['g']);
 });

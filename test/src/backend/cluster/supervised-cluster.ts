@@ -9,6 +9,7 @@ import { waitUntil } from '../../../support/wait-until.ts';
 
 export async function supervise(host: ClusterHost, dial: Dial) {
   const statuses = new Map<number, NodeStatus>();
+  const remarks: string[] = [];
   const ignore = () => undefined;
   const supervisor = new Supervisor({
     ...host,
@@ -16,7 +17,7 @@ export async function supervise(host: ClusterHost, dial: Dial) {
       onProcess: ({ nodeId }) => statuses.delete(nodeId),
       onStatus: (status) => statuses.set(status.nodeId, status),
       onEvents: ignore,
-      onRemark: ignore,
+      onRemark: (text) => remarks.push(text),
       onDisruption: ignore,
       onCluster: ignore,
       onGone: ignore,
@@ -33,6 +34,7 @@ export async function supervise(host: ClusterHost, dial: Dial) {
   const running = () => supervisor.processes().filter(({ state }) => state === 'running');
   return {
     supervisor,
+    remarks,
     /** Sets each key to its name. Resolves to the log indexes when every running node has stored and applied them. */
     async write(...keys: string[]): Promise<number[]> {
       const indexes: number[] = [];
