@@ -132,10 +132,15 @@ function laneOf(election: Election, nodeId: NodeId, own: readonly OutlineSpan[],
   } else if (loss && next?.role === 'dead') {
     // The exit may be reported only after the election.
     spans = spans.map((span) => (span === next ? { ...span, at: loss.at } : span));
-  } else if (steps[0]?.kind === 'unresponsive' && steps[0].nodeId === nodeId) {
-    // The span can begin slightly before the origin, which would hide that the node was the leader.
-    const silence = spans.findLast(({ at }) => at <= originAt);
-    spans = spans.map((span) => (span === silence && span.isUnresponsive ? { ...span, at: originAt } : span));
+  } else if (
+    steps[0]?.nodeId === nodeId &&
+    ['unresponsive', 'lostQuorum', 'deposed'].includes(steps[0].kind)
+  ) {
+    // The span that this step begins can start slightly before the origin, which would hide that the node was the leader.
+    const first = spans.findLast(({ at }) => at <= originAt);
+    spans = spans.map((span) =>
+      span === first && span.role !== 'leader' ? { ...span, at: originAt } : span,
+    );
   }
   // A node reports its new role before the campaign that dates the cause, and a rival's clock may be behind.
   const cause = steps.find(

@@ -44,7 +44,7 @@ function lossOf({ before, cause }: Episode, end: LeaderEnd | null): ElectionStep
   const nodeId = before.leaderId;
   switch (end?.how) {
     case 'died':
-      return { kind: end.how, isKilled: end.isKilled, nodeId, at: end.at };
+      return { kind: end.how, exitCause: end.exitCause, nodeId, at: end.at };
     case 'paused':
       return { kind: end.isUnresponsive ? 'unresponsive' : end.how, nodeId, at: end.at };
     case 'stopped':

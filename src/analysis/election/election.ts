@@ -1,5 +1,7 @@
 // An election as far as it is known. It holds typed values only. All times are Unix times in milliseconds.
+
 import type { NodeId, Reason } from '../../../engine/raft/types.ts';
+import type { ExitCause } from '../model/exit-cause.ts';
 import type { Obstacle } from '../model/quorum.ts';
 import type { Campaign, LeaderEnd, Win } from '../timeline/election-facts.ts';
 import type { Episode } from '../timeline/episodes.ts';
@@ -43,7 +45,7 @@ export interface Election {
 }
 
 export type ElectionStep = { nodeId: NodeId; at: number } & (
-  | { kind: LeaderEnd['how']; isKilled?: boolean | undefined }
+  | { kind: LeaderEnd['how']; exitCause?: ExitCause | undefined }
   | { kind: 'unresponsive' | 'fault' | 'connectionClosed' | 'timedOut' | 'firstCommit' }
   | { kind: 'elected'; votes: number }
 );

@@ -5,6 +5,7 @@ import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { LogEnd, NodeId, Reason } from '../../../engine/raft/types.ts';
 import type { FailoverGap, FeedItem } from '../model/cluster-view.ts';
+import { type ExitCause, exitCause } from '../model/exit-cause.ts';
 import { isUnresponsive } from '../model/process-state.ts';
 import { endsLeadership, isAboutDisk } from './episode-draft.ts';
 import type { Episode } from './episodes.ts';
@@ -54,7 +55,7 @@ export interface Campaign {
 
 /** How a leader ended, and when that was first noticed. */
 export type LeaderEnd =
-  | { how: 'died' | 'stopped'; at: number; reason: string; isKilled?: boolean }
+  | { how: 'died' | 'stopped'; at: number; reason: string; exitCause?: ExitCause }
   | { how: 'paused'; at: number; isUnresponsive?: true }
   /** `alarm`: of its disk, which made it do so. `isInVain`: another than `target` was elected. */
   | { how: 'handedOver'; at: number; target: NodeId; alarm: Alarm | null; isInVain?: boolean }
@@ -274,7 +275,7 @@ function noticedAt({ how, at }: LeaderEnd, campaigns: readonly Campaign[], major
 
 /** Returns the time at which the user sent SIGKILL. The exit is reported later, often after the first campaign. */
 function killedAt(end: LeaderEnd, cause: Episode | null): number | undefined {
-  if (end.how !== 'died' || !end.isKilled) return undefined;
+  if (end.how !== 'died' || end.exitCause !== 'killed') return undefined;
   return cause?.items.findLast(
     ({ source, at }) => source === 'userAction' && at <= end.at && end.at - at < LATE_MS,
   )?.at;
@@ -324,11 +325,17 @@ function endIn(item: FeedItem): LeaderEnd | null {
     if (state === 'unreachable') return { how: 'silent', at, isUnreachable: true };
     if (state !== 'crashed' && state !== 'stopped') return null;
     const how = state === 'crashed' ? 'died' : 'stopped';
-    return { how, at, reason: exit?.reason ?? '', ...(exit?.signal === 'SIGKILL' && { isKilled: true }) };
+    return { how, at, reason: exit?.reason ?? '', ...(exit && { exitCause: exitCause(exit) }) };
   }
   if (item.source !== 'node') return null;
   const { event } = item;
-  if (event.type === 'diskFailed') return { how: 'died', at, reason: 'its disk failed' };
+  if (event.type === 'diskFailed')
+    return {
+      how: 'died',
+      at,
+      reason: 'its disk failed',
+      exitCause: event.rule === 'W16' ? 'dataLost' : 'diskError',
+    };
   if (event.type === 'transferStarted') return { how: 'handedOver', at, target: event.target, alarm: null };
   if (event.type === 'quorumLost') return { how: 'lostQuorum', at, toldAt: at, active: event.active };
   if (event.type === 'roleChanged' && event.from === 'leader') {

@@ -13,6 +13,7 @@ import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { exitCause } from '../../../analysis/model/exit-cause.ts';
 import { isSuspended, type ObservedState, observedState } from '../../../analysis/model/process-state.ts';
 import { fittingName } from '../../model/text/appearance.ts';
+import { exitLabel } from '../../model/text/episodes.ts';
 
 export interface ChartMarker {
   id: number;
@@ -94,9 +95,8 @@ function describeProcess(process: ProcessView, before?: ObservedState): Descript
   if (exitedForTiming(process) && (state === 'crashed' || before === 'crashed'))
     return state === 'crashed' ? { kind: 'recovery', label: 'timing changed' } : null;
   const cause = exit && exitCause(exit);
-  if (state === 'crashed' && cause === 'powerCut') return { kind: 'kill', nodeIds, label: 'lost power' };
   if (state === 'crashed')
-    return { kind: 'kill', nodeIds, label: cause === 'killed' ? 'killed' : exit?.code ? 'crashed' : 'down' };
+    return { kind: 'kill', nodeIds, label: cause === 'killed' || exit?.code ? exitLabel(cause) : 'down' };
   if (state === 'stopped' || state === 'unreachable') return { kind: 'kill', nodeIds, label: state };
   if (isSuspended({ process })) return { kind: 'fault', nodeIds, label: state };
   if (before === 'crashed' || before === 'stopped') return { kind: 'recovery', nodeIds, label: 'restarted' };

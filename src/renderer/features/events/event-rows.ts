@@ -2,11 +2,12 @@
 
 import type { FeedItem, Judgement } from '../../../analysis/model/cluster-view.ts';
 import type { FindingView } from '../../../analysis/model/finding-view.ts';
+import { isDown } from '../../../analysis/model/process-state.ts';
 import { electionFacts, failedSuccessorIn } from '../../../analysis/timeline/election-facts.ts';
 import type { EpisodeKind } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { headlineOf } from '../../model/text/episodes.ts';
+import { headlineOf, outageBegin } from '../../model/text/episodes.ts';
 import { type EventKind, isEcho, type Sentence, sentenceOf } from '../../model/text/events.ts';
 import { findingWords } from '../../model/text/findings.ts';
 import { count } from '../../model/text/format.ts';
@@ -180,8 +181,14 @@ interface Group {
   rows: readonly Row[];
 }
 
-/** The time at which an incident is listed: a won election at its result, any other incident at its start. */
-export function timeOf({ from, to, after }: Episode): number {
+/**
+ * The time at which an incident is listed: a won election at its result, and any other incident at its start. While a node
+ * that exited during a pause is down, the row describes that exit and has its time.
+ */
+export function timeOf(episode: Episode): number {
+  const { kind, from, to, after, items } = episode;
+  if (kind === 'outage' && to === null && outageBegin(episode) === 'pause')
+    return items.find((item) => item.source === 'process' && isDown(item))?.at ?? from;
   return after === null ? from : (to ?? from);
 }
 

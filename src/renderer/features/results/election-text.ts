@@ -10,7 +10,7 @@ import type {
 import type { DrawnMessage } from '../../../analysis/election/election-messages.ts';
 import type { Obstacle } from '../../../analysis/model/quorum.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { spanWords, troubleWords } from '../../model/text/episodes.ts';
+import { exitLabel, spanWords, troubleWords } from '../../model/text/episodes.ts';
 import { count, duration, listed } from '../../model/text/format.ts';
 
 const OCCASIONS = { launch: 'at launch', timing: 'after a change of timing' };
@@ -109,7 +109,7 @@ export function electionCaptions(
 function stepLabel(step: ElectionStep): string {
   const name = nodeName(step.nodeId);
   if (step.kind === 'elected') return `${name} elected${step.votes > 1 ? ` with ${step.votes} votes` : ''}`;
-  if (step.kind === 'died') return `${name} ${step.isKilled ? 'killed' : 'crashed'}`;
+  if (step.kind === 'died') return `${name} ${exitLabel(step.exitCause)}`;
   const labels: Partial<Record<ElectionStep['kind'], string>> = {
     handedOver: 'Transfer started',
     fault: 'Fault injected',

@@ -5,6 +5,7 @@ import { exitedForTiming, WIPED } from '../../../../engine/protocol/control/proc
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import type { ExitCause } from '../../../analysis/model/exit-cause.ts';
 import { isResponsive, isSuspended, observedState } from '../../../analysis/model/process-state.ts';
 import {
   type ElectionFacts,
@@ -59,12 +60,20 @@ export function spanWords(ms: number): string {
   return ms < 60_000 ? milliseconds(ms) : duration(ms);
 }
 
+/** Returns the words that follow the name of a node whose process has exited. */
+export function exitLabel(cause: ExitCause | null | undefined): string {
+  if (cause === 'powerCut') return 'lost power';
+  if (cause === 'diskError') return 'had a disk error';
+  return cause === 'killed' ? 'killed' : 'crashed';
+}
+
 /** Goes on after the leader's name: `was paused`. */
 export function endWords(end: LeaderEnd, cause: Episode | null): string {
   switch (end.how) {
     case 'died':
-      if (end.reason === '') return 'crashed';
-      return end.isKilled ? `was ${end.reason}` : `crashed: ${firstReason(end.reason)}`;
+      if (end.reason === '' || end.exitCause === 'powerCut' || end.exitCause === 'diskError')
+        return exitLabel(end.exitCause);
+      return end.exitCause === 'killed' ? `was ${end.reason}` : `crashed: ${firstReason(end.reason)}`;
     case 'stopped':
       return 'was stopped';
     case 'paused':

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { ExitCode } from '../../../../engine/protocol/control/control.ts';
 import { TIMING_RESTART } from '../../../../engine/protocol/control/process-view.ts';
 import { currentElection, electionContext } from '../../../../src/analysis/election/current-election.ts';
 import { electionContent } from '../../../../src/analysis/election/election-content.ts';
@@ -6,12 +7,14 @@ import { firstCommitAt } from '../../../../src/analysis/election/election-steps.
 import type { FeedItem } from '../../../../src/analysis/model/cluster-view.ts';
 import { trimFeed } from '../../../../src/analysis/reducer/trim-feed.ts';
 import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
+import { chartMarkers } from '../../../../src/renderer/features/charts/chart-markers.ts';
 import {
   electionCaptions,
   electionTitle,
   messageLabel,
 } from '../../../../src/renderer/features/results/election-text.ts';
-import { START } from '../../renderer/sample-view.ts';
+import { headlineOf } from '../../../../src/renderer/model/text/episodes.ts';
+import { processOf, START } from '../../renderer/sample-view.ts';
 import { recordedFeed } from '../recorded-feed.ts';
 import { splitVote } from '../split-vote.ts';
 
@@ -246,5 +249,38 @@ describe('the steps of an election', () => {
     const others = [commit(3, 38, 40, 19), commit(2, 41, 45, 22)];
     expect(firstCommitAt(others, state, START + 99)).toBeNull();
     expect(firstCommitAt([...others, commit(2, 38, 40, 17)], state, START + 99)).toBe(START + 17);
+  });
+});
+
+describe('the old leader', () => {
+  const led = item(-5000, 1, { type: 'leaderElected', term: 4, leaderId: 1, votes: [1, 2] });
+
+  it.each([
+    [ExitCode.powerCut, 'n1 lost power'],
+    [ExitCode.diskFailed, 'n1 had a disk error'],
+    [ExitCode.programmerError, 'n1 crashed'],
+  ])('is labelled after exit code %i with "%s"', (code, label) => {
+    const process = processOf(1, {
+      state: 'crashed',
+      exit: { code, signal: null, reason: 'why', at: START },
+    });
+    const exit = { id: 0, at: START, source: 'process', nodeId: 1, process };
+    const election = electionIn([led, exit, campaign(5, false, 'leaderConnectionClosed'), won(9)]);
+    expect(captionsOf(election, 'steps')[0]).toContain(label);
+    expect(headlineOf(election.episode).text).toContain(label);
+    expect(chartMarkers([exit]).map((marker) => marker.label)).toEqual([label]);
+  });
+
+  it('is drawn as the leader if it reported its new role just before its loss of the quorum', () => {
+    const lost = item(0, 1, { type: 'quorumLost', term: 4, active: [1] });
+    const spans = [
+      { nodeId: 1, at: led.at, role: 'leader', term: 4 },
+      { nodeId: 1, at: START - 0.1, role: 'follower', term: 4 },
+    ];
+    const election = electionIn([led, lost, campaign(300, false, 'electionTimeout'), won(310)]);
+    expect(contentOf(election, { spans }).lanes[0].spans).toMatchObject([
+      { role: 'leader' },
+      { role: 'follower', at: START },
+    ]);
   });
 });

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import type { FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import { episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
-import { rowsOf } from '../../../../../src/renderer/features/events/event-rows.ts';
+import { rowsOf, timeOf } from '../../../../../src/renderer/features/events/event-rows.ts';
+import { killed, processOf, START } from '../../sample-view.ts';
 
 test('the snapshots of all nodes share one row, which expands and can be searched', () => {
   const event = { type: 'snapshotTaken', sizeBytes: 1, elapsedMs: 1, rule: 'S1' } as const;
@@ -41,3 +42,21 @@ test('consecutive failed transfers of leadership share one row with their count'
     { headline: { text: 'n1 failed to transfer leadership 3 times and remains the leader' } },
   ]);
 });
+
+test.each([{ silentSince: START }, { state: 'paused' }])(
+  'a kill after %o has the time of the kill',
+  (pause) => {
+    const feed = [processOf(1, pause), killed(1, START + 20_000)].map((process, id) => ({
+      id,
+      at: process.at,
+      source: 'process',
+      nodeId: 1,
+      process,
+    }));
+    const [row] = rowsOf(episodesOf(feed), { hidden: [], search: '', unfolded: new Set() });
+    expect([row.headline.text, timeOf(row.episode)]).toEqual([
+      'n1 is down: killed by SIGKILL',
+      START + 20_000,
+    ]);
+  },
+);
