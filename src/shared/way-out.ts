@@ -8,6 +8,7 @@ import { pendingFault } from '../analysis/model/fault-result.ts';
 import { isUnresponsive } from '../analysis/model/process-state.ts';
 import { damagesMajority, needsNewTerm } from '../analysis/model/quorum.ts';
 import type { ConsoleCommand } from './console/command.ts';
+import { parseConsoleLine } from './console/grammar.ts';
 
 export interface Remedy {
   label: string;
@@ -22,6 +23,8 @@ const START_OVER: Remedy = { label: 'Start over', command: { type: 'reset', keep
 export function wayOutOf(view: ClusterView): Remedy[] {
   if (view.step !== undefined)
     return view.step.rules === null ? [{ label: 'Resume', command: { type: 'step', isOn: false } }] : [];
+  const repetition = repetitionOf(view);
+  if (repetition !== null) return [repetition];
   const { problems, needsRepair, loss } = assess(view);
   if (needsRepair) return [{ label: 'Repair', command: { type: 'repair' } }, START_OVER];
   const managed = problems.filter(({ nodeId }) =>
@@ -34,6 +37,14 @@ export function wayOutOf(view: ClusterView): Remedy[] {
   }
   const isStillCounting = view.faultResult?.endedAt === null && lossIn(view.faultResult) !== null;
   return loss === null || isStillCounting ? [] : [{ label: 'Dismiss', command: { type: 'dismiss' } }];
+}
+
+/** Returns the command that could not delete a node's data. That node cannot start until the command succeeds. */
+export function repetitionOf({ nodes }: ClusterView): (Remedy & { line: string }) | null {
+  const line = nodes.find(({ process }) => process.failedCommand)?.process.failedCommand;
+  if (line === undefined) return null;
+  const parsed = parseConsoleLine(line);
+  return parsed.ok && parsed.command ? { label: `Repeat ${line}`, command: parsed.command, line } : null;
 }
 
 /** Returns the command that triggers the pending fault. The restart that reads damage is part of the way out. */

@@ -61,6 +61,8 @@ export interface ProcessView {
   links?: readonly LinkFault[];
   /** Set while a running node of the app has stopped reporting: the Unix time in milliseconds of its last report. */
   silentSince?: number;
+  /** The command that could not delete all of the node's data. The node cannot start until that command succeeds. */
+  failedCommand?: string;
   /** The number of restarts in this session. */
   restarts: number;
   /** How the last process exited, such as "killed by SIGKILL"; null if none has exited. */

@@ -1,9 +1,13 @@
 // Derives the phase of an incident, and the elections, outages and failovers that belong to it.
+import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 import { type ClusterView, outagesOf } from './cluster-view.ts';
+import { exitCause } from './exit-cause.ts';
 import {
   type FaultObservation,
   type FaultResult,
   type IncidentCourse,
+  type InjectedFault,
   OBSERVATIONS_MAX,
 } from './fault-result.ts';
 import { leaderOf } from './leader.ts';
@@ -25,6 +29,57 @@ export function withCourse(result: Observed | FaultResult, view: View): FaultRes
     outages: outagesOf(view).filter(({ to }) => isDuring(to)),
     failoverIds: view.failovers.filter((gap) => isDuring(gap.firstAcknowledgedAt)).map(({ id }) => id),
   };
+}
+
+/**
+ * Updates an open incident from the nodes' reports. The backend's incident follows them by some milliseconds, which a slow
+ * replay makes visible. A node's status can also precede its events.
+ */
+export function withLatestReports(view: ClusterView): ClusterView {
+  const incident = view.faultResult;
+  if (incident?.endedAt !== null) return view;
+  const faults = incident.faults.map((fault): InjectedFault => {
+    const { awaits, ...triggered } = fault;
+    const isFatal =
+      fault.kind === 'disk' && fault.endedAt === null && diskFaultCost(fault.fault) === 'process';
+    return awaits && isFatal && hasDiskFailed(view, fault.nodeId, fault.at) ? triggered : fault;
+  });
+  const leader = leaderOf(view);
+  const isExiting =
+    leader !== null &&
+    (hasDiskFailed(view, leader.process.nodeId, leader.process.at) ||
+      faults.some(
+        ({ kind, nodeId, at }) =>
+          kind === 'powerCut' && nodeId === leader.process.nodeId && at >= leader.process.at,
+      ));
+  const phase = isExiting ? 'electing' : phaseOf(incident, view);
+  return { ...view, faultResult: { ...incident, faults, phase, elections: latestElections(incident, view) } };
+}
+
+function hasDiskFailed({ nodes, feed }: ClusterView, nodeId: NodeId, since: number): boolean {
+  const exit = nodes.find(({ process }) => process.nodeId === nodeId)?.process.exit;
+  if (exit && exit.at >= since && exitCause(exit) === 'diskError') return true;
+  return feed.some(
+    (item) =>
+      item.at >= since &&
+      item.nodeId === nodeId &&
+      item.source === 'node' &&
+      item.event.type === 'diskFailed',
+  );
+}
+
+function latestElections(
+  { elections, setup, startedAt }: FaultResult,
+  view: ClusterView,
+): FaultResult['elections'] {
+  const leader = leaderOf(view)?.status;
+  const term = leader?.raft.currentTerm ?? 0;
+  if (!leader || elections.some((election) => election.term >= term)) return elections;
+  const win = view.feed.findLast(
+    (item) => item.source === 'node' && item.event.type === 'leaderElected' && item.event.term === term,
+  );
+  const isNew = win ? win.at >= startedAt : term > (setup?.term ?? term);
+  return isNew ? [...elections, { term, winner: leader.nodeId, at: win?.at ?? view.at }] : elections;
 }
 
 /** Drops one observation if there are too many: preferably the oldest that was repeated, and never a recent election. */

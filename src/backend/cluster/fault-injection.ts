@@ -85,6 +85,7 @@ export class FaultInjection {
 
   /** `seed` selects the unsynced writes that are kept or torn. Null discards all of them. */
   cutPower(node: ManagedNode, seed: number | null): Promise<void> {
+    node.mustAnswer();
     this.#listener.onDisruption(node.nodeId);
     this.#listener.onRemark(`Cut the power of ${node.name} (${powerCutText(seed)})`, node.nodeId);
     return this.#cutPower(node, seed);
@@ -118,12 +119,13 @@ export class FaultInjection {
     const node = this.#node(nodeId);
     const disk = [...node.faults.disk.filter(({ id }) => id !== fault.id), fault];
     node.mustAnswer();
-    await this.run({ kind: 'disk', nodeId, fault }, () =>
+    const apply = (): Promise<void> =>
       node.setFaults({ ...node.faults, disk }).catch((error: unknown) => {
         // A node's only fault can end the process before its reply is delivered.
         if (disk.length > 1 || !node.diskFailure?.isInjected) throw error;
-      }),
-    );
+      });
+    const isRemoved = (): boolean => node.alive && !node.faults.disk.includes(fault);
+    await this.run({ kind: 'disk', nodeId, fault }, apply, () => ({ isRemoved }));
     this.#listener.onRemark(`Disk fault on n${nodeId}: ${diskFaultWords(fault)}`, nodeId);
   }
 

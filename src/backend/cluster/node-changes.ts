@@ -6,6 +6,11 @@ export class NodeChanges {
   /** Counts the resets. */
   #generation = 0;
   readonly #running = new Map<NodeId, Promise<unknown>>();
+  readonly #onFailed: (nodeId: NodeId) => void;
+
+  constructor(onFailed: (nodeId: NodeId) => void) {
+    this.#onFailed = onFailed;
+  }
 
   /** Rejects at once while another change of this node is under way. `mustGoOn`: call it after each wait. */
   async run<Result>(nodeId: NodeId, steps: (mustGoOn: () => void) => Promise<Result>): Promise<Result> {
@@ -15,6 +20,9 @@ export class NodeChanges {
     this.#running.set(nodeId, change);
     try {
       return await change;
+    } catch (error) {
+      this.#onFailed(nodeId);
+      throw error;
     } finally {
       if (this.#running.get(nodeId) === change) this.#running.delete(nodeId);
     }

@@ -54,7 +54,7 @@ export class Supervisor {
   readonly #repair: DamageRepair;
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
-  readonly #changes = new NodeChanges();
+  readonly #changes = new NodeChanges((nodeId) => this.#cluster.reportFailedCommand(nodeId));
   readonly network: NetworkFaults = new NetworkFaults(
     (nodeId) => this.#reportHealed(this.#node(nodeId)),
     (nodeId, faultId) => this.faults.remove(nodeId, faultId),

@@ -1,8 +1,40 @@
 // Decides when a fault has begun, and whether it is still in effect.
+import { type DiskFault, diskFaultCost } from '../../../engine/protocol/control/faults.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessState, ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { FaultAction, InjectedFault } from '../../analysis/model/fault-result.ts';
+
+export interface TrackedFault {
+  fault: InjectedFault;
+  /** Null while the fault is being injected. */
+  appliedAt: number | null;
+  /** The node's status when the fault was injected. */
+  before: NodeStatus | null | undefined;
+  wasSeen: boolean;
+  isRemoved?: (() => boolean) | undefined;
+  /** When the node used up a one-time fault that can end its process. */
+  usedUpAt?: number;
+  /** The highest index that the damaged batch can hold. Unset once the node has restarted. */
+  batchEnd?: number | undefined;
+}
+
+/** A power cut is confirmed only by the exit, and a node can use up a fault before its reply arrives. */
+export function hasBegun({ fault, appliedAt, usedUpAt }: TrackedFault): boolean {
+  return appliedAt !== null || usedUpAt !== undefined || fault.kind === 'powerCut';
+}
+
+/** A fault that leaves the node's list without a command has been triggered. */
+export function noteUse(tracked: TrackedFault, listed: readonly DiskFault[], at: number): void {
+  const { fault } = tracked;
+  if (fault.kind !== 'disk' || fault.endedAt !== null || diskFaultCost(fault.fault) !== 'process') return;
+  if (listed.some(({ id }) => id === fault.fault.id)) tracked.wasSeen = true;
+  else if (tracked.wasSeen && !tracked.isRemoved?.()) {
+    tracked.usedUpAt ??= at;
+    delete fault.awaits;
+  }
+}
 
 /** An incident follows an unresponsive node as it follows a paused one. */
 export function effectiveState({ state, silentSince }: ProcessView): ProcessState {

@@ -148,8 +148,10 @@ export class FaultTracker {
       else incident.applied(tracked, learned, now());
       if (learned !== null) current.riskRevision = incident.revision;
       if (incident.isEmpty) this.close();
+      if (incident.isEmpty && view().faultResult?.id === current.id) this.#show(null);
       this.#update();
     };
+    if (action.kind === 'powerCut') this.#update();
     outcome.then(settle, () => settle(null));
   }
 

@@ -28,14 +28,24 @@ import type {
 import { trimObservations } from '../../analysis/model/incident-course.ts';
 import { entriesBehind } from '../../analysis/model/lag.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
+import { isDown } from '../../analysis/model/process-state.ts';
 import type { PowerCutLoss } from '../../cluster/local/power-cut-report.ts';
-import { effectiveState, isListedIn, isReplaced } from './active-faults.ts';
+import {
+  effectiveState,
+  hasBegun,
+  isListedIn,
+  isReplaced,
+  noteUse,
+  type TrackedFault,
+} from './active-faults.ts';
 import { findPlace } from './fault-place.ts';
 import { firstTrigger, nextTrigger } from './fault-trigger.ts';
 
 const LAG_MS_MIN = 150;
 /** A growing lag is updated at this interval, because each update is drawn and recorded. */
 const LAG_UPDATE_MS = 1000;
+/** A node whose disk has failed sends no status, so one that reports this long after a disk error has survived it. */
+const SURVIVAL_MS = 500;
 /** The rules of recovery events: a torn write at the end of the log, and damage to durable data. */
 const TORN_RULE = 'W7';
 const DAMAGE_RULES: readonly string[] = ['W8', 'S3'];
@@ -51,17 +61,8 @@ export interface FaultOutcome {
   batchEnd?: number;
   outlook?: DamageOutlook | undefined;
   powerCut?: PowerCutLoss | null;
-}
-
-export interface TrackedFault {
-  fault: InjectedFault;
-  /** Null while the fault is being injected. */
-  appliedAt: number | null;
-  /** The node's status when the fault was injected. */
-  before: NodeStatus | null | undefined;
-  wasSeen: boolean;
-  /** The highest index that the damaged batch can hold. Unset once the node has restarted. */
-  batchEnd?: number | undefined;
+  /** Returns whether a command has removed the disk fault. */
+  isRemoved?: () => boolean;
 }
 
 /** A node that has yet to catch up. */
@@ -128,12 +129,13 @@ export class Incident {
 
   applied(
     tracked: TrackedFault,
-    { index, place, batchEnd, outlook, powerCut }: FaultOutcome,
+    { index, place, batchEnd, outlook, powerCut, isRemoved }: FaultOutcome,
     at: number,
   ): void {
     const { fault } = tracked;
     const { nodeId } = fault;
     tracked.appliedAt = at;
+    tracked.isRemoved = isRemoved;
     this.revision += 1;
     for (const other of this.#faults) {
       if (other !== tracked && isReplaced(other.fault, fault)) other.fault.endedAt ??= at;
@@ -201,7 +203,7 @@ export class Incident {
       setup: this.#setup,
       startedAt: this.startedAt,
       endedAt: this.endedAt,
-      faults: this.#faults.filter(({ appliedAt }) => appliedAt !== null).map(({ fault }) => fault),
+      faults: this.#faults.filter(hasBegun).map(({ fault }) => fault),
       observations: this.#observations.toSorted((a, b) => a.at - b.at),
       needsWrites: !isWriting && this.#faults.some(waits),
       damage: view.nodes.flatMap(({ process: { nodeId, damage } }): DamagedEntry[] =>
@@ -256,6 +258,10 @@ export class Incident {
       case 'diskFailed':
         if (this.#processes.get(nodeId)?.state === 'running') this.#recovery(nodeId).isExiting = true;
         this.#observe({ kind: 'diskError', nodeId, at, operation: event.operation, code: event.code });
+        break;
+      case 'faultsChanged':
+        for (const tracked of this.#faults)
+          if (tracked.fault.nodeId === nodeId) noteUse(tracked, event.faults.disk, at);
         break;
       case 'alarmRaised':
       case 'alarmCleared':
@@ -409,7 +415,9 @@ export class Incident {
     // A node's reply can arrive before its report of the fault.
     const isEarly =
       !tracked.wasSeen && node.process.state === 'running' && (node.status?.at ?? 0) <= appliedAt;
-    return isListed || isEarly;
+    const mayExit = (node.status?.at ?? 0) <= (tracked.usedUpAt ?? -Infinity) + SURVIVAL_MS;
+    const isExiting = fault.kind === 'disk' && (mayExit || this.#recoveries.get(fault.nodeId)?.isExiting);
+    return isListed || isEarly || (isExiting === true && !isDown(node));
   }
 }
 

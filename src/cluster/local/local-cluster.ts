@@ -154,13 +154,18 @@ export class LocalCluster {
     this.#nodes = this.#nodes.filter((other) => other !== node);
   }
 
-  /** Throws if a command failed to delete the node's data, and reports that as the reason why the node is down. */
-  requireStartable(node: ManagedNode): void {
-    const command = this.folder.nodes.find(({ nodeId }) => nodeId === node.nodeId)?.failedCommand;
-    if (command === undefined) return;
+  /** If a command failed to delete the node's data, reports and returns that as the reason why the node is down. */
+  reportFailedCommand(id: NodeId): string | null {
+    const command = this.folder.nodes.find(({ nodeId }) => nodeId === id)?.failedCommand;
+    if (command === undefined) return null;
     const reason = `"${command}" could not delete all data; run it again in the app's console`;
-    node.noteWiped(reason);
-    throw new Error(`${node.name} cannot start: ${reason}.`);
+    this.node(id).noteWiped(reason, { failedCommand: command });
+    return reason;
+  }
+
+  requireStartable(node: ManagedNode): void {
+    const reason = this.reportFailedCommand(node.nodeId);
+    if (reason !== null) throw new Error(`${node.name} cannot start: ${reason}.`);
   }
 
   /** Resolves when the node accepts requests. Rejects with the reason when its process ends before. */

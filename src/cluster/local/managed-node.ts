@@ -279,8 +279,8 @@ export class ManagedNode {
   }
 
   /** To be called when the folder of the stopped node was emptied, or partly emptied with another `reason`. */
-  noteWiped(reason: string = WIPED): void {
-    this.#change('stopped', { exit: { code: null, signal: null, reason, at: wallClockMs() } });
+  noteWiped(reason: string = WIPED, failure: Pick<ProcessView, 'failedCommand'> = {}): void {
+    this.#change('stopped', { ...failure, exit: { code: null, signal: null, reason, at: wallClockMs() } });
   }
 
   /** How often the node reports its status, in milliseconds. 0: never. */
@@ -434,7 +434,7 @@ export class ManagedNode {
   }
 
   #change(state: ProcessState, changes: Partial<ProcessView> = {}): void {
-    const { silentSince: _, ...view } = this.#view;
+    const { silentSince: _, failedCommand: _command, ...view } = this.#view;
     const at = state === view.state ? view.at : wallClockMs();
     this.#view = { ...view, at, ...changes, state };
     this.#watchSilence();

@@ -3,6 +3,9 @@
 
 import { sleep } from '../../../engine/client/timer.ts';
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
+import { Playback } from '../../../src/analysis/playback/playback.ts';
+import { excerptOf } from '../../../src/analysis/playback/trim-recording.ts';
+import { readTape } from '../../../src/analysis/recording/reader.ts';
 import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import type { WindowHost } from '../../../src/backend/backend.ts';
 import type { PanelHost } from '../../../src/backend/cluster-backend.ts';
@@ -17,7 +20,7 @@ import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import { parseConsoleLine } from '../../../src/shared/console/grammar.ts';
 import { type Refusal, refusalOf } from '../../../src/shared/console/refusal.ts';
 import { NOTHING_HELD } from '../../../src/shared/console/state-obstacle.ts';
-import type { CallArgument, ConsoleReply } from '../../../src/shared/contract.ts';
+import type { CallArgument, Confirmed, ConsoleReply } from '../../../src/shared/contract.ts';
 // The backend loads this on first use, but a run in virtual time cannot wait for I/O.
 import '../../../src/shared/lessons/parse-lesson.ts';
 import { type Mode, modeOf } from '../../../src/shared/mode.ts';
@@ -42,6 +45,7 @@ export class HeadlessWindow {
   /** When the user last confirmed a warning. */
   warnedAt = -Infinity;
   view!: ClusterView;
+  readonly #listeners = new Set<(view: ClusterView) => void>();
   #host!: WindowHost;
 
   get mode(): Mode {
@@ -60,7 +64,9 @@ export class HeadlessWindow {
     await load();
     host.onSwitched?.(load);
     host.onBatch((batch) => {
-      if (host === this.#host) this.view = reduceBatch(this.view, batch);
+      if (host !== this.#host) return;
+      this.view = reduceBatch(this.view, batch);
+      for (const listener of this.#listeners) listener(this.view);
     });
     await own.started;
     this.#record('launch');
@@ -68,6 +74,18 @@ export class HeadlessWindow {
 
   close(): Promise<void> {
     return this.#host.close();
+  }
+
+  /** Passes each view that the window would draw to `listener`, until the returned function is called. */
+  onView(listener: (view: ClusterView) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Returns the backend's recording from `from` until now. */
+  async playback(from: number): Promise<Playback> {
+    const texts = await excerptOf((at) => this.#host.call('tape:chunk', { at }), { from, to: wallClockMs() });
+    return new Playback(readTape(texts.join('')));
   }
 
   /** Returns the enabled actions of the menus, the palette and the strip. */
@@ -85,9 +103,7 @@ export class HeadlessWindow {
     this.assert(1, refusal === null, `"${label}" is offered but disabled: ${refusal?.reason}`);
     const faulty = this.view.nodes.filter(({ disk }) => disk.length > 0).map(({ process }) => process.nodeId);
     const offeredRepair = this.#offersRepair();
-    const reply = await this.#send(command, (confirmed) =>
-      this.#host.call('command', { command, confirmed }),
-    );
+    const reply = await this.#send(command, (answer) => this.#host.call('command', { command, ...answer }));
     const text = this.#record(`${label} ${JSON.stringify(command)}`, reply);
     await sleep(REACTION_MS);
     // Only a start reveals the damage of a node that is down. Heal all then reports it, and the window must offer Repair.
@@ -119,8 +135,8 @@ export class HeadlessWindow {
   async execute(line: string): Promise<boolean> {
     const command = commandOf(line);
     const refusal = this.#refusalOf(command);
-    const reply = await this.#send(command, (confirmed) =>
-      this.#host.call('console:execute', { line, confirmed }),
+    const reply = await this.#send(command, (answer) =>
+      this.#host.call('console:execute', { line, ...answer }),
     );
     this.#record(line, reply);
     this.#checkRefusal(line, refusal, reply);
@@ -195,16 +211,16 @@ export class HeadlessWindow {
   /** Sends a command, checks that the backend asks what the control asks, and confirms the warning. */
   async #send(
     command: ConsoleCommand,
-    call: (confirmed: boolean) => Promise<ConsoleReply>,
+    call: (answer: Confirmed) => Promise<ConsoleReply>,
   ): Promise<ConsoleReply> {
     const expected = this.#refusalOf(command) ? undefined : confirmationOf(command, this.view)?.title;
-    const reply = await call(false);
+    const reply = await call({});
     const asked = reply.warning?.title;
     this.assert(1, asked === expected, `${command.type} asked "${asked}" instead of "${expected}"`);
     if (asked === undefined) return reply;
     this.warnedAt = wallClockMs();
     this.#record('confirm the warning');
-    return call(true);
+    return call({ confirmed: true, shownWarning: reply.warning });
   }
 
   #offersRepair(): boolean {

@@ -1,6 +1,6 @@
 // Bounds the outages of one launch by acknowledgements alone, and checks properties 4 and 8. It knows no roles or faults.
 import { sleep } from '../../../engine/client/timer.ts';
-import { outagesOf } from '../../../src/analysis/model/cluster-view.ts';
+import { type ClusterView, outagesOf } from '../../../src/analysis/model/cluster-view.ts';
 import type { Outage } from '../../../src/analysis/model/fault-result.ts';
 import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
@@ -30,6 +30,9 @@ export class OutageBounds {
   /** The times at which the app's connections received the acknowledgement of a write. */
   readonly #acknowledgements: number[] = [];
   readonly #stalls: Stall[] = [];
+  /** The times at which a write of the load timed out under a lossy link. */
+  readonly #timeouts: number[] = [];
+  #unknownWrites = 0;
   /** Every write of the witness has succeeded in `term` during this period. */
   #working: (Period & { term: number }) | null = null;
 
@@ -46,6 +49,13 @@ export class OutageBounds {
 
   acknowledged(): void {
     this.#acknowledgements.push(wallClockMs());
+  }
+
+  /** Call this with each view. */
+  observe({ workload, nodes }: ClusterView): void {
+    const isLossy = nodes.some(({ links }) => links.some(({ effect }) => effect.kind === 'loss'));
+    if (isLossy && workload.unknown > this.#unknownWrites) this.#timeouts.push(wallClockMs());
+    this.#unknownWrites = workload.unknown;
   }
 
   /** Follows a write that the console has just sent, and checks the verdict while the write waits. */
@@ -111,7 +121,8 @@ export class OutageBounds {
     const writes = [...this.#successes, ...this.#acknowledgements.map((at) => ({ from: at, to: at }))];
     for (const { from, to } of outages) {
       const success = writes.find(
-        (write) => write.from > from + TOLERANCE_MS && write.to < to - TOLERANCE_MS,
+        (write) =>
+          write.from > from + TOLERANCE_MS && write.to < to - TOLERANCE_MS && !this.#followsTimeout(write),
       );
       window.assert(
         8,
@@ -120,6 +131,14 @@ export class OutageBounds {
       );
     }
     this.#checkVerdict(window);
+  }
+
+  /**
+   * A commit normally acknowledges the app's waiting write too. If that write has just timed out, its reply is discarded,
+   * and a lossy link can delay the next one, so the app's outage continues.
+   */
+  #followsTimeout({ to }: Period): boolean {
+    return this.#timeouts.some((at) => Math.abs(to - at) <= STALL_MS);
   }
 
   /** Whether the wait succeeded, and only one group of acknowledgements separates it from another long wait. */

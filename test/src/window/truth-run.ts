@@ -3,10 +3,13 @@
 import type { Dial } from '../../../engine/client/dial.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import { assess, lossIn } from '../../../src/analysis/model/assessment.ts';
-import { paceOf, timingOf } from '../../../src/analysis/model/cluster-view.ts';
+import { type ClusterView, paceOf, timingOf } from '../../../src/analysis/model/cluster-view.ts';
 import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
-import { LINE_CHARS_MAX } from '../../../src/renderer/features/results/result-line.ts';
-import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
+import {
+  replayStripOf,
+  type StripContent,
+  stripOf,
+} from '../../../src/renderer/features/results/strip-content.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { healthOf } from '../../../src/renderer/model/cluster/health.ts';
 import type { ConsoleCommand } from '../../../src/shared/console/command.ts';
@@ -15,7 +18,9 @@ import type { CallArgument } from '../../../src/shared/contract.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { persistentMemoryCluster } from '../backend/memory-launches.ts';
 import { checkChosenEntry, falseClaims } from './damage-claims.ts';
+import { type Delivery, deliver } from './delivery.ts';
 import { commandOf, HeadlessWindow } from './headless-window.ts';
+import { contradictions, contradictionsOfOneFault } from './line-claims.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { OutageBounds } from './outage-bounds.ts';
 import { type OutsideFault, OutsideFaults } from './outside-faults.ts';
@@ -35,6 +40,8 @@ const WRITE_PAUSE_MS = 250;
 const MESSAGE_MS = 20;
 /** Matches the reply to a committed write in the JSON protocol. */
 const ACKNOWLEDGEMENT = /"status":"ok".*"term":\d+,"revision":\d+}$/m;
+/** Covers a fault, its late reports, the election and the read-back. */
+const INCIDENT_MS = 2000;
 const WAY_OUT_STEPS_MAX = 8;
 /** These commands can end a brief loss of the quorum, so a quorum before and after does not imply one in between. */
 const INTERRUPTING: readonly ConsoleCommand['type'][] = [
@@ -57,6 +64,7 @@ export class TruthRun {
   readonly outside = new OutsideFaults();
   readonly #cluster: ReturnType<typeof persistentMemoryCluster>;
   readonly #network = new NetworkFaults();
+  #delivery: Delivery | null = null;
   #witness: Witness;
   #outages = new OutageBounds();
   /** The cluster worked with undamaged disks at `since`, and the witness has found no further loss. */
@@ -83,6 +91,7 @@ export class TruthRun {
       });
     this.#cluster = persistentMemoryCluster(nodes, { dial, lossMarker: { read: () => stored, write } }, seed);
     this.#witness = new Witness(this.#cluster, () => this.#messageDelayMs());
+    this.window.onView((view) => this.#outages.observe(view));
     const { launcher } = this.#cluster;
     const { launch } = launcher;
     launcher.launch = ({ settings, listener, ...request }) => {
@@ -90,7 +99,10 @@ export class TruthRun {
       const process = launch({
         ...request,
         settings: { ...settings, ...(hasSmallLog && SMALL_LOG) },
-        listener: this.#network.observe(settings.nodeId, listener),
+        listener: this.#network.observe(
+          settings.nodeId,
+          deliver(listener, () => this.#delivery),
+        ),
       });
       return this.outside.add(settings.nodeId, process);
     };
@@ -142,6 +154,32 @@ export class TruthRun {
 
   type(line: string): Promise<void> {
     return this.#perform(commandOf(line), () => this.window.type(line));
+  }
+
+  /** Clicks a fault under load, and checks property 13 at every moment, live and in a replay. */
+  async clickAndReplay(action: Action, delivery: Delivery): Promise<void> {
+    const { window } = this;
+    const before = { ...window.view, at: wallClockMs() };
+    const found = new Set<string>();
+    const check = (view: ClusterView, strip: StripContent, mode: string): void => {
+      for (const claim of contradictionsOfOneFault(view, strip, before))
+        found.add(`${mode}: ${claim}: ${strip.headline}`);
+    };
+    await sleep(1);
+    this.#delivery = delivery;
+    const stopChecking = window.onView((view) => check(view, stripOf(view), 'live'));
+    await this.click(action);
+    await sleep(INCIDENT_MS);
+    stopChecking();
+    this.#delivery = null;
+    const playback = await window.playback(before.at);
+    const moments = new Set(playback.between(before.at, playback.to).map(({ at }) => at));
+    for (const at of moments) {
+      const view = playback.viewAt(at);
+      check(view, replayStripOf(view, at), 'replay');
+    }
+    window.assert(13, moments.size > 10 && stripOf(window.view).kind === 'fault', 'no incident was replayed');
+    window.assert(13, found.size === 0, [...found].join('\n'));
   }
 
   strikeFromOutside(fault: OutsideFault, nodeIds: readonly number[]): Promise<void> {
@@ -254,7 +292,8 @@ export class TruthRun {
     if (term !== null && this.#isHealthy()) this.#healthyAt = sentAt;
     this.#checkLoss(term !== null && damage.length === 0);
     this.#outages.check(window);
-    this.#checkLine();
+    const claims = contradictions(window.view, stripOf(window.view));
+    window.assert(13, claims.length === 0, claims.join());
     window.checkTexts();
     return missing ?? [];
   }
@@ -308,17 +347,6 @@ export class TruthRun {
       suspects.includes(claim),
     );
     this.window.assert(11, claims.length === 0, `the disks contradict the result: ${claims}`);
-  }
-
-  #checkLine(): void {
-    const { window } = this;
-    const { kind, headline } = stripOf(window.view);
-    if (kind !== 'fault') return;
-    window.assert(13, headline.length <= LINE_CHARS_MAX, 'the line is too long');
-    for (const [claim, id] of headline.matchAll(/n(\d+) (is back|is still the leader|leads|is asking)/g)) {
-      const state = window.view.nodes.find(({ process }) => process.nodeId === Number(id))?.process.state;
-      window.assert(13, state === undefined || state === 'running', `"${claim}", but the node is ${state}`);
-    }
   }
 
   #checkLoss(isIntact: boolean): void {

@@ -12,12 +12,13 @@
 // 10. No acknowledged write disappears, and no working cluster becomes unable to start, without a warning.
 // 11. Corrupt hits an entry that recovery needs. The entries that a result calls damaged or restored match the disks.
 // 12. A lesson loses none of the user's keys. Only a lesson file runs on the user's cluster, and only without damage.
-// 13. The result's line fits the strip, and calls a node back or the leader only if it runs.
+// 13. The result's line fits the strip. The line and the verdicts agree with the nodes' states, also in a replay.
 // 14. A partition or link fault outlasts a restart of either end, and the stage shows it until it is healed.
 // 15. A node that is killed or frozen from outside opens an incident, and nothing else is reported as such a fault.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
+import { DELIVERIES } from './delivery.ts';
 import {
   catchUp,
   click,
@@ -27,9 +28,11 @@ import {
   plans,
   REFUSED,
   RELAUNCH,
+  replayed,
   runPlan,
   type Step,
   typed,
+  WAY_OUT,
   WRITE,
   writesAfter,
 } from './user-steps.ts';
@@ -140,6 +143,31 @@ test.each(Object.entries(CASES))('the window is true after %s', async (_name, st
   await runPlan({ seed: 1, nodes: 3, setup: ['load stop'], steps });
 });
 
+/** The order of the reply, the report and the exit matters only for a fault that ends its node. */
+const MOMENTS = [
+  ...['Kill', 'Slow fsync', 'Disk full', 'Corrupt record'].flatMap((fault) =>
+    ['prompt reports', 'a late report of the election'].map((order) => [fault, order]),
+  ),
+  ...['Failing fsync', 'Power cut'].flatMap((fault) =>
+    Object.keys(DELIVERIES).map((order) => [fault, order]),
+  ),
+  ['Kill', 'a late exit'],
+];
+
+for (const role of ['leader', 'follower'] as const) {
+  test.each(MOMENTS)(
+    `the result of %s on the ${role} is true at every moment, with %s`,
+    async (fault, order) => {
+      await runPlan({
+        seed: 1,
+        nodes: 3,
+        setup: ['load 20'],
+        steps: [replayed(fault, role, DELIVERIES[order])],
+      });
+    },
+  );
+}
+
 const USED_CASES: Record<string, Step[]> = {
   'a lesson file that cuts the power after fsync has lied': [
     click('sync-lies', 3),
@@ -215,6 +243,26 @@ test('a slow write that follows slow writes and an idle period is no outage', as
 test('a retried write that the re-elected leader acknowledges ends the outage', async () => {
   const steps = [writesAfter('kill follower', 'lose leader follower 70')];
   await runPlan({ seed: 3_170_037, nodes: 3, isUsed: true, setup: ['load 5 --clients 1'], steps });
+});
+
+test('over lossy links, another client can write while a write of the app has timed out', async () => {
+  const steps = [
+    outside('freeze', 'all', 1000),
+    typed('kill leader'),
+    click('corrupt', 1, 3574),
+    click('snapshot', 1, 1201),
+    click('powerCutAll', 5, 9153),
+    WAY_OUT,
+    catchUp(80),
+    click('any', 1, 3480),
+    click('bit-flip', 1, 4347),
+    click('snapshot', 5, 9546),
+    click('kill', 1, 1699),
+    typed('pace 5'),
+    WRITE,
+    writesAfter('lose n1 n2 60', 'lose n1 n3 60', 'lose n2 n3 60'),
+  ];
+  await runPlan({ seed: 4_170_227, nodes: 3, setup: ['load 5 --clients 1'], steps });
 });
 
 test('a plan gives the same transcript each time', async () => {

@@ -4,8 +4,11 @@ import { sleep } from '../../../engine/client/timer.ts';
 import { TIMING_PRESETS } from '../../../engine/protocol/control/election-timing.ts';
 import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
+import { diskActions } from '../../../src/renderer/model/actions/disk-actions.ts';
+import { findTarget } from '../../../src/shared/console/command.ts';
 import { COMMAND_HELP } from '../../../src/shared/console/commands.ts';
-import type { HeadlessWindow } from './headless-window.ts';
+import type { Delivery } from './delivery.ts';
+import { commandOf, type HeadlessWindow } from './headless-window.ts';
 import type { OutsideFault } from './outside-faults.ts';
 import { TruthRun } from './truth-run.ts';
 import { inVirtualTime } from './virtual-time.ts';
@@ -91,6 +94,17 @@ export function writesAfter(...lines: string[]): Step {
   });
 }
 
+/** Injects a fault into the leader or a follower, and follows the result while the reports arrive as `delivery` says. */
+export function replayed(label: string, role: 'leader' | 'follower', delivery: Delivery): Step {
+  return step(`replayed('${label}', '${role}')`, async (truth) => {
+    const { view, mode } = truth.window;
+    const node = findTarget(view, { kind: role });
+    const kill = { label: 'Kill', command: commandOf(`kill n${node.process.nodeId}`) };
+    const action = [kill, ...diskActions(mode, view, node)].find((entry) => entry.label === label);
+    await truth.clickAndReplay(action, delivery);
+  });
+}
+
 const VICTIMS = ['leader', 'follower', 'followers', 'all'] as const;
 
 /** Kills or freezes nodes without the app's knowledge. With `frozenMs`, they continue after that further time. */
@@ -139,7 +153,7 @@ const CHEAP_EXAMPLES = EXAMPLES.filter((line) => !/^(load (\d|max)|pace 20)/.tes
 export const REFUSED = step('REFUSED', ({ window }) => window.sendRefused(EXAMPLES));
 export const WRITE = step('WRITE', (truth) => truth.writeInConsole());
 export const RELAUNCH = step('RELAUNCH', (truth) => truth.relaunch());
-const WAY_OUT = step('WAY_OUT', (truth) => truth.followWayOut());
+export const WAY_OUT = step('WAY_OUT', (truth) => truth.followWayOut());
 
 function clicks(weight: number, kinds: string[], nodes = [1]): fc.WeightedArbitrary<Step> {
   const choices = fc.tuple(fc.constantFrom(...kinds), fc.constantFrom(...nodes), fc.nat(9999));

@@ -274,12 +274,13 @@ function repairSentence(repair: Observed<'repaired'>): string {
   return `${nodeName(nodeId)} restored ${entryRange(repair)}${bySnapshot ? ' with a snapshot' : ''}${source}.`;
 }
 
-function leadership({ observations, endedAt }: FaultResult, view: ClusterView): string[] {
-  const hasElection = observations.some(({ kind }) => kind === 'leaderElected');
-  if (endedAt !== null) return hasElection ? [] : ['The leader did not change.'];
+function leadership({ elections, phase }: FaultResult, view: ClusterView): string[] {
+  if (phase === 'ended') return elections.length > 0 ? [] : ['The leader did not change.'];
   const { leader } = assess(view);
   if (leader === null) return leadershipNow(view);
-  return hasElection ? staleLeaders(view) : [`${nodeName(leader.process.nodeId)} is still the leader.`];
+  return elections.length > 0 || phase === 'electing'
+    ? staleLeaders(view)
+    : [`${nodeName(leader.process.nodeId)} is still the leader.`];
 }
 
 export function leadershipNow(view: ClusterView): string[] {

@@ -12,9 +12,10 @@ import {
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import type { FaultResult } from '../../../analysis/model/fault-result.ts';
 import type { FindingView } from '../../../analysis/model/finding-view.ts';
+import { withLatestReports } from '../../../analysis/model/incident-course.ts';
 import { profilesIn } from '../../../analysis/model/reported.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
-import { type Remedy, triggerStepOf, wayOutOf } from '../../../shared/way-out.ts';
+import { type Remedy, repetitionOf, triggerStepOf, wayOutOf } from '../../../shared/way-out.ts';
 import { describeProblems, rivalLeaders } from '../../model/cluster/health.ts';
 import { REAL_DISK_FULL } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -49,13 +50,14 @@ const FREE_SPACE: Result = {
 
 /** `dismissedKey` is the key of a result to omit. A loss is shown regardless. */
 export function stripOf(
-  view: ClusterView,
+  reported: ClusterView,
   dismissedKey: string | null = null,
-  now = view.at,
+  now = reported.at,
   isPast = false,
 ): StripContent {
+  const view = withLatestReports(reported);
   const { phase, loss, needsRepair } = assess(view);
-  const latest = !isPast && isRealDiskFull(view) ? FREE_SPACE : latestResult(view);
+  const latest = failedDeletion(view) ?? (!isPast && isRealDiskFull(view) ? FREE_SPACE : latestResult(view));
   const result = latest === null || (latest.key === dismissedKey && loss === null) ? adviceOf(view) : latest;
   const { availability, loss: check } = result.verdict ?? {};
   const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
@@ -106,7 +108,7 @@ export function stripOf(
 /** Returns the strip of a past moment, without its actions. Without a recorded result, it describes the leadership. */
 export function replayStripOf(view: ClusterView, at: number, finding?: FindingView): StripContent {
   const strip = {
-    ...stripOf(withLatestElection(view), null, at, true),
+    ...stripOf(view, null, at, true),
     key: undefined,
     remedies: [],
     announcement: null,
@@ -124,17 +126,12 @@ export function replayStripOf(view: ClusterView, at: number, finding?: FindingVi
   return { ...state, headline: `${problem ? `${capitalized(problem)}. ` : ''}${leadership}` };
 }
 
-/** The backend adds an election to its incident some milliseconds after the win, which a slow replay makes visible. */
-function withLatestElection(view: ClusterView): ClusterView {
-  const { faultResult: incident, feed } = view;
-  const leader = assess(view).leader?.status;
-  if (incident?.phase !== 'electing' || !leader) return view;
-  const win = feed.findLast((item) => item.source === 'node' && item.event.type === 'leaderElected');
-  if (win?.nodeId !== leader.nodeId || incident.faults.some(({ at }) => at > win.at)) return view;
-  const term = leader.raft.currentTerm;
-  const earlier = incident.elections.filter((election) => election.term < term);
-  const elections = [...earlier, { term, winner: leader.nodeId, at: win.at }];
-  return { ...view, faultResult: { ...incident, phase: 'active', elections } };
+function failedDeletion(view: ClusterView): Result | null {
+  const line = repetitionOf(view)?.line;
+  if (line === undefined) return null;
+  const advice =
+    'Close any program that uses the remaining files, check their permissions, and repeat the command.';
+  return { kind: 'advice', headline: `The command “${line}” could not delete all data.`, story: [advice] };
 }
 
 function stallWarning(view: ClusterView): string | null {
@@ -143,11 +140,13 @@ function stallWarning(view: ClusterView): string | null {
   return `No write is being acknowledged. ${problems === '' ? 'The cause is unknown' : `Possible causes: ${problems}`}.`;
 }
 
-/** A verdict is green only once the faults have been triggered. */
+/** A verdict is green only once the faults have been triggered, and while the cluster has a leader. */
 function withoutEarlyPass(figure: Figure, incident: FaultResult | undefined): Figure {
   if (figure.tone !== 'good') return figure;
   if (incident?.faults.every(({ awaits }) => awaits))
     return { ...figure, value: 'Not tested', note: 'no fault was triggered', tone: 'unknown' };
+  if (incident?.phase === 'electing')
+    return { ...figure, value: 'Pending', note: 'waiting for a leader', tone: 'unknown' };
   return incident?.faults.some(({ awaits }) => awaits) ? { ...figure, tone: 'unknown' } : figure;
 }
 

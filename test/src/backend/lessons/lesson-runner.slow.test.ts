@@ -67,6 +67,9 @@ it('a file says what it will do, and does nothing before its reader agrees', asy
   });
   expect(nodes.flatMap(({ links }) => links)).toHaveLength(1);
   await run('heal');
+  await eventually('the nodes report no fault', async () =>
+    (await host.call('cluster:view', undefined)).nodes.every(({ links }) => links.length === 0),
+  );
 });
 
 it('a file that only sets the timing says that all nodes start anew', async () => {

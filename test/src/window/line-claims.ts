@@ -1,0 +1,52 @@
+// Compares the result's line and verdicts with the nodes' states, for property 13.
+import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
+import { exitCause } from '../../../src/analysis/model/exit-cause.ts';
+import { leaderOf } from '../../../src/analysis/model/leader.ts';
+import { LINE_CHARS_MAX } from '../../../src/renderer/features/results/result-line.ts';
+import type { StripContent } from '../../../src/renderer/features/results/strip-content.ts';
+
+/** Returns the claims of the strip that the view contradicts. */
+export function contradictions(view: ClusterView, { kind, headline }: StripContent): string[] {
+  if (kind !== 'fault') return [];
+  const found = headline.length > LINE_CHARS_MAX ? ['the line is too long'] : [];
+  for (const [claim, id] of headline.matchAll(/n(\d+) (is back|is still the leader|leads|is asking)/g)) {
+    const state = view.nodes.find(({ process }) => process.nodeId === Number(id))?.process.state;
+    if (state !== undefined && state !== 'running') found.push(`"${claim}", but the node is ${state}`);
+  }
+  return found;
+}
+
+/** Adds the checks that hold between one fault under load and its removal. `before` is the view before the fault. */
+export function contradictionsOfOneFault(
+  view: ClusterView,
+  strip: StripContent,
+  before: ClusterView,
+): string[] {
+  const { kind, headline, story, figures } = strip;
+  const found = contradictions(view, strip);
+  const text = [headline, ...story, ...figures.map(({ value }) => value)].join(' ');
+  const deny = (holds: boolean, claim: RegExp, state: string): void => {
+    if (holds && claim.test(text)) found.push(`"${claim.exec(text)[0]}", but ${state}`);
+  };
+  const down = view.nodes.find(({ process }) => process.state === 'crashed')?.process;
+  const victim = down?.nodeId ?? view.feed.find(({ event }) => event?.type === 'diskFailed')?.nodeId;
+  // The incident follows these two items in the next batch, which has the same time.
+  const earlier = view.feed.filter(({ at }) => at > before.at && at < view.at);
+  const isUsedUp = earlier.some(
+    ({ event }) => event?.type === 'faultsChanged' && event.faults.disk.length === 0,
+  );
+  const isCut = earlier.some(({ text }) => text?.startsWith('Cut the power'));
+  const [former, leader] = [leaderOf(before).status, leaderOf(view)?.status];
+  const isReplaced = leader !== undefined && leader.raft.currentTerm > former.raft.currentTerm;
+
+  deny(true, /ha(s|ve) ended|was not tested|recovering|recovered/, 'the fault was not removed');
+  deny(victim !== undefined || isUsedUp, /Not tested|has hit the fault/, 'the fault has struck');
+  deny(victim === former.nodeId, /No outage|still the leader/, 'the leader has failed');
+  deny(/Leader n\d lost power/.test(text), /No outage|still the leader/, 'the leader has lost power');
+  deny(isReplaced, /still the leader|no new leader|did not change/, 'another leader was elected');
+  if (kind === 'fault' && !isReplaced && / took over/.test(text)) found.push('no other leader was elected');
+  if (isCut && !headline.includes('lost power')) found.push('the line omits the power cut');
+  if (down && exitCause(down.exit) === 'diskError' && !/fsync|write|disk error/.test(headline))
+    found.push('the line omits the disk error');
+  return found;
+}
