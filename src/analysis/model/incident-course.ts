@@ -1,8 +1,8 @@
 // Derives the phase of an incident, and the elections, outages and failovers that belong to it.
-import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
+
+import { ExitCode } from '../../../engine/protocol/control/control.ts';
+import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import { type ClusterView, outagesOf } from './cluster-view.ts';
-import { exitCause } from './exit-cause.ts';
 import {
   type FaultObservation,
   type FaultResult,
@@ -40,31 +40,38 @@ export function withLatestReports(view: ClusterView): ClusterView {
   if (incident?.endedAt !== null) return view;
   const faults = incident.faults.map((fault): InjectedFault => {
     const { awaits, ...triggered } = fault;
-    const isFatal =
-      fault.kind === 'disk' && fault.endedAt === null && diskFaultCost(fault.fault) === 'process';
-    return awaits && isFatal && hasDiskFailed(view, fault.nodeId, fault.at) ? triggered : fault;
+    const isError = fault.kind === 'disk' && ['error', 'shortWrite'].includes(fault.fault.effect.kind);
+    if (awaits !== 'write' || !isError || fault.endedAt !== null) return fault;
+    const isFull = eventsSince(fault, view).some(
+      (event) => event.type === 'alarmRaised' && event.alarm === 'noSpace',
+    );
+    return isFull || endsProcess(fault, view) ? triggered : fault;
   });
-  const leader = leaderOf(view);
-  const isExiting =
-    leader !== null &&
-    (hasDiskFailed(view, leader.process.nodeId, leader.process.at) ||
-      faults.some(
-        ({ kind, nodeId, at }) =>
-          kind === 'powerCut' && nodeId === leader.process.nodeId && at >= leader.process.at,
-      ));
+  const leaderId = leaderOf(view)?.process.nodeId;
+  const isExiting = faults.some(
+    (fault) => fault.nodeId === leaderId && fault.endedAt === null && endsProcess(fault, view),
+  );
   const phase = isExiting ? 'electing' : phaseOf(incident, view);
   return { ...view, faultResult: { ...incident, faults, phase, elections: latestElections(incident, view) } };
 }
 
-function hasDiskFailed({ nodes, feed }: ClusterView, nodeId: NodeId, since: number): boolean {
-  const exit = nodes.find(({ process }) => process.nodeId === nodeId)?.process.exit;
-  if (exit && exit.at >= since && exitCause(exit) === 'diskError') return true;
-  return feed.some(
-    (item) =>
-      item.at >= since &&
-      item.nodeId === nodeId &&
-      item.source === 'node' &&
-      item.event.type === 'diskFailed',
+/** Whether the cluster has lost its leader, and the outage has yet to be measured. */
+export function awaitsFailover({ phase, faults, failoverIds }: FaultResult, view: ClusterView): boolean {
+  if (phase !== 'active') return phase === 'electing';
+  return failoverIds.length === 0 && faults.some((fault) => fault.wasLeader && endsProcess(fault, view));
+}
+
+/** Whether the fault's node has exited because of it, or is about to. */
+function endsProcess(fault: InjectedFault, view: ClusterView): boolean {
+  if (fault.kind !== 'disk') return fault.kind === 'kill' || fault.kind === 'powerCut';
+  const exit = view.nodes.find(({ process }) => process.nodeId === fault.nodeId)?.process.exit;
+  if (exit?.code === ExitCode.diskFailed && exit.at >= fault.at) return true;
+  return eventsSince(fault, view).some(({ type }) => type === 'diskFailed');
+}
+
+function eventsSince({ nodeId, at }: InjectedFault, { feed }: ClusterView): NodeEvent['event'][] {
+  return feed.flatMap((item) =>
+    item.source === 'node' && item.nodeId === nodeId && item.at >= at ? item.event : [],
   );
 }
 

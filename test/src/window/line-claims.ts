@@ -4,6 +4,8 @@ import { exitCause } from '../../../src/analysis/model/exit-cause.ts';
 import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import { LINE_CHARS_MAX } from '../../../src/renderer/features/results/result-line.ts';
 import type { StripContent } from '../../../src/renderer/features/results/strip-content.ts';
+import { episodesIn } from '../../../src/renderer/model/playback/feed-episodes.ts';
+import { headlineOf } from '../../../src/renderer/model/text/episodes.ts';
 
 /** Returns the claims of the strip that the view contradicts. */
 export function contradictions(view: ClusterView, { kind, headline }: StripContent): string[] {
@@ -41,10 +43,12 @@ export function contradictionsOfOneFault(
 
   deny(true, /ha(s|ve) ended|was not tested|recovering|recovered/, 'the fault was not removed');
   deny(victim !== undefined || isUsedUp, /Not tested|has hit the fault/, 'the fault has struck');
-  deny(victim === former.nodeId, /No outage|still the leader/, 'the leader has failed');
+  deny(victim === former.nodeId, /No outage|Not measured|still the leader/, 'the leader has failed');
   deny(/Leader n\d lost power/.test(text), /No outage|still the leader/, 'the leader has lost power');
   deny(isReplaced, /still the leader|no new leader|did not change/, 'another leader was elected');
   if (kind === 'fault' && !isReplaced && / took over/.test(text)) found.push('no other leader was elected');
+  const rows = episodesIn(view.feed).map((episode) => headlineOf(episode).text);
+  if (rows.some((row) => /Ended after|crashed/.test(row))) found.push(`Events lists: ${rows}`);
   if (isCut && !headline.includes('lost power')) found.push('the line omits the power cut');
   if (down && exitCause(down.exit) === 'diskError' && !/fsync|write|disk error/.test(headline))
     found.push('the line omits the disk error');

@@ -12,7 +12,7 @@ import {
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import type { FaultResult } from '../../../analysis/model/fault-result.ts';
 import type { FindingView } from '../../../analysis/model/finding-view.ts';
-import { withLatestReports } from '../../../analysis/model/incident-course.ts';
+import { awaitsFailover, withLatestReports } from '../../../analysis/model/incident-course.ts';
 import { profilesIn } from '../../../analysis/model/reported.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { type Remedy, repetitionOf, triggerStepOf, wayOutOf } from '../../../shared/way-out.ts';
@@ -61,8 +61,10 @@ export function stripOf(
   const result = latest === null || (latest.key === dismissedKey && loss === null) ? adviceOf(view) : latest;
   const { availability, loss: check } = result.verdict ?? {};
   const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
-  const outage = availability && availabilityFigure(availability, isSimulated, now);
   const incident = result.kind === 'fault' ? view.faultResult : undefined;
+  const outage =
+    availability &&
+    availabilityFigure(availability, isSimulated, now, incident && awaitsFailover(incident, view));
   const slowMs = availability && 'slowMs' in availability && availability.slowMs;
   const slow = slowMs && slowFigure(slowMs, 'outside the outages');
   const figures = [outage, slow, lossFigure(check, loss)].flatMap((figure) =>
@@ -140,13 +142,11 @@ function stallWarning(view: ClusterView): string | null {
   return `No write is being acknowledged. ${problems === '' ? 'The cause is unknown' : `Possible causes: ${problems}`}.`;
 }
 
-/** A verdict is green only once the faults have been triggered, and while the cluster has a leader. */
+/** A verdict is green only once the faults have been triggered. */
 function withoutEarlyPass(figure: Figure, incident: FaultResult | undefined): Figure {
   if (figure.tone !== 'good') return figure;
   if (incident?.faults.every(({ awaits }) => awaits))
     return { ...figure, value: 'Not tested', note: 'no fault was triggered', tone: 'unknown' };
-  if (incident?.phase === 'electing')
-    return { ...figure, value: 'Pending', note: 'waiting for a leader', tone: 'unknown' };
   return incident?.faults.some(({ awaits }) => awaits) ? { ...figure, tone: 'unknown' } : figure;
 }
 

@@ -1,6 +1,6 @@
 // Describes an episode in one line: its result, or what is happening while it has not ended.
 
-import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
+import { diskFaultCost, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import { exitedForTiming, WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
@@ -299,6 +299,9 @@ function faultHeadline({ faults, from, to }: Episode): Headline {
     partitionWords(faults) ??
     [...told].map(([nodeId, words]) => `${nodeName(nodeId)}: ${[...words].join(', ')}`).join('; ');
   if (to === null) return { text: what, tone: 'bad' };
+  // Such a fault leaves the node's list when it strikes, but its effect lasts until the restart.
+  if (faults.some(({ disk }) => disk.some((fault) => diskFaultCost(fault) === 'process')))
+    return { text: what, tone: 'plain' };
   return { text: `${what}. Ended after ${spanWords(to - from)}`, tone: 'plain' };
 }
 
