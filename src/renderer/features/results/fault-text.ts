@@ -73,6 +73,7 @@ function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
   const [were, is] = [subject(nodeIds, 'was', 'were'), isOver ? 'was' : 'is'];
   const { observed } = fault;
   if (observed === 'silence') return subject(nodeIds, 'became unresponsive');
+  if (observed && exitCause(observed) === 'powerCut') return subject(nodeIds, 'lost power');
   if (observed)
     return subject(
       nodeIds,

@@ -226,7 +226,9 @@ function openOutageWords(episode: Episode): string {
     const lasts = ids.flatMap((id) => {
       const own = episode.items.filter((item) => item.source === 'process' && item.nodeId === id);
       const ran = own.findLastIndex((item) => item.source === 'process' && item.process.state === 'running');
-      return [own[ran + 1], own.at(-1)];
+      // A paused process still has the exit of an earlier one.
+      const ends = own.slice(ran + 1).filter((item) => item.source === 'process' && !isSuspended(item));
+      return [ends[0], own.at(-1)];
     });
     return `${namesOf(ids)} ${is} ${state}${state === 'paused' || state === 'unresponsive' ? '' : reasonsIn(lasts)}`;
   });

@@ -69,6 +69,21 @@ it('includes the election that preceded the detection of a frozen leader', () =>
     expect(leaderlessMs).toBeGreaterThanOrEqual((elections[0]?.at ?? Infinity) - startedAt);
   }));
 
+it('reports the power cut of a frozen node only once the node has executed it', () =>
+  withCluster([], async (processes) => {
+    const follower = (leaderId() % 3) + 1;
+    await freeze(processes.get(follower));
+    const cut = run(`power-cut n${follower}`).catch(String);
+    for (const waitMs of [1000, 3000, SETTLE_MS]) {
+      await sleep(waitMs);
+      expect(stripOf(view).headline).not.toContain('lost power');
+    }
+    expect(await cut).toContain('did not reply');
+    processes.get(follower)?.resume();
+    await sleep(SETTLE_MS);
+    expect(stripOf(view).headline).toContain(`n${follower} lost power.`);
+  }));
+
 it('leaves a result when a leader leads again after a freeze of 11 s', () =>
   withCluster(['load 20 --clients 1'], async (processes) => {
     const leader = leaderId();

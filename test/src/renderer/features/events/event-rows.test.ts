@@ -43,8 +43,8 @@ test('consecutive failed transfers of leadership share one row with their count'
   ]);
 });
 
-test.each([{ silentSince: START }, { state: 'paused' }])(
-  'a kill after %o has the time of the kill',
+test.each([{ silentSince: START }, { state: 'paused', exit: { code: 75, reason: 'power cut' } }])(
+  'a kill after %o has the time and the cause of the kill',
   (pause) => {
     const feed = [processOf(1, pause), killed(1, START + 20_000)].map((process, id) => ({
       id,
