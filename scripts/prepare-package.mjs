@@ -1,7 +1,7 @@
 // The `prepare` script of package.json. It is the only script that npm runs before it packs a git dependency, so it builds
 // the package there. npm also runs it after `npm ci` and `npm install` in a checkout, where it does nothing.
 import { realpathSync } from 'node:fs';
-import { projectRoot } from './lib/paths.mjs';
+import { projectRoot, withUppercaseDrive } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { PlainError, runMain } from './lib/terminal.mjs';
 
@@ -18,6 +18,7 @@ runMain(async () => {
       `npm cannot install Quorumlab globally from a git URL without --install-links: it would link to a temporary clone. Run:\n\n  npm install -g --install-links ${quotedUrl} --allow-git=all\n`,
     );
   }
-  const isOwnProject = realpathSync(env.npm_config_local_prefix ?? projectRoot) === realpathSync(projectRoot);
+  const prefix = withUppercaseDrive(env.npm_config_local_prefix ?? projectRoot);
+  const isOwnProject = realpathSync(prefix) === realpathSync(projectRoot);
   if (isGlobal || !isOwnProject) await prepare();
 });

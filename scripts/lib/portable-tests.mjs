@@ -6,6 +6,7 @@ export const PORTABLE_TESTS = [
   'test/engine/node/disk/folder-lock.test.ts',
   'test/engine/node/disk/remove-path.test.ts',
   'test/engine/node/disk/retry-busy.test.ts',
+  'test/scripts/paths.test.ts',
   'test/src/analysis/',
   'test/src/lab/inference/',
   'test/src/main/',
