@@ -30,6 +30,7 @@ const BUILD_OUTPUTS = [
   'out/main/client.cjs',
   'out/client/client.d.mts',
 ];
+const INSTALLED_LOCK = inProject('node_modules', '.package-lock.json');
 const BUILD_STAMP = inProject('out', 'build-stamp.txt');
 
 /** Rejects a Node.js outside `engines` in package.json. npm would silently omit the native bundler for it. */
@@ -65,9 +66,8 @@ function missingNativePackages() {
 
 /** True when node_modules holds exactly the versions of package-lock.json, including this system's native packages. */
 function dependenciesAreCurrent() {
-  const installedFile = inProject('node_modules', '.package-lock.json');
-  if (!existsSync(installedFile) || missingNativePackages().length > 0) return false;
-  const installed = JSON.parse(readFileSync(installedFile, 'utf8')).packages;
+  if (!existsSync(INSTALLED_LOCK) || missingNativePackages().length > 0) return false;
+  const installed = JSON.parse(readFileSync(INSTALLED_LOCK, 'utf8')).packages;
   return Object.entries(lockedPackages()).every(([path, entry]) => {
     if (path === '') return true;
     const found = installed[path];
@@ -88,10 +88,15 @@ export async function ensureDependencies() {
         cwd: projectRoot,
       });
       if (code !== 0) throw new PlainError(`${output.trim()}\n\nnpm ci failed (exit code ${code}).`);
+      // npm can exit with 0 after a network failure. It writes this file when it has finished.
+      if (!existsSync(INSTALLED_LOCK))
+        throw new PlainError(
+          `${output.trim()}\n\nnpm ci exited with 0, but did not finish the installation. Check your network connection, then try again.`,
+        );
       const missing = missingNativePackages();
       if (missing.length > 0)
         throw new PlainError(
-          `npm ci did not install these native packages for ${process.platform}-${process.arch}: ${missing.join(', ')}. Check that your registry serves them and that npm's os, cpu and libc settings are unset, then try again.`,
+          `${output.trim()}\n\nnpm ci did not install these native packages for ${process.platform}-${process.arch}: ${missing.join(', ')}. Check that your registry serves them and that npm's os, cpu and libc settings are unset, then try again.`,
         );
     });
   });

@@ -45,6 +45,17 @@ test('a native package that npm silently omits is named in the error', () => {
   expect(stderr).toMatch(/did not install .*: node_modules\/native\. /);
 });
 
+test("npm's output is shown if it exits with 0 without finishing", () => {
+  const cwd = checkout({
+    'npm-cli.js': `require('node:fs').rmSync('node_modules', { recursive: true });
+      console.error('npm error Exit handler never called!');`,
+  });
+  const { status, stderr } = runScript(cwd, 'scripts/install.mjs');
+  expect(status).toBe(1);
+  expect(stderr).toMatch(/Exit handler never called!\s+npm ci exited with 0, but did not finish/);
+  expect(stderr).not.toContain('native');
+});
+
 test('the nested npm includes optional packages and inherits every setting except allow-scripts', () => {
   const settings = { npm_config_allow_scripts: 'tool', npm_config_offline: 'true' };
   const { stderr } = runScript(checkout(), 'scripts/install.mjs', settings);
