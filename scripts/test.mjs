@@ -1,12 +1,11 @@
 // `npm test [-- quick|slow|all] [unit|cluster|desktop|browser|e2e ...] [--strict] [--portable]` sets up and runs the quick
 // tier, or the named tiers and suites. Its last line counts the tests. A suite that cannot run here is skipped with the
 // reason; with --strict or CI=true, that is a failure. --portable limits the unit suite to the tests that also run on Windows.
-import { PORTABLE_TESTS } from './lib/portable-tests.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { sum, tally } from './lib/reports.mjs';
-import { filesOf, runSuite, SUITES, strayFiles } from './lib/suites.mjs';
+import { describeSlowTier, runSuite, SUITES, selectFiles, strayFiles } from './lib/suites.mjs';
 import { bold, elapsed, PlainError, runMain, say, yellow } from './lib/terminal.mjs';
-import { selectTests, tierOf } from './lib/tiers.mjs';
+import { selectTests } from './lib/tiers.mjs';
 
 /**
  * @typedef {import('./lib/suites.mjs').Suite} Suite
@@ -15,20 +14,6 @@ import { selectTests, tierOf } from './lib/tiers.mjs';
 
 const LEFT_TO_EXPLORE =
   'Left to `npm run explore`: installation from git, most upgrade checks, other test runners, real etcd, Wine and new seeds.';
-
-/** @param {Suite} suite @param {import('./lib/tiers.mjs').Tier[]} tiers @param {boolean} isPortable */
-function selectFiles(suite, tiers, isPortable) {
-  const files = filesOf(suite).filter((file) => tiers.includes(tierOf(file)));
-  if (suite.name !== 'unit' || !isPortable) return files;
-  say(yellow('The unit suite runs only its portable tests. The others assume a POSIX system.'));
-  return files.filter((file) => PORTABLE_TESTS.some((path) => `test/${file}`.startsWith(path)));
-}
-
-function printSlowTier() {
-  say('Left to `npm test -- slow`:');
-  for (const suite of SUITES)
-    say(`  ${suite.name}, ${selectFiles(suite, ['slow'], false).length} files: ${suite.slowSubjects}`);
-}
 
 /** @param {SuiteRun} run @param {boolean} strict */
 async function tallyOf({ suite, files, preparation }, strict) {
@@ -53,6 +38,8 @@ runMain(async () => {
   const names = args.filter((arg) => arg !== '--strict' && arg !== '--portable');
   const suiteNames = SUITES.map((suite) => suite.name);
   const { tiers, suites } = selectTests(names, suiteNames);
+  if (isPortable && suites.includes('unit'))
+    say(yellow('The unit suite runs only its portable tests. The others assume a POSIX system.'));
   const selected = SUITES.filter((suite) => suites.includes(suite.name))
     .map((suite) => ({ suite, files: selectFiles(suite, tiers, isPortable) }))
     .filter(({ files }) => files.length > 0);
@@ -77,7 +64,7 @@ runMain(async () => {
   }
   const strays = strayFiles().map((file) => `test/${file} belongs to no suite and was not run`);
   for (const stray of strays) say(yellow(stray));
-  if (!options.hasSlowTier) printSlowTier();
+  if (!options.hasSlowTier) say(describeSlowTier(isPortable));
   say(LEFT_TO_EXPLORE);
   const total = sum([...tallies, tally({ failed: strays.length })]);
   process.stdout.write(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped\n`);

@@ -12,9 +12,11 @@ import {
 } from './debian-packages.mjs';
 import { filesBelow } from './hashing.mjs';
 import { inProject, projectRoot } from './paths.mjs';
+import { PORTABLE_TESTS } from './portable-tests.mjs';
 import { findProgram, run } from './processes.mjs';
 import { readPlaywrightReport, readVitestReport, tally } from './reports.mjs';
 import { PlainError, say, yellow } from './terminal.mjs';
+import { tierOf } from './tiers.mjs';
 
 /**
  * @typedef {object} Suite
@@ -185,7 +187,7 @@ function testFiles() {
 }
 
 /** @param {Suite} suite */
-export function filesOf(suite) {
+function filesOf(suite) {
   return testFiles().filter(suite.owns);
 }
 
@@ -232,4 +234,20 @@ export async function runSuite(suite, { command, args, env }, files) {
     });
   }
   return counted;
+}
+
+/** @param {Suite} suite @param {import('./tiers.mjs').Tier[]} tiers @param {boolean} isPortable */
+export function selectFiles(suite, tiers, isPortable) {
+  const files = filesOf(suite).filter((file) => tiers.includes(tierOf(file)));
+  if (suite.name !== 'unit' || !isPortable) return files;
+  return files.filter((file) => PORTABLE_TESTS.some((path) => `test/${file}`.startsWith(path)));
+}
+
+/** @param {boolean} isPortable */
+export function describeSlowTier(isPortable) {
+  const lines = SUITES.map(
+    (suite) =>
+      `  ${suite.name}, ${selectFiles(suite, ['slow'], isPortable).length} files: ${suite.slowSubjects}`,
+  );
+  return ['Left to `npm test -- slow`:', ...lines].join('\n');
 }

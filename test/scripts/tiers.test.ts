@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { SUITES as ALL_SUITES, describeSlowTier, selectFiles } from '../../scripts/lib/suites.mjs';
 import { selectTests, tierOf } from '../../scripts/lib/tiers.mjs';
 
 const SUITES = ['unit', 'cluster', 'desktop', 'browser'];
@@ -29,4 +30,10 @@ test('an unknown argument is rejected with the known ones', () => {
   expect(() => selectTests(['fast'], SUITES)).toThrow(
     'Unknown tier or suite fast. Use one of: quick, slow, all, unit',
   );
+});
+
+test('the summary of a portable run offers only the slow unit files that would run', () => {
+  const [portable, all] = [true, false].map((isPortable) => selectFiles(ALL_SUITES[0], ['slow'], isPortable));
+  expect(portable.length).toBeLessThan(all.length);
+  expect(describeSlowTier(true)).toContain(`unit, ${portable.length} files`);
 });
