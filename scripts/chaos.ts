@@ -12,7 +12,12 @@ import {
   isChaosFault,
 } from '../src/harness/chaos/fault-kinds.ts';
 import { reportLines } from '../src/harness/chaos/report.ts';
-import { type ChaosProgress, runChaos, TAPE_NAME } from '../src/harness/chaos/run-chaos.ts';
+import {
+  type ChaosOptions,
+  type ChaosProgress,
+  runChaos,
+  TAPE_NAME,
+} from '../src/harness/chaos/run-chaos.ts';
 import { inProject } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { bold, dim, green, PlainError, red, runMain, say, yellow } from './lib/terminal.mjs';
@@ -116,6 +121,17 @@ function showProgress({
   process.stderr.write(`\r${line}\u001b[K`);
 }
 
+function replayCommand({
+  seed,
+  durationMs,
+  nodes,
+  clients,
+  kinds,
+}: Pick<ChaosOptions, 'seed' | 'durationMs' | 'nodes' | 'clients' | 'kinds'>): string {
+  const faults = kinds === undefined ? '' : ` --faults ${kinds.join(',') || 'none'}`;
+  return `npm run chaos -- --seed ${seed} --minutes ${durationMs / 60_000} --nodes ${nodes} --clients ${clients}${faults}`;
+}
+
 async function main(): Promise<number> {
   const given = readArguments(process.argv.slice(2));
   if (given.help) {
@@ -149,7 +165,7 @@ async function main(): Promise<number> {
       `chaos, seed ${options.seed}: ${options.nodes} nodes, ${options.clients} clients, ${options.durationMs / 60_000} minutes`,
     ),
   );
-  say(dim(`replay: npm run chaos -- --seed ${options.seed} --minutes ${options.durationMs / 60_000}`));
+  say(dim(`replay: ${replayCommand(options)}`));
   const report = await runChaos({
     ...options,
     programs,

@@ -22,7 +22,6 @@ import { missingForWine } from './lib/wine.mjs';
  * @property {string[]} [needs] programs without which it is skipped
  * @property {() => string | undefined} [skipReason] what else is missing, and how to get it
  * @property {number} [busyLoops] so many threads keep a processor busy meanwhile
- * @property {(seed: number) => string} replay
  */
 
 const VITEST = inProject('node_modules', 'vitest', 'vitest.mjs');
@@ -46,7 +45,6 @@ function tests(name, { what, files, volume, only }) {
     name,
     what,
     commands: (seed) => [{ args, env: { QUORUMLAB_SEED: String(seed), QUORUMLAB_VOLUME: String(volume) } }],
-    replay: (seed) => `npm run explore -- ${name} --seed ${seed}`,
   };
 }
 
@@ -86,7 +84,6 @@ const PARTS = [
         args: ['--import', 'tsx', inProject('scripts', 'sim.ts'), '--seeds', '1500', '--from', String(seed)],
       },
     ],
-    replay: (seed) => `npm run sim -- --seed ${seed}`,
   },
   {
     name: 'simulator-paper',
@@ -103,7 +100,6 @@ const PARTS = [
         ],
       },
     ],
-    replay: (seed) => `npm run sim -- --seed ${seed} --theme paper`,
   },
   tests('raft', {
     what: 'the Raft core in isolation, with lossy links and disks',
@@ -208,7 +204,6 @@ const PARTS = [
     launcher: IN_NAMESPACES,
     commands: (seed) => [{ args: ['--import', 'tsx', inProject('scripts', 'try-disks.ts'), String(seed)] }],
     skipReason: missingForDisks,
-    replay: (seed) => `npm run explore -- disks --seed ${seed}`,
   },
   tests('broken-build', {
     what: 'chaos runs that must reach every storage condition, and detect nodes that commit before the fsync',
@@ -247,20 +242,17 @@ const PARTS = [
     name: 'install',
     what: 'the committed HEAD, installed from a tarball and a git URL, then tested with a panel and a failover',
     commands: () => [{ args: [inProject('scripts', 'try-install.mjs')] }],
-    replay: () => 'npm run explore -- install',
   },
   {
     name: 'runners',
     what: 'the tarball in Jest, Vitest, node:test and Playwright Test, and checked by tsc, publint and attw',
     commands: () => [{ args: [inProject('scripts', 'try-runners.mjs')] }],
-    replay: () => 'npm run explore -- runners',
   },
   {
     name: 'windows',
     what: 'the command line, the test cluster, a chaos test and every lesson on Windows Node.js under Wine',
     commands: (seed) => [{ args: [inProject('scripts', 'try-windows.mjs'), '--seed', String(seed)] }],
     skipReason: missingForWine,
-    replay: (seed) => `npm run explore -- windows --seed ${seed}`,
   },
   {
     name: 'busy',
@@ -271,7 +263,6 @@ const PARTS = [
       { args: [inProject('scripts', 'test.mjs'), 'e2e', '--strict'], env: { QUORUMLAB_SEED: String(seed) } },
     ],
     busyLoops: 2,
-    replay: (seed) => `npm run explore -- busy --seed ${seed}`,
   },
   {
     name: 'chaos',
@@ -281,7 +272,6 @@ const PARTS = [
         args: ['--import', 'tsx', inProject('scripts', 'chaos.ts'), '--minutes', '3', '--seed', String(seed)],
       },
     ],
-    replay: (seed) => `npm run chaos -- --minutes 3 --seed ${seed}`,
   },
 ];
 
@@ -334,10 +324,13 @@ function readArguments() {
   }
 }
 
-/** Of many seeds that a part tries, the one that failed: its message begins with it. @param {string} output */
-function failingSeed(output) {
-  const found = /\bseed (\d+)[:,]/.exec(output)?.[1];
-  return found === undefined ? undefined : Number(found);
+/**
+ * Returns the command that repeats the failure. The simulator prints one for its first failing seed. Other seeds in the
+ * output may be derived from the part's seed, so they would start another run.
+ * @param {Part} part @param {number} seed @param {string} output
+ */
+function replayCommand({ name }, seed, output) {
+  return /^replay: +(npm run sim .*)$/m.exec(output)?.[1] ?? `npm run explore -- ${name} --seed ${seed}`;
 }
 
 /** One part, once. Says what was found and how to see it again. @param {Part} part @param {number} seed */
@@ -367,7 +360,7 @@ async function explore(part, seed) {
     say(`${green('✓')} ${part.name} ${took}`);
     return null;
   }
-  const find = `replay: ${part.replay(part.busyLoops ? seed : (failingSeed(output) ?? seed))}   output: ${relative(projectRoot, file)}`;
+  const find = `replay: ${replayCommand(part, seed, output)}   output: ${relative(projectRoot, file)}`;
   say(`${red(`✗ ${part.name}`)} ${took}\n  ${find}`);
   return find;
 }

@@ -1,4 +1,5 @@
 // `npm test -- slow` makes one short chaos run. `npm run explore` adds the runs whose length depends on the machine.
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -15,6 +16,7 @@ import { STORAGE_CONDITIONS } from '../../../src/harness/simulator/storage-cover
 import { mutationNamed } from '../../src/harness/simulator/mutations/all-mutations.ts';
 import { writePatchedNode } from '../../src/harness/simulator/patched-engine.ts';
 import { VOLUME } from '../../support/randomised.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.ts';
 import { program } from './harness.ts';
 import { seededChoice } from './seed.ts';
 
@@ -33,6 +35,16 @@ async function run<Looked>(
     await rm(folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
+
+test.each(['none', 'kill,pause'])('the replay command repeats every option, with the faults %s', (faults) => {
+  const options = `--seed 7 --minutes 0.1 --nodes 5 --clients 2 --faults ${faults}`;
+  // Without programs, the run ends after it has printed the command.
+  const directory = temporaryDirectory();
+  const args = ['--import', 'tsx', 'scripts/chaos.ts', ...options.split(' '), '--out', directory];
+  const env = { ...process.env, NO_COLOR: '1', QUORUMLAB_OUT: directory };
+  const { stderr } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
+  expect(stderr).toContain(`replay: npm run chaos -- ${options}\n`);
+});
 
 test('a short chaos run keeps every promise, and the checker says so of its file too', {
   timeout: TIMEOUT_MS,

@@ -80,7 +80,10 @@ function check(views: readonly ClusterView[]): Frame[] {
       ...hiddenSurvivors(frame),
     ])
       violations[violation] ??= `item ${frame.view.sequence}: ${frame.title}`;
-  expect(violations, `Replay: QUORUMLAB_SEED=${SEED} npx vitest run test/src/logs`).toEqual({});
+  expect(
+    violations,
+    `Replay: QUORUMLAB_SEED=${SEED} QUORUMLAB_VOLUME=${VOLUME} npx vitest run test/src/logs`,
+  ).toEqual({});
   return frames;
 }
 
