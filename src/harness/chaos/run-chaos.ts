@@ -93,7 +93,6 @@ class ChaosRun {
   #onViolation = (_message: string): unknown => null;
   #largeValues: LargeValues | null = null;
   #lost = 0;
-  #longestWellMs = 0;
   #finalIndex = 0;
   #keys = 0;
 
@@ -221,9 +220,8 @@ class ChaosRun {
       const nowMs = this.#now();
       nemesis.watch();
       const { isMajorityWell } = nemesis.budget;
-      this.#tally.watched({ elapsedMs: nowMs - lastMs, isMajorityWell });
+      this.#tally.watched(nowMs, { elapsedMs: nowMs - lastMs, isMajorityWell });
       lastMs = nowMs;
-      this.#longestWellMs = Math.max(this.#longestWellMs, this.#tally.missingMs);
       if (this.#tally.missingMs > MISSING_MS_MAX) {
         this.#violated(`no write was acknowledged for ${MISSING_MS_MAX} ms although a majority was healthy`);
       }
@@ -341,7 +339,7 @@ class ChaosRun {
       seconds: tally.seconds,
       pauses: tally.pauses,
       longestPause: tally.longestPause,
-      longestWellMs: this.#longestWellMs,
+      longestWellMs: tally.longestWellMs,
       convergedMs: end.convergedMs,
       isQuietHealing: end.isQuiet,
       hasLeaseReads: this.#leaseReads,

@@ -33,7 +33,7 @@ export interface Pause {
   wellMs: number;
 }
 
-/** Shorter pauses are not counted. */
+/** Shorter pauses are not listed. */
 const PAUSE_MS_MIN = 250;
 const PAUSES_KEPT_MAX = 500;
 const LATENCIES_A_SECOND_MAX = 5000;
@@ -45,6 +45,7 @@ export class Tally {
   readonly seconds: Second[] = [];
   readonly pauses: Pause[] = [];
   longestPause: Pause | null = null;
+  longestWellMs = 0;
   /** How often a write was sent again after an unknown outcome. */
   repeats = 0;
   acknowledgedWrites = 0;
@@ -79,9 +80,10 @@ export class Tally {
     this.#endPause(atMs);
   }
 
-  /** To be called often. Says whether a majority has worked in the last `elapsedMs`. */
-  watched({ elapsedMs, isMajorityWell }: { elapsedMs: number; isMajorityWell: boolean }): void {
+  /** Call this often, with whether a majority has worked in the `elapsedMs` before `atMs`. */
+  watched(atMs: number, { elapsedMs, isMajorityWell }: { elapsedMs: number; isMajorityWell: boolean }): void {
     if (isMajorityWell) this.#wellMs += elapsedMs;
+    this.#measurePause(atMs);
   }
 
   /** How long a majority has worked since the last acknowledged write. */
@@ -94,14 +96,21 @@ export class Tally {
     this.#closeSecond();
   }
 
-  #endPause(atMs: number): void {
+  /** Returns the pause since the last acknowledged write, or null before the first. */
+  #measurePause(atMs: number): Pause | null {
+    if (this.#lastWriteMs === 0) return null;
     const lengthMs = atMs - this.#lastWriteMs;
-    if (this.#lastWriteMs > 0 && lengthMs >= PAUSE_MS_MIN) {
-      const pause = { fromMs: this.#lastWriteMs, untilMs: atMs, wellMs: Math.min(this.#wellMs, lengthMs) };
-      if (this.pauses.length < PAUSES_KEPT_MAX) this.pauses.push(pause);
-      const longest = this.longestPause;
-      if (longest === null || lengthMs > longest.untilMs - longest.fromMs) this.longestPause = pause;
-    }
+    const pause = { fromMs: this.#lastWriteMs, untilMs: atMs, wellMs: Math.min(this.#wellMs, lengthMs) };
+    const longest = this.longestPause;
+    if (longest === null || lengthMs > longest.untilMs - longest.fromMs) this.longestPause = pause;
+    this.longestWellMs = Math.max(this.longestWellMs, pause.wellMs);
+    return pause;
+  }
+
+  #endPause(atMs: number): void {
+    const pause = this.#measurePause(atMs);
+    const isListed = pause !== null && atMs - pause.fromMs >= PAUSE_MS_MIN;
+    if (isListed && this.pauses.length < PAUSES_KEPT_MAX) this.pauses.push(pause);
     this.#lastWriteMs = atMs;
     this.#wellMs = 0;
   }

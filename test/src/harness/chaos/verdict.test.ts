@@ -134,13 +134,26 @@ describe('counters, states, pauses', () => {
   it('a pause of the writes is measured, and how much of it a majority was well', () => {
     const tally = new Tally();
     tally.ended('set', 'ok', { atMs: 1000, latencyMs: 5 });
-    tally.watched({ elapsedMs: 300, isMajorityWell: false });
-    tally.watched({ elapsedMs: 200, isMajorityWell: true });
+    tally.watched(1300, { elapsedMs: 300, isMajorityWell: false });
+    tally.watched(1500, { elapsedMs: 200, isMajorityWell: true });
     tally.ended('read', 'ok', { atMs: 1500, latencyMs: 5 });
     expect(tally.missingMs).toBe(200);
     tally.ended('incr', 'ok', { atMs: 1600, latencyMs: 5 });
     expect(tally.missingMs).toBe(0);
     expect(tally.pauses).toEqual([{ fromMs: 1000, untilMs: 1600, wellMs: 200 }]);
     expect(tally.acknowledgedWrites).toBe(2);
+  });
+
+  it('the longest gap includes short and open gaps, and is never shorter than its part with a majority', () => {
+    const tally = new Tally();
+    for (const atMs of [1000, 1030, 1090]) tally.ended('set', 'ok', { atMs, latencyMs: 5 });
+    tally.watched(1100, { elapsedMs: 100, isMajorityWell: true });
+    expect(tally).toMatchObject({
+      longestPause: { fromMs: 1030, untilMs: 1090 },
+      longestWellMs: 10,
+      pauses: [],
+    });
+    tally.watched(2090, { elapsedMs: 990, isMajorityWell: true });
+    expect(tally).toMatchObject({ longestPause: { fromMs: 1090, untilMs: 2090 }, longestWellMs: 1000 });
   });
 });
