@@ -145,6 +145,11 @@ export function parseLine(
   if (borrowed) {
     throw new TapeError(number, `"${borrowed}" is reserved for Quorumlab nodes; rename the field`);
   }
+  const missing = frame?.nodes.some((node) => node && !node.process)
+    ? 'frame.nodes[].process'
+    : missingIn(event);
+  if (missing !== undefined)
+    throw new TapeError(number, `"${missing}" is missing; remove the damaged line, or use an intact copy`);
   // A writer may say in every line how many it has dropped.
   if (line.dropped === 0) delete line.dropped;
   if (vote === '' || vote === '-1')
@@ -179,6 +184,22 @@ export function parseLine(
     throw new TapeError(number, '"frame" is reserved for Quorumlab nodes; rename the field');
   }
   return line as unknown as TapeLine;
+}
+
+/** The fields without which an event cannot be shown. */
+const EVENT_FIELDS: Partial<Record<string, readonly string[]>> = {
+  leaderElected: ['votes'],
+  quorumLost: ['active'],
+  recovery: ['message', 'rule'],
+  faultsChanged: ['faults.disk', 'faults.links'],
+  configurationChanged: ['configuration.voters', 'configuration.votersOutgoing', 'configuration.learners'],
+};
+
+function missingIn(event: TapeLine['event']): string | undefined {
+  const paths = event && Object.hasOwn(EVENT_FIELDS, event.type) ? EVENT_FIELDS[event.type] : [];
+  const read = (value: unknown, name: string): unknown => (value as Fields | null | undefined)?.[name];
+  const path = paths?.find((each) => each.split('.').reduce(read, event) == null);
+  return path && `event.${path}`;
 }
 
 /** Older pictures lack what was added since. */

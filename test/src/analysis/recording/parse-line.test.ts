@@ -248,6 +248,9 @@ describe('what is no tape is refused with its line and the way out', () => {
 
 it.each([
   [{ event: { type: 'messages' } }, 'line 2: "event" is reserved for Quorumlab nodes'],
+  [{ frame: { nodes: [{}] } }, 'line 2: "frame.nodes[].process" is missing'],
+  [{ sequence: 1, event: { type: 'leaderElected' } }, 'line 2: "event.votes" is missing'],
+  [{ sequence: 1, event: { type: 'faultsChanged' } }, 'line 2: "event.faults.disk" is missing'],
   [{ frame: { a: 1 } }, 'line 2: "frame" is reserved for Quorumlab nodes'],
   [{ vote: '-1' }, 'line 2: invalid "vote" "-1"; use null'],
   [{ vote: '' }, 'line 2: invalid "vote" ""; use null'],
