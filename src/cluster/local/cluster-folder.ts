@@ -9,9 +9,10 @@ import {
   readdirSync,
   readFileSync,
   readlinkSync,
+  realpathSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { checkedText, parseChecked } from '../../../engine/node/disk/checked-json.ts';
 import { renameDurably } from '../../../engine/node/disk/durable-rename.ts';
@@ -235,7 +236,7 @@ function removeData(path: string): string[] {
 }
 
 function describeUnlink(path: string): string | null {
-  const target = attempt(() => resolve(path, '..', readlinkSync(path)));
+  const target = attempt(() => resolve(realpathSync(dirname(path)), readlinkSync(path)));
   const rest = existsSync(path) ? `the data remains in ${target}` : `its target ${target} was not found`;
   return target && `the link to ${basename(path)}'s data was removed, but ${rest}`;
 }

@@ -204,6 +204,15 @@ test('a node has no memory after a wipe, or while its directory is marked', asyn
   expect(results).toEqual([true, false, false]);
 });
 
+test("a relative link's target is resolved from the real directory", async () => {
+  for (const name of ['volume/cluster', 'volume/disk']) mkdirSync(join(path, name), { recursive: true });
+  fs.symlinkSync(join(path, 'volume/cluster'), join(path, 'link'));
+  const folder = await openClusterFolder({ path: join(path, 'link'), wayOut: 'elsewhere' });
+  fs.symlinkSync('../disk', folder.nodeDir(2));
+  expect(folder.describeUnlink?.(2)).toContain(`remains in ${fs.realpathSync(join(path, 'volume/disk'))}`);
+  await folder.close();
+});
+
 test('a wipe, a reset and a removal delete a link and keep its target', async () => {
   const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
   const target = join(path, 'other-disk');
