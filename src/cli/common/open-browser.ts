@@ -12,7 +12,9 @@ export function openBrowser(url: string): void {
   const hasDisplay = opener !== undefined || Boolean(process.env.DISPLAY || process.env.WAYLAND_DISPLAY);
   if (!process.stdout.isTTY || !hasDisplay) return;
   const [program, ...args] = opener ?? ['xdg-open'];
-  const child = spawn(program, [...args, url], { detached: true, stdio: 'ignore' });
+  // With this variable of the desktop app's command, an Electron program that the browser starts would run as Node.js.
+  const env = { ...process.env, ELECTRON_RUN_AS_NODE: undefined };
+  const child = spawn(program, [...args, url], { detached: true, stdio: 'ignore', env });
   // The address is on the terminal, too.
   child.on('error', () => undefined);
   child.unref();
