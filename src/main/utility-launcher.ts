@@ -1,6 +1,6 @@
 // Starts nodes as Electron utility processes, for the desktop app. All others use
 // src/cluster/local/child-process-launcher.ts.
-import { utilityProcess } from 'electron';
+import { type UtilityProcess, utilityProcess } from 'electron';
 import type { NodeLauncher, ProcessEnd } from '../cluster/local/node-launcher.ts';
 import { argumentsOf, isNodeMessage, programOf } from '../cluster/local/node-program.ts';
 import { finishTask } from '../cluster/local/node-task.ts';
@@ -9,13 +9,16 @@ import { logProcess } from '../cluster/local/process-log.ts';
 
 const EXIT_EVENT_MS_MAX = 2000;
 
+function fork(path: string, args: string[], serviceName: string): UtilityProcess {
+  const child = utilityProcess.fork(path, args, { serviceName, stdio: ['ignore', 'pipe', 'pipe'] });
+  // After a fatal V8 error, `exit` follows and reports the failure. Without a listener, Electron would open a dialog.
+  return child.on('error', () => {});
+}
+
 export function createUtilityLauncher({ entryPath }: { entryPath: string }): NodeLauncher {
   return {
     runTask(args, signal) {
-      const child = utilityProcess.fork(entryPath, [...args], {
-        serviceName: 'quorumlab task',
-        stdio: ['ignore', 'pipe', 'pipe'],
-      });
+      const child = fork(entryPath, [...args], 'quorumlab task');
       // A utility process cannot be killed before it has spawned.
       child.once('spawn', () => signal?.aborted && child.kill());
       signal?.addEventListener('abort', () => child.kill());
@@ -28,10 +31,11 @@ export function createUtilityLauncher({ entryPath }: { entryPath: string }): Nod
     launch(launch) {
       const { settings, logPath, listener } = launch;
       // The V8 flags of node-arguments.ts are left out, because they trade memory for peak throughput.
-      const child = utilityProcess.fork(programOf(entryPath, launch), argumentsOf(settings), {
-        serviceName: `quorumlab n${settings.nodeId}`,
-        stdio: ['ignore', 'pipe', 'pipe'],
-      });
+      const child = fork(
+        programOf(entryPath, launch),
+        argumentsOf(settings),
+        `quorumlab n${settings.nodeId}`,
+      );
       const log = logProcess(logPath, { out: child.stdout, error: child.stderr }, listener.onLine);
       const control = controlProcess(launch);
       let ended = false;
