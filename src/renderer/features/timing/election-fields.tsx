@@ -69,7 +69,7 @@ export function ElectionFields({
         onChange={(preVote) => change({ preVote })}
       />
       <Toggle
-        label="Fast failure detection"
+        label="Fast failover"
         description="Followers campaign as soon as the leader’s connection closes, and wait longer while it stays open."
         value={timing.fastDetection}
         onChange={(fastDetection) => change({ fastDetection })}

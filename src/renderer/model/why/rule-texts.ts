@@ -66,7 +66,7 @@ const ELECTIONS = {
     source: of('thesis', '§6.2', 'Routing requests to the leader'),
   },
   E9: {
-    name: 'Fast failure detection',
+    name: 'Fast failover',
     says: 'When a process exits, the operating system closes its connections immediately. A follower that loses its connection to the leader does not wait for its election timeout. The followers campaign in order of node ID, each slightly later than the previous one, to avoid a split vote. A voter that has not noticed the failure yet rejects the pre-vote, so the candidate repeats its request, except in a sandbox.',
     source: null,
   },

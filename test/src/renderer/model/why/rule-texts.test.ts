@@ -45,6 +45,6 @@ test('a text names the section that the specification names, or says that the ru
     expect(says.match(/[.?](?= |$)/g)?.length, rule).toBeLessThanOrEqual(4);
   }
   expect(ruleLabel('E5')).toBe('Election restriction, §5.4.1');
-  expect(ruleLabel('E9')).toBe('Fast failure detection');
+  expect(ruleLabel('E9')).toBe('Fast failover');
   expect(ruleLabel('E6')).toBe('PreVote, thesis §9.6');
 });
