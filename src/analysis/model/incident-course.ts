@@ -38,7 +38,9 @@ export function withCourse(result: Observed | FaultResult, view: View): FaultRes
 export function withLatestReports(view: ClusterView): ClusterView {
   const incident = view.faultResult;
   if (incident?.endedAt !== null) return view;
-  const faults = incident.faults.map((fault): InjectedFault => {
+  const begun = incident.faults.filter((fault) => !isPendingCut(fault, view));
+  if (begun.length === 0) return { ...view, faultResult: undefined };
+  const faults = begun.map((fault): InjectedFault => {
     const { awaits, ...triggered } = fault;
     const isError = fault.kind === 'disk' && ['error', 'shortWrite'].includes(fault.fault.effect.kind);
     if (awaits !== 'write' || !isError || fault.endedAt !== null) return fault;
@@ -53,6 +55,12 @@ export function withLatestReports(view: ClusterView): ClusterView {
   );
   const phase = isExiting ? 'electing' : phaseOf(incident, view);
   return { ...view, faultResult: { ...incident, faults, phase, elections: latestElections(incident, view) } };
+}
+
+/** A node sends its status before it executes a power cut, which a frozen node cannot do. */
+function isPendingCut({ kind, nodeId, at }: InjectedFault, { nodes }: ClusterView): boolean {
+  const status = nodes.find(({ process }) => process.nodeId === nodeId)?.status;
+  return kind === 'powerCut' && (status?.at ?? at) < at;
 }
 
 /** Whether the cluster has lost its leader, and the outage has yet to be measured. */

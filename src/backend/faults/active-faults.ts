@@ -3,7 +3,7 @@ import { type DiskFault, diskFaultCost } from '../../../engine/protocol/control/
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessState, ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { FaultAction, InjectedFault } from '../../analysis/model/fault-result.ts';
 
 export interface TrackedFault {
@@ -20,10 +20,9 @@ export interface TrackedFault {
   batchEnd?: number | undefined;
 }
 
-/** A node can use up a fault before its reply arrives. It never replies to a power cut, but first sends its status. */
-export function hasBegun({ fault, appliedAt, usedUpAt, before }: TrackedFault, node?: NodeView): boolean {
-  const isLosingPower = fault.kind === 'powerCut' && node?.status?.at !== before?.at;
-  return appliedAt !== null || usedUpAt !== undefined || isLosingPower;
+/** A power cut is confirmed only by the exit, and a node can use up a fault before its reply arrives. */
+export function hasBegun({ fault, appliedAt, usedUpAt }: TrackedFault): boolean {
+  return appliedAt !== null || usedUpAt !== undefined || fault.kind === 'powerCut';
 }
 
 /** A fault that leaves the node's list without a command has been triggered. */

@@ -151,6 +151,7 @@ export class FaultTracker {
       if (incident.isEmpty && view().faultResult?.id === current.id) this.#show(null);
       this.#update();
     };
+    if (action.kind === 'powerCut') this.#update();
     outcome.then(settle, () => settle(null));
   }
 

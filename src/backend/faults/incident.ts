@@ -199,12 +199,11 @@ export class Incident {
   describe(view: View): Omit<FaultResult, 'id' | 'verdict' | keyof IncidentCourse> {
     const isWriting = view.workload.running && view.workload.writeRatio > 0;
     const waits = ({ fault }: TrackedFault): boolean => fault.awaits === 'write' && fault.endedAt === null;
-    const begun = this.#faults.filter((each) => hasBegun(each, nodeIn(view, each.fault.nodeId)));
     return structuredClone({
       setup: this.#setup,
       startedAt: this.startedAt,
       endedAt: this.endedAt,
-      faults: begun.map(({ fault }) => fault),
+      faults: this.#faults.filter(hasBegun).map(({ fault }) => fault),
       observations: this.#observations.toSorted((a, b) => a.at - b.at),
       needsWrites: !isWriting && this.#faults.some(waits),
       damage: view.nodes.flatMap(({ process: { nodeId, damage } }): DamagedEntry[] =>
