@@ -13,8 +13,8 @@ import {
   type TimedItem,
   type UnderWay,
 } from '../model/recording-line.ts';
-import { TapeError } from '../recording/parse-line.ts';
 import { type NumberedLine, TapeParser, TapeReader } from '../recording/reader.ts';
+import { type TapeError, unreadableLine } from '../recording/recording-error.ts';
 import { reduceBatch } from '../reducer/reduce.ts';
 import { ChosenOperations, ClientLines } from '../timeline/client-operations.ts';
 import { type Outline, OutlineBuilder } from '../timeline/outline.ts';
@@ -56,6 +56,7 @@ export class TapeIndex {
   /** Of a line that was not understood. It may name a node that only a later header lists. */
   #failure: TapeError | null = null;
   #hasFrames = false;
+  #lineNumber = 0;
   #rows = 0;
   #characters = 0;
   #latest = Number.NEGATIVE_INFINITY;
@@ -81,6 +82,19 @@ export class TapeIndex {
     const reader = this.#reader ?? this.#begin();
     this.isOrdered &&= this.#parser.isOne;
     if (parsed === null || !this.isOrdered || this.#failure !== null) return null;
+    this.#lineNumber = parsed.number;
+    return this.#withLineNumber(() => this.#addLine(reader, parsed, row.length));
+  }
+
+  #withLineNumber<Result>(read: () => Result): Result {
+    try {
+      return read();
+    } catch (error) {
+      throw error instanceof TypeError ? unreadableLine(this.#lineNumber, error) : error;
+    }
+  }
+
+  #addLine(reader: TapeReader, parsed: NumberedLine, characters: number): TapePlace | null {
     const { line } = parsed;
     const time = reader.timeOf(line);
     // What clients did is no part of the picture. It may be told late, and counts from where it stands.
@@ -91,7 +105,7 @@ export class TapeIndex {
     const endedAt = this.#latest;
     this.#latest = Math.max(this.#latest, at);
     this.#rows += 1;
-    this.#characters += row.length;
+    this.#characters += characters;
     const cut = line.isCut === true && endedAt < at && this.#outline !== null ? line.frame : undefined;
     if (cut !== undefined) this.#outline?.afterCut(cut, { endedAt, at });
     const place = this.#placeAt(at, line.frame ?? null, reader);
@@ -158,7 +172,7 @@ export class TapeIndex {
 
   /** The picture at its end; null for an empty tape. */
   end(): ClusterView | null {
-    return this.#view === null ? null : this.#picture();
+    return this.#view === null ? null : this.#withLineNumber(() => this.#picture());
   }
 
   #check(line: TapeLine, items: readonly ClusterItem[], at: number): void {
@@ -213,7 +227,7 @@ export class TapeIndex {
     try {
       return reader.items(line);
     } catch (error) {
-      this.#failure = new TapeError(number, error instanceof Error ? error.message : String(error));
+      this.#failure = unreadableLine(number, error);
       return [];
     }
   }

@@ -32,6 +32,13 @@ export function pastLimit(line: number, what: 'lines' | 'records' | 'nodes'): Ta
   return new TapeError(line, `the recording exceeds the limit of ${limit} ${what}`);
 }
 
+/** A TypeError comes from a field that the parser does not validate, and a later line can be the first to use it. */
+export function unreadableLine(line: number, error: unknown): TapeError {
+  const cause = error instanceof Error ? error.message : String(error);
+  if (!(error instanceof TypeError)) return new TapeError(line, cause);
+  return new TapeError(line, `this line or an earlier one is damaged (${cause}); use an intact copy`);
+}
+
 const QUOTED_MAX = 60;
 
 /** Formats a value from the file for a message. */

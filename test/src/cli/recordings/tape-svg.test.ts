@@ -64,6 +64,16 @@ test('the range counts from the first line if "t" is a Unix time', async () => {
   expect(await drawn(wallClock, { from: 0, to: 50 })).toContain('RequestVote, term 4');
 });
 
+test.each(['{"type":"leaderElected","votes":5}', '{"type":"roleChanged"}', '{"type":"messages"}'])(
+  'the damaged event %s is reported with its line',
+  async (event) => {
+    const damaged = `{"tape":1}\n{"sequence":1,"n":"1","event":${event}}\n`;
+    await expect(drawn(damaged, { from: 0 })).rejects.toThrow(
+      'line 2: this line or an earlier one is damaged',
+    );
+  },
+);
+
 test('invalid contents of a reserved field are an input error', async () => {
   const damaged = `${TAPE}{"t":7200040,"operations":{"operations":[null]}}\n`;
   await expect(drawn(damaged, { from: 7_200_000, to: 7_200_050 })).rejects.toThrow('has invalid contents');
