@@ -77,20 +77,26 @@ test('/readyz gives the error of a failed snapshot transfer, without an alarm, u
   const leader = await cluster.elected();
   const follower = cluster.nodes.find((each) => each !== leader);
   await follower.node.stop('to fall behind');
-  const client = new JsonClient(leader.node.clientAddress);
-  await client.ask({ command: 'set', key: 'a', value: '1' });
-  client.close();
-  await leader.node.act({ kind: 'snapshot' });
+  // Either of the other nodes can be the leader on a busy machine, so both compact their logs.
+  const others = cluster.nodes.filter((each) => each !== follower).map((each) => each.node);
+  for (const other of others) {
+    await waitUntil('an entry is applied', () => other.status().raft.lastApplied > 0);
+    // A leader keeps the entries that an active follower lacks.
+    const isActive = ({ id, recentActive }) => id === follower.id && recentActive;
+    await waitUntil('the follower is inactive', () => !other.status().raft.progress.some(isActive));
+    await other.act({ kind: 'snapshot' });
+    expect(other.status().raft.firstIndex).toBeGreaterThan(1);
+  }
   await rm(follower.node.config.dataDir, { recursive: true });
-  // The cut link delays the transfer until the disk fault is set.
+  // The cut links delay the transfer until the disk fault is set.
   const links = [{ id: 'cut', peer: follower.id, direction: 'both', effect: { kind: 'cut' } }];
-  leader.node.setFaults({ disk: [], links });
+  for (const other of others) other.setFaults({ disk: [], links });
   const { node } = await cluster.restart(follower.id);
   node.setFaults({
     disk: [{ ...namedDiskFault('disk-full'), id: 'full', pathContains: '.part' }],
     links: [],
   });
-  leader.node.setFaults({ disk: [], links: [] });
+  for (const other of others) other.setFaults({ disk: [], links: [] });
   const readiness = async () => (await fetch(`http://${node.clientAddress}/readyz`)).text();
   await expect
     .poll(readiness)
