@@ -84,7 +84,9 @@ it.each([
     );
     await run(line);
   }
-  await until('the incident has a verdict', hasVerdict);
+  // Until the writes have been read back after its end, the next fault would join the incident.
+  const isComplete = () => hasVerdict() && view.faultResult.verdict.loss.at >= view.faultResult.endedAt;
+  await until('the incident is complete', isComplete);
   expect(story().match(/A snapshot covers/g)).toHaveLength(1);
   expect(view.nodes[0].process.damage).toBeUndefined();
   await run('kill n1');
