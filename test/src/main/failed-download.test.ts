@@ -1,6 +1,6 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { cleanUpDownload } from '../../../src/main/failed-download.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -17,6 +17,26 @@ test.each([
   const cause = cleanUpDownload(join(directory, 'a.backup.jsonl'), 2 ** 60, startedAt);
   expect(cause).toBe('the disk has too little free space');
   expect(readdirSync(directory).sort()).toEqual([...before, 'other.jsonl']);
+});
+
+test('a file that was created while the save dialog was open is kept', async () => {
+  const directory = temporaryDirectory();
+  const startedAt = Date.now() - 1000;
+  writeFileSync(join(directory, 'a.jsonl'), 'old');
+  const chosenAt = Date.now() + 100;
+  await waitUntil('the user chooses the file', () => Date.now() > chosenAt);
+  writeFileSync(join(directory, 'a (1).jsonl'), 'new');
+  cleanUpDownload(join(directory, 'a.jsonl'), 2 ** 60, startedAt);
+  expect(readdirSync(directory)).toEqual(['a.jsonl']);
+});
+
+test('an earlier file whose time is in the future is kept', () => {
+  const directory = temporaryDirectory();
+  writeFileSync(join(directory, 'a.jsonl'), 'old');
+  vi.setSystemTime(Date.now() - 3_600_000);
+  onTestFinished(() => vi.useRealTimers());
+  cleanUpDownload(join(directory, 'a.jsonl'), 2 ** 60, Date.now());
+  expect(readdirSync(directory)).toEqual(['a.jsonl']);
 });
 
 test('the cause is not guessed if the disk has room', () => {
