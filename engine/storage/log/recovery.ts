@@ -208,7 +208,12 @@ class Recovery {
   #markAfter(batch: number): BatchHead | null {
     const { closingMark, logId, chain } = this.#files;
     const mark = markAfter(closingMark, logId, batch);
-    return mark !== null && mark.segmentSequence >= (chain.at(-1)?.sequence ?? 0) ? mark : null;
+    if (mark === null || mark.segmentSequence < (chain.at(-1)?.sequence ?? 0)) return null;
+    // A later batch cannot have an earlier term, and no leader truncates the entries of its own term.
+    const { hardState, lastIndex, lastTerm } = this.#found.replay;
+    const markIndex = Math.max(mark.lastIndexBefore, mark.refetchIndex);
+    const hasLaterEntry = lastTerm === mark.hardState.currentTerm && lastIndex > markIndex;
+    return hasLaterEntry || hardState.currentTerm > mark.hardState.currentTerm ? null : mark;
   }
 
   /** Takes the last index, term and vote from `closing-mark` if the segments no longer reach it. [W8] */
@@ -218,8 +223,8 @@ class Recovery {
     const newest = this.#files.chain.at(-1);
     const isLost = Math.max(newest?.sequence ?? 0, this.#beyond?.lastSequence ?? 0) < mark.segmentSequence;
     if (isLost) this.#found.lostSegment = segmentName(mark.segmentSequence);
-    // Otherwise only the empty batch is missing, or the whole log, which then begins again.
-    if (this.#beyond === null && (!isLost || newest === undefined)) return;
+    // Otherwise only the empty batch is missing.
+    if (this.#beyond === null && !isLost) return;
     const { lastIndex, hardState } = this.#beyond ?? this.#found.replay;
     this.#beyond = {
       lastIndex: Math.max(lastIndex, mark.lastIndexBefore),

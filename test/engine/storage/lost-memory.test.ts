@@ -168,6 +168,27 @@ it.each([1, 99])(
   },
 );
 
+it.each([
+  ['an earlier term', { lastIndexBefore: 90, hardState: { currentTerm: 1, votedFor: 1, commitIndex: 0 } }],
+  ['an earlier entry of the same term', { lastIndexBefore: 40 }],
+])('[W8] an outdated closing-mark with %s raises no alarm', async (_, fields) => {
+  await killedAfterVote();
+  const { head, offsetBytes } = await readClosingMark(fs, FOLDER);
+  const { store } = await open(fs);
+  await appended(store, batchOf(entries({ from: 41, to: 41 }, VOTE.currentTerm), VOTE));
+  await store.close();
+  const outdated = { ...head, segmentSequence: 99, batchSequence: 500, ...fields };
+  await saveClosingMark(fs, FOLDER, { head: outdated, offsetBytes });
+  expect((await open(fs)).recovered).toMatchObject({ verdicts: [], lastDurableIndexKnown: 41 });
+});
+
+it('[W8] closing-mark supplies the last index and vote when all segments are blank', async () => {
+  for (const path of await killedAfterVote()) fs.plant(path, new Uint8Array(0));
+  const expected = { hasLostMemory: true, hardState: VOTE, lastDurableIndexKnown: 40 };
+  expect((await open(fs)).recovered).toMatchObject(expected);
+  expect((await open(fs.afterKill())).recovered).toMatchObject(expected);
+});
+
 it('[E14] a single node can vote again after the steps of its alarm', async () => {
   const segments = await killedAfterVote();
   await fs.unlink(segments.findLast((path) => fs.contentOf(path).some(Boolean)));
