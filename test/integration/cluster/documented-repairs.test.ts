@@ -100,11 +100,30 @@ describe.runIf(process.platform === 'linux')('the commands of the manual', () =>
       expect(run(REPAIR)).toMatchObject({ status: 1, stdout: expect.not.stringContaining('repaired') });
       uninstall(name);
       await count();
+      fs.unlinkSync(join(data, 'before.txt'));
       expect(run(REPAIR)).toMatchObject(REPAIRED);
       expect(fs.readdirSync(data)).not.toContain('copy.tmp');
       expect(await count()).toBe(3);
     },
   );
+
+  test('a repeated repair fails and keeps its copy if the log has lost its end in between', async () => {
+    const { data, run, count, install, uninstall } = await setUp();
+    const segment = join(data, 'segment-000000000001.log');
+    await count('SIGKILL');
+    const shorter = fs.readFileSync(segment);
+    await count('SIGKILL');
+    const complete = fs.readFileSync(segment);
+    install('mv', 'exit 1');
+    expect(run(REPAIR).status).toBe(1);
+    uninstall('mv');
+    fs.writeFileSync(segment, shorter);
+    expect(run(REPAIR)).toMatchObject({ status: 1, stdout: expect.stringMatching(/^< +log +entries/m) });
+    expect(fs.readdirSync(data)).toContain('copy.tmp');
+    fs.writeFileSync(segment, complete);
+    expect(run(REPAIR)).toMatchObject(REPAIRED);
+    expect(fs.readdirSync(data)).not.toContain('before.txt');
+  });
 
   test('the copy follows a link, accepts a killed node and keeps an earlier copy', async () => {
     const { cwd, data, run, count } = await setUp();
