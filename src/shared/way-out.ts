@@ -40,7 +40,7 @@ export function wayOutOf(view: ClusterView): Remedy[] {
 }
 
 /** Returns the command that could not delete a node's data. That node cannot start until the command succeeds. */
-export function repetitionOf({ nodes }: ClusterView): (Remedy & { line: string }) | null {
+export function repetitionOf({ nodes }: Pick<ClusterView, 'nodes'>): (Remedy & { line: string }) | null {
   const line = nodes.find(({ process }) => process.failedCommand)?.process.failedCommand;
   if (line === undefined) return null;
   const parsed = parseConsoleLine(line);

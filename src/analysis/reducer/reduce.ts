@@ -344,7 +344,7 @@ function applyProcess(draft: Draft, process: ProcessView): void {
   if (!isAlive(process)) draft.nodes.reconcile();
   const known = draft.nodes.get(process.nodeId);
   draft.nodes.set(process.nodeId, known === undefined ? nodeOf(process) : withProcess(known, process));
-  if (known?.process.state !== process.state) {
+  if (known?.process.state !== process.state || known.process.failedCommand !== process.failedCommand) {
     feed(draft, { at: process.at, source: 'process', nodeId: process.nodeId, process });
   } else if (isUnresponsive(known) !== isUnresponsive({ process })) {
     // A silence does not change `process.at`. It begins and ends with a report of the node.

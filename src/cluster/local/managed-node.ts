@@ -99,8 +99,9 @@ export class ManagedNode {
   readonly #watchers = new Set<Watcher>();
   #lead = nodeLeadOf(wallClockMs);
   readonly #silence = new SilenceWatch((silentSince) => {
-    // A node that is about to exit sends no more reports.
-    if (!this.#ending && this.#struckAt === null) this.#change('running', { silentSince });
+    // A node that is about to exit sends no more reports, but a frozen node cannot execute its power cut.
+    if (this.isLosingPower || (!this.#ending && this.#struckAt === null))
+      this.#change('running', { silentSince });
   });
 
   constructor(options: ManagedNodeOptions) {
@@ -434,8 +435,8 @@ export class ManagedNode {
   }
 
   #change(state: ProcessState, changes: Partial<ProcessView> = {}): void {
-    const { silentSince: _, failedCommand: _command, ...view } = this.#view;
-    const at = state === view.state ? view.at : wallClockMs();
+    const { silentSince: _, failedCommand, ...view } = this.#view;
+    const at = state === view.state && failedCommand === changes.failedCommand ? view.at : wallClockMs();
     this.#view = { ...view, at, ...changes, state };
     this.#watchSilence();
     this.#options.listener.onProcess(this.#view);

@@ -3,6 +3,7 @@
 
 import { toast } from 'sonner';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
 import { confirmationOf, type Warning } from '../../shared/console/confirmation.ts';
@@ -11,6 +12,7 @@ import { IN_REPLAY } from '../../shared/console/refusal.ts';
 import { TEST_RUNS } from '../../shared/console/state-obstacle.ts';
 import type { AttachRequest, Bridge, CallArgument, Confirmed, ConsoleReply } from '../../shared/contract.ts';
 import { isLesson } from '../../shared/openable.ts';
+import { repetitionOf } from '../../shared/way-out.ts';
 import { historyOf, remembered } from '../model/console/console-history.ts';
 import { CLEAR } from '../model/console/pasted-commands.ts';
 import { nodeName } from '../model/text/appearance.ts';
@@ -53,6 +55,7 @@ export function createActions(options: ActionsOptions) {
   const send = async (command: ConsoleCommand, answer: Confirmed = {}): Promise<boolean> => {
     let isDone = false;
     if (command.type === 'reset') dropLines('The cluster was reset.');
+    const repetition = repetitionOf({ nodes: cluster.liveNodes });
     const endNotice = showIfSlow(command);
     await ask('run the command', 'command', { command, ...answer }, (reply) => {
       // The backend may know of damage that the window does not show yet.
@@ -64,6 +67,8 @@ export function createActions(options: ActionsOptions) {
       const isExpected = command.type === 'snapshot' && message.includes('(injected)');
       if (!reply.ok && !isExpected) throw new Error(message);
       isDone = true;
+      // This reply replaces the console's advice to run the command again.
+      if (repetition && sameJson(repetition.command, command)) lines.showReply(repetition.line, reply);
       // These replies contain the path of the old files.
       if (command.type === 'repair') lines.showReply('repair', reply);
       if (command.type === 'reset' && command.keep) lines.showReply('reset --keep', reply);

@@ -151,6 +151,28 @@ test('Start over shows where the old files are', async () => {
   expect(await screen.findByText('/data/old')).toBeDefined();
 });
 
+test('a successful Repeat replaces the advice of the failed command', async () => {
+  const { bridge, happen } = await openWindow();
+  const stop = (reason, fields = {}) => {
+    const exit = { code: null, signal: null, reason, at: START + 5000 };
+    happen({ type: 'process', process: { ...killed(2), state: 'stopped', exit, ...fields } });
+  };
+  happen({ type: 'process', process: killed(2) });
+  stop('run it again', { failedCommand: 'wipe n2' });
+  expect(document.body.textContent).toContain('run it again');
+  bridge.answers.command = () => ({
+    ok: true,
+    lines: [{ tone: 'note', text: 'n2 is empty' }],
+    receipt: null,
+  });
+  fireEvent.click(screen.getByRole('button', { name: 'Next step: Repeat wipe n2' }));
+  fireEvent.click(await screen.findByRole('button', { name: 'Wipe n2' }));
+  await act(settled);
+  stop('wiped');
+  expect.soft(document.body.textContent).not.toContain('run it again');
+  expect(await screen.findByText('n2 is empty')).toBeDefined();
+});
+
 test('a custom partition can be corrected after one side was empty', async () => {
   const { bridge } = await openWindow();
   choose('Partition', /^Custom/);

@@ -11,7 +11,7 @@ import { headlineOf } from '../../../src/renderer/model/text/episodes.ts';
 export function contradictions(view: ClusterView, { kind, headline }: StripContent): string[] {
   if (kind !== 'fault') return [];
   const found = headline.length > LINE_CHARS_MAX ? ['the line is too long'] : [];
-  for (const [claim, id] of headline.matchAll(/n(\d+) (is back|is still the leader|leads|is asking)/g)) {
+  for (const [claim, id] of headline.matchAll(/n(\d+) (is back|is (?:still )?the leader|leads|is asking)/g)) {
     const state = view.nodes.find(({ process }) => process.nodeId === Number(id))?.process.state;
     if (state !== undefined && state !== 'running') found.push(`"${claim}", but the node is ${state}`);
   }

@@ -103,7 +103,8 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
     result.observations.some(
       ({ kind, nodeId, at }) => kind === 'lagging' && nodeId === fault.nodeId && at >= fault.at,
     );
-  return isBehind ? `${nodeName(fault.nodeId)} fell behind.` : `${name} is still the leader.`;
+  if (isBehind) return `${nodeName(fault.nodeId)} fell behind.`;
+  return `${name} is ${election ? '' : 'still '}the leader.`;
 }
 
 function endingOf(result: FaultResult): string {

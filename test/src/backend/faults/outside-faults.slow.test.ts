@@ -84,6 +84,31 @@ it('reports the power cut of a frozen node only once the node has executed it', 
     expect(stripOf(view).headline).toContain(`n${follower} lost power.`);
   }));
 
+it('keeps the failover of a frozen leader whose power cut is pending', () =>
+  withCluster(['load 20 --clients 1'], async (processes) => {
+    const leader = leaderId();
+    await freeze(processes.get(leader));
+    expect(await run(`power-cut n${leader}`).catch(String)).toContain('did not reply');
+    await sleep(SETTLE_MS);
+    expect(stripOf(view).headline).toBe(`Leader n${leader} became unresponsive. n${leaderId()} took over.`);
+    processes.get(leader)?.resume();
+    await sleep(SETTLE_MS);
+    expect(stripOf(view)).toMatchObject({
+      headline: expect.stringContaining(`n${leader} lost power. n${leaderId()} is the leader.`),
+      verdict: { availability: { kind: 'gap', count: 1 } },
+    });
+  }));
+
+it('does not call the successor of a frozen and killed leader still the leader', () =>
+  withCluster([], async (processes) => {
+    const leader = leaderId();
+    await freeze(processes.get(leader));
+    await sleep(SETTLE_MS);
+    await run(`kill n${leader}`);
+    await sleep(SETTLE_MS);
+    expect(stripOf(view).headline).toContain(`n${leader} was killed. n${leaderId()} is the leader.`);
+  }));
+
 it('leaves a result when a leader leads again after a freeze of 11 s', () =>
   withCluster(['load 20 --clients 1'], async (processes) => {
     const leader = leaderId();

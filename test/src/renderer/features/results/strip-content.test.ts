@@ -153,7 +153,7 @@ test.each([
     [lasting([{ ...KILL, endedAt: START }, seen('kill', 3)], { observations: [WON] })],
   ],
   [
-    'n2 is partitioned. n2 was killed. n1 is still the leader.',
+    'n2 is partitioned. n2 was killed. n1 is the leader.',
     true,
     [lasting([PARTITION, seen('kill', 2, { at: START + 8000 })], { observations: [WON] })],
   ],
