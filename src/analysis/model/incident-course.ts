@@ -58,7 +58,7 @@ export function withLatestReports(view: ClusterView): ClusterView {
 }
 
 /** A node sends its status before it executes a power cut, which a frozen node cannot do. */
-function isPendingCut({ kind, nodeId, at }: InjectedFault, { nodes }: ClusterView): boolean {
+export function isPendingCut({ kind, nodeId, at }: InjectedFault, { nodes }: ClusterView): boolean {
   const status = nodes.find(({ process }) => process.nodeId === nodeId)?.status;
   return kind === 'powerCut' && (status?.at ?? at) < at;
 }

@@ -23,7 +23,7 @@ import { faultSentences, faultStory, leadershipNow, partitionClause } from './fa
 import { resultLine } from './result-line.ts';
 
 export interface Result {
-  /** `partition` and `failover` are changes without an incident, as in a lesson. `state` is a replayed moment without a result. */
+  /** `partition` and `failover` are changes without an incident, as in a lesson. `state` is a moment without a result. */
   kind: 'progress' | 'fault' | 'partition' | 'failover' | 'advice' | 'state';
   /** Identifies the result for its dismissal. Absent if it cannot be dismissed. */
   key?: string | undefined;

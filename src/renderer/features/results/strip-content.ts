@@ -12,7 +12,7 @@ import {
 import { type ClusterView, outagesOf } from '../../../analysis/model/cluster-view.ts';
 import type { FaultResult } from '../../../analysis/model/fault-result.ts';
 import type { FindingView } from '../../../analysis/model/finding-view.ts';
-import { awaitsFailover, withLatestReports } from '../../../analysis/model/incident-course.ts';
+import { awaitsFailover, isPendingCut, withLatestReports } from '../../../analysis/model/incident-course.ts';
 import { profilesIn } from '../../../analysis/model/reported.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { type Remedy, repetitionOf, triggerStepOf, wayOutOf } from '../../../shared/way-out.ts';
@@ -20,7 +20,7 @@ import { describeProblems, rivalLeaders } from '../../model/cluster/health.ts';
 import { REAL_DISK_FULL } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { findingWords } from '../../model/text/findings.ts';
-import { count } from '../../model/text/format.ts';
+import { count, listed } from '../../model/text/format.ts';
 import { describeObstacle } from '../../model/text/obstacle.ts';
 import { capitalized, damageNow, leadershipNow } from './fault-text.ts';
 import { latestResult, type Result } from './latest-result.ts';
@@ -57,7 +57,10 @@ export function stripOf(
 ): StripContent {
   const view = withLatestReports(reported);
   const { phase, loss, needsRepair } = assess(view);
-  const latest = failedDeletion(view) ?? (!isPast && isRealDiskFull(view) ? FREE_SPACE : latestResult(view));
+  const latest =
+    failedDeletion(view) ??
+    pendingCut(reported) ??
+    (!isPast && isRealDiskFull(view) ? FREE_SPACE : latestResult(view));
   const result = latest === null || (latest.key === dismissedKey && loss === null) ? adviceOf(view) : latest;
   const { availability, loss: check } = result.verdict ?? {};
   const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
@@ -134,6 +137,14 @@ function failedDeletion(view: ClusterView): Result | null {
   const advice =
     'Close any program that uses the remaining files, check their permissions, and repeat the command.';
   return { kind: 'advice', headline: `The command “${line}” could not delete all data.`, story: [advice] };
+}
+
+/** Describes an incident that consists only of power cuts that their nodes have not executed yet. */
+function pendingCut(view: ClusterView): Result | null {
+  const faults = view.faultResult?.endedAt === null ? view.faultResult.faults : [];
+  if (faults.length === 0 || !faults.every((fault) => isPendingCut(fault, view))) return null;
+  const names = listed(faults.map(({ nodeId }) => nodeName(nodeId)));
+  return { kind: 'state', headline: `The power cut of ${names} is pending.`, story: [] };
 }
 
 function stallWarning(view: ClusterView): string | null {

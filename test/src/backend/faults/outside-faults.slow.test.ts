@@ -4,7 +4,7 @@ import { sleep } from '../../../../engine/client/timer.ts';
 import type { FaultResult } from '../../../../src/analysis/model/fault-result.ts';
 import type { NodeProcess } from '../../../../src/cluster/local/node-launcher.ts';
 import { compareRows } from '../../../../src/renderer/features/compare/compare-rows.ts';
-import { stripOf } from '../../../../src/renderer/features/results/strip-content.ts';
+import { replayStripOf, stripOf } from '../../../../src/renderer/features/results/strip-content.ts';
 import { inVirtualTime } from '../../window/virtual-time.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
 import { batches, host, leaderId, run, view, watch } from '../watch-backend.ts';
@@ -74,7 +74,10 @@ it('reports the power cut of a frozen node only once the node has executed it', 
     const follower = (leaderId() % 3) + 1;
     await freeze(processes.get(follower));
     const cut = run(`power-cut n${follower}`).catch(String);
-    for (const waitMs of [1000, 3000, SETTLE_MS]) {
+    await sleep(1000);
+    const pending = { headline: `The power cut of n${follower} is pending.`, figures: [] };
+    expect([stripOf(view), replayStripOf(view, view.at)]).toMatchObject([pending, pending]);
+    for (const waitMs of [3000, SETTLE_MS]) {
       await sleep(waitMs);
       expect(stripOf(view).headline).not.toContain('lost power');
     }
