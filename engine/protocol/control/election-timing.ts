@@ -126,6 +126,6 @@ export function describeTiming(timing: ElectionTiming): string {
     `election timeout ${timing.electionTimeoutMs.join('–')} ms`,
     `heartbeat ${timing.heartbeatIntervalMs} ms`,
     `pre-vote ${timing.preVote ? 'on' : 'off'}`,
-    `fast detection ${timing.fastDetection ? 'on' : 'off'}`,
+    `fast failover ${timing.fastDetection ? 'on' : 'off'}`,
   ].join(', ');
 }

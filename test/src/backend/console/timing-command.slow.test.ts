@@ -56,7 +56,7 @@ test('an impossible or unchanged timing restarts no node', async () => {
 test('options change only their own settings, and the speed keeps them', async () => {
   for (const line of ['timing etcd --pre-vote off', 'timing --heartbeat 20', 'pace 2']) await run(line);
   expect(await run('timing')).toBe(
-    'Custom timing, slowed 2 times: election timeout 1000–2000 ms, heartbeat 20 ms, pre-vote off, fast detection off\nFollowers wait 2–4 s for a silent leader.',
+    'Custom timing, slowed 2 times: election timeout 1000–2000 ms, heartbeat 20 ms, pre-vote off, fast failover off\nFollowers wait 2–4 s for a silent leader.',
   );
 });
 
