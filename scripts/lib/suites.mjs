@@ -243,9 +243,9 @@ export function selectFiles(suite, tiers, isPortable) {
   return files.filter((file) => PORTABLE_TESTS.some((path) => `test/${file}`.startsWith(path)));
 }
 
-/** @param {boolean} isPortable */
-export function describeSlowTier(isPortable) {
-  const lines = SUITES.map(
+/** @param {boolean} isPortable @param {boolean} isWindows */
+export function describeSlowTier(isPortable, isWindows = IS_WINDOWS) {
+  const lines = SUITES.filter(({ name }) => name !== 'cluster' || !isWindows).map(
     (suite) =>
       `  ${suite.name}, ${selectFiles(suite, ['slow'], isPortable).length} files: ${suite.slowSubjects}`,
   );

@@ -37,3 +37,8 @@ test('the summary of a portable run offers only the slow unit files that would r
   expect(portable.length).toBeLessThan(all.length);
   expect(describeSlowTier(true)).toContain(`unit, ${portable.length} files`);
 });
+
+test('the summary does not offer the cluster suite on Windows', () => {
+  expect(describeSlowTier(true, false)).toContain('  cluster, ');
+  expect(describeSlowTier(true, true)).not.toContain('  cluster, ');
+});

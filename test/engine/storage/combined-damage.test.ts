@@ -176,7 +176,7 @@ async function checkHistory(seed: number): Promise<number> {
     const damages = [];
     for (let left = random.within([2, 3]); left > 0; left--) damages.push(await damage(fs, history, random));
     if (isUndetectable(fs, history)) continue;
-    const replay = `QUORUMLAB_SEED=${seed} npx vitest run combined-damage`;
+    const replay = `QUORUMLAB_SEED=${seed} npm run test:unit -- combined-damage`;
     const context = `${history.isClosed ? 'stopped' : 'killed'}, ${damages.join('; ')}\nReplay: ${replay}\n`;
     const first = (await open(fs)).recovered;
     expectPresentOrReported(first, history, `first start, ${context}`);

@@ -36,7 +36,7 @@ async function check(plan: Plan): Promise<string[]> {
       if (violation) violations[name] ??= `${violation} (item ${frame.view.sequence}, "${frame.title}")`;
     }
   }
-  const replay = `QUORUMLAB_SEED=${plan.seed} npx vitest run test/src/election`;
+  const replay = `QUORUMLAB_SEED=${plan.seed} npm run test:unit -- test/src/election`;
   expect.soft(violations, `seed ${plan.seed}: ${JSON.stringify(plan)}\nReplay: ${replay}`).toEqual({});
   return [...situations];
 }

@@ -82,7 +82,7 @@ function check(views: readonly ClusterView[]): Frame[] {
       violations[violation] ??= `item ${frame.view.sequence}: ${frame.title}`;
   expect(
     violations,
-    `Replay: QUORUMLAB_SEED=${SEED} QUORUMLAB_VOLUME=${VOLUME} npx vitest run test/src/logs`,
+    `Replay: QUORUMLAB_SEED=${SEED} QUORUMLAB_VOLUME=${VOLUME} npm run test:unit -- test/src/logs`,
   ).toEqual({});
   return frames;
 }

@@ -54,7 +54,7 @@ for (const [mode, count] of [
       skipAllAfterTimeLimit: SHRINK_MS_MAX,
     });
     if (!result.failed) return;
-    const replay = `QUORUMLAB_SEED=${seed} npx vitest run test/src/window`;
+    const replay = `QUORUMLAB_SEED=${seed} npm run test:unit -- test/src/window`;
     throw new Error(`seed ${seed}: ${fc.stringify(result.counterexample)}\nReplay: ${replay}`, {
       cause: result.errorInstance,
     });

@@ -158,7 +158,9 @@ async function check(plan: Plan): Promise<string> {
         if (!holds(progress, plan.nodes)) violations[name] ??= json;
     }
   }
-  expect.soft(violations, `Replay: QUORUMLAB_SEED=${plan.seed} npx vitest run test/src/write`).toEqual({});
+  expect
+    .soft(violations, `Replay: QUORUMLAB_SEED=${plan.seed} npm run test:unit -- test/src/write`)
+    .toEqual({});
   return [...titles].join('\n');
 }
 
