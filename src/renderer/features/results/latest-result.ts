@@ -108,7 +108,10 @@ function failoverOf(view: ClusterView): Result | null {
   const isReported =
     closed?.failoverIds?.includes(id) || closed?.faults.some((fault) => (fault.endedAt ?? fault.at) >= since);
   if (gapMs !== null && isReported) return null;
-  const verdict: Partial<FaultVerdict> = { availability: availabilityOf(view, gap) };
+  const availability = availabilityOf(view, gap);
+  // In a replay, the gap begins at the last write, before the leader is lost.
+  if ('isIdle' in availability && assess(view).leader?.status?.raft.currentTerm === fromTerm) return null;
+  const verdict: Partial<FaultVerdict> = { availability };
   const writes = experiment?.stage === 'done' && experiment.failoverId === id && killLeaderCount(view);
   if (writes) verdict.loss = { kind: 'checked', lost: writes.lost, acknowledged: writes.acknowledged, at };
   const headline =

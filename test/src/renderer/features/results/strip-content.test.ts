@@ -223,6 +223,17 @@ test('a failover without writes is not called an outage', () => {
   expect(stripOf(view).figures).toMatchObject([{ label: 'Without a leader for', value: '≤ 184 ms' }]);
 });
 
+test('a replay reports time without a leader only once the leader is lost', () => {
+  const gap = { fromLeader: 1, fromTerm: 4, toLeader: null, gapMs: null, firstAcknowledgedAt: null };
+  const items = [
+    { type: 'failover', failover: failoverOf(gap) },
+    { type: 'outages', outages: [] },
+  ];
+  expect(replayStripOf(viewAfter(...items), START).figures).toEqual([]);
+  const lost = viewAfter(...items, { type: 'process', process: killed(1) });
+  expect(replayStripOf(lost, START).figures).toMatchObject([{ label: 'Without a leader for' }]);
+});
+
 test('exit code 66 is reported as a lost directory', () => {
   const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'unusableData', code: 66 }];
   expect(stripOf(viewAfter(incident({ observations }))).story[1]).toMatch(/directory or log disappeared/);
