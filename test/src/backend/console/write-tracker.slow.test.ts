@@ -13,8 +13,9 @@ const entries = () => last()?.attempts.filter(({ type }) => type === 'accepted')
 const followers = () => nodeIds().filter((id) => id !== leaderId());
 const appliedByAll = () =>
   waitUntil(
-    'all nodes apply the entry',
+    'all nodes apply the entry, and its fate is recorded',
     () =>
+      entries().at(-1)?.fate !== undefined &&
       entries()
         .at(-1)
         ?.lives.filter(({ life }) => life.applied).length === 3,
