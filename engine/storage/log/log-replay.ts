@@ -46,12 +46,8 @@ export class LogReplay {
     }
   }
 
-  /**
-   * Skips damaged records whose entries the snapshot covers. The log goes on after `lastIndex`. `hardState`: from the batch
-   * after the damage; null when it is not known yet.
-   */
-  resumeAt(lastIndex: number, hardState: HardState | null): void {
-    if (hardState !== null) this.hardState = hardState;
+  /** Skips damaged records whose entries the snapshot covers. The log continues after `lastIndex`. */
+  resumeAt(lastIndex: number): void {
     this.entries = [];
     this.lastIndex = lastIndex;
     this.lastTerm = 0;

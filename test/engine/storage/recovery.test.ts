@@ -7,6 +7,7 @@ import {
   type MemoryFileSystem,
 } from '../../../engine/storage/files/memory-file-system.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
+import { repairLog } from '../../../engine/storage/log/log-repair.ts';
 import {
   BATCH_HEAD_BYTES,
   SEGMENT_HEADER_BYTES,
@@ -442,5 +443,68 @@ describe('files', () => {
       sealFrame(bytes.subarray(0, 88), { index: 0, term: 0, kind: 65 });
     });
     await expect(open(disk)).rejects.toThrow('log format 2');
+  });
+});
+
+describe('the only copy of a vote or of the refetch index', () => {
+  const vote = { currentTerm: 5, votedFor: 3, commitIndex: 0 };
+
+  /** Opens a log that has lost entries 4 to 9, and continues in an empty segment of 1024 bytes. */
+  async function refetching(): Promise<LogStore> {
+    const { start } = await threeBatches();
+    fs.plant(pathOf(1), content(fs, 1).fill(0, start - 3 * 44, start));
+    return (await open(fs, { segmentBytes: 1024 })).store;
+  }
+
+  it('[E11] is read from a torn first batch if the earlier segments are gone', async () => {
+    const store = await refetching();
+    await appended(store, batchOf([], vote));
+    await appended(store, batchOf([entry(4, 2, 800)]));
+    await store.compact(3);
+    const path = `${FOLDER}/${store.status().oldestSegment}`;
+    fs = fs.afterKill();
+    fs.plant(path, fs.contentOf(path).fill(0, 512));
+    for (const start of ['first start', 'second start']) {
+      const { recovered } = await open(fs, { snapshot: { index: 3, term: 1 } });
+      expect(recovered, start).toMatchObject({ hardState: vote, entries: [], lastDurableIndexKnown: 9 });
+      fs = fs.afterKill();
+    }
+  });
+
+  it.each([71, 72, 143, 144])(
+    '[E11] is cleared by a repair in a segment with %i bytes left',
+    async (leftBytes) => {
+      const dataBytes = 1024 - SEGMENT_HEADER_BYTES - 2 * BATCH_HEAD_BYTES - 24 - leftBytes;
+      await appended(await refetching(), batchOf([entry(4, 2, dataBytes)]));
+      fs = fs.afterKill();
+      const options = {
+        fs,
+        folder: FOLDER,
+        clock: PROCESS_CLOCK,
+        segmentBytes: 1024,
+        loseAcknowledged: true,
+      };
+      expect(await repairLog(options)).toMatchObject({ outcome: 'repaired', lost: { from: 5, to: 10 } });
+      expect((await open(fs)).recovered).toMatchObject({
+        lastDurableIndexKnown: 4,
+        hardState: { commitIndex: 0 },
+      });
+    },
+  );
+
+  it.each([
+    ['this log', 5],
+    ['another log', 4],
+  ])('[W12] without a segment header, the term-and-vote of %s results in term %i', async (owner, term) => {
+    await threeBatches();
+    const source = owner === 'this log' ? fs.afterKill() : createMemoryFileSystem();
+    const { store } = await open(source);
+    await new Promise((resolve) => store.saveVote(vote, resolve));
+    fs.plant(`${FOLDER}/term-and-vote`, source.contentOf(`${FOLDER}/term-and-vote`));
+    fs.plant(pathOf(1), content(fs, 1).fill(0, 0, SEGMENT_HEADER_BYTES));
+    expect((await open(fs)).recovered).toMatchObject({
+      hasLostMemory: false,
+      hardState: { currentTerm: term },
+    });
   });
 });
