@@ -156,6 +156,11 @@ const PARTS = [
     files: ['test/engine/storage/crash-points.test.ts', 'test/engine/storage/snapshot-crash-points.test.ts'],
     volume: 48,
   }),
+  tests('lifetimes', {
+    what: 'one log through many stops, kills and power cuts, with and without damage to its files',
+    files: ['test/engine/storage/lifetimes.test.ts'],
+    volume: 80,
+  }),
   tests('properties', {
     what: 'property tests of the codecs, parsers, keyspace and client',
     files: [

@@ -1,0 +1,100 @@
+// Damages the files of a stopped node at random.
+import { isDeepStrictEqual } from 'node:util';
+import type { Random } from '../../../engine/platform/random.ts';
+import type { MemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
+import { inspectLog } from '../../../engine/storage/log/log-inspect.ts';
+import { readNote } from '../../../engine/storage/log/newest-segments.ts';
+import { SEGMENT_HEADER_BYTES } from '../../../engine/storage/log/segment-format.ts';
+import { isNewer } from '../../../engine/storage/log/vote-file.ts';
+import { FOLDER, type Image } from './lifetime.ts';
+
+const NOTE = `${FOLDER}/newest-segments`;
+
+/** Each function returns the new contents of a file, or null to delete it. `at` is an offset in its used part. */
+const CHANGES: Record<string, (bytes: Uint8Array, at: number) => Uint8Array | null> = {
+  flipped: (bytes, at) => bytes.fill(bytes[at] ^ 4, at, at + 1),
+  'partly zeroed': (bytes, at) => bytes.fill(0, at, at + 200),
+  'zeroed to its end': (bytes, at) => bytes.fill(0, at),
+  truncated: (bytes, at) => bytes.slice(0, at),
+  zeroed: (bytes) => bytes.fill(0),
+  overwritten: (bytes) => bytes.fill(0xff),
+  emptied: () => new Uint8Array(0),
+  deleted: () => null,
+};
+
+/** Returns a copy with up to three kinds of damage, or null if the manual lists that damage as undetectable. */
+export async function damaged(image: Image, earlier: Image, random: Random): Promise<Image | null> {
+  const lastBatch = await findLastBatch(image.fs);
+  if (lastBatch === undefined) return null;
+  const fs = image.fs.afterKill();
+  const steps = [...image.steps];
+  const earlierNote = earlier.fs.contentOf(NOTE);
+  if (earlierNote !== null && random.chance(0.2)) {
+    fs.plant(NOTE, earlierNote);
+    steps.push('an earlier newest-segments');
+  }
+  for (let left = random.within([1, 4]); left > 0; left--)
+    steps.push(...(await changeFiles(fs, `${FOLDER}/${lastBatch.file}`, random)));
+  if (await isUndetectable(fs, image, lastBatch)) return null;
+  return { ...image, fs, steps, model: { ...image.model, damage: 'new' } };
+}
+
+/** Returns the last batch that is not torn. */
+async function findLastBatch(fs: MemoryFileSystem) {
+  const batches = [];
+  let endBytes = 0;
+  let batch = null;
+  for await (const record of inspectLog(fs, FOLDER)) {
+    if (record.kind === 'batch') batch = record;
+    else if (record.kind !== 'entry' || record.offsetBytes !== endBytes) batch = null;
+    endBytes = record.offsetBytes + record.lengthBytes;
+    if (batch !== null && endBytes === batch.offsetBytes + batch.batchBytes) batches.push(batch);
+  }
+  return batches.at(-1);
+}
+
+/** Applies one kind of damage, and returns a description for each file. */
+async function changeFiles(fs: MemoryFileSystem, lastWritten: string, random: Random): Promise<string[]> {
+  const segments = fs.paths().filter((path) => path.endsWith('.log'));
+  // An operator deletes `memory-lost` to accept the loss.
+  const others = fs.paths().filter((path) => !segments.includes(path) && !path.endsWith('memory-lost'));
+  const anyOf = (paths: string[]) => (paths.length === 0 ? [] : [random.pick(paths)]);
+  const newest = segments.slice(random.below(segments.length + 1));
+  const snapshots = others.filter((path) => path.endsWith('.snap'));
+  const paths = random.pick([anyOf(segments), [lastWritten], newest, snapshots, anyOf(others), [NOTE]]);
+  const change = random.pick(Object.keys(CHANGES));
+  const descriptions = [];
+  for (const path of paths) {
+    const bytes = fs.contentOf(path);
+    if (bytes === null) continue;
+    const at = random.below(bytes.findLastIndex((byte) => byte !== 0) + 2);
+    const changed = CHANGES[change](bytes, at);
+    if (changed === null) await fs.unlink(path);
+    else fs.plant(path, changed);
+    descriptions.push(`${path} ${change} (${at})`);
+  }
+  return descriptions;
+}
+
+/** Implements "Undetectable damage" of docs/internals/storage-format.md. */
+async function isUndetectable(fs: MemoryFileSystem, image: Image, lastBatch): Promise<boolean> {
+  const isIntact = (name: string, start?: number, end?: number) =>
+    isDeepStrictEqual(
+      fs.contentOf(`${FOLDER}/${name}`)?.subarray(start, end),
+      image.fs.contentOf(`${FOLDER}/${name}`)?.subarray(start, end),
+    );
+  const { file, offsetBytes, batchBytes, hardState } = lastBatch;
+  if (image.isClosed && isIntact('closing-mark')) return false;
+  if (isNewer(image.model.votes[0], hardState) && !isIntact('term-and-vote')) return true;
+  // A segment's header is written with its first batch.
+  if (isIntact(file, offsetBytes === SEGMENT_HEADER_BYTES ? 0 : offsetBytes, offsetBytes + batchBytes))
+    return false;
+  const bytes = fs.contentOf(`${FOLDER}/${file}`) ?? new Uint8Array(0);
+  const { sizeBytes } = await image.fs.stat(`${FOLDER}/${file}`);
+  const isSegmentLost = bytes.length < sizeBytes || bytes.every((byte) => byte === bytes[0]);
+  return !(
+    isSegmentLost &&
+    isIntact('newest-segments') &&
+    (await readNote(fs, FOLDER))?.written.name === file
+  );
+}
