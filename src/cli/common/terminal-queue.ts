@@ -29,9 +29,11 @@ export class TerminalQueue {
   /** Set from an overflow until the queue is empty, so that the output has one gap and the notice marks its place. */
   #dropped: { terminal: Terminal; lines: number } | null = null;
 
-  write(terminal: Terminal, text: string): void {
+  /** Writes or queues the text. A fatal message is never dropped, because it is the reason for the exit. */
+  write(terminal: Terminal, text: string, isFatal: boolean = false): void {
     const isWaiting = this.#queued.length > 0;
-    const overflows = this.#queuedBytes + Buffer.byteLength(text) > QUEUED_BYTES_MAX;
+    if (isFatal) this.#reportDropped();
+    const overflows = !isFatal && this.#queuedBytes + Buffer.byteLength(text) > QUEUED_BYTES_MAX;
     if (this.#dropped === null && !overflows) {
       this.#push(terminal, text);
     } else {

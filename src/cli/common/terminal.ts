@@ -50,9 +50,9 @@ export function queueWhilePaused(): void {
   process.on('exit', () => queue.drain());
 }
 
-function write(stream: NodeJS.WriteStream, text: string): void {
+function write(stream: NodeJS.WriteStream, text: string, isFatal: boolean = false): void {
   const terminal = terminals.get(stream);
-  if (terminal) queue.write(terminal, text);
+  if (terminal) queue.write(terminal, text, isFatal);
   else stream.write(text);
 }
 
@@ -141,13 +141,18 @@ export function remark(text: string): void {
   writeError(`${pc.dim(text)}\n`);
 }
 
+/** Prints the reason for an exit, even if the queue of a paused terminal is full. */
+export function printFatal(text: string, stream: NodeJS.WriteStream = process.stderr): void {
+  write(stream, `${terminalText(text)}\n`, true);
+}
+
 export function printError(report: ErrorReport, { json }: { json: boolean }): void {
   if (json) {
     const { exitCode, ...error } = report;
-    printJson({ error, exitCode });
+    printFatal(toJson({ error, exitCode }), process.stdout);
     return;
   }
-  writeError(`${pc.red(report.outcome === 'unknown' ? 'unknown:' : 'error:')} ${report.message}\n`);
+  printFatal(`${pc.red(report.outcome === 'unknown' ? 'unknown:' : 'error:')} ${report.message}`);
 }
 
 /** `n2 127.0.0.1:7002 · index 41, term 3 · 1.8 ms`, with the number of attempts if it took more than one. */

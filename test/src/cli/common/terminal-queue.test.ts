@@ -51,3 +51,11 @@ test('the exit writes the queued output and the number of dropped lines', () => 
   queue.drain();
   expect(text()).toBe(expected);
 });
+
+test('a fatal message follows the number of dropped lines, although the queue is full', () => {
+  const { queue, terminal, expected, text } = overflow();
+  const message = `${'cannot write the log'.padEnd(2000, '.')}\n`;
+  queue.write(terminal, message, true);
+  queue.drain();
+  expect(text()).toBe(expected + message);
+});
