@@ -170,7 +170,8 @@ export class Lifetime {
     const vote =
       votes.at(-1).currentTerm < leader.term ? { currentTerm: leader.term, votedFor: 0 } : votes.at(-1);
     const pending = [submit(logs, { ...log }), submit(votes, { ...vote })];
-    this.#lastWrite = appended(this.#storage.log, batchOf(entries, { ...vote, commitIndex: 0 })).then(() => {
+    const commitIndex = Math.min(leader.commitIndex, this.#matchIndex);
+    this.#lastWrite = appended(this.#storage.log, batchOf(entries, { ...vote, commitIndex })).then(() => {
       for (const acknowledge of pending) acknowledge();
     });
     return this.#lastWrite;

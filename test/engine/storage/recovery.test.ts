@@ -447,7 +447,7 @@ describe('files', () => {
 });
 
 describe('the only copy of a vote or of the refetch index', () => {
-  const vote = { currentTerm: 5, votedFor: 3, commitIndex: 0 };
+  const vote = { currentTerm: 5, votedFor: 3, commitIndex: 3 };
 
   /** Opens a log that has lost entries 4 to 9, and continues in an empty segment of 1024 bytes. */
   async function refetching(): Promise<LogStore> {
@@ -459,7 +459,7 @@ describe('the only copy of a vote or of the refetch index', () => {
   it('[E11] is read from a torn first batch if the earlier segments are gone', async () => {
     const store = await refetching();
     await appended(store, batchOf([], vote));
-    await appended(store, batchOf([entry(4, 2, 800)]));
+    await appended(store, batchOf([entry(4, 2, 800)], { ...vote, commitIndex: 4 }));
     await store.compact(3);
     const path = `${FOLDER}/${store.status().oldestSegment}`;
     fs = fs.afterKill();
