@@ -61,22 +61,36 @@ export function readWork(link: string, lesson: Lesson): LessonWork {
   return work;
 }
 
-/** Returns the window's latest work on the lesson. With `linked`, it must be the work from which that link was copied. */
+/**
+ * Returns the window's latest work on the lesson. With `linked`, it must have that ID. Work under another title may belong to
+ * a copy of the lesson, so it counts only if no work has this title. It is continued as a new record with the same ID.
+ */
 export function findKeptWork(
   kept: readonly string[],
   lesson: Lesson,
-  linked?: Pick<LessonWork, 'id'>,
+  linked?: Pick<LessonWork, 'id'> & { version?: string },
 ): LessonWork | undefined {
   const isQuiz = lesson.steps.every((step) => step.do.length + step.expect.length === 0);
+  let retitled: LessonWork | undefined;
   for (const text of kept) {
     try {
       const work = readWork(text, lesson);
-      if (linked ? work.id === linked.id : !(isQuiz && hasOtherTitle(work, lesson))) return work;
+      if (linked && work.id !== linked.id) continue;
+      if (!hasOtherTitle(work, lesson)) return work;
+      if (linked || (!isQuiz && sharesOptions(work, lesson))) retitled ??= work;
     } catch {
       // It is the work on another lesson.
     }
   }
-  return undefined;
+  return linked?.version?.endsWith(`.${checksumOf(lesson.title)}`) ? undefined : retitled;
+}
+
+/** Returns whether each answered question still has one of its recorded options. Old work recorded none. */
+function sharesOptions({ answers }: LessonWork, { steps }: Lesson): boolean {
+  return Object.entries(answers).every(([step, { options }]) => {
+    const current = steps[Number(step) - 1]?.question?.options.map(checksumOf) ?? [];
+    return options?.split('.').some((checksum) => current.includes(checksum)) ?? true;
+  });
 }
 
 export function answerResults({ steps }: Lesson, work: LessonWork | null): AnswerResult[] {
