@@ -1,5 +1,5 @@
 // Cleans up after a download that could not be written. Electron leaves the incomplete file and reports no cause.
-import { lstatSync, readdirSync, statfsSync } from 'node:fs';
+import { accessSync, constants, lstatSync, readdirSync, statfsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { removeFile } from '../../engine/node/disk/remove-path.ts';
 
@@ -11,6 +11,7 @@ export function cleanUpDownload(path: string, totalBytes: number, startedAt: num
   const directory = dirname(path);
   let newest: { name: string; createdAt: number } | undefined;
   try {
+    accessSync(directory, constants.W_OK);
     for (const name of readdirSync(directory)) {
       // If the file exists, Chromium writes to a name such as "backup (1).jsonl" until the download is complete.
       if (![name, name.replace(/ \(\d+\)(?=\.[^.]*$|$)/, '')].includes(basename(path))) continue;

@@ -2,6 +2,7 @@
 // Long work on keys: which cluster it belongs to, and which files it takes.
 import { gzipSync } from 'node:zlib';
 import { expect, test, vi } from 'vitest';
+import { watchSaves } from '../../../../src/renderer/store/files.ts';
 import { createInterfaceStore } from '../../../../src/renderer/store/interface-store.ts';
 import { keyActions } from '../../../../src/renderer/store/key-actions.ts';
 import { createPermit } from '../../../../src/renderer/store/permission.ts';
@@ -56,10 +57,12 @@ test('many keys are no longer deleted when the cluster is reset meanwhile: other
   expect(work()?.words).toContain('The cluster was reset');
 });
 
-test('a backup is said to be there when it is on disk', async () => {
+test('a backup reports its result, and every failed save reports its cause', async () => {
   const link = { download: '', click: () => {} };
   vi.stubGlobal('document', { createElement: () => link });
   const { bridge, actions, work } = open();
+  const notify = vi.fn();
+  watchSaves(bridge, notify);
   bridge.answers['backup:next'] = () => ({ text: null, keys: 5, keysTotal: 5 });
   await actions.backUpKeys();
   expect(work()?.words).toBe(`The backup of 5 keys is ready: ${link.download}.`);
@@ -69,10 +72,15 @@ test('a backup is said to be there when it is on disk', async () => {
   expect(work()?.words).toBe('The backup of 5 keys was not saved.');
   await actions.backUpKeys();
   bridge.onSaved({ name: link.download, path: null, error: 'Writing failed.' });
-  expect(work()?.words).toBe('The backup of 5 keys was not saved. Writing failed. Choose another location.');
+  expect(work()?.words).toBe('The backup of 5 keys was not saved.');
   await actions.backUpKeys();
   bridge.onSaved({ name: link.download, path: '/home/monday.jsonl' });
   expect(work()?.words).toBe('The backup of 5 keys was saved to /home/monday.jsonl.');
+  bridge.onSaved({ name: 'my.lesson.yaml', path: null, error: 'The disk is full.' });
+  expect(notify.mock.calls).toEqual([
+    ['The file was not saved', 'Writing failed. Choose another location.'],
+    ['The file was not saved', 'The disk is full. Choose another location.'],
+  ]);
   vi.unstubAllGlobals();
 });
 
