@@ -6,6 +6,7 @@ import {
   Menu,
   type MenuItemConstructorOptions,
 } from 'electron';
+import { developmentUrl } from './window.ts';
 
 /** The keys that also zoom in a browser. The role `zoomIn` alone needs Shift on most keyboards. */
 const ZOOM_KEYS: readonly MenuItemConstructorOptions[] = [
@@ -17,9 +18,9 @@ const ZOOM_KEYS: readonly MenuItemConstructorOptions[] = [
 
 export function installMenu(): void {
   const isMac = process.platform === 'darwin';
-  const development = app.isPackaged
-    ? []
-    : [{ role: 'toggleDevTools' } as const, { role: 'reload' } as const];
+  const development: MenuItemConstructorOptions[] = app.isPackaged ? [] : [{ role: 'toggleDevTools' }];
+  // Shell users press Ctrl+R to search their history, and a reload would clear the console.
+  if (developmentUrl !== undefined) development.push({ role: 'reload' });
   Menu.setApplicationMenu(
     Menu.buildFromTemplate([
       ...(isMac ? [{ role: 'appMenu' } as const] : []),

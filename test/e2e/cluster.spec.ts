@@ -168,3 +168,23 @@ test('faults of nodes and links', async ({ window }) => {
     await expect(panel.node(follower)).toHaveAttribute('data-state', 'crashed');
   });
 });
+
+test('the console has no reload key, and a narrow reply omits its time instead of cutting it', async ({
+  desktop,
+  window,
+}) => {
+  await new PanelPage(window).ready();
+  const roles = await desktop.app.evaluate(({ Menu }) =>
+    Menu.getApplicationMenu().items.flatMap(({ submenu }) => submenu.items.map(({ role }) => role)),
+  );
+  expect(roles).toContain('zoomin');
+  expect(roles).not.toContain('reload');
+
+  await window.getByTestId('console-input').fill('set color blue');
+  await window.keyboard.press('Enter');
+  const reply = window.getByTestId('console-reply');
+  await expect(reply.getByText(/^in /)).toBeInViewport({ ratio: 1 });
+  await reply.evaluate((element) => element.style.setProperty('width', '48px'));
+  await expect(reply.getByText('OK')).toBeInViewport({ ratio: 1 });
+  await expect(reply.getByText(/^in /)).not.toBeInViewport();
+});
