@@ -42,10 +42,14 @@ export interface Episode {
   linkTroubles: readonly LinkTrouble[];
   /** Only for a fault: those that began with it, each time that a node told of them. */
   faults: readonly (NodeFaults & { nodeId: NodeId })[];
+  /** Set for a disk fault that a command ended. */
+  wasRemoved?: true;
 }
 
 /** What was done to a node longer before its end did not bring that about. */
 const KILL_MS_MAX = 400;
+/** A command is listed within this time of its effect on the node. */
+const REPLY_MS_MAX = 1500;
 
 /** In the order in which they began. */
 export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
@@ -57,6 +61,7 @@ export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
   const finished = new Map<Draft, Episode>();
   const finish = (of: Draft): Episode => {
     const known = finished.get(of) ?? episodeOf(of, of.cause === null ? null : finish(of.cause), troubles);
+    if (wasRemoved(known, loose)) known.wasRemoved = true;
     finished.set(of, known);
     return known;
   };
@@ -66,6 +71,17 @@ export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
     .sort(
       (left, right) => left.from - right.from || Number(left.cause !== null) - Number(right.cause !== null),
     );
+}
+
+/** A node reports a removed fault as it reports one that has struck, so only the listed command proves a removal. */
+function wasRemoved({ faults, to }: Episode, items: readonly FeedItem[]): boolean {
+  const nodeIds = faults.flatMap(({ nodeId, disk }) => (disk.length > 0 ? nodeId : []));
+  if (to === null || nodeIds.length === 0) return false;
+  const near = items.filter(
+    ({ nodeId, at }) => nodeIds.includes(nodeId ?? 0) && Math.abs(at - to) < REPLY_MS_MAX,
+  );
+  if (near.some((item) => item.source === 'node' && item.event.type === 'diskFailed')) return false;
+  return near.some((item) => item.source === 'userAction' && /^Removed (all|the) fault/.test(item.text));
 }
 
 /** A stalled parent notices an exit late. Dates such an exit to the moment at which the node's connections closed. */

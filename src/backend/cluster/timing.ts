@@ -10,11 +10,10 @@ import {
 } from '../../../engine/protocol/control/election-timing.ts';
 import type { LinkEffect, LinkFault, NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
-import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { messageDelayMs, PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 
 export interface Timing {
   /** From 1, which is as fast as the machine, to PACE_MAX. */
@@ -99,16 +98,6 @@ export function withoutPace(faults: NodeFaults): NodeFaults {
 
 export function statusWithoutPace(status: NodeStatus): NodeStatus {
   return { ...status, faults: withoutPace(status.faults) };
-}
-
-/** Null when nothing else has changed. */
-export function eventWithoutPace(told: NodeEvent, view: () => ClusterView): NodeEvent | null {
-  if (told.event.type !== 'faultsChanged') return told;
-  const faults = withoutPace(told.event.faults);
-  const before = view().nodes.find(({ process }) => process.nodeId === told.nodeId);
-  const had = (before?.disk.length ?? 0) + (before?.links.length ?? 0);
-  const isOther = faults.disk.length + faults.links.length + had > 0;
-  return isOther ? { ...told, event: { ...told.event, faults } } : null;
 }
 
 export function timingWords({ pace, timeouts, election }: Timing): string {

@@ -7,7 +7,7 @@ import { leaderOf } from '../../analysis/model/leader.ts';
 import { quorumState } from '../../analysis/model/quorum.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { StateMarker } from '../state-marker.ts';
-import { startOf, unnoticedMs } from './active-faults.ts';
+import { hasBegun, startOf, unnoticedMs } from './active-faults.ts';
 import { CommitMark, lacks } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
 import { LossStore } from './stored-loss.ts';
@@ -151,7 +151,7 @@ export class FaultTracker {
       if (incident.isEmpty && view().faultResult?.id === current.id) this.#show(null);
       this.#update();
     };
-    if (action.kind === 'powerCut') this.#update();
+    if (hasBegun(tracked)) this.#update();
     outcome.then(settle, () => settle(null));
   }
 

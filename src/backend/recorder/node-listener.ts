@@ -1,10 +1,12 @@
 // Takes what the nodes of the panel's cluster say, whoever has started them, to the recorder and the stopwatch.
 
+import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 import { quorumState } from '../../analysis/model/quorum.ts';
 import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
 import type { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
 import type { PanelClients } from '../clients/panel-clients.ts';
-import { eventWithoutPace, statusWithoutPace } from '../cluster/timing.ts';
+import { statusWithoutPace, withoutPace } from '../cluster/timing.ts';
 import type { Recorder } from './recorder.ts';
 
 export function pictureListener({
@@ -19,8 +21,21 @@ export function pictureListener({
   const tellMajority = () => {
     stopwatch.withoutMajority(quorumState(recorder.view()).withoutMajority);
   };
+  /** The nodes whose last event listed a fault. The view may no longer list it, because a status can precede its event. */
+  const faulty = new Set<NodeId>();
+  /** Returns null for an event that changes only the pace of a node without faults. */
+  const eventWithoutPace = (report: NodeEvent): NodeEvent | null => {
+    const { nodeId, event } = report;
+    if (event.type !== 'faultsChanged') return report;
+    const faults = withoutPace(event.faults);
+    const shown = recorder.view().nodes.find(({ process }) => process.nodeId === nodeId);
+    const hadFaults = faulty.delete(nodeId) || (shown?.disk.length ?? 0) + (shown?.links.length ?? 0) > 0;
+    if (faults.disk.length + faults.links.length > 0) faulty.add(nodeId);
+    return hadFaults || faulty.has(nodeId) ? { ...report, event: { ...event, faults } } : null;
+  };
   return {
     onProcess(process) {
+      if (process.state === 'starting') faulty.delete(process.nodeId);
       // At its start the cluster may have moved to other ports, and another one may listen on its own.
       const known = recorder.view().nodes.find(({ process: { nodeId } }) => nodeId === process.nodeId);
       const hasMoved = known !== undefined && known.process.clientAddress !== process.clientAddress;
@@ -35,7 +50,7 @@ export function pictureListener({
       for (const event of events) {
         // The WriteTracker records this event as part of its write.
         if (event.event.type === 'writeAccepted') continue;
-        const shown = eventWithoutPace(event, () => recorder.view());
+        const shown = eventWithoutPace(event);
         if (shown !== null) recorder.add({ type: 'event', event: shown });
         if (event.event.type === 'faultsChanged') tellMajority();
         stopwatch.event(event);

@@ -23,6 +23,8 @@ export const DELIVERIES: Record<string, Delivery> = {
   'a lost report of the error': withLateExit((what) => (has(what, 'diskFailed') ? null : 0)),
   'an exit before the reply and the report': (what) =>
     what.type === 'done' || has(what, 'diskFailed') ? 300 : 0,
+  'each status before its events': withLateExit((what) => (what.type === 'events' ? 150 : 0)),
+  'each status after its events': withLateExit((what) => (what.type === 'status' ? 150 : 0)),
   'a late report of the election': (what) => (has(what, 'leaderElected') ? 300 : 0),
 };
 

@@ -156,7 +156,7 @@ export class TruthRun {
     return this.#perform(commandOf(line), () => this.window.type(line));
   }
 
-  /** Clicks a fault under load, and checks property 13 at every moment, live and in a replay. */
+  /** Clicks a fault, and checks property 13 at every moment, live and in a replay. With Load off, it types one write. */
   async clickAndReplay(action: Action, delivery: Delivery): Promise<void> {
     const { window } = this;
     const before = { ...window.view, at: wallClockMs() };
@@ -170,6 +170,10 @@ export class TruthRun {
     const stopChecking = window.onView((view) => check(view, stripOf(view), 'live'));
     await this.click(action);
     await sleep(INCIDENT_MS);
+    if (!before.workload.running) {
+      await this.writeInConsole();
+      await sleep(INCIDENT_MS);
+    }
     stopChecking();
     this.#delivery = null;
     const playback = await window.playback(before.at);

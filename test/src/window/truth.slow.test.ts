@@ -154,7 +154,19 @@ const MOMENTS = [
   ['Kill', 'a late exit'],
 ];
 
+const IDLE_MOMENTS = [...new Set(MOMENTS.map(([fault]) => fault))].flatMap((fault) =>
+  ['each status before its events', 'each status after its events'].map((order) => [fault, order]),
+);
+
 for (const role of ['leader', 'follower'] as const) {
+  test.each(IDLE_MOMENTS)(
+    `with Load off, the result of %s on the ${role} is true at every moment, with %s`,
+    async (fault, order) => {
+      const steps = [WRITE, replayed(fault, role, DELIVERIES[order])];
+      await runPlan({ seed: 1, nodes: 3, setup: ['load stop'], steps });
+    },
+  );
+
   test.each(MOMENTS)(
     `the result of %s on the ${role} is true at every moment, with %s`,
     async (fault, order) => {

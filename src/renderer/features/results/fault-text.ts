@@ -41,7 +41,7 @@ export function subject(nodeIds: readonly NodeId[], singular: string, plural = s
 }
 
 /** Describes the faults in their order. Consecutive equal faults on several nodes share a sentence. */
-export function faultSentences(faults: readonly InjectedFault[]): string[] {
+export function faultSentences(faults: readonly InjectedFault[], view: ClusterView): string[] {
   const groups: { fault: InjectedFault; nodeIds: NodeId[] }[] = [];
   for (const fault of faults) {
     const last = groups.at(-1);
@@ -50,8 +50,11 @@ export function faultSentences(faults: readonly InjectedFault[]): string[] {
     else groups.push({ fault, nodeIds: [fault.nodeId] });
   }
   return groups.map(({ fault, nodeIds }) => {
+    const isPresentTense = fault.kind === 'disk' && fault.endedAt === null;
+    const hasRole =
+      fault.wasLeader && (!isPresentTense || assess(view).leader?.process.nodeId === fault.nodeId);
     const namesRole =
-      faults.length === 1 && fault.wasLeader && !['corrupt', 'partition', 'link'].includes(fault.kind);
+      faults.length === 1 && hasRole && !['corrupt', 'partition', 'link'].includes(fault.kind);
     return `${namesRole ? 'Leader ' : ''}${faultClause(fault, nodeIds)}.`;
   });
 }

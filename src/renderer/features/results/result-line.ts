@@ -54,7 +54,7 @@ function causesOf({ faults, observations }: FaultResult, view: ClusterView): str
       return `${nodeName(nodeId)} exited${exit.cause === 'diskError' ? ' after a disk error' : ''}.`;
     return damage ? `${describeDamage(damage, nodeName(nodeId)).summary}.` : [];
   });
-  return [...faultSentences(active), ...remains];
+  return [...faultSentences(active, view), ...remains];
 }
 
 function unavailability({ phase }: FaultResult, view: ClusterView): string | null {

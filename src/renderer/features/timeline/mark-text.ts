@@ -51,7 +51,7 @@ function eventWords(name: string, event: NodeEvent['event']): string {
       if (event.faults.links.some(isRecordedCut)) return `${name} partitioned`;
       return event.faults.disk.length + event.faults.links.length > 0
         ? `Fault injected on ${name}`
-        : `${name} healed`;
+        : `No active faults on ${name}`;
     case 'alarmRaised':
       return `${name}: ${alarmWords(event.alarm)}`;
     case 'diskFailed':

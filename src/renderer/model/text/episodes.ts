@@ -1,6 +1,6 @@
 // Describes an episode in one line: its result, or what is happening while it has not ended.
 
-import { diskFaultCost, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
+import { type DiskFault, diskFaultCost, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import { exitedForTiming, WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
@@ -291,10 +291,15 @@ function deathsIn({ items }: Episode, to: number): readonly FeedItem[] {
   return changes.filter((_, at) => isEnd(at) && !isEnd(at - 1));
 }
 
-function faultHeadline({ faults, from, to }: Episode): Headline {
+function faultHeadline({ faults, from, to, wasRemoved }: Episode): Headline {
+  // A failure that ends the node has a row of its own, so this row describes only the injection.
+  const describe = (fault: DiskFault): string =>
+    diskFaultCost(fault) === 'process'
+      ? diskFaultWords(fault).replace('fails', `${to === null ? 'is' : 'was'} set to fail`)
+      : diskFaultWords(fault);
   const told = new Map<NodeId, Set<string>>();
   for (const { nodeId, disk, links } of faults) {
-    for (const words of [...disk.map(diskFaultWords), ...links.map(linkFaultWords)])
+    for (const words of [...disk.map(describe), ...links.map(linkFaultWords)])
       told.set(nodeId, (told.get(nodeId) ?? new Set<string>()).add(words));
   }
   const what =
@@ -303,7 +308,7 @@ function faultHeadline({ faults, from, to }: Episode): Headline {
   if (to === null) return { text: what, tone: 'bad' };
   // Such a fault leaves the node's list when it strikes, but its effect lasts until the restart.
   if (faults.some(({ disk }) => disk.some((fault) => diskFaultCost(fault) === 'process')))
-    return { text: what, tone: 'plain' };
+    return { text: wasRemoved ? `${what}. Removed after ${spanWords(to - from)}` : what, tone: 'plain' };
   return { text: `${what}. Ended after ${spanWords(to - from)}`, tone: 'plain' };
 }
 

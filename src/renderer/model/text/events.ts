@@ -276,7 +276,7 @@ function hostSentence(event: HostFeedEvent): Sentence {
         return { text, kind: 'fault', tone: 'warn', rule: null };
       }
       const faults = [...event.faults.disk.map(diskFaultWords), ...event.faults.links.map(linkFaultWords)];
-      const text = faults.length === 0 ? 'All faults removed' : `Active faults: ${faults.join('; ')}`;
+      const text = faults.length === 0 ? 'No active faults' : `Active faults: ${faults.join('; ')}`;
       return { text, kind: 'fault', tone: faults.length === 0 ? 'good' : 'warn', rule: null };
     }
     default:

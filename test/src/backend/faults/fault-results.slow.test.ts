@@ -84,8 +84,9 @@ it.each([
     );
     await run(line);
   }
-  // Until the writes have been read back after its end, the next fault would join the incident.
-  const isComplete = () => hasVerdict() && view.faultResult.verdict.loss.at >= view.faultResult.endedAt;
+  // Until the writes have been read back after the fault's end, the next fault would join the incident.
+  const isComplete = () =>
+    hasVerdict() && view.faultResult.verdict.loss.at >= view.faultResult.faults[0].endedAt;
   await until('the incident is complete', isComplete);
   expect(story().match(/A snapshot covers/g)).toHaveLength(1);
   expect(view.nodes[0].process.damage).toBeUndefined();

@@ -3,6 +3,8 @@ import { expect, test } from 'vitest';
 import { sleep } from '../../../../engine/client/timer.ts';
 import { ExitCode, type NodeMessage } from '../../../../engine/protocol/control/control.ts';
 import type { ProcessEnd } from '../../../../src/cluster/local/node-launcher.ts';
+import { episodesIn } from '../../../../src/renderer/model/playback/feed-episodes.ts';
+import { headlineOf } from '../../../../src/renderer/model/text/episodes.ts';
 import { inVirtualTime } from '../../window/virtual-time.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
 import { host, run, view, watch } from '../watch-backend.ts';
@@ -11,6 +13,7 @@ const SETTLE_MS = 3000;
 
 interface Channel {
   dropsReports?: boolean;
+  eventDelayMs?: number;
   exit(end?: Partial<ProcessEnd>): void;
 }
 
@@ -29,7 +32,9 @@ function withChannels(work: (channels: Record<number, Channel>) => Promise<void>
       };
       channels[request.settings.nodeId] = channel;
       const onMessage = (message: NodeMessage): void => {
-        if (!channel.dropsReports) listener.onMessage(message);
+        if (message.type === 'events' && channel.eventDelayMs)
+          setTimeout(() => listener.onMessage(message), channel.eventDelayMs);
+        else if (!channel.dropsReports) listener.onMessage(message);
       };
       const onExit = (end: ProcessEnd) => listener.onExit({ ...end, ...ending });
       const node = launchNode({ ...request, listener: { ...listener, onMessage, onExit } });
@@ -79,3 +84,26 @@ test.each(['kill leader', 'pause leader', 'partition leader', 'kill follower,kil
       expect(view.samples.map(({ readsPerSecond }) => readsPerSecond).filter(Boolean)).toEqual([]);
     }),
 );
+
+test.each([
+  ['status', /^n1: fsync is set to fail with EIO, once$/],
+  ['set a 2', /^n1: fsync was set to fail with EIO, once$/],
+  ['heal', /^n1: fsync was set to fail with EIO, once\. Removed after 3\.00\ss$/],
+])('Events describes a failing fsync after "%s", although the events arrive late', (line, expected) =>
+  withChannels(async (channels) => {
+    channels[1].eventDelayMs = 1500;
+    for (const each of ['fault n1 next-sync-fails', line]) {
+      await run(each);
+      await sleep(SETTLE_MS);
+    }
+    expect(headlineOf(episodesIn(view.feed).find(({ kind }) => kind === 'fault')).text).toMatch(expected);
+  }),
+);
+
+test('a rejected kill adds no result', () =>
+  withChannels(async () => {
+    await run('stop n1');
+    expect(await host.call('console:execute', { line: 'kill n1' })).toMatchObject({ ok: false });
+    await sleep(SETTLE_MS);
+    expect(view.results).toMatchObject([{ faults: [{ kind: 'stop' }] }]);
+  }));
