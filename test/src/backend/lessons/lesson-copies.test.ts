@@ -25,7 +25,7 @@ async function student() {
     stored.set(saved.key, saved.work);
     return decodeWork(saved.work).answers[1].choice;
   };
-  return { take, stored };
+  return { host, take, stored };
 }
 
 test.each([
@@ -63,4 +63,12 @@ test('a quiz continues the work of another title only from its link', async () =
   const retitled = lesson('Quiz 2', 'Yes, No', '{say: Done.}');
   expect(await take(retitled)).toBeNull();
   expect(await take(retitled, { work: [...stored.values()][0] })).toBe(2);
+});
+
+test('an open lesson ignores the work that another tab stores for its copy', async () => {
+  const { host, take } = await student();
+  await take(lesson('Week 2', 'Yes, No'));
+  const otherTab = await student();
+  await otherTab.take(lesson('Week 1', 'Yes, No'), { choice: 1 });
+  expect(await host.call('lesson:work', { kept: [...otherTab.stored.values()] })).toBeNull();
 });
