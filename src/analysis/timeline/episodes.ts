@@ -42,7 +42,7 @@ export interface Episode {
   linkTroubles: readonly LinkTrouble[];
   /** Only for a fault: those that began with it, each time that a node told of them. */
   faults: readonly (NodeFaults & { nodeId: NodeId })[];
-  /** Set for a disk fault that a command ended. */
+  /** Set if commands ended all of the episode's disk faults. */
   wasRemoved?: true;
 }
 
@@ -61,7 +61,7 @@ export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
   const finished = new Map<Draft, Episode>();
   const finish = (of: Draft): Episode => {
     const known = finished.get(of) ?? episodeOf(of, of.cause === null ? null : finish(of.cause), troubles);
-    if (wasRemoved(known, loose)) known.wasRemoved = true;
+    if (wasRemoved(known, items)) known.wasRemoved = true;
     finished.set(of, known);
     return known;
   };
@@ -74,14 +74,21 @@ export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
 }
 
 /** A node reports a removed fault as it reports one that has struck, so only the listed command proves a removal. */
-function wasRemoved({ faults, to }: Episode, items: readonly FeedItem[]): boolean {
+function wasRemoved({ faults, from, to }: Episode, items: readonly FeedItem[]): boolean {
   const nodeIds = faults.flatMap(({ nodeId, disk }) => (disk.length > 0 ? nodeId : []));
   if (to === null || nodeIds.length === 0) return false;
-  const near = items.filter(
-    ({ nodeId, at }) => nodeIds.includes(nodeId ?? 0) && Math.abs(at - to) < REPLY_MS_MAX,
+  const during = items.filter(
+    ({ nodeId, at }) => nodeIds.includes(nodeId ?? 0) && at >= from && at < to + REPLY_MS_MAX,
   );
-  if (near.some((item) => item.source === 'node' && item.event.type === 'diskFailed')) return false;
-  return near.some((item) => item.source === 'userAction' && /^Removed (all|the) fault/.test(item.text));
+  if (during.some((item) => item.source === 'process' && item.process.state === 'crashed' && item.at <= to))
+    return false;
+  if (during.some((item) => item.source === 'node' && item.event.type === 'diskFailed')) return false;
+  return during.some(
+    (item) =>
+      item.source === 'userAction' &&
+      item.at > to - REPLY_MS_MAX &&
+      /^Removed (all|the) fault/.test(item.text),
+  );
 }
 
 /** A stalled parent notices an exit late. Dates such an exit to the moment at which the node's connections closed. */

@@ -295,7 +295,7 @@ function faultHeadline({ faults, from, to, wasRemoved }: Episode): Headline {
   // A failure that ends the node has a row of its own, so this row describes only the injection.
   const describe = (fault: DiskFault): string =>
     diskFaultCost(fault) === 'process'
-      ? diskFaultWords(fault).replace('fails', `${to === null ? 'is' : 'was'} set to fail`)
+      ? diskFaultWords(fault).replace('fails', 'was set to fail')
       : diskFaultWords(fault);
   const told = new Map<NodeId, Set<string>>();
   for (const { nodeId, disk, links } of faults) {

@@ -86,7 +86,7 @@ test.each(['kill leader', 'pause leader', 'partition leader', 'kill follower,kil
 );
 
 test.each([
-  ['status', /^n1: fsync is set to fail with EIO, once$/],
+  ['status', /^n1: fsync was set to fail with EIO, once$/],
   ['set a 2', /^n1: fsync was set to fail with EIO, once$/],
   ['heal', /^n1: fsync was set to fail with EIO, once\. Removed after 3\.00\ss$/],
 ])('Events describes a failing fsync after "%s", although the events arrive late', (line, expected) =>
@@ -99,6 +99,18 @@ test.each([
     expect(headlineOf(episodesIn(view.feed).find(({ kind }) => kind === 'fault')).text).toMatch(expected);
   }),
 );
+
+test('a failing fsync that has struck is not called removed with the other fault of its row', () =>
+  withChannels(async () => {
+    await run('fault n2 sync-delay 200');
+    for (const line of ['fault n1 next-sync-fails', 'set a 2', 'heal']) {
+      await run(line);
+      await sleep(SETTLE_MS);
+    }
+    expect(headlineOf(episodesIn(view.feed).find(({ kind }) => kind === 'fault')).text).toBe(
+      'n2: fsync takes 200 ms longer; n1: fsync was set to fail with EIO, once',
+    );
+  }));
 
 test('a rejected kill adds no result', () =>
   withChannels(async () => {

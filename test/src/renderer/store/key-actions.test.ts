@@ -72,7 +72,7 @@ test('a backup reports its result, and every failed save reports its cause', asy
   expect(work()?.words).toBe('The backup of 5 keys was not saved.');
   await actions.backUpKeys();
   bridge.onSaved({ name: link.download, path: null, error: 'Writing failed.' });
-  expect(work()?.words).toBe('The backup of 5 keys was not saved.');
+  expect(work()?.words).toBe('The backup of 5 keys was not saved. Writing failed. Choose another location.');
   await actions.backUpKeys();
   bridge.onSaved({ name: link.download, path: '/home/monday.jsonl' });
   expect(work()?.words).toBe('The backup of 5 keys was saved to /home/monday.jsonl.');
