@@ -36,12 +36,13 @@ const ownSockets = new Set<string>();
 
 /** Rejects with a FileSystemError, code ELOCKED, when a running process has the folder. */
 export async function lockFolder(folder: string): Promise<FolderLock> {
-  const realFolder = await fs.promises.realpath(folder).catch((error: NodeJS.ErrnoException) => {
+  const fail = (error: NodeJS.ErrnoException): never => {
     throw new FileSystemError(
       { operation: 'lock', code: error.code ?? 'UNKNOWN', path: folder },
       { cause: error },
     );
-  });
+  };
+  const realFolder = await fs.promises.realpath(folder).catch(fail);
   const socket = `${LOCK_NAME}.${randomBytes(6).toString('hex')}`;
   const identity = {
     pid: process.pid,
@@ -51,7 +52,7 @@ export async function lockFolder(folder: string): Promise<FolderLock> {
   };
   if (heldHere.has(realFolder)) throw inUse(folder, { ...identity, hasPipe: false });
   // The socket and the pipe must exist before a lock file names them.
-  const closeSocket = await listenIn(realFolder, socket);
+  const closeSocket = await listenIn(realFolder, socket).catch(fail);
   const closePipe = await openIdentityPipe(socket);
   ownSockets.add(socket);
   const close = (): void => {

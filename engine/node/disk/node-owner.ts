@@ -4,15 +4,25 @@ import { join } from 'node:path';
 import type { DirectoryMarkers, NodeOwner } from '../../replica/runtime/directory-markers.ts';
 import { checkedText, parseChecked } from './checked-json.ts';
 import { renameDurably } from './durable-rename.ts';
+import { readError } from './read-error.ts';
+import { retryWhileBusySync } from './retry-busy.ts';
 
 export type { NodeOwner };
 
 const FILE = 'node.json';
 
-/** Null when there is no note yet, or it is damaged: then it must not pass for that of another node. */
+/** Returns null if the file is missing or corrupt. Throws if it cannot be read, so that an intact file is not replaced. */
 export function readNodeOwner(folder: string): NodeOwner | null {
+  let text: string;
   try {
-    const note = parseChecked(readFileSync(join(folder, FILE), 'utf8')) as Partial<NodeOwner>;
+    text = retryWhileBusySync(() => readFileSync(join(folder, FILE), 'utf8'));
+  } catch (cause) {
+    const error = readError(join(folder, FILE), cause);
+    if (error === null) return null;
+    throw error;
+  }
+  try {
+    const note = parseChecked(text) as Partial<NodeOwner>;
     const {
       clusterId,
       nodeId = Number.NaN,

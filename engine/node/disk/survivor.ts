@@ -7,7 +7,7 @@ import type { FileSystem } from '../../storage/files/file-system.ts';
 import { replayLog } from '../../storage/repair/rebuild-state.ts';
 import { snapshotName } from '../../storage/snapshots/snapshot-format.ts';
 import { readSurvivingLog, type SurvivingLog } from '../../storage/surviving-log.ts';
-import { markersOf, type NodeOwner, readNodeOwner } from './node-owner.ts';
+import { type NodeOwner, readNodeOwner } from './node-owner.ts';
 
 export interface Survivor extends SurvivingLog {
   /** Null if node.json is damaged or absent, as in release d06619e. */
@@ -16,7 +16,14 @@ export interface Survivor extends SurvivingLog {
 
 /** Rejects with a FileSystemError, or with a LogStoreError if the log has a newer format. */
 export async function readSurvivor(fs: FileSystem, folder: string): Promise<Survivor> {
-  return { ...(await readSurvivingLog(fs, folder)), owner: readNodeOwner(folder) };
+  const log = await readSurvivingLog(fs, folder);
+  try {
+    return { ...log, owner: readNodeOwner(folder) };
+  } catch (error) {
+    // The data on a failing disk can be recovered without node.json.
+    if ((error as NodeJS.ErrnoException).code === 'EIO') return { ...log, owner: null };
+    throw error;
+  }
 }
 
 /** Computes the state after the entry at `index`. Throws if the snapshot or an entry cannot be interpreted. */
@@ -24,6 +31,6 @@ export async function replaySurvivor(fs: FileSystem, survivor: Survivor, index: 
   const { folder, snapshot } = survivor;
   const { keyspace, origin } = await replayLog(fs, survivor, index);
   if (snapshot !== null)
-    refuseForeignSnapshot(markersOf(folder), join(folder, snapshotName(snapshot)), origin);
+    refuseForeignSnapshot({ readOwner: () => survivor.owner }, join(folder, snapshotName(snapshot)), origin);
   return keyspace;
 }

@@ -18,7 +18,7 @@ export interface NodeOwner {
 }
 
 export interface DirectoryMarkers {
-  /** Returns null if the directory has no owner yet, or if the record is damaged. */
+  /** Returns null if the directory has no owner yet, or if the record is damaged. Throws if it cannot be read. */
   readOwner(): NodeOwner | null;
   /** Replaces the record atomically. It is durable when this returns. */
   writeOwner(owner: NodeOwner): void;

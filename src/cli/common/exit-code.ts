@@ -59,7 +59,11 @@ export const WRONG_REQUESTS: ReadonlySet<string> = new Set([
 /** The message and the exit code for anything that was thrown. */
 export function reportError(error: unknown): ErrorReport {
   if (error instanceof UsageError) {
-    return { exitCode: CliExitCode.usage, code: 'USAGE', message: error.message, outcome: 'definite' };
+    const isDenied = /EACCES: permission denied, (open|stat) /.test(error.message);
+    const message = isDenied
+      ? `${error.message}. Check the owner and permissions of that path`
+      : error.message;
+    return { exitCode: CliExitCode.usage, code: 'USAGE', message, outcome: 'definite' };
   }
   if (error instanceof UnavailableError) {
     return {

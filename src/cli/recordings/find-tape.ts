@@ -1,5 +1,5 @@
 // Finds a tape by its path or the name of a built-in recording, and checks that the window can play it.
-import { createReadStream, existsSync } from 'node:fs';
+import { createReadStream, existsSync, statSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { TapeIndex } from '../../analysis/playback/recording-index.ts';
@@ -48,7 +48,7 @@ export async function readTapeFile<Reader extends RowReader>(
 ): Promise<{ path: string; reader: Reader }> {
   const path = pathOfTape({ file, rendererDir });
   try {
-    if (!existsSync(path)) {
+    if (statSync(path, { throwIfNoEntry: false }) === undefined) {
       const names = (await readdir(join(rendererDir, 'recordings'))).map((name) => basename(name, SUFFIX));
       throw new Error(`no such file. The built-in recordings are ${names.join(', ')}.`);
     }

@@ -3,8 +3,10 @@
 import { stat } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
+import { readError } from '../../../engine/node/disk/read-error.ts';
 import { installHostCodecs } from '../../../engine/node/process/host-codecs.ts';
 import {
+  explained,
   type FileSystem,
   FileSystemError,
   type FolderLock,
@@ -43,13 +45,12 @@ export async function withNodeFolder<Result>(
 ): Promise<Result> {
   installHostCodecs(null);
   const path = resolve(shown);
-  const isFolder = await stat(path).then(
-    (stats) => stats.isDirectory(),
-    () => null,
-  );
-  if (isFolder === null)
-    throw new UsageError(`${shown} does not exist. Specify the data directory of a stopped node`);
-  if (!isFolder) throw new UsageError(`${shown} is a file. Specify the data directory of a stopped node`);
+  const stats = await stat(path).catch((error: unknown) => {
+    const missing = `${shown} does not exist. Specify the data directory of a stopped node`;
+    throw new UsageError(readError(shown, error)?.message ?? missing);
+  });
+  if (!stats.isDirectory())
+    throw new UsageError(`${shown} is a file. Specify the data directory of a stopped node`);
   const fs = createNodeFileSystem();
   try {
     const lock = await takeLock(fs, { path, shown });
@@ -60,8 +61,8 @@ export async function withNodeFolder<Result>(
     }
   } catch (error) {
     if (error instanceof LogStoreError && error.code === 'EVERSION') throw new UsageError(error.message);
-    if (error instanceof FileSystemError || error instanceof LogStoreError)
-      throw new UnavailableError(error.message);
+    if (error instanceof FileSystemError) throw new UnavailableError(explained(error));
+    if (error instanceof LogStoreError) throw new UnavailableError(error.message);
     throw error;
   }
 }
@@ -149,10 +150,9 @@ export function lostSnapshotPoint(damaged: readonly string[]): { index: number; 
 /** Splits a path to a snapshot file; null for a folder. Throws a UsageError when nothing is there. */
 export async function fileOf(shown: string): Promise<{ folder: string; name: string } | null> {
   const path = resolve(shown);
-  const stats = await stat(path).catch(() => null);
-  if (stats === null)
-    throw new UsageError(
-      `${shown} does not exist. Specify a snapshot file or the data directory of a stopped node`,
-    );
+  const stats = await stat(path).catch((error: unknown) => {
+    const missing = `${shown} does not exist. Specify a snapshot file or the data directory of a stopped node`;
+    throw new UsageError(readError(shown, error)?.message ?? missing);
+  });
   return stats.isDirectory() ? null : { folder: dirname(path), name: basename(path) };
 }

@@ -21,10 +21,11 @@ import { FILE_MANAGER_FILES } from '../../../engine/node/disk/file-manager-files
 import { lockFolder } from '../../../engine/node/disk/folder-lock.ts';
 import { makeFolder } from '../../../engine/node/disk/make-folder.ts';
 import { type NodeOwner, readNodeOwner } from '../../../engine/node/disk/node-owner.ts';
+import { readError } from '../../../engine/node/disk/read-error.ts';
 import { removeTree } from '../../../engine/node/disk/remove-path.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { FileSystemError, type FolderLock } from '../../../engine/storage/files/file-system.ts';
+import { explained, FileSystemError, type FolderLock } from '../../../engine/storage/files/file-system.ts';
 import { CLUSTER_ENGINES, ENGINES } from '../engines.ts';
 import { type ClusterFolder, founders, HOST, MEMORY_LOST_MARK, type NodeRecord } from './cluster-host.ts';
 import { keepCopy } from './keep-copy.ts';
@@ -253,8 +254,9 @@ function attempt<Result>(operation: () => Result): Result | null {
 /** Returns the facts in `file`. Throws if the nodes' directories belong to another cluster. */
 function storedCluster(root: string, file: ClusterFile, count: number): ClusterFacts {
   const { clusterId, engine = 'quorumlab', nodes = founders(count) } = file;
+  // A node reports its own unreadable directory, and the others start.
   const ids = new Set(
-    nodes.flatMap(({ nodeId }) => readNodeOwner(join(root, `n${nodeId}`))?.clusterId ?? []),
+    nodes.flatMap(({ nodeId }) => attempt(() => readNodeOwner(join(root, `n${nodeId}`)))?.clusterId ?? []),
   );
   if (ids.size === 1 && !ids.has(clusterId))
     throw new Error(
@@ -293,7 +295,7 @@ async function takeFolder(root: string, wayOut: string): Promise<FolderLock> {
       throw new Error(`The disk that holds ${root} is full. Free some space and try again.`, {
         cause: error,
       });
-    throw new Error(`Cannot use the directory ${root} (${error.code}). Choose another: ${wayOut}.`);
+    throw new Error(`Cannot use the directory ${root} (${explained(error)}). To choose another: ${wayOut}.`);
   });
 }
 
@@ -332,27 +334,29 @@ type ClusterFile = z.infer<typeof clusterFile>;
 /** The copy stands in for a file that is damaged or gone, if it is about the nodes that are here. */
 function readClusterFile(root: string): ClusterFile | null {
   const file = readOne(join(root, CLUSTER_FILE));
-  if (file !== null && file !== 'damaged') return file;
+  if (file !== null && !(file instanceof Error)) return file;
   const copy = readOne(join(root, CLUSTER_COPY));
   if (
     copy !== null &&
-    copy !== 'damaged' &&
+    !(copy instanceof Error) &&
     ownersIn(root).some(({ clusterId }) => clusterId === copy.clusterId)
   )
     return copy;
-  if (file === null) return null;
-  throw new Error(`${join(root, CLUSTER_FILE)} is unreadable or corrupt. ${WITHOUT_CLUSTER_FILE}`);
+  // A file that cannot be read may be intact, so it must not be replaced.
+  const error = [file, copy].find((each) => each !== null && 'code' in each) ?? file;
+  if (error === null) return null;
+  throw error;
 }
 
-function readOne(path: string): ClusterFile | 'damaged' | null {
+function readOne(path: string): ClusterFile | Error | null {
   let text: string;
   try {
     text = readFileSync(path, 'utf8');
   } catch (error) {
-    // Without `instanceof Error`, which is false for the system's errors when jest runs this.
-    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? null : 'damaged';
+    return readError(path, error);
   }
-  return attempt(() => z.union([clusterFile, firstClusterFile]).parse(parseChecked(text))) ?? 'damaged';
+  const file = attempt(() => z.union([clusterFile, firstClusterFile]).parse(parseChecked(text)));
+  return file ?? new Error(`${path} is corrupt. ${WITHOUT_CLUSTER_FILE}`);
 }
 
 /** What the folders of nodes say of themselves. */

@@ -333,7 +333,7 @@ describe('the folder', () => {
     await folder.close();
     writeFileSync(join(folder.path, 'cluster.json'), '{"version":');
     await expect(openClusterFolder({ path: folder.path, wayOut: ANOTHER_FOLDER })).rejects.toThrow(
-      /cluster\.json is unreadable or corrupt.*aside/,
+      /cluster\.json is corrupt.*aside/,
     );
     rmSync(join(folder.path, 'cluster.json'));
     folder = await openClusterFolder({ path: folder.path, wayOut: ANOTHER_FOLDER });

@@ -108,9 +108,7 @@ test('a flipped bit in cluster.json does not make other nodes the voters', async
   const sound = readFileSync(file, 'utf8');
   for (const damaged of [sound.replace('"nodeId": 3', '"nodeId": 7'), sound.replace('"nodes"', '"oodes"')]) {
     writeFileSync(file, damaged);
-    await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow(
-      'is unreadable or corrupt',
-    );
+    await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow('is corrupt');
   }
 });
 
