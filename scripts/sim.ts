@@ -15,6 +15,7 @@ import {
 } from '../src/harness/simulator/plan.ts';
 import { replayCommand, shrinkRun } from '../src/harness/simulator/shrink.ts';
 import { type SimulationResult, simulate } from '../src/harness/simulator/simulation.ts';
+import { counted } from '../src/shared/console/counted.ts';
 import { bold, dim, green, PlainError, red, runMain, say } from './lib/terminal.mjs';
 
 const USAGE = `Usage: npm run sim -- --seed N [options]        run one simulation and print its trace
@@ -114,7 +115,11 @@ function readOverrides(given: Arguments): PlanOverrides {
 async function showOne(seed: number, overrides: PlanOverrides, given: Arguments): Promise<number> {
   const plan = drawPlan(seed, overrides);
   const faults = [...plan.faults.keys()];
-  say(bold(`seed ${seed}: ${plan.nodes} nodes, ${plan.clients.count} clients, ${plan.steps} steps`));
+  say(
+    bold(
+      `seed ${seed}: ${counted(plan.nodes, 'node')}, ${counted(plan.clients.count, 'client')}, ${plan.steps} steps`,
+    ),
+  );
   for (const kind of faults) say(dim(`  ${kind.padEnd(10)} ${FAULT_KINDS[kind]}`));
   const trace = given.quiet ? undefined : (line: string) => process.stdout.write(`${line}\n`);
   const file = given.tape === undefined ? null : createWriteStream(given.tape);

@@ -45,7 +45,11 @@ function connectionOver(
     listener.closed(reason, isTlsRejection && !hasReceived);
   });
   // During a handshake, an error with the cause follows.
-  socket.on('end', () => isOpen && listener.closed('connection closed by the node'));
+  socket.on('end', () => {
+    const detail =
+      socket.bytesRead === 0 ? ' without any reply; this may be a peer port instead of a client port' : '';
+    if (isOpen) listener.closed(`connection closed by the node${detail}`);
+  });
   socket.on('close', () => listener.closed('connection closed'));
   return {
     get needsDrain() {

@@ -83,12 +83,25 @@ function withSubcommands(command: Command): Command[] {
   return [command, ...command.commands.flatMap(withSubcommands)];
 }
 
+/** Explains how to pass a value such as -5°C, which is parsed as an option. */
+function withDashAdvice(message: string, command: Command): string {
+  if (command.registeredArguments.length === 0) return message;
+  const advice = 'If it is an argument, put -- before it, and all options before the --';
+  return message.replace(/^error: unknown option '.*'/s, (error) => `${error}. ${advice}`);
+}
+
 /** Runs one command line, and sets `process.exitCode`. Never rejects. */
 export async function run(program: Command, argv: readonly string[]): Promise<void> {
   const json = argv.includes('--json');
   for (const command of withSubcommands(program)) {
-    command.configureOutput({ writeErr: json ? () => {} : writeError });
-    command.exitOverride();
+    command.configureOutput({
+      writeErr: json ? () => {} : writeError,
+      outputError: (text, write) => write(withDashAdvice(text, command)),
+    });
+    command.exitOverride((error) => {
+      error.message = withDashAdvice(error.message, command);
+      throw error;
+    });
   }
   try {
     requireText(argv);

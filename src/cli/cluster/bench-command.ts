@@ -125,6 +125,10 @@ Examples:
       }
       if (topic === 'all')
         remark('This takes about 20 minutes by default. "quorumlab bench quick" takes about one.');
+      if (flags.before !== undefined && !(topic in OPERATIONS))
+        remark(
+          'warning: --before applies only to writes, reads and mixed. Other benchmarks measure only this build.',
+        );
       const figures = await measure(topic, flags);
       process.exitCode = benchExitCode(figures);
       if (flags.json === true) printJson(figures);

@@ -292,8 +292,9 @@ class Reader {
 
   /** Null when it is absent. */
   #whole(map: YAMLMap, field: string, [min, max]: readonly [number, number]): number | null {
-    const value = map.get(field);
-    if (value === undefined) return null;
+    const written = map.get(field);
+    if (written === undefined) return null;
+    const value = typeof written === 'string' && /^\d+$/.test(written) ? Number(written) : written;
     if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) return value;
     return this.#refuse(map.get(field, true) as Place, `"${field}" must be an integer from ${min} to ${max}`);
   }

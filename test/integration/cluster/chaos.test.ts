@@ -37,12 +37,13 @@ async function run<Looked>(
 }
 
 test.each(['none', 'kill,pause'])('the replay command repeats every option, with the faults %s', (faults) => {
-  const options = `--seed 7 --minutes 0.1 --nodes 5 --clients 2 --faults ${faults}`;
+  const options = `--seed 7 --minutes 0.1 --nodes 5 --clients 1 --faults ${faults}`;
   // Without programs, the run ends after it has printed the command.
   const directory = temporaryDirectory();
   const args = ['--import', 'tsx', 'scripts/chaos.ts', ...options.split(' '), '--out', directory];
   const env = { ...process.env, NO_COLOR: '1', QUORUMLAB_OUT: directory };
   const { stderr } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
+  expect(stderr).toContain('5 nodes, 1 client, ');
   expect(stderr).toContain(`replay: npm run chaos -- ${options}\n`);
 });
 

@@ -136,3 +136,9 @@ it.each([
 ])('names what pasting added to %j', (text, message) => {
   expect(() => parseLesson(text)).toThrow(message);
 });
+
+it('accepts a quoted integer, and still checks its range', () => {
+  const lesson = (nodes) => parseLesson(`title: x\nnodes: "${nodes}"\nsteps: [{say: a}]`);
+  expect(lesson('5').nodes).toBe(5);
+  for (const nodes of ['9', '3.5', '']) expect(() => lesson(nodes)).toThrow('an integer from 1 to 7');
+});

@@ -1,0 +1,32 @@
+// Common mistakes on the command line get their probable cause.
+import { expect, onTestFinished, test } from 'vitest';
+import { startCli } from './run-cli.ts';
+import { runHere } from './run-here.ts';
+import { serveFixture, until } from './serve-fixture.ts';
+
+test('the error for a value that starts with a dash explains --, which works', async () => {
+  const { serve, client } = await serveFixture();
+  await serve(1, [1], ['--new-cluster']);
+  const set = ['set', '-e', client(1), 'temp'];
+  const advice = expect.stringContaining("unknown option '-5°C'. If it is an argument, put -- before it");
+  expect(await runHere([...set, '-5°C'])).toMatchObject({ code: 2, stderr: advice });
+  expect(await runHere([...set, '--json', '-5°C'])).toMatchObject({ code: 2, stdout: advice });
+  await runHere([...set, '--', '-5°C']);
+  expect((await runHere(['get', '-e', client(1), 'temp'])).stdout).toBe('-5°C\n');
+});
+
+test('a client of a peer port names that as a possible cause', async () => {
+  const { serve, peer } = await serveFixture();
+  await serve(1, [1], ['--new-cluster']);
+  await until(async () =>
+    expect((await runHere(['status', '-e', peer(1)])).stdout).toContain('may be a peer port'),
+  );
+});
+
+test('a benchmark that cannot compare builds warns about --before', async () => {
+  const bench = await startCli(['bench', 'failover', '--stores', 'redis', '--before', '.']);
+  onTestFinished(() => bench.signal('SIGTERM'));
+  await until(() =>
+    expect(bench.stderr).toContain('warning: --before applies only to writes, reads and mixed'),
+  );
+});
