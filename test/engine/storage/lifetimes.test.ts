@@ -47,7 +47,12 @@ async function check({ fs, model }: Image, random: Random): Promise<void> {
   const verified = await verifyLog(fs, FOLDER, point, surviving.lostSnapshot);
   const range = [point.index + recovered.entries.length, recovered.lastDurableIndexKnown];
   expect([verified.lastIndex, verified.lastDurableIndexKnown], 'wal verify').toEqual(range);
-  expect([surviving.lastIndex, surviving.highestIndex], 'recover').toEqual(range);
+  // A recovered cluster also lacks committed entries that reached this node only in a torn batch after the damage.
+  const commitIndex = model.damage === 'none' ? 0 : recovered.hardState.commitIndex;
+  expect([surviving.lastIndex, surviving.highestIndex], 'recover').toEqual([
+    range[0],
+    Math.max(range[1], commitIndex),
+  ]);
   if (range[1] > range[0]) expect(surviving.damage, 'the findings of recover').not.toEqual([]);
 }
 
@@ -101,4 +106,8 @@ it('[W8] [E11] [E14] with damage, every entry, term and vote is present or repor
   let damagedCount = 0;
   for (const seed of seeds) damagedCount += await checkLifetimes(seed, DAMAGES_PER_LIFETIME);
   expect(damagedCount).toBeGreaterThan((seeds.length * LIFETIMES * DAMAGES_PER_LIFETIME) / 3);
+});
+
+it('[W15] recover also counts the committed entries of a torn batch after the damage', async () => {
+  await checkLifetimes(1_712_266_351, DAMAGES_PER_LIFETIME);
 });
