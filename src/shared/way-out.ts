@@ -3,7 +3,7 @@
 import type { NodeId } from '../../engine/raft/types.ts';
 import { assess, lossIn, type Problem } from '../analysis/model/assessment.ts';
 import type { ClusterView } from '../analysis/model/cluster-view.ts';
-import { exitCause } from '../analysis/model/exit-cause.ts';
+import { exitCause, lacksPermission } from '../analysis/model/exit-cause.ts';
 import { pendingFault } from '../analysis/model/fault-result.ts';
 import { isUnresponsive } from '../analysis/model/process-state.ts';
 import { damagesMajority, needsNewTerm } from '../analysis/model/quorum.ts';
@@ -108,7 +108,7 @@ function lastResort(view: ClusterView): Remedy[] {
   const silent = view.nodes.find(isUnresponsive);
   if (silent !== undefined) return [onNode('Kill', 'kill', silent.process.nodeId)];
   const failed = failedStarts(view);
-  if (failed[0] === undefined) return [];
+  if (failed[0] === undefined || view.nodes.some(({ process }) => lacksPermission(process))) return [];
   return [damagesMajority(view, failed) ? START_OVER : onNode('Wipe', 'wipe', failed[0])];
 }
 

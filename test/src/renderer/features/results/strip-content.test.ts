@@ -342,3 +342,18 @@ test('a lag from before a kill is not described as its effect', () => {
   const view = viewAfter(node(3, killed(3)), incident({ endedAt: null, faults, observations }));
   expect(stripOf(view).headline).toMatch(/^n3 was killed\. n\d is still the leader\.$/);
 });
+
+test.each([
+  [[2], 'Restart n2'],
+  [[2, 3], 'Heal all'],
+])(
+  'if the nodes %j may not open their files, the result gives the reason and deletes nothing',
+  (nodeIds, label) => {
+    const exit = { code: 2, signal: null, reason: 'cannot read node.json: EACCES; permission denied' };
+    const { story, remedies } = stripOf(
+      viewAfter(...nodeIds.map((id) => node(id, { state: 'crashed', exit }))),
+    );
+    expect(story[0]).toBe(`n2: ${exit.reason}.`);
+    expect(remedies).toMatchObject([{ label }]);
+  },
+);
