@@ -85,7 +85,7 @@ function withSubcommands(command: Command): Command[] {
 
 /** Explains how to pass a value such as -5°C, which is parsed as an option. */
 function withDashAdvice(message: string, command: Command): string {
-  if (command.registeredArguments.length === 0) return message;
+  if (command.registeredArguments.length === 0 || message.includes('(Did you mean')) return message;
   const advice = 'If it is an argument, put -- before it, and all options before the --';
   return message.replace(/^error: unknown option '.*'/s, (error) => `${error}. ${advice}`);
 }

@@ -339,10 +339,10 @@ function readClusterFile(root: string): ClusterFile | null {
   if (
     copy !== null &&
     !(copy instanceof Error) &&
-    ownersIn(root).some(({ clusterId }) => clusterId === copy.clusterId)
+    nodeDirsIn(root).some((path) => attempt(() => readNodeOwner(path))?.clusterId === copy.clusterId)
   )
     return copy;
-  // A file that cannot be read may be intact, so it must not be replaced.
+  // A file that cannot be read may be intact, so its error takes precedence over corruption and over a rebuild.
   const error = [file, copy].find((each) => each !== null && 'code' in each) ?? file;
   if (error === null) return null;
   throw error;
@@ -359,14 +359,13 @@ function readOne(path: string): ClusterFile | Error | null {
   return file ?? new Error(`${path} is corrupt. ${WITHOUT_CLUSTER_FILE}`);
 }
 
-/** What the folders of nodes say of themselves. */
-function ownersIn(root: string): NodeOwner[] {
-  return readdirSync(root).flatMap((name) => (/^n\d+$/.test(name) && readNodeOwner(join(root, name))) || []);
+function nodeDirsIn(root: string): string[] {
+  return readdirSync(root).flatMap((name) => (/^n\d+$/.test(name) ? join(root, name) : []));
 }
 
 /** Without the file and its copy. Throws where the members cannot be told from the folders. */
 function rebuiltCluster(root: string, engine: ClusterEngine, count: number): ClusterFacts {
-  const owners = ownersIn(root);
+  const owners = nodeDirsIn(root).flatMap((path) => readNodeOwner(path) ?? []);
   const nodes = founders(owners.find((owner) => owner.founders.length > 0)?.founders.length ?? count);
   if (owners.some(({ nodeId }) => nodeId > nodes.length)) {
     throw new Error(

@@ -232,3 +232,14 @@ test('a wipe, a reset and a removal delete a link and keep its target', async ()
   expect(folder.describeUnlink?.(2)).toMatch(/absent.? was not found/);
   await folder.close();
 });
+
+test('the copy of cluster.json is used although one node.json cannot be read', async () => {
+  const first = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  await first.close();
+  mkdirSync(join(path, 'n1', 'node.json'), { recursive: true });
+  note(2, first.clusterId, [1, 2, 3]);
+  writeFileSync(join(path, 'cluster.json'), 'x');
+  const second = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  await second.close();
+  expect(second.clusterId).toBe(first.clusterId);
+});
