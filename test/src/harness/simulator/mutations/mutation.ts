@@ -38,7 +38,7 @@ export interface Mutation extends Patch {
   detections: readonly Detection[];
 }
 
-/** Disables an optional extension, which is safe. Two rare mutations have a known seed only without the extension. */
+/** Disables an optional extension, which is safe. One rare mutation has a known seed only without the extension. */
 export const WITHOUT_PRE_VOTE_RETRY = {
   file: 'raft/extensions.ts',
   from: 'preVoteRetry: true,',

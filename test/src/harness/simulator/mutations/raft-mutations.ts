@@ -1,5 +1,5 @@
 // Mutations of elections, replication, commitment and reads in the Raft core.
-import { type Mutation, WITHOUT_PRE_VOTE_RETRY } from './mutation.ts';
+import type { Mutation } from './mutation.ts';
 
 /**
  * Makes the leader probe from the start of the log, which is safe but slow. The real leader finds the first differing
@@ -299,7 +299,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: 'return this.log.lastIndex;',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'commitment', seed: 51, theme: 'rot' }],
+    detections: [{ harness: 'simulator', checker: 'commitment', seed: 64, theme: 'rot' }],
   },
   {
     name: 'accepts a duplicate of a forwarded write',
@@ -328,11 +328,10 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
   {
     name: 'a deposed leader sends a snapshot',
     rule: 'E4',
-    edits: [
-      { file: 'raft/roles.ts', from: 'core.outbox.snapshotsWanted = [];', to: '' },
-      WITHOUT_PRE_VOTE_RETRY,
+    edits: [{ file: 'raft/roles.ts', from: 'core.outbox.snapshotsWanted = [];', to: '' }],
+    detections: [
+      { harness: 'simulator', checker: 'durability', seed: 47434, theme: 'lag', nodes: 7, isRare: true },
     ],
-    detections: [{ harness: 'simulator', checker: 'durability', seed: 155, theme: 'lag', isRare: true }],
   },
   {
     name: 'omits its vote from the persistent state',

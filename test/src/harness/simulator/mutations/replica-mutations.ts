@@ -85,7 +85,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
     name: 'a slower clock moves the replicated time backward',
     rule: 'K7',
     edits: [{ file: 'kv/keyspace.ts', from: 'if (time > store.time) {', to: '{' }],
-    detections: [{ harness: 'simulator', checker: 'ends of keys', seed: 10 }],
+    detections: [{ harness: 'simulator', checker: 'ends of keys', seed: 16 }],
   },
   {
     name: 'a leader trusts its own wall clock',
