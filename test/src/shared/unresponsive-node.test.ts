@@ -53,7 +53,8 @@ test('resume and heal report a node that stays silent', async () => {
   onTestFinished(() => void vi.useRealTimers());
   const view = viewWithSilent(3);
   const replies = Promise.all([resumeReply(() => view, 3), healReply(() => view, 'Healed', '')]);
-  await vi.runAllTimersAsync();
+  // The time is bounded because a log that another test left open in this worker can set timers indefinitely.
+  await vi.advanceTimersByTimeAsync(10_000);
   const text = 'n3 is still unresponsive; run "kill n3" and then "restart n3"';
   expect(await replies).toEqual([
     [{ tone: 'note', text }],
