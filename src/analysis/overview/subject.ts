@@ -80,6 +80,13 @@ export function chooseSubject(
   return { subject: 'election', at: Math.max(from, action.at), key };
 }
 
+/** Returns the time of the latest fault, or 0. Step mode has no incidents, so its faults are read from the event log. */
+export function latestFaultAt({ step, faultResult, feed }: ClusterView): number {
+  if (step === undefined) return faultResult?.faults.at(-1)?.at ?? 0;
+  const actions = [...faultActions(feed, Infinity, undefined), ...processActions(feed)];
+  return Math.max(0, ...actions.filter(({ kind }) => kind === 'fault').map(({ at }) => at));
+}
+
 /** The key is rounded, because a recording stores times less precisely. */
 function choiceOf(subject: Subject, at: number): SubjectChoice {
   return { subject, at, key: `${Math.round(at)} ${subject}` };

@@ -1,5 +1,6 @@
-import { fireEvent, screen, waitFor } from '@testing-library/react';
+import { act, fireEvent, screen, waitFor } from '@testing-library/react';
 import { expect, test } from 'vitest';
+import { DEFAULT_RULES } from '../../../../../engine/protocol/control/stepping.ts';
 import { App } from '../../../../../src/renderer/app.tsx';
 import { showFault } from '../../../../../src/renderer/features/workspace/use-automatic-tab.ts';
 import { createInterfaceStore, openTab } from '../../../../../src/renderer/store/interface-store.ts';
@@ -40,4 +41,52 @@ test.each([
   fireEvent.paste(screen.getByTestId('console-input'), { clipboardData });
   await waitFor(() => expect(bridge.asked('console:execute')).toHaveLength(2));
   expect(ui.getState().tab).toBe(tab);
+});
+
+const incident = (fault: object) => ({
+  type: 'faultResult',
+  faultResult: {
+    id: 1,
+    startedAt: START,
+    endedAt: null,
+    faults: [{ nodeId: 3, at: START + 2000, wasLeader: false, endedAt: null, ...fault }],
+    observations: [],
+    damage: [],
+    verdict: { availability: { kind: 'noWrites' }, loss: { kind: 'notChecked', reason: 'noWrites' } },
+  },
+});
+
+async function paste(bridge, text: string) {
+  bridge.answers['console:execute'] = () => ({ ok: true, lines: [], receipt: null });
+  fireEvent.paste(screen.getByTestId('console-input'), { clipboardData: { getData: () => text } });
+  await waitFor(() => expect(bridge.asked('console:execute')).toHaveLength(2));
+}
+
+test.each([
+  ['help\nhelp kill', null, 'kill', 'overview'],
+  ['get a\nget b', null, 'corrupt', 'disk'],
+  ['help\nhelp kill', 'overview', 'kill', 'overview'],
+  ['help\nhelp kill', 'console', 'kill', 'console'],
+])('after %j with the selected tab %s, the fault %s shows %s', async (text, selected, kind, tab) => {
+  const { bridge, ui, happen } = await openPanel(<App />);
+  happen({ type: 'process', process: killed(2, START) });
+  if (selected) act(() => openTab(ui, selected));
+  await paste(bridge, text);
+  happen({ type: 'process', process: processOf(2, { at: START + 1000 }) });
+  expect(ui.getState().tab).toBe('console');
+  await act(async () => happen(incident({ kind, index: 4 })));
+  expect(ui.getState().tab).toBe(tab);
+});
+
+test('in step mode, only a fault that follows the help replaces it', async () => {
+  const { bridge, ui, happen } = await openPanel(<App />);
+  happen({ type: 'process', process: killed(2, START) });
+  await paste(bridge, 'help\nhelp kill');
+  happen({
+    type: 'step',
+    step: { held: [], outcomes: [], pending: [], rules: DEFAULT_RULES, violations: [] },
+  });
+  expect(ui.getState().tab).toBe('console');
+  happen({ type: 'process', process: killed(3, START + 1000) });
+  expect(ui.getState().tab).toBe('overview');
 });
