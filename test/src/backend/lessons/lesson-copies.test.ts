@@ -72,3 +72,17 @@ test('an open lesson ignores the work that another tab stores for its copy', asy
   await otherTab.take(lesson('Week 1', 'Yes, No'), { choice: 1 });
   expect(await host.call('lesson:work', { kept: [...otherTab.stored.values()] })).toBeNull();
 });
+
+test('a lesson reports inherited work only if it started from another title', async () => {
+  const { host, take } = await student();
+  const isInherited = async () => (await host.call('cluster:view', undefined)).lesson.isInherited;
+  await take(lesson('Week 1', 'Yes, No'), { choice: 2 });
+  await take(lesson('Week 2', 'Yes, No'));
+  expect(await isInherited()).toBe(true);
+  await host.call('lesson:restart', undefined);
+  expect(await isInherited()).toBe(true);
+  for (const text of [lesson('Week 1', 'Yes, No'), lesson('Week 3', 'Red, Blue')]) {
+    await take(text);
+    expect(await isInherited()).toBeUndefined();
+  }
+});
