@@ -230,16 +230,18 @@ function openOutageWords(episode: Episode): string {
       const ends = own.slice(ran + 1).filter((item) => item.source === 'process' && !isSuspended(item));
       return [ends[0], own.at(-1)];
     });
-    return `${namesOf(ids)} ${is} ${state}${state === 'paused' || state === 'unresponsive' ? '' : reasonsIn(lasts)}`;
+    return `${namesOf(ids)} ${is} ${state}${state === 'paused' || state === 'unresponsive' ? '' : reasonsIn(lasts, ids.length)}`;
   });
   return sentences.join('. ');
 }
 
-/** Why these processes ended, behind a colon; empty where that is not told. */
-function reasonsIn(items: readonly (FeedItem | undefined)[]): string {
+/** Returns a colon and the reasons why these processes ended, or an empty string if no reason is known. */
+function reasonsIn(items: readonly (FeedItem | undefined)[], nodeCount: number): string {
   const exits = items.flatMap((item) => (item?.source === 'process' ? (item.process.exit ?? []) : []));
   const reasons = [...new Set(exits.flatMap(({ reason }) => firstReason(reason) || []))];
-  return reasons.length === 0 ? '' : `: ${reasons.join(', ')}`;
+  // A recorded reason refers to one node, as in "its disk failed". In a group, it may apply to only some of the nodes.
+  const shown = nodeCount === 1 ? reasons : reasons.map((reason) => reason.replace(/^its /, ''));
+  return shown.length === 0 ? '' : `: ${shown.join(', ')}`;
 }
 
 function outageHeadline(episode: Episode): Headline {
@@ -271,7 +273,8 @@ function outageHeadline(episode: Episode): Headline {
   const firsts = [...outageStates(episode).keys()].map((id) =>
     items.find(({ source, nodeId }) => source === 'process' && nodeId === id),
   );
-  const why = begin === 'pause' ? '' : reasonsIn(nodes.length === 1 ? deathsIn(episode, to) : firsts);
+  const why =
+    begin === 'pause' ? '' : reasonsIn(nodes.length === 1 ? deathsIn(episode, to) : firsts, nodes.length);
   const wiped = items.flatMap((item) =>
     item.source === 'process' && item.process.state === 'stopped' && item.process.exit?.reason === WIPED
       ? item.nodeId
@@ -292,11 +295,8 @@ function deathsIn({ items }: Episode, to: number): readonly FeedItem[] {
 }
 
 function faultHeadline({ faults, from, to, wasRemoved }: Episode): Headline {
-  // A failure that ends the node has a row of its own, so this row describes only the injection.
-  const describe = (fault: DiskFault): string =>
-    diskFaultCost(fault) === 'process'
-      ? diskFaultWords(fault).replace('fails', 'was set to fail')
-      : diskFaultWords(fault);
+  // This row describes only the injection, because no call may have failed yet.
+  const describe = (fault: DiskFault): string => diskFaultWords(fault).replace('fails', 'was set to fail');
   const told = new Map<NodeId, Set<string>>();
   for (const { nodeId, disk, links } of faults) {
     for (const words of [...disk.map(describe), ...links.map(linkFaultWords)])

@@ -112,6 +112,22 @@ test('a failing fsync that has struck is not called removed with the other fault
     );
   }));
 
+test.each([
+  ['fill n1', /^n1: write was set to fail with ENOSPC$/],
+  ['fault n1 sync-fails,set a 2', /^n1 is down: its disk failed$/],
+  ['fault n1 sync-fails,fault n3 sync-fails,load 20', /^n1 and n3 are down: disk failed$/],
+  ['fault n1 sync-fails,fault n3 sync-fails,load 20,heal', /^n1 and n3 were down .*: disk failed$/],
+])('Events describes the disks after "%s"', (lines, expected) =>
+  withChannels(async () => {
+    for (const line of lines.split(',')) {
+      await run(line);
+      await sleep(SETTLE_MS);
+    }
+    const rows = episodesIn(view.feed).map((episode) => headlineOf(episode).text);
+    expect(rows).toContainEqual(expect.stringMatching(expected));
+  }),
+);
+
 test('a rejected kill adds no result', () =>
   withChannels(async () => {
     await run('stop n1');
