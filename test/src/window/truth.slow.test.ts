@@ -93,6 +93,7 @@ const CASES: Record<string, Step[]> = {
     typed('member remove n2'),
     typed('kill n3', 'corrupt n3 2'),
   ],
+  'a write between two full disks': [typed('fill follower', 'set a 1', 'fill n1', 'fill n2', 'fill n3')],
   'a rejected write on an idle cluster': [click('kill', 2), WRITE, click('heal')],
   'a rejected write in a launch that never had a leader': [WRITE, click('corrupt', 3), RELAUNCH, WRITE],
   'a lossy link to the only follower': [

@@ -357,3 +357,32 @@ test.each([
     expect(remedies).toMatchObject([{ label }]);
   },
 );
+
+const leaderEvent = (event: object) => ({ type: 'event', event: { nodeId: 1, at: START, event } });
+const transferStarted = leaderEvent({ type: 'transferStarted', term: 4, target: 2 });
+const transferEnded = (completed: boolean) =>
+  leaderEvent({ type: 'transferEnded', term: 4, target: 2, completed });
+const withoutOutage = (changes = {}) =>
+  incident({
+    endedAt: null,
+    faults: [{ kind: 'pause', nodeId: 3, at: START, wasLeader: false, endedAt: null }],
+    verdict: { ...verdict(0), availability: { kind: 'noGap', longestMs: 5 } },
+    ...changes,
+  });
+const electedAt = (at: number) =>
+  withoutOutage({ startedAt: at, observations: [{ kind: 'leaderElected', nodeId: 1, term: 4, at }] });
+
+test.each([
+  ['nothing else', 'No outage', []],
+  ['the event of a transfer', 'Pending', [transferStarted]],
+  ['the status of a transfer', 'Pending', [statusItem(1, { raft: { role: 'leader', leadTransferee: 2 } })]],
+  ['a completed transfer', 'Pending', [transferStarted, transferEnded(true)]],
+  ['a failed transfer', 'No outage', [transferStarted, transferEnded(false)]],
+  ['a new leader', 'Pending', [electedAt(START)]],
+  ['an earlier election without a failover', 'No outage', [electedAt(START - 5000)]],
+  ['a majority of stalled disks', 'Pending', [2, 3].map((id) => statusItem(id, { alarms: ['diskHung'] }))],
+])("a follower's fault with %s reads %s, live and in a replay", (_, value, items) => {
+  const view = viewAfter(withoutOutage(), ...items);
+  expect(stripOf(view).figures[0].value).toBe(value);
+  expect(replayStripOf(view, START).figures[0].value).toBe(value);
+});
