@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
+import { createFaultyFileSystem } from '../../../engine/storage/files/faulty-file-system.ts';
 import {
   createMemoryFileSystem,
   type MemoryFileSystem,
@@ -506,5 +507,66 @@ describe('the only copy of a vote or of the refetch index', () => {
       hasLostMemory: false,
       hardState: { currentTerm: term },
     });
+  });
+});
+
+describe('a snapshot whose last entry is damaged in the log', () => {
+  it.each([
+    [3, []],
+    [4, [21, 22]],
+    [5, [21, 22]],
+  ])('[W6] of term 4, followed by entries of term %i, keeps the entries %j', async (term, kept) => {
+    const { store } = await open(fs);
+    const hardState = { currentTerm: 5, votedFor: 2, commitIndex: 0 };
+    await appended(store, batchOf(entries({ from: 1, to: 20 }, Math.min(term, 4)), hardState));
+    const end = endOf(content(fs, 1));
+    await appended(store, batchOf(entries({ from: 21, to: 22 }, term)));
+    fs = changed(1, (bytes) => bytes.fill(0, end - 4, end));
+    for (const start of ['first start', 'second start']) {
+      const { recovered } = await open(fs, { snapshot: { index: 20, term: 4 } });
+      expect(
+        recovered.entries.map(({ index }) => index),
+        start,
+      ).toEqual(kept);
+      expect(recovered, start).toMatchObject({ hardState, lastDurableIndexKnown: 20 + kept.length });
+      fs = fs.afterKill();
+    }
+  });
+});
+
+describe.each([1, 5])('a vote of term %i that only closing-mark holds', (currentTerm) => {
+  const vote = { currentTerm, votedFor: 3, commitIndex: 0 };
+  const options = { segmentBytes: 1024 };
+
+  beforeEach(async () => {
+    const { store } = await open(fs, options);
+    const dataBytes = 1024 - SEGMENT_HEADER_BYTES - 2 * BATCH_HEAD_BYTES - 24;
+    await appended(store, batchOf([entry(1, 1, dataBytes)], { currentTerm: 1, votedFor: 0, commitIndex: 0 }));
+    await new Promise((resolve) => store.saveVote(vote, resolve));
+    fs = fs.afterKill();
+    await (await open(fs, options)).store.close();
+    fs.plant(`${FOLDER}/term-and-vote`, new Uint8Array(8192));
+  });
+
+  it('[W12] is recovered on a disk without room for a segment', async () => {
+    const full = createFaultyFileSystem(fs, { clock: PROCESS_CLOCK });
+    full.setFaults([
+      {
+        id: 'full',
+        pathContains: 'segment-',
+        operations: ['write'],
+        effect: { kind: 'error', code: 'ENOSPC' },
+      },
+    ]);
+    const { store, recovered } = await open(full, options);
+    await store.close();
+    expect(recovered).toMatchObject({ hardState: vote, lastDurableIndexKnown: 1, verdicts: [] });
+  });
+
+  it('[W12] survives a later stop that is killed while it replaces closing-mark', async () => {
+    await open(fs, options);
+    fs = fs.afterKill();
+    await fs.unlink(`${FOLDER}/closing-mark`);
+    expect((await open(fs, options)).recovered.hardState).toEqual(vote);
   });
 });
