@@ -512,26 +512,30 @@ describe('the only copy of a vote or of the refetch index', () => {
 
 describe('a snapshot whose last entry is damaged in the log', () => {
   it.each([
-    [3, []],
-    [4, [21, 22]],
-    [5, [21, 22]],
-  ])('[W6] of term 4, followed by entries of term %i, keeps the entries %j', async (term, kept) => {
-    const { store } = await open(fs);
-    const hardState = { currentTerm: 5, votedFor: 2, commitIndex: 0 };
-    await appended(store, batchOf(entries({ from: 1, to: 20 }, Math.min(term, 4)), hardState));
-    const end = endOf(content(fs, 1));
-    await appended(store, batchOf(entries({ from: 21, to: 22 }, term)));
-    fs = changed(1, (bytes) => bytes.fill(0, end - 4, end));
-    for (const start of ['first start', 'second start']) {
-      const { recovered } = await open(fs, { snapshot: { index: 20, term: 4 } });
-      expect(
-        recovered.entries.map(({ index }) => index),
-        start,
-      ).toEqual(kept);
-      expect(recovered, start).toMatchObject({ hardState, lastDurableIndexKnown: 20 + kept.length });
-      fs = fs.afterKill();
-    }
-  });
+    [3, 20, []],
+    [3, 21, [21, 22]],
+    [4, 20, [21, 22]],
+    [5, 20, [21, 22]],
+  ])(
+    '[W6] of term 4, followed by entries of term %i with commit index %i, keeps %j',
+    async (term, commitIndex, kept) => {
+      const { store } = await open(fs);
+      const hardState = { currentTerm: 5, votedFor: 2, commitIndex };
+      await appended(store, batchOf(entries({ from: 1, to: 20 }, Math.min(term, 4)), hardState));
+      const end = endOf(content(fs, 1));
+      await appended(store, batchOf(entries({ from: 21, to: 22 }, term)));
+      fs = changed(1, (bytes) => bytes.fill(0, end - 4, end));
+      for (const start of ['first start', 'second start']) {
+        const { recovered } = await open(fs, { snapshot: { index: 20, term: 4 } });
+        expect(
+          recovered.entries.map(({ index }) => index),
+          start,
+        ).toEqual(kept);
+        expect(recovered, start).toMatchObject({ hardState, lastDurableIndexKnown: 20 + kept.length });
+        fs = fs.afterKill();
+      }
+    },
+  );
 });
 
 describe.each([1, 5])('a vote of term %i that only closing-mark holds', (currentTerm) => {
