@@ -43,12 +43,13 @@ export interface Hole {
 /**
  * Adds the batches from `offset` up to `endBytes` to the replay, and stops at the first damage. The valid records at the
  * beginning of a damaged batch are added only if `keepPartial`: after a torn write nothing of it is kept, because nothing
- * was acknowledged.
+ * was acknowledged. In the newest segment, a batch that extends beyond `endBytes` is damaged.
  */
 export function scanSegment(
   bytes: Uint8Array,
   from: { header: SegmentHeader; offset: number; batch: number; endBytes: number; keepPartial: boolean },
   replay: LogReplay,
+  isNewest = false,
 ): ScanEnd {
   let { offset, batch } = from;
   let maxIndex = 0;
@@ -64,7 +65,9 @@ export function scanSegment(
     }
     // If this batch was torn and the log went on in the next segment, `endBytes` is within the batch.
     const limit = Math.min(offset + head.batchBytes, from.endBytes);
-    const broken = checkRecords(bytes, offset + BATCH_HEAD_BYTES, limit, head.lastIndexBefore);
+    let broken = checkRecords(bytes, offset + BATCH_HEAD_BYTES, limit, head.lastIndexBefore);
+    if (isNewest && limit < offset + head.batchBytes)
+      broken ??= { offsetBytes: limit, reason: 'the file ends inside a batch' };
     if (broken === null || from.keepPartial) {
       const reached = enterRecords(bytes, { offset, limit: broken?.offsetBytes ?? limit, head }, replay);
       maxIndex = Math.max(maxIndex, reached);

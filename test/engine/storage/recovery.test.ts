@@ -574,3 +574,32 @@ describe.each([1, 5])('a vote of term %i that only closing-mark holds', (current
     expect((await open(fs, options)).recovered.hardState).toEqual(vote);
   });
 });
+
+describe('the last acknowledged index', () => {
+  const options = { segmentBytes: 1024 };
+  const hardState = { currentTerm: 2, votedFor: 1, commitIndex: 0 };
+
+  it('[W8] is known if a full segment is shortened between two records of its last batch', async () => {
+    const { store } = await open(fs, options);
+    const cutBytes = SEGMENT_HEADER_BYTES + 2 * BATCH_HEAD_BYTES + 24 + 100;
+    await appended(store, batchOf([entry(1, 1, 100), entry(2, 1, 1024 - cutBytes - 24)], hardState));
+    await store.close();
+    fs.plant(pathOf(1), content(fs, 1).slice(0, cutBytes));
+    await fs.unlink(`${FOLDER}/newest-segments`);
+    for (const verdicts of [[{ kind: 'corruption' }], []]) {
+      const { recovered } = await open(fs, options);
+      expect(recovered).toMatchObject({ entries: [{ index: 1 }], lastDurableIndexKnown: 2, verdicts });
+      fs = fs.afterKill();
+    }
+  });
+
+  it('[W8] is not taken from a torn batch that a later segment has replaced', async () => {
+    const { store } = await open(fs, options);
+    await appended(store, batchOf(entries({ from: 1, to: 9 }, 1), hardState));
+    await appended(store, batchOf([entry(4, 2, 100), entry(5, 2, 600)]));
+    fs = changed(2, (bytes) => bytes.fill(0, 512));
+    expect((await open(fs, options)).recovered.entries).toHaveLength(9);
+    fs = changed(1, (bytes) => bytes.fill(0, 280, 290));
+    expect((await open(fs, options)).recovered.lastDurableIndexKnown).toBe(9);
+  });
+});
