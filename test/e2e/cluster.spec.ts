@@ -10,16 +10,23 @@ async function savedRecording({ app, window }: Desktop, path: string): Promise<s
   // In place of a person who answers the dialog.
   const saved = app.evaluate(
     ({ session }, savePath) =>
-      new Promise<string>((done) => {
+      new Promise((done) => {
         session.defaultSession.once('will-download', (_event, item) => {
+          const { title, defaultPath } = item.getSaveDialogOptions();
+          const name = item.getFilename();
           item.setSavePath(savePath);
-          item.once('done', (_ended, state) => done(state));
+          item.once('done', (_ended, state) => done({ state, title, defaultPath, name }));
         });
       }),
     path,
   );
   await new PanelPage(window).recordings('Save as a recording', 'Entire history');
-  expect(await saved).toBe('completed');
+  expect(await saved).toEqual({
+    state: 'completed',
+    title: 'Save file',
+    defaultPath: '',
+    name: expect.stringMatching(/^quorumlab-\d{4}(-\d\d){5}\.tape\.jsonl$/),
+  });
   return await readFile(path, 'utf8');
 }
 

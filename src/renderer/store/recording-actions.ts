@@ -5,7 +5,7 @@ import type { Bridge } from '../../shared/contract.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
 import type { Edges } from '../model/playback/time-range.ts';
 import { clockTime } from '../model/text/format.ts';
-import { dataUrl, saveFile } from './files.ts';
+import { dataUrl, saveFile, timedName } from './files.ts';
 import { type InterfaceStore, openTab } from './interface-store.ts';
 import type { Notify } from './notify.ts';
 import type { Recording } from './recording.ts';
@@ -110,8 +110,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
             `History before ${clockTime(begin ?? from)} is no longer recorded.`,
           );
         }
-        const day = new Date(to - new Date(to).getTimezoneOffset() * 60_000).toISOString();
-        const name = `quorumlab-${day.slice(0, 19).replaceAll(':', '-')}`;
+        const name = timedName('quorumlab');
         const { unpacked } = await loadReader();
         const [suffix, content] =
           as === 'page'

@@ -65,6 +65,7 @@ test('a backup reports its result, and every failed save reports its cause', asy
   watchSaves(bridge, notify);
   bridge.answers['backup:next'] = () => ({ text: null, keys: 5, keysTotal: 5 });
   await actions.backUpKeys();
+  expect(link.download).toMatch(/^quorumlab-\d{4}(-\d\d){5}\.backup\.jsonl$/);
   expect(work()?.words).toBe(`The backup of 5 keys is ready: ${link.download}.`);
   bridge.onSaved({ name: 'another.tape.jsonl', path: '/home/another.tape.jsonl' });
   expect(work()?.words).toContain('is ready');
