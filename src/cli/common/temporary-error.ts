@@ -1,5 +1,6 @@
 // Recognizes system errors whose cause can pass without a change to the command.
 import { constants } from 'node:os';
+import { FileSystemError } from '../../../engine/storage/files/file-system.ts';
 
 const NO_SPACE = 'The disk is full. Free some space and try again';
 const UNRESOLVED = 'The host name does not resolve. Check the name, or try again when DNS is available';
@@ -20,6 +21,8 @@ const ADVICE: Readonly<Record<string, string>> = {
 /** Returns a message with the cause and the remedy if the error or one of its causes is temporary, and otherwise null. */
 export function temporaryErrorMessage(error: unknown): string | null {
   if (!(error instanceof Error)) return null;
+  // The wrapper of a FileSystemError has advice of its own, which must not be repeated.
+  if (error.cause instanceof FileSystemError) return temporaryErrorMessage(error.cause);
   const { code, errno, path } = error as NodeJS.ErrnoException;
   // Node.js 20 has no name for EDQUOT.
   const advice = ADVICE[errno === -constants.errno.EDQUOT ? 'EDQUOT' : (code ?? '')];

@@ -240,10 +240,13 @@ class Reader {
     const given = isSeq(value) ? value.items.map((item) => isScalar(item) && item.value) : [value];
     const numbers = given.filter((each): each is number => typeof each === 'number' && each - 1 in options);
     const [answer] = numbers;
+    const quoted = given.find((each) => typeof each === 'string' && /^\d+$/.test(each));
+    const cause =
+      quoted === undefined ? '' : `. "${quoted}" is text; write the option's position without quotes`;
     if (answer === undefined || numbers.length < given.length)
       this.#refuse(
         map.get('answer', true) ?? map,
-        `"answer" must be the number of the correct option, from 1 to ${options.length}, or a list such as [1, 2]`,
+        `"answer" must be the number of the correct option, from 1 to ${options.length}, or a list such as [1, 2]${cause}`,
       );
     const node = map.get('answer', true);
     const warning = ambiguousAnswer(node, numbers, options, this.#source);

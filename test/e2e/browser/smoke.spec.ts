@@ -37,3 +37,9 @@ test('only the token opens the panel, and a key survives the death of the leader
   await panel.button(`Restart n${killed}`).click();
   await panel.ready();
 });
+
+test('a part that fails to load causes one notice, which asks for a restart', async ({ page, panelUrl }) => {
+  await page.route('**/deferred-parts-*.js', (route) => route.abort());
+  await page.goto(panelUrl);
+  await expect(page.locator('[data-sonner-toast]')).toHaveText([/Could not load the panels.*Restart it\./]);
+});

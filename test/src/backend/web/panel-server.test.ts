@@ -90,6 +90,12 @@ describe('files', () => {
     },
   );
 
+  it('rejects a Host with another port, and names the port for a tunnel', async () => {
+    const answer = await rawRequest('/', { host: `localhost:${server.port + 1}` });
+    expect(statusOf(answer)).toBe(421);
+    expect(answer).toContain(`use port ${server.port} at both ends`);
+  });
+
   it('another Host or method is refused', async () => {
     expect(statusOf(await rawRequest('/', { host: 'evil.example' }))).toBe(421);
     expect(statusOf(await rawRequest('/', { host: `127.0.0.1.nip.io:${server.port}` }))).toBe(421);

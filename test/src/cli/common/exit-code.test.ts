@@ -1,7 +1,8 @@
 // What the command line makes of errors.
 import { afterEach, expect, test, vi } from 'vitest';
 import { ClientError } from '../../../../engine/client/client-error.ts';
-import { FileSystemError } from '../../../../engine/storage/files/file-system.ts';
+import { readError } from '../../../../engine/node/disk/read-error.ts';
+import { explained, FileSystemError } from '../../../../engine/storage/files/file-system.ts';
 import { reportError, startupError } from '../../../../src/cli/common/exit-code.ts';
 
 afterEach(() => {
@@ -43,4 +44,24 @@ test('a full disk is reported with its file and is not an internal error', () =>
     exitCode: 3,
     message: 'write n1/cluster.json: ENOSPC. The disk is full. Free some space and try again',
   });
+});
+
+test('EMFILE on node.json advises raising the limit, once', () => {
+  const error = readError('n1/node.json', systemError('EMFILE'));
+  expect(error.message).toContain('EMFILE; the process has too many open files');
+  expect(reportError(startupError(error))).toMatchObject({
+    exitCode: 3,
+    message:
+      'read n1/node.json: EMFILE. The process has too many open files. Raise the limit (ulimit -n) and try again',
+  });
+});
+
+test.each([
+  [
+    'syncFolder',
+    'directory fsync n1: EINVAL; this file system cannot fsync a directory. Choose a data directory on a local disk',
+  ],
+  ['write', 'write n1: EINVAL'],
+])('EINVAL blames the file system only for the fsync of a directory (%s)', (operation, message) => {
+  expect(explained(new FileSystemError({ operation, code: 'EINVAL', path: 'n1' }))).toBe(message);
 });
