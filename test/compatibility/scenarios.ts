@@ -228,6 +228,8 @@ async function voteOnFullDisk(load: Workload): Promise<void> {
   await voter.fillDisk();
   // This entry blocks the voter's log and changes no key.
   await load.write({ command: 'delete', key: 'absent' });
+  // Until then the voter may campaign, and its own vote would wait for disk space.
+  await voter.waitFor('reports its full disk', () => voter.status?.alarms.includes('noSpace') === true);
   await leader.stop('SIGKILL');
   await voter.waitFor('follows the new leader', () => voter.status?.raft.leaderId === successor.id);
   assert.ok(voter.status);
