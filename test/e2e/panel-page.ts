@@ -48,9 +48,7 @@ export class PanelPage {
     const menus = this.page.getByRole('menu');
     await (typeof button === 'string' ? this.button(button) : button).click();
     for (const [depth, name] of path.entries()) {
-      const item = menus.nth(depth).getByRole('menuitem', { name, disabled: false });
-      // A submenu closes when the pointer jumps into it, so a longer path is followed with the keyboard.
-      await (path.length === 1 ? item.click() : item.press('Enter'));
+      await menus.nth(depth).getByRole('menuitem', { name, disabled: false }).click();
     }
     await expect(menus).toHaveCount(0);
   }

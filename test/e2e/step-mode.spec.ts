@@ -60,9 +60,7 @@ async function expectMotion(window: Page): Promise<void> {
 test('a sandbox elects, writes, reads, undoes and plays without the console', async ({ window }) => {
   const panel = new PanelPage(window);
   await panel.ready();
-  await panel.button('More actions').click();
-  for (const name of ['Open a sandbox', '3 nodes'])
-    await window.getByRole('menuitem', { name }).press('Enter');
+  await panel.chooseFrom('More actions', 'Open a sandbox', '3 nodes');
   const health = window.getByTestId('health');
   const messages = window.getByTestId('held-message');
   await expect(health).toHaveText('Stepping: 0 messages in flight');
@@ -98,7 +96,7 @@ test('a sandbox elects, writes, reads, undoes and plays without the console', as
 
   const entry = (nodeId: number) => window.getByTestId(`log-${nodeId}`).getByRole('button');
   const request = window.getByTestId('request').last();
-  await panel.button('Write to n1').press('Enter');
+  await panel.button('Write to n1').click();
   await expect(request).toHaveText('x←1 waiting for n1');
   await expect(entry(1)).toHaveAccessibleName('n1, entry 1: term 1, x←1, not known to be committed');
   await expect(window.getByTestId('log-2')).toContainText('matchIndex 0');
