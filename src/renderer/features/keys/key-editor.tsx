@@ -93,7 +93,7 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
             onChange={(event) => change({ newName: event.target.value })}
           />
         ) : (
-          <h2 className="min-w-0 flex-1 truncate font-mono font-semibold">
+          <h2 className="min-w-0 flex-1 truncate font-mono font-semibold" title={keyWords(name)}>
             <bdi>{keyWords(name)}</bdi>
           </h2>
         )}

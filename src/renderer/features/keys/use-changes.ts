@@ -1,11 +1,12 @@
 // When to read keys again, and a value that is read again then.
 import { useEffect, useRef, useState } from 'react';
-import { useView } from '../../store/panel-context.tsx';
+import { useInterface, useView } from '../../store/panel-context.tsx';
 
 const READ_AGAIN_MS = 400;
 
-/** Another text whenever a node has applied changes, came or went; at most twice a second or so. */
+/** Returns a text that changes after each write of this window, and at most every READ_AGAIN_MS when a node changes. */
 export function useChanges(): string {
+  const keyLooks = useInterface((state) => state.keyLooks);
   const facts = useView(({ nodes }) =>
     nodes.map(({ process, status }) => `${process.state} ${status?.keyspace.revision}`).join(),
   );
@@ -19,7 +20,7 @@ export function useChanges(): string {
     const timer = setTimeout(() => setTold(newest.current), READ_AGAIN_MS);
     return () => clearTimeout(timer);
   }, [isOld, told]);
-  return told;
+  return `${keyLooks} ${told}`;
 }
 
 export type Answer<T> = { state: 'asked' } | { state: 'here'; value: T } | { state: 'failed'; why: string };

@@ -50,3 +50,19 @@ test('the end of a list that is not whole says so, and why', async () => {
   expect(await screen.findByText('Loading more keys…')).toBeTruthy();
   expect(screen.getByText('colour')).toBeTruthy();
 });
+
+test('a row keeps its element during a scroll, leaves the focus to the list, and has a tooltip', async () => {
+  const rows = Array.from({ length: 40 }, (_, at) => {
+    return { key: `k${at + 10}`, preview: '', valueBytes: 0, revision: 1, expiresAt: null };
+  });
+  const list = new KeyList('', async () => ({ rows, next: null }));
+  render(
+    <KeyRows list={list} height={200} changes={null} selected={null} onSelect={() => {}} onOpen={() => {}} />,
+  );
+  const row = await screen.findByRole('option', { name: /^k25/ });
+  fireEvent.scroll(screen.getByRole('listbox'), { target: { scrollTop: 300 } });
+  expect(screen.queryByText('k10')).toBeNull();
+  expect(screen.getByRole('option', { name: /^k25/ })).toBe(row);
+  expect(row.closest('[tabindex]')).toBe(screen.getByRole('listbox'));
+  expect(row.contains(screen.getByTitle('k25'))).toBe(true);
+});

@@ -58,21 +58,52 @@ function store() {
 
 test('what somebody else wrote meanwhile is shown, and only replaced on purpose', async () => {
   const { bridge, write, value } = store();
-  const { happen } = await openPanel(<Keys />, bridge);
+  await openPanel(<Keys />, bridge);
   fireEvent.click(await screen.findByText('colour'));
   fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
   fireEvent.change(screen.getByRole('textbox', { name: 'Value' }), { target: { value: 'green' } });
   write('black');
   fireEvent.click(screen.getByRole('button', { name: 'Save' }));
-  expect(await screen.findByText('The key has changed or no longer exists.')).toBeTruthy();
+  const conflict = await screen.findByRole('alert');
   expect(value()).toBe('black');
-  happen(applied(9));
-  const conflict = await waitFor(() => screen.getByRole('alert'));
   expect(conflict.textContent).toContain('Revision 8 is black');
   fireEvent.click(screen.getByRole('button', { name: 'Overwrite' }));
   await waitFor(() => expect(value()).toBe('green'));
   const behind = await screen.findByText('rev 7, stale');
   expect(behind.closest('li')?.textContent).toContain('blue');
+});
+
+test('Edit and Delete use the saved record before any node has reported the save', async () => {
+  const { bridge } = store();
+  await openPanel(<Keys />, bridge);
+  const field = () => screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Value' });
+  fireEvent.click(await screen.findByText('colour'));
+  for (const [shown, saved] of [
+    ['blue', 'green'],
+    ['green', 'red'],
+  ]) {
+    fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+    expect(field().value).toBe(shown);
+    // The read after the save is slow, so the previous record would still be available.
+    const read = bridge.answers['keys:read'];
+    let reply = () => {};
+    const delay = new Promise((resolve) => {
+      reply = resolve;
+    });
+    bridge.answers['keys:read'] = (asked) => delay.then(() => read(asked));
+    fireEvent.change(field(), { target: { value: saved } });
+    fireEvent.click(screen.getByRole('button', { name: 'Save' }));
+    await screen.findByTestId('key');
+    expect(screen.queryByRole('button', { name: 'Edit' })).toBeNull();
+    reply();
+  }
+  const write = vi.fn(bridge.answers['keys:write']);
+  bridge.answers['keys:write'] = write;
+  fireEvent.click(await screen.findByRole('button', { name: 'Delete this key…' }));
+  bridge.answers['keys:read'] = () => null;
+  fireEvent.click(screen.getByRole('button', { name: 'Delete' }));
+  await screen.findByText('This key no longer exists.');
+  expect(write.mock.calls).toMatchObject([[{ value: null, revision: 9 }]]);
 });
 
 test.each([
