@@ -39,6 +39,8 @@ export interface TapeState {
   plays: boolean;
   /** How many stretches were shown slowly. */
   replays: number;
+  /** The range of the slow replay that is playing or paused. Null once the cursor has reached its end or left it. */
+  replay: Edges | null;
   /** Why the past cannot be shown; null while it can. */
   failure: string | null;
   /** What the timeline shows. */
@@ -77,6 +79,7 @@ export class TapeCursor {
   readonly store: StoreApi<TapeState> = createStore<TapeState>(() => ({
     ...{ outline: null, at: null, speed: SPEED_START, plays: false, replays: 0, failure: null },
     ...{ range: LIVE_RANGE, recording: null, hasLive: true },
+    replay: null,
   }));
   readonly #recorded: ChunkCache;
   /** Those of the recording that is shown, or else `#recorded`. */
@@ -136,8 +139,10 @@ export class TapeCursor {
   goTo(at: number): Promise<void> {
     const tape = this.edges();
     const wanted = Math.min(tape.to, Math.max(tape.from, at));
-    const { at: before, range } = this.store.getState();
+    const { at: before, range, replay } = this.store.getState();
     if (before === null) this.#liveRange = { ...range, to: null };
+    if (replay !== null && (wanted < replay.from || wanted >= Math.min(replay.to, tape.to)))
+      this.store.setState({ replay: null });
     this.#target = wanted;
     // What is looked at stands still while the cluster goes on.
     const { from, to } = edgesOf(range, tape);
@@ -192,7 +197,14 @@ export class TapeCursor {
       incident ??
       firstLedAt(spans) ??
       from;
-    this.store.setState({ recording, at: begin, outline: recording.all, range: whole, speed: SPEED_START });
+    this.store.setState({
+      recording,
+      at: begin,
+      outline: recording.all,
+      range: whole,
+      speed: SPEED_START,
+      replay: null,
+    });
     await this.goTo(begin);
   }
 
@@ -209,7 +221,7 @@ export class TapeCursor {
     this.#chunks = this.#recorded;
     setClockOrigin(null);
     this.pause();
-    this.store.setState({ at: null, failure: null, range: this.#liveRange, recording: null });
+    this.store.setState({ at: null, failure: null, range: this.#liveRange, recording: null, replay: null });
     if (this.#outline !== null) this.#tell(this.#outline);
     this.#feed.showLive();
   }
@@ -228,13 +240,13 @@ export class TapeCursor {
     this.store.setState({ range: at === null && (comesBack || to >= now) ? { ...range, to: null } : range });
   }
 
-  /** `speed`: 1 is as fast as it happened. Ends at `until`, or where now is reached. Live plays by itself. */
-  play(speed: number, until = Number.POSITIVE_INFINITY): void {
+  /** Plays the past up to the end of the current replay, or else up to the present. A `speed` of 1 is real time. */
+  play(speed: number): void {
     const isLive = this.store.getState().at === null;
     this.store.setState({ speed, plays: !isLive });
     if (isLive) return;
     this.#run += 1;
-    this.#frame({ run: this.#run, before: this.#host.now(), until });
+    this.#frame({ run: this.#run, before: this.#host.now() });
   }
 
   pause(): void {
@@ -248,14 +260,20 @@ export class TapeCursor {
     const spanMs = to - from + 2 * room;
     const slowest = SPEEDS[0];
     const speed = SPEEDS.findLast((each) => each <= 1 && spanMs / each >= REPLAY_MS) ?? slowest;
+    const replay = { from: from - Math.min(room, LEAD_IN_MS * speed), to: to + room };
     this.pause();
-    await this.goTo(from - Math.min(room, LEAD_IN_MS * speed));
-    const { at } = this.store.getState();
+    // The replay counts as playing while its first moment is read, so that the user can already pause it.
+    this.store.setState({ replay, speed, plays: true });
+    await this.goTo(replay.from);
+    const { at, plays } = this.store.getState();
     if (at === null) return;
-    if (at > to) return this.store.setState({ failure: 'The recording no longer covers that time.' });
-    this.showRange({ spanMs: spanMs * 1.1, to: to + room + spanMs * 0.05 });
+    if (at > to) {
+      this.pause();
+      return this.store.setState({ replay: null, failure: 'The recording no longer covers that time.' });
+    }
+    this.showRange({ spanMs: spanMs * 1.1, to: replay.to + spanMs * 0.05 });
     this.store.setState(({ replays }) => ({ replays: replays + 1 }));
-    this.play(speed, to + room);
+    if (plays) this.play(speed);
   }
 
   /** Shows a failover slowly, from where its old leader still led. */
@@ -275,17 +293,18 @@ export class TapeCursor {
     if (mark !== undefined) void this.goTo(mark.at);
   }
 
-  #frame({ run, before, until }: { run: number; before: number; until: number }): void {
+  #frame({ run, before }: { run: number; before: number }): void {
     this.#host.requestFrame(() => {
-      const { at, speed } = this.store.getState();
+      const { at, speed, replay } = this.store.getState();
       if (run !== this.#run || at === null) return;
+      const until = replay?.to ?? Number.POSITIVE_INFINITY;
       const now = this.#host.now();
       const end = this.edges().to;
       const next = Math.min(until, end, at + (now - before) * speed);
       const isNow = next === end || (speed >= 1 && next > end - NEAR_NOW_MS);
       if (isNow && this.store.getState().recording === null) return this.live();
       if (next === end || next === until) this.pause();
-      void this.goTo(next).then(() => this.#frame({ run, before: now, until }));
+      void this.goTo(next).then(() => this.#frame({ run, before: now }));
     });
   }
 

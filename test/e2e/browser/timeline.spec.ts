@@ -68,6 +68,33 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   await expect(page.getByRole('row', { name: /^1 .*no-op entry/ })).toBeVisible();
 });
 
+test('Space pauses and resumes a replay in Present, and restarts it after its end', async ({
+  page,
+  panelUrl,
+}) => {
+  await page.goto(panelUrl);
+  const panel = new PanelPage(page);
+  await panel.ready();
+  await panel.killLeader();
+  await panel.button('Present').click();
+  const replay = panel.button('Replay slowly');
+  const state = page.locator('.timeline-state p');
+  await replay.click();
+  for (const expected of ['Paused', 'Playing', 'Paused']) {
+    await page.keyboard.press('Space');
+    await expect(state).toHaveText(expected);
+  }
+  await expect(replay).toBeFocused();
+
+  await panel.chooseFrom(page.getByRole('button', { name: /^Speed/ }), '0.5 ×');
+  await replay.press('Space');
+  // Only the end of the replay can pause it now, and a new replay restores the slow speed.
+  await expect(state).toHaveText('Paused');
+  await page.keyboard.press('Space');
+  await expect(state).toHaveText('Playing');
+  await expect(panel.button('Speed: 0.5 ×')).toHaveCount(0);
+});
+
 test('a saved recording, a growing file and a saved page open in place of the live cluster', async ({
   page,
   panelUrl,

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { ClusterItem, ClusterView, NodeView } from '../../../../src/analysis/model/cluster-view.ts';
 import { TapeWriter } from '../../../../src/analysis/recording/writer.ts';
 import { OutlineBuilder } from '../../../../src/analysis/timeline/outline.ts';
+import { togglePlay } from '../../../../src/renderer/features/timeline/timeline-keys.ts';
 import { ClusterFeed } from '../../../../src/renderer/store/cluster-store.ts';
 import { TapeCursor } from '../../../../src/renderer/store/tape-cursor.ts';
 import { HandTurnedHost, settled } from '../hand-turned-host.ts';
@@ -173,6 +174,39 @@ test('a replay of what is forgotten says so, and plays nothing else', async () =
     plays: false,
     failure: 'The recording no longer covers that time.',
   });
+});
+
+test('a resumed replay stops at its end, and playback then continues beyond it', async () => {
+  const { cursor, frame } = await looking();
+  await cursor.replaySlowly({ from: START + 100, to: START + 200 });
+  await frame(1000);
+  cursor.pause();
+  cursor.play(0.1);
+  await frame(5000);
+  expect(cursor.store.getState()).toMatchObject({ at: START + 220, plays: false, replay: null });
+  cursor.play(0.1);
+  await frame(1000);
+  expect(cursor.store.getState()).toMatchObject({ at: START + 320, plays: true });
+});
+
+test('a replay can be paused while its first moment is read', async () => {
+  const { cursor, frame } = await looking();
+  const started = cursor.replaySlowly({ from: START + 100, to: START + 200 });
+  togglePlay(cursor);
+  await started;
+  await frame(1000);
+  expect(cursor.store.getState()).toMatchObject({ at: START + 90, plays: false });
+});
+
+test('a jump out of a replay or a return to live ends the replay', async () => {
+  const { cursor } = await looking();
+  for (const leave of [() => cursor.goTo(START + 50), () => cursor.goTo(START + 500), () => cursor.live()]) {
+    await cursor.replaySlowly({ from: START + 100, to: START + 200 });
+    await cursor.goTo(START + 150);
+    expect(cursor.store.getState().replay).toEqual({ from: START + 90, to: START + 220 });
+    await leave();
+    expect(cursor.store.getState().replay).toBeNull();
+  }
 });
 
 test('the timeline follows to the oldest moment that is kept', async () => {
