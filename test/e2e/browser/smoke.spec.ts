@@ -43,3 +43,23 @@ test('a part that fails to load causes one notice, which asks for a restart', as
   await page.goto(panelUrl);
   await expect(page.locator('[data-sonner-toast]')).toHaveText([/Could not load the panels.*Restart it\./]);
 });
+
+test('a part that throws while it loads causes one notice with its error', async ({ page, panelUrl }) => {
+  const module = { contentType: 'text/javascript', body: 'throw new TypeError("The module is broken.");' };
+  await page.route('**/deferred-parts-*.js', (route) => route.fulfill(module));
+  await page.goto(panelUrl);
+  await expect(page.locator('[data-sonner-toast]')).toHaveText([
+    /Could not load the panels.*The module is broken\.$/,
+  ]);
+});
+
+test('a submenu that opens leftward works with clicks and with the keyboard', async ({ page, panelUrl }) => {
+  await page.goto(panelUrl);
+  const panel = new PanelPage(page);
+  await panel.ready();
+  await panel.chooseFrom('More actions', 'Theme', 'Dark');
+  await expect(page.locator('html')).toHaveAttribute('data-theme', 'dark');
+  await panel.button('More actions').press('Enter');
+  for (const name of ['Theme', 'Light']) await page.getByRole('menuitem', { name }).press('Enter');
+  await expect(page.locator('html')).toHaveAttribute('data-theme', 'light');
+});

@@ -7,7 +7,7 @@ import { target } from '../../../src/renderer/model/actions/action.ts';
 import { RETRY_MS, SILENCE_MS } from '../../../src/renderer/store/cluster-store.ts';
 import { createInterfaceStore } from '../../../src/renderer/store/interface-store.ts';
 import { settled } from './hand-turned-host.ts';
-import { MemoryBridge } from './memory-bridge.ts';
+import { INFO, MemoryBridge } from './memory-bridge.ts';
 import { notices, openPanel } from './open-panel.tsx';
 import { killed, processOf, START, statusItem, viewAfter } from './sample-view.ts';
 
@@ -41,6 +41,19 @@ test('a window that has lost its panel does not say Live', async () => {
   bridge.broken = 'The panel has ended.';
   await act(() => host.pass(SILENCE_MS + 3 * RETRY_MS));
   expect(screen.getByTestId('moment').textContent).toBe('Offline');
+});
+
+test.each([
+  ['browser', true],
+  ['desktop', false],
+] as const)('after a lost connection, the %s host advises a new address: %s', async (kind, isAdvised) => {
+  const bridge = new MemoryBridge(viewAfter());
+  bridge.answers['app:info'] = () => ({ ...INFO, host: kind });
+  const { host } = await openWindow(bridge);
+  bridge.broken = 'The panel has ended.';
+  await act(() => host.pass(SILENCE_MS + 3 * RETRY_MS));
+  const notice = screen.getByText(/The connection to Quorumlab was lost/);
+  expect(notice.textContent?.endsWith('open the new address that the terminal printed.')).toBe(isAdvised);
 });
 
 test('a killed leader is dead in the next frame, and no frame shows it leading', async () => {

@@ -77,6 +77,9 @@ test('a backup reports its result, and every failed save reports its cause', asy
   await actions.backUpKeys();
   bridge.onSaved({ name: link.download, path: '/home/monday.jsonl' });
   expect(work()?.words).toBe('The backup of 5 keys was saved to /home/monday.jsonl.');
+  await actions.backUpKeys();
+  bridge.onSaved({ name: link.download, path: '' });
+  expect(work()?.words).toBe('The backup of 5 keys was saved.');
   bridge.onSaved({ name: 'my.lesson.yaml', path: null, error: 'The disk is full.' });
   expect(notify.mock.calls).toEqual([
     ['The file was not saved', 'Writing failed. Choose another location.'],
