@@ -9,8 +9,10 @@ import {
 } from '../../../engine/storage/files/memory-file-system.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
 import { repairLog } from '../../../engine/storage/log/log-repair.ts';
+import { recoverLog } from '../../../engine/storage/log/recovery.ts';
 import {
   BATCH_HEAD_BYTES,
+  readSegmentHeader,
   SEGMENT_HEADER_BYTES,
   segmentName,
 } from '../../../engine/storage/log/segment-format.ts';
@@ -534,6 +536,83 @@ describe('a snapshot whose last entry is damaged in the log', () => {
         expect(recovered, start).toMatchObject({ hardState, lastDurableIndexKnown: 20 + kept.length });
         fs = fs.afterKill();
       }
+    },
+  );
+});
+
+describe('a segment whose base term differs from the term of the snapshot at that index', () => {
+  const snapshot = { index: 5, term: 8 };
+  const options = { segmentBytes: 1024, snapshot };
+  const hardState = { currentTerm: 9, votedFor: 2, commitIndex: 4 };
+
+  /** Fills segment 1 with the entries 1 to 5 of term 7, and begins segment 2 with a batch of `next`. */
+  async function writeStaleLog(next) {
+    const { store } = await open(fs, { segmentBytes: 1024 });
+    const dataBytes = 1024 - SEGMENT_HEADER_BYTES - 2 * BATCH_HEAD_BYTES - 5 * 24;
+    await appended(store, batchOf([...entries({ from: 1, to: 4 }, 7, 0), entry(5, 7, dataBytes)], hardState));
+    await appended(store, batchOf(next, hardState));
+    fs = fs.afterKill();
+    expect(readSegmentHeader(content(fs, 2))).toMatchObject({ header: { baseIndex: 5, baseTerm: 7 } });
+  }
+
+  function damageEndOf(sequence) {
+    fs = changed(sequence, (bytes) => bytes.fill(0, endOf(bytes) - 4));
+  }
+
+  function destroyHeaderOf(sequence) {
+    fs = changed(sequence, (bytes) => bytes.fill(0, 0, SEGMENT_HEADER_BYTES));
+  }
+
+  describe.each([
+    ['a torn batch', true],
+    ['only a vote', false],
+  ])('holds %s, and damage hid the conflict from a start that acknowledged further entries', (_, isTorn) => {
+    beforeEach(async () => {
+      await writeStaleLog(isTorn ? [entry(6, 7)] : []);
+      if (isTorn) damageEndOf(2);
+      damageEndOf(1);
+      const { store } = await open(fs, options);
+      await appended(store, batchOf(entries({ from: 6, to: 7 }, 9)));
+      fs = fs.afterKill();
+    });
+
+    it.each([
+      ['loses its header', () => destroyHeaderOf(1)],
+      ['is compacted', () => fs.unlink(pathOf(1))],
+    ])('[W6] keeps those entries if the damaged segment %s', async (_, remove) => {
+      await remove();
+      for (const start of ['first start', 'second start']) {
+        const { recovered } = await open(fs, options);
+        expect(described(recovered), start).toBe('6:9 7:9');
+        expect(recovered, start).toMatchObject({ hardState, lastDurableIndexKnown: 7 });
+        fs = fs.afterKill();
+      }
+    });
+
+    it('[W8] keeps them after a fallback to that snapshot from a newer one', async () => {
+      destroyHeaderOf(1);
+      const found = await recoverLog(fs, FOLDER, snapshot, { index: 7, term: 9 });
+      expect(found.replay.entries.map(({ index }) => index)).toEqual([6, 7]);
+    });
+
+    it('[W8] fetches them again after a fallback to an older snapshot', async () => {
+      destroyHeaderOf(1);
+      const found = await recoverLog(fs, FOLDER, { index: 3, term: 7 }, snapshot);
+      expect(found.replay.entries).toEqual([]);
+      expect(found.lastDurableIndexKnown).toBe(7);
+      expect(found.verdicts.map(({ kind }) => kind)).toContain('corruption');
+    });
+  });
+
+  it.each([7, 9])(
+    '[W6] is dropped with entries of term %i if no start continued from the snapshot',
+    async (term) => {
+      await writeStaleLog([entry(6, term, 800)]);
+      const { store } = await open(fs, { segmentBytes: 1024 });
+      await appended(store, batchOf([entry(7, term, 200)]));
+      destroyHeaderOf(1);
+      const { recovered } = await open(fs, options);
+      expect(recovered).toMatchObject({ entries: [], hardState, lastDurableIndexKnown: 5 });
     },
   );
 });
