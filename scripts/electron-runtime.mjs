@@ -32,6 +32,7 @@ import { asRoot, PlainError, runMain, say } from './lib/terminal.mjs';
  * @typedef {object} ResolveOptions
  * @property {boolean} [retryDownload] tries every source again, and replaces the installed runtime
  * @property {(question: string) => Promise<boolean>} [confirm] asks before a download that needs consent
+ * @property {string} [downloadAdvice] printed once if the official download is slow
  */
 
 /** In order of preference. They exist only for Linux on x86-64. */
@@ -110,7 +111,7 @@ export async function resolveElectronRuntime(options = {}) {
 }
 
 /** @param {ResolveOptions} options @returns {Promise<ElectronRuntime>} */
-async function findOrFetchRuntime({ retryDownload = false, confirm }) {
+async function findOrFetchRuntime({ retryDownload = false, confirm, downloadAdvice }) {
   const found = overriddenRuntime() ?? packagedRuntime();
   if (retryDownload && found?.source === 'override')
     say('ELECTRON_OVERRIDE_DIST_PATH is set, so nothing is replaced.');
@@ -145,7 +146,7 @@ async function findOrFetchRuntime({ retryDownload = false, confirm }) {
     }
   }
 
-  await attempt('download', downloadOfficialRuntime);
+  await attempt('download', () => downloadOfficialRuntime({ advice: downloadAdvice }));
   const downloaded = packagedRuntime();
   if (downloaded) return { ...downloaded, source: 'download' };
   for (const fallback of fallbacks) {

@@ -8,6 +8,8 @@ import { prepare } from './lib/prepare.mjs';
 import { runInForeground } from './lib/processes.mjs';
 import { confirm, runMain, say, yellow } from './lib/terminal.mjs';
 
+const DOWNLOAD_ADVICE = '"npm run serve" opens the window in a browser without this download.';
+
 /** @param {string[]} args */
 function serveToBrowser(args) {
   return runInForeground(process.execPath, [inProject('out', 'main', 'cli.js'), 'panel', ...args], {
@@ -22,7 +24,7 @@ runMain(async () => {
   await prepare();
   if (wantsBrowser) return await serveToBrowser(forwarded);
   const isInteractive = process.stdin.isTTY && process.stderr.isTTY;
-  const desktop = await findDesktop(isInteractive ? { confirm } : {});
+  const desktop = await findDesktop({ downloadAdvice: DOWNLOAD_ADVICE, ...(isInteractive && { confirm }) });
   const outcome = 'executable' in desktop ? await openDesktop(desktop, forwarded) : desktop;
   if ('code' in outcome) return outcome.code;
   say(yellow(`Cannot open the desktop app: ${outcome.reason}`));

@@ -11,7 +11,7 @@ import { PlainError, say, step } from './terminal.mjs';
 const FIRST_BYTE_LIMIT_MS = 10_000;
 /** Once data has arrived, a pause can be a slow network or a virus scanner. */
 const PAUSE_LIMIT_MS = 60_000;
-const TOTAL_LIMIT_MS = 600_000;
+const PROGRESS_INTERVAL_MS = 30_000;
 const RETRY_DELAYS_MS = [1_000, 3_000, 9_000];
 const TEMPORARY_HTTP_ERROR = /Response code (408|429|5\d\d)\b/;
 const INSTALLER_FILES = ['install.js', 'package.json', 'checksums.json'];
@@ -51,6 +51,23 @@ export function watchForStall(directories) {
 }
 
 /**
+ * Prints the size of the download at intervals, with `advice` after the first line. Returns the timer.
+ * @param {string} temporary
+ * @param {string | undefined} advice
+ */
+function reportProgress(temporary, advice) {
+  let isFirst = true;
+  return setInterval(() => {
+    const bytes = bytesIn([temporary]);
+    // The installer moves the complete archive out of this directory before it extracts it.
+    if (!bytes) return;
+    say(`  ${(bytes / 1e6).toFixed(1)} MB received`);
+    if (isFirst && advice !== undefined) say(`  ${advice}`);
+    isFirst = false;
+  }, PROGRESS_INTERVAL_MS);
+}
+
+/**
  * Runs Electron's installer once. The download grows in `temporary`, and is then extracted into dist/.
  * @param {string} electronPackage
  * @param {string} temporary
@@ -68,7 +85,11 @@ async function runInstaller(electronPackage, temporary) {
     ELECTRON_GET_NO_PROGRESS: '1',
   };
   const script = join(electronPackage, 'install.js');
-  const result = await run(process.execPath, [script], { env, timeLimitMs: TOTAL_LIMIT_MS, isStuck });
+  const result = await run(process.execPath, [script], {
+    env,
+    timeLimitMs: Number.POSITIVE_INFINITY,
+    isStuck,
+  });
   if (result.timedOut) return "Electron's official download stalled";
   if (result.code === 0) return undefined;
   if (/(Cannot find|Failed to load) native binding/.test(result.output)) return UNZIP_FAILURE;
@@ -78,16 +99,19 @@ async function runInstaller(electronPackage, temporary) {
 
 /**
  * Lets the electron package fetch its own runtime into node_modules/electron, and retries after a temporary HTTP error.
- * @param {{ electronPackage?: string, cache?: string, retryDelaysMs?: number[] }} [options]
+ * @param {{ electronPackage?: string, cache?: string, retryDelaysMs?: number[], advice?: string | undefined }} [options]
+ *   `advice` is printed once if the download is slow
  * @throws {PlainError} with the reason when it did not arrive
  */
 export async function downloadOfficialRuntime({
   electronPackage = inProject('node_modules', 'electron'),
   cache = cacheRoot,
   retryDelaysMs = RETRY_DELAYS_MS,
+  advice,
 } = {}) {
   await mkdir(cache, { recursive: true });
   const temporary = await mkdtemp(join(cache, 'electron-download-'));
+  const progress = reportProgress(temporary, advice);
   try {
     await step("trying Electron's official download", async () => {
       for (let attempt = 0; ; attempt++) {
@@ -100,6 +124,7 @@ export async function downloadOfficialRuntime({
       }
     });
   } finally {
+    clearInterval(progress);
     await rm(temporary, { recursive: true, force: true, maxRetries: 5 });
   }
 }

@@ -28,6 +28,7 @@ function exitCodeOf(code, signal) {
  * @param {string} command
  * @param {string[]} args
  * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, timeLimitMs?: number, show?: boolean, isStuck?: () => boolean }} [options]
+ *   `timeLimitMs` may be Infinity.
  *   `isStuck` is asked every second; once it says yes, the program is ended as if its time were up
  * @returns {Promise<RunResult>}
  */
@@ -58,7 +59,7 @@ export function run(command, args, options = {}) {
       timedOut = true;
       endGroup();
     };
-    const timer = setTimeout(timeIsUp, timeLimitMs);
+    const timer = Number.isFinite(timeLimitMs) ? setTimeout(timeIsUp, timeLimitMs) : undefined;
     const watch = isStuck && setInterval(() => isStuck() && timeIsUp(), 1_000);
     const finish = (/** @type {number} */ code) => {
       clearTimeout(timer);

@@ -52,6 +52,32 @@ describe.runIf(process.platform === 'linux')('with a fake Electron', () => {
     expect(stderr).toContain('only the desktop app can use: --disable-gpu a.tape.jsonl\n');
   });
 
+  test.each([
+    [START, 1],
+    [RESOLVER, 0],
+  ])(
+    '%s completes a download of 25 minutes, reports its size, and gives %i advice',
+    (script, adviceCount) => {
+      const cwd = checkout({
+        ...BUILT,
+        // Timers of 30 s or more run 1,000 times faster.
+        'preload.cjs': `for (const name of ['setTimeout', 'setInterval']) {
+        const start = globalThis[name];
+        globalThis[name] = (run, ms) => start(run, ms >= 30_000 ? ms / 1000 : ms);
+      }`,
+        [ELECTRON]: `#!/bin/sh\n[ "$1" = --version ] && exit\n${SIGNAL}; exit 2`,
+        'node_modules/electron/install.js': `const fs = require('node:fs');
+        fs.writeFileSync(process.env.TMPDIR + '/electron.zip', Buffer.alloc(2_500_000));
+        setTimeout(() => fs.writeFileSync(__dirname + '/path.txt', 'electron'), 1500);`,
+      });
+      const { stderr } = runScript(cwd, script, ENV);
+      expect(stderr).toContain("✓ trying Electron's official download");
+      expect(stderr.split('2.5 MB received').length).toBeGreaterThan(2);
+      const [, ...afterAdvice] = stderr.split(/MB received\n.*"npm run serve" opens the window in a browser/);
+      expect(afterAdvice).toHaveLength(adviceCount);
+    },
+  );
+
   test('an overriding runtime that cannot be spawned leads to the browser, and is never replaced', () => {
     const cwd = withElectron('');
     chmodSync(join(cwd, ELECTRON), 0o644);
