@@ -1,4 +1,5 @@
-import { toast } from 'sonner';
+import { act, screen } from '@testing-library/react';
+import { Toaster, toast } from 'sonner';
 import { afterEach, expect, test, vi } from 'vitest';
 import { HEAL_ALL } from '../../../../src/renderer/model/actions/action.ts';
 import { TEST_RUNS } from '../../../../src/shared/console/state-obstacle.ts';
@@ -28,7 +29,26 @@ test('a slow command shows a notice until its reply arrives', async () => {
   await expect.poll(toast.getToasts, { timeout: 10_000 }).toMatchObject([{ title: 'Corrupting a record…' }]);
   resolveReply({ ok: true, lines: [], receipt: null });
   await done;
-  expect(toast.getToasts()).toEqual([]);
+  await expect.poll(toast.getToasts).toEqual([]);
+});
+
+test('the notice of a slow command closes if the reply arrives before the notice is rendered', async () => {
+  const { actions, bridge } = await openPanel(<Toaster />);
+  // This timer starts after the notice's own timer, and therefore fires directly after it.
+  vi.spyOn(bridge, 'call').mockImplementationOnce(
+    () => new Promise((resolve) => setTimeout(resolve, 500, { ok: true, lines: [], receipt: null })),
+  );
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  // On a busy page, animation frames can run before a timer that is due.
+  const frames = vi
+    .spyOn(globalThis, 'requestAnimationFrame')
+    .mockImplementation((run) => queueMicrotask(run));
+  const done = actions.perform({ type: 'corrupt', target: { kind: 'node', nodeId: 1 }, index: null });
+  for (const ms of [500, 100, 1000, 1000]) await act(() => vi.advanceTimersByTimeAsync(ms));
+  await done;
+  vi.useRealTimers();
+  frames.mockRestore();
+  expect(screen.queryByText('Corrupting a record…')).toBeNull();
 });
 
 test('a second Kill leader during the failover test shows no error', async () => {

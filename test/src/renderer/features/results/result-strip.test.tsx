@@ -1,6 +1,7 @@
-import { screen, waitFor, within } from '@testing-library/react';
+import { act, screen, waitFor, within } from '@testing-library/react';
 import { expect, test } from 'vitest';
 import { App } from '../../../../../src/renderer/app.tsx';
+import { settled } from '../../hand-turned-host.ts';
 import { openPanel } from '../../open-panel.tsx';
 import { START, statusItem } from '../../sample-view.ts';
 
@@ -26,4 +27,17 @@ test('the announcement withdraws "No outage" during a transfer, and reports the 
   await waitFor(() => expect(announcement()).toBe(''));
   happen(transferTo(0), incident({ kind: 'gap', totalMs: 3050, count: 1 }));
   await waitFor(() => expect(announcement()).toMatch(/unavailable for: 3\.05\ss/));
+});
+
+test('the reason for an aborted failover test is not shown with the next result', async () => {
+  const { happen } = await openPanel(<App />);
+  const strip = () => screen.getByTestId('experiment').textContent;
+  const first = incident({ kind: 'noGap', longestMs: 5 });
+  happen(first, { type: 'experiment', experiment: { stage: 'stopped', why: 'No quorum was left.' } });
+  await waitFor(() => expect(strip()).toMatch(/did not finish.*No quorum was left/));
+  const next = incident({ kind: 'gap', totalMs: 3050, count: 1 });
+  happen({ ...next, faultResult: { ...next.faultResult, id: 2, startedAt: START + 1 } });
+  await waitFor(() => expect(strip()).toContain('3.05'));
+  await act(settled);
+  expect(strip()).not.toMatch(/did not finish|No quorum was left/);
 });
