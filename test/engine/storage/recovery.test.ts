@@ -604,6 +604,19 @@ describe('a segment whose base term differs from the term of the snapshot at tha
     });
   });
 
+  it('[W6] does not pass that term on to a later segment', async () => {
+    await writeStaleLog([entry(6, 7)]);
+    damageEndOf(2);
+    damageEndOf(1);
+    await open(fs, options);
+    destroyHeaderOf(1);
+    const { store } = await open(fs, options);
+    // The entry does not fit, so the writer begins a segment at the snapshot's index.
+    await appended(store, batchOf([entry(6, 9, 800)]));
+    await store.compact(5);
+    expect(described((await open(fs.afterKill(), options)).recovered)).toBe('6:9');
+  });
+
   it.each([7, 9])(
     '[W6] is dropped with entries of term %i if no start continued from the snapshot',
     async (term) => {
