@@ -73,6 +73,17 @@ const CASES: [string, Partial<Plan>, string[]][] = [
     { pace: 2, lines: ['timing split-vote', 'status', 'kill leader', 'status'] },
     ['waiting', 'splitVote'],
   ],
+  [
+    'a role change in an exchange that takes no time',
+    { seed: 1_964_932_300, nodes: 5, lines: ['restart leader'] },
+    ['a reply'],
+  ],
+  ['votes that take no time', { seed: 1_964_932_250, nodes: 7, lines: ['timing split-vote'] }, ['a reply']],
+  [
+    'a former leader whose clock is behind',
+    { seed: 1_964_932_297, nodes: 5, lines: ['cut n1 n2 --one-way', 'slow n1 n3 200ms', 'step-down'] },
+    WON,
+  ],
 ];
 
 test.each(CASES)('the drawing is true for %s', async (_name, plan, expected) => {
