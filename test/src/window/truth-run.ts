@@ -1,6 +1,5 @@
 // One run of the user's cluster. It compares the window with the witness after each step. truth.slow.test.ts numbers the properties.
 
-import type { Dial } from '../../../engine/client/dial.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import { assess, lossIn } from '../../../src/analysis/model/assessment.ts';
 import { type ClusterView, paceOf, timingOf } from '../../../src/analysis/model/cluster-view.ts';
@@ -22,6 +21,7 @@ import { type Delivery, deliver } from './delivery.ts';
 import { commandOf, HeadlessWindow } from './headless-window.ts';
 import { contradictions, contradictionsOfOneFault } from './line-claims.ts';
 import { NetworkFaults } from './network-faults.ts';
+import { observedDial } from './observed-dial.ts';
 import { OutageBounds } from './outage-bounds.ts';
 import { type OutsideFault, OutsideFaults } from './outside-faults.ts';
 import { Witness } from './witness.ts';
@@ -38,8 +38,6 @@ const WAIT_MS = 3000;
 const WRITE_PAUSE_MS = 250;
 /** Slow delays each message by this time, multiplied by its factor. */
 const MESSAGE_MS = 20;
-/** Matches the reply to a committed write in the JSON protocol. */
-const ACKNOWLEDGEMENT = /"status":"ok".*"term":\d+,"revision":\d+}$/m;
 /** Covers a fault, its late reports, the election and the read-back. */
 const INCIDENT_MS = 2000;
 const WAY_OUT_STEPS_MAX = 8;
@@ -81,14 +79,10 @@ export class TruthRun {
     const write = (text: string | null): void => {
       stored = text;
     };
-    const dial: Dial = (address, listener) =>
-      this.#cluster.dial(address, {
-        ...listener,
-        received: (text) => {
-          if (ACKNOWLEDGEMENT.test(text)) this.#outages.acknowledged();
-          listener.received(text);
-        },
-      });
+    const dial = observedDial(
+      (address, listener) => this.#cluster.dial(address, listener),
+      () => this.#outages,
+    );
     this.#cluster = persistentMemoryCluster(nodes, { dial, lossMarker: { read: () => stored, write } }, seed);
     this.#witness = new Witness(this.#cluster, () => this.#messageDelayMs());
     this.window.onView((view) => this.#outages.observe(view));

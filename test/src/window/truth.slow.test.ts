@@ -278,6 +278,16 @@ test('over lossy links, another client can write while a write of the app has ti
   await runPlan({ seed: 4_170_227, nodes: 3, setup: ['load 5 --clients 1'], steps });
 });
 
+test('in Slow, a write that opens a session is answered one round trip after the outage', async () => {
+  const steps = [click('powerCutAll'), typed('pace 20'), WRITE, catchUp(50)];
+  await runPlan({ seed: 1_494_169_748, nodes: 3, isUsed: true, setup: ['load stop'], steps });
+});
+
+test('a reply that the load discards after a timeout does not end the outage', async () => {
+  const steps = [typed('pace 20'), WRITE, catchUp(50)];
+  await runPlan({ seed: 14_000_063, nodes: 5, setup: ['load 5 --clients 1'], steps });
+});
+
 test('a plan gives the same transcript each time', async () => {
   const plan = {
     seed: SEED,

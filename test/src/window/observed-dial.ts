@@ -1,0 +1,41 @@
+// Reports the replies on the app's connections to the bounds of its outages.
+import type { Dial } from '../../../engine/client/dial.ts';
+import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
+import type { OutageBounds } from './outage-bounds.ts';
+
+/** Matches the reply to a committed write in the JSON protocol. */
+const ACKNOWLEDGEMENT = /"status":"ok".*"term":\d+,"revision":\d+}$/;
+const SESSION_OPENED = /^\{"status":"ok","session":/;
+
+/** Wraps `dial`. A node replies to the requests of one connection in their order. */
+export function observedDial(dial: Dial, bounds: () => OutageBounds): Dial {
+  return (address, listener) => {
+    const requests: { line: string; at: number }[] = [];
+    const connection = dial(address, {
+      ...listener,
+      received: (text) => {
+        for (const reply of linesOf(text)) {
+          const request = requests.shift();
+          if (ACKNOWLEDGEMENT.test(reply)) bounds().acknowledged(writerOf(request?.line ?? ''), request?.at);
+          if (SESSION_OPENED.test(reply)) bounds().sessionOpened();
+        }
+        listener.received(text);
+      },
+    });
+    const write = connection.write.bind(connection);
+    connection.write = (text) => {
+      for (const line of linesOf(text)) requests.push({ line, at: wallClockMs() });
+      write(text);
+    };
+    return connection;
+  };
+}
+
+function writerOf(request: string) {
+  if (request.includes('"key":"load:')) return 'load';
+  return request.includes('"key":"typed"') ? 'console' : 'other';
+}
+
+function linesOf(text: string): string[] {
+  return text.split('\n').filter((line) => line !== '');
+}
