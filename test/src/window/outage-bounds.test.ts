@@ -47,8 +47,14 @@ function violationsOfOutage(outageMs: number, scenario): Promise<string[]> {
     const bounds = new OutageBounds();
     bounds.succeeded(wallClockMs(), 1);
     await sleep(10_000);
+    const from = wallClockMs();
+    const verdict = { availability: { kind: 'gap', totalMs: outageMs } };
     const window = {
-      view: { outages: [{ from: wallClockMs(), to: wallClockMs() + outageMs }], failovers: [] },
+      view: {
+        outages: [{ from, to: from + outageMs }],
+        failovers: [],
+        faultResult: { startedAt: from, verdict },
+      },
       assert: (_property: number, holds: boolean, text: string) => holds || violations.push(text),
     };
     await scenario(bounds, (reply) => bounds.follow(window, reply, 400));
@@ -70,7 +76,12 @@ test.each([
       return follow(sleep(4000).then(() => true));
     });
     expect(violations).toEqual(
-      isAccepted ? [] : [`writes waited for 4000 ms, but outages cover ${outageMs} ms`],
+      isAccepted
+        ? []
+        : [
+            `writes waited for 4000 ms, but outages cover ${outageMs} ms`,
+            expect.stringContaining(`the verdict is ${outageMs} ms`),
+          ],
     );
   },
 );
