@@ -35,7 +35,7 @@ export function Board() {
   const hasTabs = !hidden.includes('logs') || (hidden.includes('details') && !hidden.includes('controls'));
   const key = hasTabs ? name : 'stage-only';
   return (
-    <div translate="no" className="flex h-full flex-col">
+    <div translate="no" className="board flex h-full flex-col">
       <Group key={key} orientation="vertical" className="min-h-0 flex-1" {...rememberedLayout(key)}>
         <Panel id="topology-panel" minSize={isFull ? stageHeightMin : SMALL_STAGE_HEIGHT_MIN}>
           <DrawingGuard>

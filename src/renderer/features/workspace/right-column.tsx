@@ -67,12 +67,12 @@ export function RightColumn() {
       style={upper || (lesson && lower) ? undefined : { gridTemplateRows: 'minmax(0, 1fr)' }}
     >
       {upper && (
-        <div className="min-h-0" translate="no">
+        <div className="column-part min-h-0" translate="no">
           <DrawingGuard key={upper}>{panels[upper]}</DrawingGuard>
         </div>
       )}
       <div
-        className={`relative min-h-0 border-line ${upper ? 'border-t' : ''} ${lesson ? 'border-b' : ''}`}
+        className={`column-part relative min-h-0 border-line ${upper ? 'border-t' : ''} ${lesson ? 'border-b' : ''}`}
         hidden={lower === null}
         translate="no"
       >
@@ -80,7 +80,7 @@ export function RightColumn() {
         <DrawingGuard key={lower}>{lower && panels[lower]}</DrawingGuard>
       </div>
       {lesson && (
-        <div className="min-h-0">
+        <div className="column-part min-h-0">
           <DrawingGuard key={mode.cluster === 'recording' ? report?.at : liveLesson?.title}>
             {lesson}
           </DrawingGuard>

@@ -60,7 +60,7 @@ export function Workspace() {
       <main className="min-h-0 flex-1">
         {layout === 'stacked' ? (
           <>
-            <div>{board}</div>
+            <div className="board-frame">{board}</div>
             <DrawingGuard>
               <RightColumn />
             </DrawingGuard>
