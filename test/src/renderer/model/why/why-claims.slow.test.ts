@@ -18,8 +18,8 @@ const FOUND = [
   1_217_406_881, 1_370_521_680, 1_027_559_221, 1_210_373_423, 340_219_933, 340_219_978, 1_387_811_278,
   1_103_514_061,
 ];
-/** In these runs, the rival's last request is outdated or belongs to a later term. */
-const OUTDATED_REQUESTS = [793_358_733, 793_358_776, 793_358_790];
+/** In these runs, a node's last request is outdated, belongs to a later term, or does not exist. */
+const UNUSUAL_REQUESTS = [793_358_733, 793_358_776, 793_358_790, 1_313_955_892];
 /** A run is looked at where nothing has happened for so long: what nodes tell of one moment is complete then. */
 const QUIET_MS = 100;
 const LOOKS_MAX = 8;
@@ -66,7 +66,7 @@ test.each(VOLUME > 1 ? [...FOUND, ...seedsFrom(SEED, VOLUME)] : FOUND.slice(0, 6
 
 test(`seeds from ${SEED}: the claims about each election agree with the simulator's trace`, async () => {
   const checked = [];
-  for (const seed of [...OUTDATED_REQUESTS, ...seedsFrom(SEED, Math.max(6, VOLUME))]) {
+  for (const seed of [...UNUSUAL_REQUESTS, ...seedsFrom(SEED, Math.max(6, VOLUME))]) {
     const lines: string[] = [];
     const episodes = episodesOf(await feedOf(seed, { stepsMax: 5000, trace: (line) => lines.push(line) }));
     const trace = electionLines(lines);
