@@ -80,6 +80,11 @@ const CASES: [string, Partial<Plan>, string[]][] = [
   ],
   ['votes that take no time', { seed: 1_964_932_250, nodes: 7, lines: ['timing split-vote'] }, ['a reply']],
   [
+    'a win that is reported before its votes',
+    { seed: 999_515_162, nodes: 7, lines: ['cut n1 n2 --one-way', 'slow n1 n3 200ms', 'step-down'] },
+    WON,
+  ],
+  [
     'a former leader whose clock is behind',
     { seed: 1_964_932_297, nodes: 5, lines: ['cut n1 n2 --one-way', 'slow n1 n3 200ms', 'step-down'] },
     WON,
