@@ -14,9 +14,9 @@ import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import type { Mode } from '../../../src/shared/mode.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 
-/** Matches a value that was not formatted, a negative amount, or the gap that an empty value leaves. */
+/** Matches a value that was not formatted, a negative amount, or the gap that an empty value leaves. A key may be negative. */
 const INCOMPLETE =
-  /\b(undefined|null|NaN|Infinity|n0)\b|\[object|(^| )-\d| [,.;:)]( |$)|\(\)| {2}|^ |[ ,]$|\w\.\.( |$)/;
+  /\b(undefined|null|NaN|Infinity|n0)\b|\[object|(^|(?<!=) )-\d| [,.;:)]( |$)|\(\)| {2}|^ |[ ,]$|\w\.\.( |$)/;
 /** Older events were checked after earlier steps. */
 const EVENTS_MAX = 50;
 const EPISODES_MAX = 4;

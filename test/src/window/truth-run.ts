@@ -274,7 +274,7 @@ export class TruthRun {
       await sleep(REPORT_MS + 2 * this.#messageDelayMs());
       window.assert(
         7,
-        !wasBlocked || !this.#isBlocked(),
+        !wasBlocked || !this.#isBlocked(this.#outages.mustHaveRecovered),
         'the cluster is shown as blocked, but a write succeeded',
       );
       this.#workedAt = sentAt;
@@ -371,12 +371,13 @@ export class TruthRun {
     return MESSAGE_MS * (paceOf(this.window.view) ?? 0);
   }
 
-  #isBlocked(): boolean {
+  /** The verdict describes the app's own writes, so `countsVerdict` is false if those may still be waiting. */
+  #isBlocked(countsVerdict = true): boolean {
     const { view } = this.window;
     return (
       assess(view).phase === 'blocked' ||
       healthOf(view).words.includes('No quorum') ||
-      stripOf(view).verdict?.availability?.kind === 'unavailable'
+      (countsVerdict && stripOf(view).verdict?.availability?.kind === 'unavailable')
     );
   }
 

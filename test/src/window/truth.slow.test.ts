@@ -288,6 +288,29 @@ test('a reply that the load discards after a timeout does not end the outage', a
   await runPlan({ seed: 14_000_063, nodes: 5, setup: ['load 5 --clients 1'], steps });
 });
 
+test('writes of the load can time out on slow disks while another client succeeds', async () => {
+  const steps = [
+    typed('pace 20'),
+    WRITE,
+    writesAfter('fault n1 sync-delay 2000', 'fault n2 sync-delay 2000'),
+    click('sync-lies', 1, 0),
+    lesson('flipped-bit', 0, 'close'),
+    outside('freeze', 'all', 1000),
+  ];
+  const opening = [lesson('leader-dies', 2, 'close')];
+  await runPlan({ seed: 1_927_172_391, nodes: 3, opening, setup: ['load 5 --clients 1'], steps });
+});
+
+test('a write from step mode waits for its paused node while another client succeeds', async () => {
+  const steps = [typed('set x 1'), click('any', 1, 0)];
+  await runPlan({ seed: 1_927_172_145, nodes: 3, isUsed: true, setup: ['load stop', 'step on'], steps });
+});
+
+test('a negative value of a key is a complete text', async () => {
+  const setup = ['load stop', 'sandbox', 'timeout n1', 'settle', 'set x 0', 'settle'];
+  await runPlan({ seed: 1_927_172_093, nodes: 3, setup, steps: [typed('incr stock -1'), typed('settle')] });
+});
+
 test('a plan gives the same transcript each time', async () => {
   const plan = {
     seed: SEED,
