@@ -84,12 +84,11 @@ it.each([
     );
     await run(line);
   }
-  // Until the writes have been read back after the fault's end, the next fault would join the incident.
-  const isComplete = () =>
-    hasVerdict() && view.faultResult.verdict.loss.at >= view.faultResult.faults[0].endedAt;
-  await until('the incident is complete', isComplete);
+  await until('the incident has a verdict', hasVerdict);
   expect(story().match(/A snapshot covers/g)).toHaveLength(1);
   expect(view.nodes[0].process.damage).toBeUndefined();
+  // The next fault joins an incident whose last read-back is pending. Only a complete incident can be dismissed.
+  await expect.poll(() => run('dismiss').then(() => view.faultResult)).toBeUndefined();
   await run('kill n1');
   await run('restart n1');
   await until('the kill has a verdict', () => hasVerdict() && view.faultResult.faults[0].kind === 'kill');

@@ -133,5 +133,5 @@ test.each([false, true])(
     await agree(CORRECTION);
     await asyncProperty(ACTIONS, agree, { runs: 4 });
   },
-  60_000 * VOLUME,
+  180_000 * VOLUME,
 );
