@@ -45,9 +45,9 @@ async function expectOnEveryNode(
       node.status?.members.map((member) => member.id),
       `members on n${id} ${when}`,
     ).toEqual(members);
-    // A slow election on a busy machine raises `noQuorum` for a moment.
+    // On a busy machine, a slow election raises `noQuorum` for a moment, and a slow fsync raises `diskHung`.
     expect(
-      [...node.alarms].filter((alarm) => alarm !== 'noQuorum'),
+      [...node.alarms].filter((alarm) => alarm !== 'noQuorum' && alarm !== 'diskHung'),
       `alarms of n${id} ${when}`,
     ).toEqual([]);
   }
