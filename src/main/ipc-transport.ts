@@ -2,6 +2,7 @@
 // get an error.
 import { type BrowserWindow, type IpcMainInvokeEvent, ipcMain } from 'electron';
 import { answerRequest, type WindowHost } from '../backend/backend.ts';
+import type { PushChannel } from '../shared/contract.ts';
 import { isWindowUrl } from './window.ts';
 
 export function registerCalls(window: BrowserWindow, host: WindowHost): void {
@@ -14,12 +15,17 @@ export function registerCalls(window: BrowserWindow, host: WindowHost): void {
 
 /** Sends the host's batches and cluster switches to the window until it is closed. */
 export function forwardBatches(window: BrowserWindow, host: WindowHost): void {
-  const unsubscribe = host.onBatch((batch) => {
-    if (!window.isDestroyed()) window.webContents.send('cluster:batch', batch);
+  const send = (channel: PushChannel, payload: unknown): void => {
+    if (!window.isDestroyed() && !window.webContents.isCrashed()) window.webContents.send(channel, payload);
+  };
+  const subscribe = (): (() => void) => host.onBatch((batch) => send('cluster:batch', batch));
+  let unsubscribe = subscribe();
+  // The host counts a dead page as a visible window until its subscription ends.
+  window.webContents.on('render-process-gone', () => {
+    unsubscribe();
+    unsubscribe = subscribe();
   });
-  const stopSwitching = host.onSwitched?.(() => {
-    if (!window.isDestroyed()) window.webContents.send('cluster:switched', null);
-  });
+  const stopSwitching = host.onSwitched?.(() => send('cluster:switched', null));
   window.once('closed', () => {
     unsubscribe();
     stopSwitching?.();
