@@ -1,6 +1,6 @@
 // `npm start`: from a bare checkout to the running panel. Opens the desktop app, or, where that cannot be, serves the
 // same panel to a browser and says why. `--browser` asks for the browser; other arguments go to the app.
-import { splitBrowserArguments } from './lib/browser-arguments.mjs';
+import { findMisspelling, splitBrowserArguments } from './lib/browser-arguments.mjs';
 import { findDesktop } from './lib/find-desktop.mjs';
 import { openDesktop } from './lib/open-desktop.mjs';
 import { inProject, projectRoot } from './lib/paths.mjs';
@@ -28,8 +28,13 @@ runMain(async () => {
   const outcome = 'executable' in desktop ? await openDesktop(desktop, forwarded) : desktop;
   if ('code' in outcome) return outcome.code;
   say(yellow(`Cannot open the desktop app: ${outcome.reason}`));
-  say('Serving the window to a browser on this machine instead.');
   const { usable, ignored } = splitBrowserArguments(forwarded);
+  const misspelling = ignored.length > 0 ? await findMisspelling(ignored) : null;
+  if (misspelling !== null) {
+    say(`Quorumlab cannot start: ${misspelling}`);
+    return 2;
+  }
+  say('Serving the window to a browser on this machine instead.');
   if (ignored.length > 0) say(yellow(`Ignoring what only the desktop app can use: ${ignored.join(' ')}`));
   return await serveToBrowser(usable);
 });

@@ -11,3 +11,18 @@ export function splitBrowserArguments(args) {
     VALUE_OPTIONS.includes(args[index - 1] ?? '');
   return { usable: args.filter(isUsable), ignored: args.filter((arg, index) => !isUsable(arg, index)) };
 }
+
+/**
+ * Returns the desktop app's error message for a misspelled flag, or null. The dependencies must be installed.
+ * @param {string[]} args
+ */
+export async function findMisspelling(args) {
+  const { tsImport } = await import('tsx/esm/api');
+  const { rejectMisspelledFlags } = await tsImport('../../src/shared/misspelled-flags.ts', import.meta.url);
+  try {
+    rejectMisspelledFlags(args);
+    return null;
+  } catch (error) {
+    return /** @type {Error} */ (error).message;
+  }
+}

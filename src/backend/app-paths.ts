@@ -5,6 +5,7 @@ import envPaths from 'env-paths';
 import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
 import { CLUSTER_ENGINES } from '../cluster/engines.ts';
 import { findAnyClusterIn, findClusterIn, panelFolder } from '../cluster/local/cluster-folder.ts';
+import { UsageError } from '../shared/usage-error.ts';
 
 /** Paths of the built files. `entryDir` is the folder of the program that is running, out/main. */
 export function programFiles(entryDir: string) {
@@ -33,18 +34,18 @@ export function engineFlag(args: readonly string[]): ClusterEngine | undefined {
   if (position < 0) return undefined;
   const name = args[position]?.split('=')[1] ?? args[position + 1];
   const engine = CLUSTER_ENGINES.find((each) => each === name);
-  if (engine === undefined) throw new Error(`--engine must be one of ${CLUSTER_ENGINES.join(', ')}`);
+  if (engine === undefined) throw new UsageError(`--engine must be one of ${CLUSTER_ENGINES.join(', ')}`);
   return engine;
 }
 
-/** Returns the folder of `--data-dir DIR` or `--data-dir=DIR`, or null. Throws when the folder's name is missing. */
-export function dataDirFlag(args: readonly string[]): string | null {
-  const position = args.findIndex((arg) => arg === '--data-dir' || arg.startsWith('--data-dir='));
+/** Returns the directory of `FLAG DIR` or `FLAG=DIR`, or null without the flag. Throws if the directory is missing. */
+export function dataDirFlag(args: readonly string[], flag = '--data-dir'): string | null {
+  const position = args.findIndex((arg) => arg === flag || arg.startsWith(`${flag}=`));
   if (position < 0) return null;
   const inside = args[position]?.split('=').slice(1).join('=');
   const dataDir = inside || args[position + 1];
   if (dataDir === undefined || dataDir.startsWith('--'))
-    throw new Error('--data-dir requires a directory path');
+    throw new UsageError(`${flag} requires a directory path`);
   return resolve(dataDir);
 }
 

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type { BrowserWindow } from 'electron';
 import type { OpenedFile } from '../shared/contract.ts';
 import { isOpenable } from '../shared/openable.ts';
+import { UsageError } from '../shared/usage-error.ts';
 
 const FOLDER = '/opened/';
 
@@ -14,7 +15,15 @@ const FOLDER = '/opened/';
 export function filesAmong(args: readonly string[], folder: string): string[] {
   return args
     .filter((arg) => !arg.startsWith('-') && isOpenable(arg))
-    .map((arg) => (arg.startsWith('file:') ? fileURLToPath(arg) : resolve(folder, arg)));
+    .map((arg) => (arg.startsWith('file:') ? pathOfUrl(arg) : resolve(folder, arg)));
+}
+
+function pathOfUrl(url: string): string {
+  try {
+    return fileURLToPath(url);
+  } catch (error) {
+    throw new UsageError(`cannot open "${url}" (${(error as Error).message}). Pass the file's path instead.`);
+  }
 }
 
 export class OpenedFiles {

@@ -110,6 +110,43 @@ for (const { cause, args, before, code, message, usesBrowser } of [
     usesBrowser: false,
   },
   {
+    cause: 'a misspelled flag',
+    args: ['--ephemerall'],
+    code: 2,
+    message: 'cannot start: unknown option "--ephemerall". Did you mean --ephemeral?',
+    usesBrowser: false,
+  },
+  {
+    cause: 'an invalid file URL',
+    args: ['file:///a%2Fb.lesson.yaml'],
+    code: 2,
+    message: 'cannot start: cannot open "file:///a%2Fb.lesson.yaml"',
+    usesBrowser: false,
+  },
+  {
+    cause: 'an unusable TMPDIR',
+    args: ['--ephemeral'],
+    before: "process.env.TMPDIR = process.env.QUORUMLAB_DATA_DIR + '/missing'",
+    code: 1,
+    message: 'cannot start: Cannot create a temporary data directory (ENOENT',
+    usesBrowser: false,
+  },
+  {
+    cause: 'any other error before Electron is ready',
+    before: "electron.app.requestSingleInstanceLock = () => { throw new Error('injected'); }",
+    code: 1,
+    message: 'cannot start: injected',
+    usesBrowser: false,
+  },
+  {
+    cause: 'a page that dies during every load',
+    before: `electron.app.once('browser-window-created', (_, { webContents }) =>
+      webContents.on('did-navigate', () => process.kill(webContents.getOSProcessId(), 'SIGKILL')))`,
+    code: 1,
+    message: 'cannot start: ERR_FAILED',
+    usesBrowser: true,
+  },
+  {
     cause: "Electron's error before the window",
     before: `electron.app.once('ready', () => {
       electron.Menu.setApplicationMenu = () => { throw new Error('injected'); };

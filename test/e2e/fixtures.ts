@@ -47,7 +47,7 @@ async function environment(
   );
   // Ports of its own: a panel that is open on this machine, or another test run, may have the defaults.
   const own = { QUORUMLAB_DATA_DIR: dataDir, QUORUMLAB_PORTS: String(await freeFirstPort()) };
-  const merged = { ...Object.fromEntries(inherited), ...extra, ...own };
+  const merged = { ...Object.fromEntries(inherited), ...own, ...extra };
   const { ELECTRON_RUN_AS_NODE: _unset, ...usable } = merged as Record<string, string>;
   return usable;
 }

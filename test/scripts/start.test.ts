@@ -1,6 +1,6 @@
 // `npm start` and `--retry-download` with fake executables in place of Electron and the browser host.
-import { chmodSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { chmodSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { splitBrowserArguments } from '../../scripts/lib/browser-arguments.mjs';
@@ -18,7 +18,7 @@ const BUILT = {
 };
 
 function withElectron(script: string, files: Record<string, string> = {}): string {
-  return checkout({
+  const cwd = checkout({
     ...BUILT,
     'node_modules/electron/path.txt': 'electron',
     'node_modules/electron/package.json': '{}',
@@ -26,6 +26,8 @@ function withElectron(script: string, files: Record<string, string> = {}): strin
     [ELECTRON]: `#!/bin/sh\n[ "$1" = --version ] && exit\n${script}`,
     ...files,
   });
+  for (const path of ['src', 'node_modules/tsx']) symlinkSync(resolve(path), join(cwd, path), 'junction');
+  return cwd;
 }
 
 test('the fallback keeps every option of the panel command', () => {
@@ -50,6 +52,14 @@ describe.runIf(process.platform === 'linux')('with a fake Electron', () => {
     expect(stdout).toBe('panel --data-dir a b --engine=etcd\n');
     expect(stderr).toMatch(new RegExp(`exited with code ${code} before .*--retry-download`));
     expect(stderr).toContain('only the desktop app can use: --disable-gpu a.tape.jsonl\n');
+  });
+
+  test('a misspelled flag does not open the default cluster in the browser', () => {
+    expect(runScript(withElectron('exit 0'), START, ENV, ['--ephemerall'])).toMatchObject({
+      status: 2,
+      stdout: '',
+      stderr: expect.stringContaining('unknown option "--ephemerall". Did you mean --ephemeral?'),
+    });
   });
 
   test.each([

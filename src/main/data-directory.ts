@@ -1,0 +1,40 @@
+// Selects the desktop app's data directory from its arguments and its environment.
+import { resolve } from 'node:path';
+import { app } from 'electron';
+import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
+import { printableLines } from '../../engine/protocol/bytes/printable.ts';
+import { dataDirFlag, defaultDataDir } from '../backend/app-paths.ts';
+import { rejectMisspelledFlags } from '../shared/misspelled-flags.ts';
+
+/** Returns the data directory, and creates it if it is temporary. */
+export function selectDataDir(args: readonly string[], isEphemeral: boolean): string {
+  const requested = isEphemeral ? makeTemporaryDir() : dataDirFlag(args);
+  const profileDir = requested === null && !process.env.QUORUMLAB_DATA_DIR ? testProfileDir(args) : null;
+  // A relaunch inherits the variable, whereas Playwright can remove its debugging switch from the arguments.
+  if (profileDir !== null) process.env.QUORUMLAB_DATA_DIR = profileDir;
+  const dataDir = requested ?? defaultDataDir();
+  if (profileDir === null && app.commandLine.hasSwitch('user-data-dir')) {
+    const notice = `Quorumlab ignores --user-data-dir and uses ${dataDir}. Its own option is --data-dir.`;
+    console.error(printableLines(notice));
+  }
+  return dataDir;
+}
+
+/** Returns `--user-data-dir` only under a test driver. A person who passes it has keys in the default directory. */
+function testProfileDir(args: readonly string[]): string | null {
+  if (!['port', 'pipe'].some((kind) => app.commandLine.hasSwitch(`remote-debugging-${kind}`))) return null;
+  const value = app.commandLine.getSwitchValue('user-data-dir');
+  if (value !== '') return resolve(value);
+  rejectMisspelledFlags(args, ['--user-data-dir']);
+  // Chromium does not read a value from the next argument.
+  return dataDirFlag(args, '--user-data-dir');
+}
+
+function makeTemporaryDir(): string {
+  try {
+    return makeEphemeralFolder();
+  } catch (error) {
+    const advice = 'Set TMPDIR (TEMP on Windows) to a writable directory.';
+    throw new Error(`Cannot create a temporary data directory (${(error as Error).message}). ${advice}`);
+  }
+}

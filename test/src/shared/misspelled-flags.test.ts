@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { rejectMisspelledFlags } from '../../../src/shared/misspelled-flags.ts';
+
+test.each([
+  ['--ephemerall', '--ephemeral'],
+  ['--phemeral', '--ephemeral'],
+  ['--Ephemeral', '--ephemeral'],
+  ['-ephemeral', '--ephemeral'],
+  ['—ephemeral', '--ephemeral'],
+  ['--ephem', '--ephemeral'],
+  ['--ephemeral=true', '--ephemeral'],
+  ['--datadir', '--data-dir'],
+  ['--dataDir=/tmp/a', '--data-dir'],
+  ['--data_dir', '--data-dir'],
+  ['--data-dri', '--data-dir'],
+  ['--data-directory=/tmp/a', '--data-dir'],
+  ['--data-dir /tmp/a', '--data-dir'],
+])('"%s" is rejected as a misspelling of %s', (arg, intended) => {
+  expect(() => rejectMisspelledFlags(['electron', '.', arg])).toThrow(
+    `unknown option "${arg}". Did you mean ${intended}?`,
+  );
+});
+
+test.each([
+  '--ephemeral --engine etcd',
+  '--data-dir=/tmp/a',
+  '--data-dir -ephemeral',
+  '--data-dir ephemeral datadir.lesson.yaml',
+  '--user-data-dir=/tmp/a -user-data-dir=/tmp/a --disk-cache-dir=/tmp/a --data-path=/tmp/a --disable-gpu -r --',
+])('"%s" is accepted', (line) => {
+  expect(() => rejectMisspelledFlags(line.split(' '))).not.toThrow();
+});
