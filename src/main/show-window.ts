@@ -22,6 +22,7 @@ export function showWhenLoaded(window: BrowserWindow, { isMaximized = false } = 
   window.once('ready-to-show', show);
   window.webContents.once('did-finish-load', show);
   window.webContents.once('did-fail-load', show);
+  window.webContents.once('render-process-gone', show);
   return () => {
     wasShown = true;
   };

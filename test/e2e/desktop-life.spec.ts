@@ -139,9 +139,9 @@ for (const { cause, args, before, code, message, usesBrowser } of [
     usesBrowser: false,
   },
   {
-    cause: 'a page that dies during every load',
+    cause: 'a page that crashes during every load',
     before: `electron.app.once('browser-window-created', (_, { webContents }) =>
-      webContents.on('did-navigate', () => process.kill(webContents.getOSProcessId(), 'SIGKILL')))`,
+      webContents.on('did-navigate', () => process.kill(webContents.getOSProcessId(), 'SIGABRT')))`,
     code: 1,
     message: 'cannot start: ERR_FAILED',
     usesBrowser: true,

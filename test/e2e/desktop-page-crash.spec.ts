@@ -49,11 +49,12 @@ test('the page returns after each death, at most once in 5 s, and the cluster ke
   }
 });
 
-test('the page returns after a death during its first load, and the app quits while a reload waits', async ({
+test('the page returns after two deaths during its first load, and the app quits while a reload waits', async ({
   dataDir,
 }) => {
   const before = `electron.app.once('browser-window-created', (_, { webContents }) => {
-    webContents.once('did-navigate', () => process.kill(webContents.getOSProcessId(), 'SIGKILL'));
+    let kills = 0;
+    webContents.on('did-navigate', () => kills++ < 2 && process.kill(webContents.getOSProcessId(), 'SIGKILL'));
     webContents.once('did-finish-load', () => console.error('page loaded'));
   })`;
   const app = await launchPlainApp('.', { QUORUMLAB_DATA_DIR: dataDir }, { args, before });

@@ -4,7 +4,7 @@ import { extendSearchPath } from '../../../src/main/search-path.ts';
 import { fitToWorkArea, showWhenLoaded, windowSizes } from '../../../src/main/show-window.ts';
 import { imitatePlatform } from '../../support/imitate-platform.ts';
 
-test.each(['ready-to-show', 'did-finish-load', 'did-fail-load'])(
+test.each(['ready-to-show', 'did-finish-load', 'did-fail-load', 'render-process-gone'])(
   '%s alone shows and maximizes the window, once',
   (event) => {
     const webContents = new EventEmitter();
