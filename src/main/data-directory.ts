@@ -14,8 +14,10 @@ export function selectDataDir(args: readonly string[], isEphemeral: boolean): st
   if (profileDir !== null) process.env.QUORUMLAB_DATA_DIR = profileDir;
   const dataDir = requested ?? defaultDataDir();
   if (profileDir === null && app.commandLine.hasSwitch('user-data-dir')) {
-    const notice = `Quorumlab ignores --user-data-dir and uses ${dataDir}. Its own option is --data-dir.`;
-    console.error(printableLines(notice));
+    const used = isEphemeral ? 'a temporary directory' : printableLines(dataDir);
+    console.error(
+      `Quorumlab ignores --user-data-dir and uses ${used}. To choose a directory, use --data-dir.`,
+    );
   }
   return dataDir;
 }

@@ -18,8 +18,8 @@ function lettersOf(arg: string): string {
   return name.toLowerCase().replace(/[^a-z]/g, '');
 }
 
-/** Matches two wrong letters, an abbreviation to at least half of the name, and any suffix. */
+/** Matches any suffix, and two wrong or missing letters. If the first letter is right, almost half may be wrong. */
 function resembles(name: string, real: string): boolean {
-  const isAbbreviation = real.startsWith(name) && name.length >= real.length / 2;
-  return isAbbreviation || name.startsWith(real) || editDistance(name, real) <= 2;
+  const editsMax = name[0] === real[0] ? (real.length - 1) / 2 : 2;
+  return editDistance(name, real) <= editsMax || name.startsWith(real);
 }

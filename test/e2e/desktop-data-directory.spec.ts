@@ -25,7 +25,7 @@ async function run(home: string, args: string[], line: string, variable = '') {
 }
 
 function noticeOf(dataDir: string): string[] {
-  return [`Quorumlab ignores --user-data-dir and uses ${dataDir}. Its own option is --data-dir.`];
+  return [`Quorumlab ignores --user-data-dir and uses ${dataDir}. To choose a directory, use --data-dir.`];
 }
 
 test("a test's --user-data-dir protects the keys that a person sees with the same flag", async ({
@@ -63,7 +63,8 @@ test("--data-dir, the variable and --ephemeral take precedence over a test's --u
     reply: '"blue"',
     notices: noticeOf(chosen),
   });
-  await run(home, [...driven, '--ephemeral'], 'set color red');
+  const { notices } = await run(home, [...driven, '--ephemeral'], 'set color red');
+  expect(notices).toEqual(noticeOf('a temporary directory'));
   expect(existsSync(join(home, 'profile/cluster'))).toBe(false);
 });
 

@@ -3,6 +3,8 @@ import { rejectMisspelledFlags } from '../../../src/shared/misspelled-flags.ts';
 
 test.each([
   ['--ephemerall', '--ephemeral'],
+  ['--ephermal', '--ephemeral'],
+  ['--emphermal', '--ephemeral'],
   ['--phemeral', '--ephemeral'],
   ['--Ephemeral', '--ephemeral'],
   ['-ephemeral', '--ephemeral'],
@@ -23,7 +25,7 @@ test.each([
 
 test.each([
   '--ephemeral --engine etcd',
-  '--data-dir=/tmp/a',
+  '--data-dir=/tmp/a --icu-data-dir=/tmp/b',
   '--data-dir -ephemeral',
   '--data-dir ephemeral datadir.lesson.yaml',
   '--user-data-dir=/tmp/a -user-data-dir=/tmp/a --disk-cache-dir=/tmp/a --data-path=/tmp/a --disable-gpu -r --',
