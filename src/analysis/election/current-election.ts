@@ -184,15 +184,24 @@ function isTimingExit(item: FeedItem): boolean {
 }
 
 function hasLaterFault(
-  { after, cause }: Episode,
+  { before, after, cause }: Episode,
   wonAt: number,
   episodes: readonly Episode[],
   { incident }: ElectionContext,
 ): boolean {
   if (incident && incident.startedAt > wonAt && !incident.terms.includes(after?.term ?? 0)) return true;
+  // A leader that shuts down can exit after the election that its transfer has started.
+  const stop = episodes
+    .flatMap(({ items }) => items.filter(({ nodeId, at }) => nodeId === before?.leaderId && at <= wonAt))
+    .findLast((item) => item.source === 'node' && item.event.type === 'stopping');
+  const exit = episodes.find(
+    ({ kind, from, nodes }) =>
+      stop && kind === 'outage' && from >= stop.at && nodes.every((id) => id === stop.nodeId),
+  );
   return episodes.some(
     (each) =>
       each !== cause &&
+      each !== exit &&
       ((each.kind === 'fault' && each.from > wonAt) ||
         each.items.some((item) => item.at > wonAt && (isFailure(item) || isTimingExit(item)))),
   );

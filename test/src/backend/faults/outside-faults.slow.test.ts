@@ -1,10 +1,16 @@
 // The incidents of exits and silences that no command explains, on production nodes in memory and in virtual time.
 import { expect, it } from 'vitest';
 import { sleep } from '../../../../engine/client/timer.ts';
+import { currentElection, electionContext } from '../../../../src/analysis/election/current-election.ts';
 import type { FaultResult } from '../../../../src/analysis/model/fault-result.ts';
+import { Playback } from '../../../../src/analysis/playback/playback.ts';
+import { excerptOf } from '../../../../src/analysis/playback/trim-recording.ts';
+import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
 import type { NodeProcess } from '../../../../src/cluster/local/node-launcher.ts';
 import { compareRows } from '../../../../src/renderer/features/compare/compare-rows.ts';
 import { replayStripOf, stripOf } from '../../../../src/renderer/features/results/strip-content.ts';
+import { type Delivery, deliver } from '../../window/delivery.ts';
 import { inVirtualTime } from '../../window/virtual-time.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
 import { batches, host, leaderId, run, view, watch } from '../watch-backend.ts';
@@ -12,13 +18,17 @@ import { batches, host, leaderId, run, view, watch } from '../watch-backend.ts';
 /** Covers the detection of a silence, an election and a read-back. */
 const SETTLE_MS = 5000;
 
-function withCluster(lines: string[], test: (processes: Map<number, NodeProcess>) => Promise<void>) {
+function withCluster(
+  lines: string[],
+  test: (processes: Map<number, NodeProcess>) => Promise<void>,
+  delivery: Delivery | null = null,
+) {
   return inVirtualTime(1, async () => {
     const { launch, launcher } = persistentMemoryCluster();
     const processes = new Map<number, NodeProcess>();
     const launchNode = launcher.launch;
     launcher.launch = (request) => {
-      const process = launchNode(request);
+      const process = launchNode({ ...request, listener: deliver(request.listener, () => delivery) });
       processes.set(request.settings.nodeId, process);
       return process;
     };
@@ -54,6 +64,71 @@ it('reports an exit with its code once', () =>
     const { headline, story } = stripOf(view);
     expect(headline).toBe(`n${follower} exited with code 0. n${leaderId()} is still the leader.`);
     expect(story).toEqual([]);
+  }));
+
+const terminate = (process?: NodeProcess) => process?.send({ type: 'stop', requestId: 0 });
+const exitAfter =
+  (delayMs: number): Delivery =>
+  (what) =>
+    what.type === 'exit' ? delayMs : 0;
+const isElectionEarlier = () => currentElection(episodesOf(view.feed), electionContext(view))?.isEarlier;
+
+it.each([
+  ['load 20 --clients 1', 2000, 'gap'],
+  ['set key 1', 600, 'noWrites'],
+])(
+  'after "%s", includes the transfer of a leader that exits %i ms after its shutdown',
+  (line, delayMs, kind) =>
+    withCluster(
+      [line],
+      async (processes) => {
+        const [leader, from] = [leaderId(), view.at];
+        terminate(processes.get(leader));
+        await sleep(SETTLE_MS);
+        const expected = {
+          headline: `Leader n${leader} exited with code 0. n${leaderId()} took over.`,
+          story: [`n${leader} transferred leadership to n${leaderId()}.`],
+          verdict: { availability: { kind } },
+        };
+        expect(stripOf(view)).toMatchObject(expected);
+        expect(isElectionEarlier()).toBe(false);
+        const texts = await excerptOf((at) => host.call('tape:chunk', { at }), { from, to: view.at });
+        const replayed = new Playback(readTape(texts.join(''))).viewAt(view.at);
+        expect(replayStripOf(replayed, view.at)).toMatchObject(expected);
+
+        await run('heal');
+        await sleep(SETTLE_MS);
+        expect(stripOf(view).headline).toContain(`n${leaderId()} took over from n${leader}.`);
+        await run(`kill n${leader}`);
+        await sleep(SETTLE_MS);
+        expect(isElectionEarlier()).toBe(true);
+      },
+      exitAfter(delayMs),
+    ),
+);
+
+it('does not call a node the leader if it transferred its leadership before its shutdown', () =>
+  withCluster(
+    [],
+    async (processes) => {
+      const former = leaderId();
+      await run('step-down');
+      terminate(processes.get(former));
+      await sleep(SETTLE_MS);
+      expect(stripOf(view).headline).toMatch(new RegExp(`^n${former} exited with code 0`));
+    },
+    exitAfter(600),
+  ));
+
+it('does not call a node the leader if it was replaced while it was frozen, and then shuts down', () =>
+  withCluster([], async (processes) => {
+    const former = leaderId();
+    await freeze(processes.get(former));
+    await sleep(2300);
+    terminate(processes.get(former));
+    processes.get(former)?.resume();
+    await sleep(SETTLE_MS);
+    expect(stripOf(view).headline).toBe(`n${former} exited with code 0. n${leaderId()} is still the leader.`);
   }));
 
 it('includes the election that preceded the detection of a frozen leader', () =>
