@@ -6,7 +6,7 @@ import type { ConsoleCommand } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { longDashRefusal } from './copy-damage.ts';
 import { hasBytes, withBytes } from './escapes.ts';
-import type { Word } from './line.ts';
+import { bracketsEnd, splitWords, WORDS_MAX, type Word } from './line.ts';
 
 export const EXACT_PREFIX = /^\s*exact\s+(?=\S)/i;
 
@@ -38,8 +38,35 @@ export function exactCommand(command: ConsoleCommand, words: readonly Word[]): C
   return command;
 }
 
+/**
+ * Rewrites the JSON arguments of a typed bulk-set that contain `=`, which the grammar would read as pairs. The grammar cannot
+ * change, because lessons and links depend on it, even with `exact`.
+ */
+export function protectJson(line: string): string {
+  const [prefix = ''] = EXACT_PREFIX.exec(line) ?? [];
+  const source = line.slice(prefix.length);
+  const words = splitWords(source, WORDS_MAX + 1, { json: true, escapes: true });
+  let result = prefix;
+  let position = 0;
+  for (const [index, word] of words.entries()) {
+    const start = word.json === 'valid' ? word.start + word.equals + 1 : word.start;
+    const text = source.slice(start, word.end);
+    if (!word.isBulkArgument || !text.includes('=')) continue;
+    const isBatch = start === word.start && index === words.length - 1 && !words[index - 1]?.isBulkArgument;
+    const isValue = word.json === 'valid' && !isBatch;
+    // Malformed JSON must cause an error too, but a key such as {"user"}:1 remains a key.
+    if (!isValue && !(/^[[{][^=]*"/.test(text) && bracketsEnd(text, 0) === text.length)) continue;
+    // A bracket that stands alone is not a pair. A value is stored as typed, so it gets quotes instead of a space.
+    const rewritten = isValue ? `'${text.replace(/['\\]/g, '\\$&')}'` : `${text[0]} ${text.slice(1)}`;
+    result += source.slice(position, start) + rewritten;
+    position = word.end;
+  }
+  return result + source.slice(position);
+}
+
 /** Returns the line that has the meaning of a typed line in a lesson or link. */
-export function storedLineOf(line: string, command: ConsoleCommand): string {
+export function storedLineOf(typed: string, command: ConsoleCommand): string {
+  const line = protectJson(typed);
   const inner = command.type === 'at' ? command.command : command;
   const differs = (inner.type === 'operations' && inner.isAtomic) || /\\[xu]/.test(line);
   return differs && COMMAND_TABLE[inner.type].isClient && !EXACT_PREFIX.test(line)

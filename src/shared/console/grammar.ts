@@ -27,19 +27,17 @@ import { COMMAND_TABLE } from './command-table.ts';
 import { FAULT_CHOICES, findCommand, LOAD_DEFAULTS } from './commands.ts';
 import { curlyQuoteIn } from './copy-damage.ts';
 import { findAnyCommand, parseDialect } from './dialects.ts';
-import { EXACT_PREFIX, exactCommand, refuseCopyDamage } from './exact-lines.ts';
+import { EXACT_PREFIX, exactCommand, protectJson, refuseCopyDamage } from './exact-lines.ts';
 import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
-import { type LineOrigin, splitWords, type Word } from './line.ts';
+import { type LineOrigin, splitWords, WORDS_MAX, type Word } from './line.ts';
 import { LOAD_OPTIONS } from './options.ts';
 import { parseStepCommand } from './step-grammar.ts';
 import { parseTiming } from './timing-grammar.ts';
 import { unknownCommand } from './unknown-command.ts';
 
 const SEED_MAX = 2 ** 32 - 1;
-/** Room for the largest bulk-set. */
-const WORDS_MAX = 25_000;
 const AT_NEEDS_KEY_COMMAND = 'Expected a key command after the node, other than watch or unwatch.';
 
 /** The option of a command that sets the field of the same name. */
@@ -59,7 +57,8 @@ export type ParsedLine =
  * The console's own grammar has priority. A line that it rejects may be in the form of Redis, etcdctl or JSON.
  * `del --prefix job` is rejected if it is typed, but deletes two keys in a stored lesson or link. See also exact-lines.ts.
  */
-export function parseConsoleLine(source: string, origin: LineOrigin = 'stored'): ParsedLine {
+export function parseConsoleLine(input: string, origin: LineOrigin = 'stored'): ParsedLine {
+  const source = origin === 'typed' ? protectJson(input) : input;
   const line = source.replace(EXACT_PREFIX, (prefix) => ' '.repeat(prefix.length));
   const escapes = origin === 'typed' || line !== source;
   const words = splitWords(line, WORDS_MAX + 1, { escapes }).map((word) => ({ ...word, origin }));

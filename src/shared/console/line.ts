@@ -24,7 +24,12 @@ export interface Word {
   beginsLine?: true;
   /** Set with the `json` option if the word starts like an object or array. Valid JSON counts as quoted. */
   json?: 'valid' | 'invalid';
+  /** Set with the `json` option if the word is an argument of bulk-set. */
+  isBulkArgument?: true;
 }
+
+/** Room for the largest bulk-set. */
+export const WORDS_MAX = 25_000;
 
 /** Plain characters are read by regular expressions, many at once, because a value may have millions of them. */
 const SPACE = /\s*/y;
@@ -70,6 +75,7 @@ export function splitWords(
     // Quotes around its text do not make a text of the option.
     if (isOption) word.quoted = false;
     if (beginsLine) word.beginsLine = true;
+    if (json && place.command === 'bulk-set') word.isBulkArgument = true;
     words.push(word);
     place = placeAfter(word, place);
     const space = runAt(line, word.end, SPACE);
@@ -144,7 +150,7 @@ function extendOverJson(line: string, word: Word, { command }: Place, budget: Pa
 }
 
 /** Returns the position after the bracket that closes the one at `start`, or the end of the line. */
-function bracketsEnd(line: string, start: number): number {
+export function bracketsEnd(line: string, start: number): number {
   let depth = 0;
   let isInString = false;
   for (let at = start; at < line.length; at++) {

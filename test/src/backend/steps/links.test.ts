@@ -92,6 +92,17 @@ test.each([
   },
 );
 
+test('a link and a lesson made from a typed bulk-set of compact JSON keep its keys', async () => {
+  const { host, view } = await openWindow();
+  for (const line of ['sandbox', 'timeout n1', 'settle', 'bulk-set {"next":"/list?page=2"}', 'settle'])
+    await host.call('console:execute', { line });
+  expect(await host.call('lesson:draft', undefined)).toContain('bulk-set { "next":"/list?page=2"}');
+  const [, link] = (await host.call('link:create', undefined)).split('sandbox=');
+  await host.call('sandbox:load', { link });
+  for (const line of ['get next', 'settle']) await host.call('console:execute', { line });
+  expect((await view()).step?.requests.at(-1)?.result).toEqual({ kind: 'ok', text: '"/list?page=2"' });
+});
+
 test('a jump after a link shows the view that the sender had at that move', async () => {
   const [sender, receiver] = [await openSandbox(), await openSandbox()];
   await sender.run('timeout n1, settle, set x 1, deliver all, kill n3, settle, get x');

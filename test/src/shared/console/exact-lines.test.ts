@@ -105,3 +105,56 @@ test.each(['MGET a b', 'at n2 del a b', 'exists a b'])(
     ]);
   },
 );
+
+const itemsOf = ({ command }) =>
+  (command.command ?? command).operations[0].items.map(({ key, value }) => [key, value.text ?? value]);
+
+test.each([
+  [
+    'bulk-set {"next":"/list?page=2","tries":3}',
+    [
+      ['next', '/list?page=2'],
+      ['tries', '3'],
+    ],
+  ],
+  ['at n2 MSET [["a=b",1]]', [['a=b', '1']]],
+  ['exact bulk_set [{"key":"a","value":"x=1 y=2"}]', [['a', 'x=1 y=2']]],
+  [`bulk-set {"a":"x='y' z=1"}`, [['a', `x='y' z=1`]]],
+  [String.raw`bulk-set {"a=\u0041":1}`, [['a=A', '1']]],
+  [
+    String.raw`bulk-set a={"x":"it's\n=1 q=2"} b=2`,
+    [
+      ['a', String.raw`{"x":"it's\n=1 q=2"}`],
+      ['b', '2'],
+    ],
+  ],
+  ['mset a {"x":"p=1"}', [['a', '{"x":"p=1"}']]],
+  [
+    'mset {user}:1=ann {"user"}:2=bob [1]=[2]',
+    [
+      ['{user}:1', 'ann'],
+      ['{"user"}:2', 'bob'],
+      ['[1]', '[2]'],
+    ],
+  ],
+])('the typed line %s sets its keys, also as a stored line', (line, items) => {
+  const { command } = typed(line);
+  expect(itemsOf({ command })).toEqual(items);
+  expect(parseConsoleLine(storedLineOf(line, command)).command).toEqual(command);
+});
+
+test.each([
+  ['bulk-set {"a":"b=c",}', 'not valid JSON'],
+  ['bulk-set {"a":"b=c"', 'not valid JSON'],
+  ['bulk-set a=1 {"b":"c=d"}', 'expected key=value'],
+  ['txn then bulk-set {"a":"b=c"}', 'expected key=value'],
+])('the typed line %s is rejected instead of being read as a pair', (line, message) => {
+  expect(typed(line).message).toContain(message);
+});
+
+test.each(['', 'exact '])(
+  'a stored line with the prefix "%s" still reads compact JSON as a pair',
+  (prefix) => {
+    expect(itemsOf(parseConsoleLine(`${prefix}bulk-set {"a":"b=c"}`))).toEqual([['{"a":"b', 'c"}']]);
+  },
+);
