@@ -8,7 +8,7 @@ const ACKNOWLEDGEMENT = /"status":"ok".*"term":\d+,"revision":\d+}$/;
 const SESSION_OPENED = /^\{"status":"ok","session":/;
 
 /** Wraps `dial`. A node replies to the requests of one connection in their order. */
-export function observedDial(dial: Dial, bounds: () => OutageBounds): Dial {
+export function observedDial(dial: Dial, bounds: () => OutageBounds, reportsSessions: boolean): Dial {
   return (address, listener) => {
     const requests: { line: string; at: number }[] = [];
     const connection = dial(address, {
@@ -17,7 +17,7 @@ export function observedDial(dial: Dial, bounds: () => OutageBounds): Dial {
         for (const reply of linesOf(text)) {
           const request = requests.shift();
           if (ACKNOWLEDGEMENT.test(reply)) bounds().acknowledged(writerOf(request?.line ?? ''), request?.at);
-          if (SESSION_OPENED.test(reply)) bounds().sessionOpened();
+          if (reportsSessions && SESSION_OPENED.test(reply)) bounds().sessionOpened();
         }
         listener.received(text);
       },

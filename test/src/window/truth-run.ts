@@ -74,7 +74,7 @@ export class TruthRun {
   /** The keys that a dismissed loss may cover. The next successful scan decides. */
   #dismissed = new Set<string>();
 
-  constructor(nodes: number, seed: number, hasSmallLog: boolean) {
+  constructor(nodes: number, seed: number, hasSmallLog: boolean, allowsSessionDelay = false) {
     let stored: string | null = null;
     const write = (text: string | null): void => {
       stored = text;
@@ -82,6 +82,7 @@ export class TruthRun {
     const dial = observedDial(
       (address, listener) => this.#cluster.dial(address, listener),
       () => this.#outages,
+      allowsSessionDelay,
     );
     this.#cluster = persistentMemoryCluster(nodes, { dial, lossMarker: { read: () => stored, write } }, seed);
     this.#witness = new Witness(this.#cluster, () => this.#messageDelayMs());

@@ -280,7 +280,8 @@ test('over lossy links, another client can write while a write of the app has ti
 
 test('in Slow, a write that opens a session is answered one round trip after the outage', async () => {
   const steps = [click('powerCutAll'), typed('pace 20'), WRITE, catchUp(50)];
-  await runPlan({ seed: 1_494_169_748, nodes: 3, isUsed: true, setup: ['load stop'], steps });
+  const setup = ['load stop'];
+  await runPlan({ seed: 1_494_169_748, nodes: 3, isUsed: true, allowsSessionDelay: true, setup, steps });
 });
 
 test('a reply that the load discards after a timeout does not end the outage', async () => {

@@ -294,6 +294,8 @@ interface Plan {
   nodes: number;
   /** Whether the cluster has a history before the setup. */
   isUsed?: boolean;
+  /** Whether an outage may end one round trip before a write that opens a session. This can hide a short verdict. */
+  allowsSessionDelay?: boolean;
   /** The console lines that run before the steps. */
   setup: readonly string[];
   opening?: Step[];
@@ -305,12 +307,13 @@ export function runPlan({
   seed,
   nodes,
   isUsed = false,
+  allowsSessionDelay = false,
   setup,
   opening = [],
   steps,
 }: Plan): Promise<string[]> {
   return inVirtualTime(seed, async () => {
-    const truth = new TruthRun(nodes, seed, isUsed);
+    const truth = new TruthRun(nodes, seed, isUsed, allowsSessionDelay);
     const { window } = truth;
     await truth.launch();
     if (isUsed) await truth.age(seed);
@@ -335,6 +338,7 @@ export function plans(seed: number, mode: 'running' | 'step' | 'sandbox'): fc.Ar
     nodes: fc.constantFrom(3, 3, 3, 3, 3, 5),
     // Odd and even seeds end differently, so both occur in each half.
     isUsed: fc.constant(seed % 4 < 2),
+    allowsSessionDelay: fc.constant(true),
     opening: fc.constant(mode === 'running' ? (OPENINGS[seed % OPENINGS.length] ?? []) : []),
     setup: fc.constantFrom('load stop', 'load stop', 'load 5 --clients 1').map((load) => [load, ...enter]),
     steps: fc.commands([mode === 'running' ? FAULT_STEPS : STEPPING_STEPS], {
