@@ -288,6 +288,8 @@ Options:
   --rounds N     run each part N times
   --minutes M    repeat the parts for M minutes
   --seed N       run each part once with this seed
+  --skip PART    omit this part; can be repeated
+  --list         print the selected parts without running them
 
 Parts:
 ${PARTS.map(({ name, what }) => `  ${name.padEnd(14)} ${what}`).join('\n')}
@@ -312,14 +314,20 @@ function readArguments() {
       rounds: text,
       minutes: text,
       seed: text,
+      skip: /** @type {const} */ ({ type: 'string', multiple: true }),
+      list: /** @type {const} */ ({ type: 'boolean' }),
       help: /** @type {const} */ ({ type: 'boolean' }),
     };
     const { values, positionals } = parseArgs({ options, allowPositionals: true });
-    const unknown = positionals.find((name) => !PARTS.some((part) => part.name === name));
+    const skipped = values.skip ?? [];
+    const unknown = [...positionals, ...skipped].find((name) => !PARTS.some((part) => part.name === name));
     if (unknown !== undefined) throw new Error(`Unknown part "${unknown}".`);
     return {
       help: values.help ?? false,
-      parts: PARTS.filter(({ name }) => positionals.length === 0 || positionals.includes(name)),
+      list: values.list ?? false,
+      parts: PARTS.filter(
+        ({ name }) => (positionals.length === 0 || positionals.includes(name)) && !skipped.includes(name),
+      ),
       rounds: numberOf(values.rounds, 'rounds'),
       minutes: numberOf(values.minutes, 'minutes'),
       seed: numberOf(values.seed, 'seed'),
@@ -380,6 +388,10 @@ runMain(async () => {
   const given = readArguments();
   if (given.help) {
     process.stdout.write(`${USAGE}\n`);
+    return 0;
+  }
+  if (given.list) {
+    for (const { name } of given.parts) process.stdout.write(`${name}\n`);
     return 0;
   }
   await prepare();
