@@ -7,7 +7,7 @@ import { leaderOf } from '../../analysis/model/leader.ts';
 import { quorumState } from '../../analysis/model/quorum.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { StateMarker } from '../state-marker.ts';
-import { hasBegun, startOf, unnoticedMs } from './active-faults.ts';
+import { hasBegun, incidentStartOf, startOf, unnoticedMs } from './active-faults.ts';
 import { CommitMark, lacks } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
 import { LossStore } from './stored-loss.ts';
@@ -133,11 +133,12 @@ export class FaultTracker {
     this.#update();
     if (this.#current?.isComplete) this.close();
     const at = startOf(action, view(), now());
-    const missed = this.#current === null && action.observed ? view().feed : [];
-    const current = this.#current ?? this.#open(at);
+    const startedAt = incidentStartOf(view(), at);
+    const missed = this.#current === null && (action.observed || startedAt < at) ? view().feed : [];
+    const current = this.#current ?? this.#open(startedAt);
     const { incident } = current;
     // The nodes may have reacted before the fault was observed.
-    for (const item of missed) if (item.source === 'node' && item.at >= at) incident.takeEvent(item);
+    for (const item of missed) if (item.source === 'node' && item.at >= startedAt) incident.takeEvent(item);
     // An incident that still waits for its verdict continues.
     incident.endedAt = null;
     const tracked = incident.begin(action, view(), at);

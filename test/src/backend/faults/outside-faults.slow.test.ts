@@ -107,6 +107,30 @@ it.each([
     ),
 );
 
+it.each([
+  ['a fault on another node', (leader: number) => `fault n${(leader % 3) + 1} sync-delay 5`],
+  ["the app's own kill", (leader: number) => `kill n${leader}`],
+])('includes the transfer if %s comes before the exit of the leader', (_name, lineOf) =>
+  withCluster(
+    ['load 20 --clients 1'],
+    async (processes) => {
+      const leader = leaderId();
+      terminate(processes.get(leader));
+      await sleep(1000);
+      await run(lineOf(leader));
+      await sleep(SETTLE_MS);
+      const { headline, story, figures } = stripOf(view);
+      expect(headline).not.toContain('still the leader');
+      expect(story).toContain(`n${leader} transferred leadership to n${leaderId()}.`);
+      expect(figures[0]).toMatchObject({
+        label: 'Simulated outage',
+        value: expect.stringMatching(/\d/),
+      });
+    },
+    exitAfter(2000),
+  ),
+);
+
 it('does not call a node the leader if it transferred its leadership before its shutdown', () =>
   withCluster(
     [],
