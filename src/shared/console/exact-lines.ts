@@ -6,7 +6,7 @@ import type { ConsoleCommand } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { longDashRefusal } from './copy-damage.ts';
 import { hasBytes, withBytes } from './escapes.ts';
-import { bracketsEnd, splitWords, WORDS_MAX, type Word } from './line.ts';
+import { bracketsEnd, JSON_START, splitWords, WORDS_MAX, type Word } from './line.ts';
 
 export const EXACT_PREFIX = /^\s*exact\s+(?=\S)/i;
 
@@ -45,7 +45,7 @@ export function exactCommand(command: ConsoleCommand, words: readonly Word[]): C
 export function protectJson(line: string): string {
   const [prefix = ''] = EXACT_PREFIX.exec(line) ?? [];
   const source = line.slice(prefix.length);
-  const words = splitWords(source, WORDS_MAX + 1, { json: true, escapes: true });
+  const words = splitWords(source, WORDS_MAX + 1, { json: true, escapes: true, anyKey: true });
   let result = prefix;
   let position = 0;
   for (const [index, word] of words.entries()) {
@@ -55,7 +55,7 @@ export function protectJson(line: string): string {
     const isBatch = start === word.start && index === words.length - 1 && !words[index - 1]?.isBulkArgument;
     const isValue = word.json === 'valid' && !isBatch;
     // Malformed JSON must cause an error too, but a key such as {"user"}:1 remains a key.
-    if (!isValue && !(/^[[{][^=]*"/.test(text) && bracketsEnd(text, 0) === text.length)) continue;
+    if (!isValue && !(JSON_START.test(text) && bracketsEnd(text, 0) > text.indexOf('='))) continue;
     // A bracket that stands alone is not a pair. A value is stored as typed, so it gets quotes instead of a space.
     const rewritten = isValue ? `'${text.replace(/['\\]/g, '\\$&')}'` : `${text[0]} ${text.slice(1)}`;
     result += source.slice(position, start) + rewritten;

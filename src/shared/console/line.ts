@@ -31,6 +31,9 @@ export interface Word {
 /** Room for the largest bulk-set. */
 export const WORDS_MAX = 25_000;
 
+/** Matches the start of a JSON object or array whose first `=` can be inside a string. */
+export const JSON_START: RegExp = /^[[{][^=]*"/;
+
 /** Plain characters are read by regular expressions, many at once, because a value may have millions of them. */
 const SPACE = /\s*/y;
 const COMMENT = /[^\n\r]*\s*/y;
@@ -49,12 +52,12 @@ const ESCAPES: Record<string, string> = { n: '\n', r: '\r', t: '\t' };
 /**
  * Never throws. When a quote is not closed, the last word is `open`. Text right after a closing quote is another word.
  * With `json`, a JSON object or array is one word, even if it contains spaces. With `escapes`, double quotes also
- * have the escapes of escapes.ts.
+ * have the escapes of escapes.ts. With `anyKey`, a pair's JSON value can also follow a key in quotes or brackets.
  */
 export function splitWords(
   line: string,
   wordsMax = Infinity,
-  { json = false, escapes = false } = {},
+  { json = false, escapes = false, anyKey = false } = {},
 ): Word[] {
   let budget = json ? new ParseBudget() : null;
   const words: Word[] = [];
@@ -69,7 +72,9 @@ export function splitWords(
     if (beginsLine && place.isTransaction) place = { ...place, command: null };
     const isOption = place.command === 'scan' && line.startsWith('--', position);
     const plain = readWord(line, position, isOption || place.command === 'bulk-set', escapes);
-    const word: Word = budget === null ? plain : extendOverJson(line, plain, place, budget);
+    const pair = anyKey && place.command === 'bulk-set' ? withPlainKey(line, plain) : null;
+    const word: Word =
+      budget === null ? plain : extendOverJson(line, pair ?? plain, place, budget, pair !== null);
     // Searching again after each unclosed bracket would take quadratic time.
     if (word.json === 'invalid') budget = null;
     // Quotes around its text do not make a text of the option.
@@ -135,10 +140,25 @@ function readWord(line: string, start: number, isPair: boolean, escapes: boolean
   return word;
 }
 
+/** Returns a pair whose value starts with a bracket, with its key as it was typed. Returns null for any other word. */
+function withPlainKey(line: string, word: Word): Word | null {
+  const value = word.text.slice(word.equals + 1);
+  const text = line.slice(word.start, word.end);
+  if (word.equals < 0 || !/^[[{]/.test(value) || !text.endsWith(`=${value}`) || JSON_START.test(text))
+    return null;
+  return { ...word, text, equals: text.length - value.length - 1, quoted: false };
+}
+
 /** Extends a word to the end of the JSON object or array that starts it, or that is the value of its key=value pair. */
-function extendOverJson(line: string, word: Word, { command }: Place, budget: ParseBudget): Word {
+function extendOverJson(
+  line: string,
+  word: Word,
+  { command }: Place,
+  budget: ParseBudget,
+  isPair: boolean,
+): Word {
   const opens = (at: number): boolean => line[at] === '{' || line[at] === '[';
-  const equals = command === 'bulk-set' && !opens(word.start) ? word.equals : -1;
+  const equals = isPair || (command === 'bulk-set' && !opens(word.start)) ? word.equals : -1;
   const start = word.start + equals + 1;
   if (word.quoted || !opens(start)) return word;
   const end = bracketsEnd(line, start);

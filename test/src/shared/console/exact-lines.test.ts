@@ -128,6 +128,14 @@ test.each([
       ['b', '2'],
     ],
   ],
+  ['mset {user}:2={"q":"a=1 b=2"}', [['{user}:2', '{"q":"a=1 b=2"}']]],
+  [
+    'mset "a=b c"=["p=1 q=2"] d="[1]"',
+    [
+      ['a=b c', '["p=1 q=2"]'],
+      ['d', '[1]'],
+    ],
+  ],
   ['mset a {"x":"p=1"}', [['a', '{"x":"p=1"}']]],
   [
     'mset {user}:1=ann {"user"}:2=bob [1]=[2]',
@@ -146,6 +154,7 @@ test.each([
 test.each([
   ['bulk-set {"a":"b=c",}', 'not valid JSON'],
   ['bulk-set {"a":"b=c"', 'not valid JSON'],
+  ['bulk-set {"a":"b=c"},', 'Expected a space'],
   ['bulk-set a=1 {"b":"c=d"}', 'expected key=value'],
   ['txn then bulk-set {"a":"b=c"}', 'expected key=value'],
 ])('the typed line %s is rejected instead of being read as a pair', (line, message) => {
