@@ -39,6 +39,8 @@ import { unknownCommand } from './unknown-command.ts';
 
 const SEED_MAX = 2 ** 32 - 1;
 const AT_NEEDS_KEY_COMMAND = 'Expected a key command after the node, other than watch or unwatch.';
+const MALFORMED_JSON =
+  'An argument that starts with { or [ is not valid JSON. Correct it, or put it in single quotes to use it as text.';
 
 /** The option of a command that sets the field of the same name. */
 const FLAGS: Readonly<Record<string, string>> = {
@@ -59,6 +61,7 @@ export type ParsedLine =
  */
 export function parseConsoleLine(input: string, origin: LineOrigin = 'stored'): ParsedLine {
   const source = origin === 'typed' ? protectJson(input) : input;
+  if (source === null) return { ok: false, message: MALFORMED_JSON };
   const line = source.replace(EXACT_PREFIX, (prefix) => ' '.repeat(prefix.length));
   const escapes = origin === 'typed' || line !== source;
   const words = splitWords(line, WORDS_MAX + 1, { escapes }).map((word) => ({ ...word, origin }));
