@@ -16,6 +16,7 @@ interface LogLine {
   ts?: string;
   msg?: string;
   error?: string;
+  signal?: string;
   'peer-id'?: string;
 }
 
@@ -42,6 +43,7 @@ export class EtcdLog {
   /** The election that was told last, such as `3 true`. */
   #election = '';
   #votes: NodeId[] = [];
+  #isStopping = false;
 
   /** `nodeIdOf`: for an id in hexadecimal; 0 for an unknown one. */
   constructor(own: NodeId, nodeIdOf: (memberId: string) => NodeId) {
@@ -51,14 +53,18 @@ export class EtcdLog {
 
   /** Null when the line tells no event. */
   read(text: string): LoggedEvents | null {
-    let line: LogLine;
+    let line: LogLine | null;
     try {
-      line = JSON.parse(text) as LogLine;
+      line = JSON.parse(text) as LogLine | null;
     } catch {
       return null;
     }
-    const { msg = '', ts = '' } = line;
-    const at = Date.parse(ts);
+    if (typeof line?.msg !== 'string') return null;
+    const { msg, ts = '' } = line;
+    const at = Date.parse(ts) || Date.now();
+    // A signal that is sent to etcd reaches this process only after etcd has transferred its leadership and exited.
+    if (msg === 'received signal; shutting down')
+      return { at, events: this.beginShutdown(line.signal === 'interrupt' ? 'SIGINT' : 'SIGTERM') };
     const peer = this.#nodeIdOf(line['peer-id'] ?? '');
     if (peer !== 0) {
       if (msg === 'peer became active') {
@@ -77,6 +83,13 @@ export class EtcdLog {
       return events.length === 0 ? null : { at, events };
     }
     return null;
+  }
+
+  /** Returns the event for the start of the member's shutdown, or none if it has already been reported. */
+  beginShutdown(reason: string): Told {
+    if (this.#isStopping) return [];
+    this.#isStopping = true;
+    return [{ type: 'stopping', reason }];
   }
 
   readonly #sentences: readonly (readonly [RegExp, (groups: Groups, at: number) => Told])[] = [

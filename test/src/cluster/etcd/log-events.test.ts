@@ -112,3 +112,30 @@ test('each round of pre-votes is an event, and a refusal has its reason and the 
     { term: 8, rule: 'E5' },
   ]);
 });
+
+const SHUTDOWN = { msg: 'received signal; shutting down' };
+
+test.each([
+  ['terminated', 'SIGTERM', '2026-12-17T21:24:16.125Z'],
+  // etcd 3.5 and 3.6 write microseconds.
+  ['interrupt', 'SIGINT', '2026-12-18T02:54:16.125045+0530'],
+])('the signal "%s" starts one shutdown, at the time of its line', (signal, reason, ts) => {
+  const { log } = read(1, []);
+  expect(log.read(JSON.stringify({ ...SHUTDOWN, signal, ts }))).toEqual({
+    at: Date.UTC(2026, 11, 17, 21, 24, 16, 125),
+    events: [{ type: 'stopping', reason }],
+  });
+  expect(log.beginShutdown('SIGTERM')).toEqual([]);
+});
+
+test.each(['null', '{"msg":1,"peer-id":"e285"}', JSON.stringify(SHUTDOWN).slice(0, -1)])(
+  'the unexpected line %s is ignored',
+  (line) => {
+    expect(read(1, []).log.read(line)).toBeNull();
+  },
+);
+
+test('a line without a valid time is dated to its arrival', () => {
+  const before = Date.now();
+  expect(read(1, []).log.read(JSON.stringify({ ...SHUTDOWN, ts: 'now' }))?.at).toBeGreaterThanOrEqual(before);
+});
