@@ -63,6 +63,32 @@ test('of two leaders in different terms, the later one leads', () => {
   expect(leaderOf(view)?.process.nodeId).toBe(2);
 });
 
+const SUCCESSOR = [
+  statusItem(2, { raft: { role: 'leader', currentTerm: 5, leaderId: 2 } }),
+  statusItem(3, { raft: { currentTerm: 5, leaderId: 2 } }),
+];
+
+test('the cluster is not healthy until a replaced leader has stepped down', () => {
+  expect(healthOf(viewAfter(...SUCCESSOR))).toEqual({
+    level: 'warn',
+    words: 'Degraded: n1 is a stale leader',
+  });
+  const steppedDown = statusItem(1, { raft: { currentTerm: 5, leaderId: 2 } });
+  expect(healthOf(viewAfter(...SUCCESSOR, steppedDown)).words).toBe('Healthy');
+});
+
+test('a replaced leader that is partitioned or down counts as one fault', () => {
+  const links = [2, 3].map((peer) => ({
+    id: `cut-${peer}`,
+    peer,
+    direction: 'both',
+    effect: { kind: 'cut' },
+  }));
+  const isolated = statusItem(1, { raft: { role: 'leader' }, faults: { disk: [], links } });
+  expect(healthOf(viewAfter(...SUCCESSOR, isolated)).words).toBe('Partitioned: n1 isolated');
+  expect(healthOf(viewAfter(...SUCCESSOR, dead(1))).words).toBe('Degraded: n1 is down');
+});
+
 test('nodes that start for the first time are no failure', () => {
   const starting = [1, 2, 3].map(
     (id) => ({ type: 'process', process: processOf(id, { state: 'starting', pid: 2000 + id }) }) as const,
