@@ -45,17 +45,25 @@ export interface LogLayout {
 }
 
 const HISTORY_COLUMNS_MAX = 12;
-/** Widens a column for the label of its range, from an index of five digits. */
-const WIDTH_PER_DIGIT = 0.225;
 const WIDTHS = { plain: 1, marked: 1.35, long: 1.8, replaced: 2.2, replacedWrite: 3.4 } as const;
 
-/** Folds columns until their widths add up to at most `widthMax`. The entry `focus` gets a column of its own. */
-export function layOutLogs(logs: LogComparison, widthMax: number, focus: number | null = null): LogLayout {
+type LabelWidth = (range: EntryRange) => number;
+
+/**
+ * Folds columns until their widths add up to at most `widthMax`. The entry `focus` gets a column of its own. A column is at
+ * least as wide as the label of its range.
+ */
+export function layOutLogs(
+  logs: LogComparison,
+  widthMax: number,
+  focus: number | null = null,
+  labelWidth: LabelWidth = () => 0,
+): LogLayout {
   const kept = columnEnds(logs, focus);
   const lastIndex = Math.max(logs.commitIndex, ...kept.flat());
   let columns: LogColumn[];
   do {
-    columns = columnsEndingAt([...kept.flat(), logs.commitIndex, lastIndex], logs);
+    columns = columnsEndingAt([...kept.flat(), logs.commitIndex, lastIndex], logs, labelWidth);
   } while (columns.reduce((sum, { width }) => sum + width, 0) > widthMax && kept.shift() !== undefined);
   const inFlight = { first: lastIndex + 1, last: Number.POSITIVE_INFINITY };
   const rows = logs.differences.map((own) => {
@@ -135,7 +143,11 @@ function ascending(indexes: readonly number[]): number[] {
   return [...new Set(indexes)].filter((index) => index > 0).sort((left, right) => left - right);
 }
 
-function columnsEndingAt(ends: readonly number[], { differences }: LogComparison): LogColumn[] {
+function columnsEndingAt(
+  ends: readonly number[],
+  { differences }: LogComparison,
+  labelWidth: LabelWidth,
+): LogColumn[] {
   return ascending(ends).map((last, position, sorted) => {
     const range = { first: (sorted[position - 1] ?? 0) + 1, last };
     const widths = differences.map((own) => {
@@ -146,7 +158,7 @@ function columnsEndingAt(ends: readonly number[], { differences }: LogComparison
       if (isWholeGap && own.log.risks.some(({ kind }) => kind === 'repairing')) return WIDTHS.long;
       return isWholeGap || run?.write || run?.risk || run?.hasSnapshot ? WIDTHS.marked : WIDTHS.plain;
     });
-    return { ...range, width: Math.max(String(last).length * WIDTH_PER_DIGIT, ...widths) };
+    return { ...range, width: Math.max(labelWidth(range), ...widths) };
   });
 }
 
