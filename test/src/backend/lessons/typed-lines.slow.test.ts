@@ -67,9 +67,19 @@ it('omits a line that failed during a clicked fault, and expects effects again a
 it.each([
   ['a typed query', () => run('status'), false],
   ['a click', () => click('heal'), true],
-  ['an edit in Keys', () => host.call('keys:write', { key: 'size', value: null, revision: 0 }), true],
 ])('keeps the effects that preceded %s', async (_name, action, hasComment) => {
   await failOver(() => run('pause leader'));
   await action();
   expect(await draft()).toEqual({ lines: ['pause leader'], electing: ['pause leader'], hasComment });
+});
+
+it.each([
+  ['the Load switch', () => click('load stop')],
+  ['an edit in Keys', () => host.call('keys:write', { key: 'size', value: null, revision: 0 })],
+])('keeps the effects of typed faults that follow %s on a degraded cluster', async (_name, action) => {
+  await run('slow n1 n2 5');
+  await waitUntil('the fault is reported', () => !isUndisturbed(view));
+  await action();
+  await failOver(() => run('pause leader'));
+  expect(await draft()).toMatchObject({ electing: ['pause leader'], hasComment: true });
 });
