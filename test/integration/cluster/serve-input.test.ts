@@ -65,8 +65,10 @@ test('each terminal names the new leader and a peer that returns', async () => {
       null,
       2,
     );
+  // The pattern is anchored after the time, because a reason such as "n3 is the leader of term 1" also names a leader.
+  const announcement = /^\S+ {2}(?:follower in term \d+, leader n(\d)|leader of term)/gm;
   const leadersOf = (at) =>
-    [...nodes[at].stdout.matchAll(/leader (?:n(\d)|of term)/g)].map(([, id]) => Number(id ?? at + 1));
+    [...nodes[at].stdout.matchAll(announcement)].map(([, id]) => Number(id ?? at + 1));
   await until(() =>
     expect(new Set([0, 1, 2].map((at) => leadersOf(at).at(-1) ?? -at)).size, report()).toBe(1),
   );
