@@ -1,4 +1,4 @@
-// Closing the What if panel in the desktop app.
+// Opening and closing the What if panel in the desktop app.
 import { expect } from '@playwright/test';
 import { test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
@@ -25,4 +25,18 @@ test('closing What if returns to the cluster with the draft kept, until the user
   await panel.button('Close What if').click();
   await panel.button('Redo').click();
   await expect(window.getByTestId('move-count')).toHaveText(/^Move 1/);
+});
+
+test('a switch of clusters leaves no notice of its command', async ({ window }) => {
+  const panel = new PanelPage(window);
+  // The page's clock is paused until the switch, so the switch precedes the notice's timer on any machine.
+  await window.clock.install();
+  await window.clock.pauseAt(Date.now() + 600_000);
+  await window.evaluate(() => quorumlab.on('cluster:switched', () => (globalThis.hasSwitched = true)));
+  await panel.button('What if?').click();
+  await expect.poll(() => window.evaluate(() => globalThis.hasSwitched)).toBe(true);
+  await window.clock.runFor(1000);
+  await window.clock.resume();
+  await expect(panel.button('Close sandbox')).toBeVisible();
+  await expect(window.getByText(/^Running “/)).toHaveCount(0);
 });

@@ -1,7 +1,8 @@
 import { act, screen } from '@testing-library/react';
 import { Toaster, toast } from 'sonner';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { HEAL_ALL } from '../../../../src/renderer/model/actions/action.ts';
+import { endSlowNotices } from '../../../../src/renderer/store/actions.ts';
 import { TEST_RUNS } from '../../../../src/shared/console/state-obstacle.ts';
 import type { ConsoleReply } from '../../../../src/shared/contract.ts';
 import { closePanels, notices, openPanel } from '../open-panel.tsx';
@@ -49,6 +50,21 @@ test('the notice of a slow command closes if the reply arrives before the notice
   vi.useRealTimers();
   frames.mockRestore();
   expect(screen.queryByText('Corrupting a record…')).toBeNull();
+});
+
+test('endSlowNotices ends the visible and the scheduled notices of pending commands', async () => {
+  const { actions, bridge } = await openPanel(null);
+  vi.spyOn(bridge, 'call').mockReturnValue(new Promise(() => {}));
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => vi.useRealTimers());
+  void actions.perform(HEAL_ALL);
+  await vi.advanceTimersByTimeAsync(500);
+  void actions.perform({ type: 'loadStop' });
+  void actions.perform({ type: 'sandboxClose' });
+  expect(toast.getToasts()).toMatchObject([{ title: 'Running “heal”…' }]);
+  endSlowNotices();
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(toast.getToasts()).toEqual([]);
 });
 
 test('a second Kill leader during the failover test shows no error', async () => {
