@@ -106,6 +106,31 @@ test('an alarm about data that differs is told, and without metrics neither link
   gateway.close();
 });
 
+test('the lag is 0 for a follower that was caught up at the previous poll, and grows for a paused one', async () => {
+  const status = { ...PAGES['/v3/maintenance/status'] };
+  const gateway = await serve({ ...PAGES, '/v3/maintenance/status': status });
+  const applied = { [N2]: 100, [N3]: 100 };
+  const reader = new MemberReader(gateway, ({ name = '' }) => Number(name.slice(1)), {
+    appliedOf: ({ ID }) => applied[ID],
+  });
+  const lags = [];
+  for (const commitIndex of [100, 125, 150, 175]) {
+    status.raftIndex = String(commitIndex);
+    const { raft } = await reader.read();
+    lags.push(raft.progress.map(({ lagEntries }) => lagEntries));
+    // The reply of n2 arrives after the leader's poll, and n3 does not reply.
+    applied[N2] = commitIndex;
+  }
+  expect(lags).toEqual([
+    [0, 0],
+    [0, 0],
+    [0, 25],
+    [0, 50],
+  ]);
+  reader.close();
+  gateway.close();
+});
+
 test('what is no gateway of etcd is told in a sentence', async () => {
   const gateway = await serve({});
   const failure = await gateway.call('/v3/kv/range', {}).catch((error: EtcdError) => error);
