@@ -54,6 +54,19 @@ it('does not credit the effect of an earlier click to a typed line', async () =>
   expect(await draft()).toEqual({ lines: ['load stop'], electing: [], hasComment: true });
 });
 
+it.each([
+  ['kill leader', 'kill leader'],
+  ['kill nX', 'kill leader'],
+  ['pause leader', 'pause leader'],
+  ['step-down leader', 'step-down leader'],
+  ['partition nX', 'partition leader'],
+])('waits for the failover of a typed "%s" while a clicked fault is present', async (line, drafted) => {
+  await click('slow n1 n2 5');
+  await waitUntil('the fault is reported', () => !isUndisturbed(view));
+  await failOver((leader) => run(line.replace('X', leader)));
+  expect(await draft()).toEqual({ lines: [drafted], electing: [drafted], hasComment: true });
+});
+
 it('omits a line that failed during a clicked fault, and expects effects again after the recovery', async () => {
   await click('kill n1');
   await waitUntil('n1 is down', () => node(1).process.state === 'crashed');

@@ -69,6 +69,21 @@ it('keeps what was done, and what came of it', () => {
   ]);
 });
 
+it.each([
+  ['kill n1', ['new leader within 5s']],
+  ['pause n2', []],
+  ['at leader get color', []],
+])('after a clicked fault and before a failover, "%s" expects %j', (line, expected) => {
+  const withPausedNode = (at) => {
+    const view = viewAt(at);
+    return { ...view, nodes: view.nodes.with(2, { ...view.nodes[2], process: sampleProcess(3, 'paused') }) };
+  };
+  const omitted = [{ at: 1900, canDisturb: true }];
+  const options = { viewAt: withPausedNode, now: 3000, canSetTimeouts: true, omitted };
+  const text = draftLesson([typed(line, 2000)], options);
+  expect(parseLesson(text).steps.at(-1)?.expect).toEqual(expected);
+});
+
 it('takes keys and values as they are', () => {
   const lines = [typed('set n1 $money', 1000), typed('at n1 get n1', 1100)];
   const { steps } = parseLesson(draftLesson(lines, { viewAt, now: 1200, canSetTimeouts: true }));
