@@ -53,6 +53,21 @@ test('the program ends by itself, with what it printed and its exit code', async
   expect(await program(['scan', '-e', 'nowhere'])).toMatchObject({ code: 2, stdout: '' });
 });
 
+test.each([
+  ['text', [], () => Buffer.alloc(201 << 20, '€'), 'the input limit of 48 MiB'],
+  ['nested JSON', ['--parse'], () => '['.repeat(23 << 20) + ']'.repeat(23 << 20), '500000 JSON values'],
+  ['invalid JSON', ['--parse'], () => `€${'\x01'.repeat(47 << 20)}`, 'the value is not valid JSON'],
+])(
+  'set rejects a huge input of %s with a short error under a 1 GB heap',
+  async (_name, flags, input, error) => {
+    const env = { ...endpoints(), NODE_OPTIONS: '--max-old-space-size=1024' };
+    const { code, stderr } = await cli(['set', 'huge', ...flags], { env, input: input() });
+    expect(code).toBe(2);
+    expect(stderr.length).toBeLessThan(300);
+    expect(stderr).toContain(error);
+  },
+);
+
 test('a pipe gets no colours, also in CI, unless they are asked for', async () => {
   const hasColours = async (FORCE_COLOR: string) => {
     const { stdout } = await cli(['status'], {
