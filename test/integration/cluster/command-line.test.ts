@@ -68,6 +68,16 @@ test.each([
   },
 );
 
+test.each([
+  ['TOO_LARGE', 'more than 48 MiB', [], () => Buffer.alloc((48 << 20) + 1, 'a')],
+  ['TOO_LARGE', 'too many JSON values', ['--parse'], () => JSON.stringify(Array(600_000).fill(1))],
+  ['USAGE', 'invalid JSON', ['--parse'], () => '{"a":'],
+])('set --json reports %s for an input of %s', async (errorCode, _name, flags, input) => {
+  const { code, stdout } = await quorumlab(['set', 'rejected', '--json', ...flags], input());
+  expect(code).toBe(2);
+  expect(JSON.parse(stdout).error).toMatchObject({ code: errorCode, outcome: 'definite' });
+});
+
 test('a pipe gets no colours, also in CI, unless they are asked for', async () => {
   const hasColours = async (FORCE_COLOR: string) => {
     const { stdout } = await cli(['status'], {
