@@ -279,6 +279,33 @@ test('Kill leader has the count of its incident', () => {
   expect(killLeaderCount(viewAfter(...items, incident({ setup }))).acknowledged).toBe(90);
 });
 
+const killLeaderAt = (stage: string) => ({
+  type: 'experiment',
+  experiment: { stage, victim: 2, acknowledged: 20 },
+});
+
+test.each(['electing', 'checking'])(
+  'Kill leader keeps its verdicts if the killed node catches up in the stage "%s"',
+  (stage) => {
+    expect(stripOf(viewAfter(killLeaderAt(stage), ended([KILL], WON, ...BACK)))).toMatchObject({
+      headline: 'n1 took over from n2. n2 is back and has caught up.',
+      figures: [{ value: '184 ms' }, { value: '0 of 90' }],
+    });
+  },
+);
+
+test('Kill leader does not show the verdicts of an earlier incident', () => {
+  const earlier = incident({ startedAt: START - 9000, endedAt: START - 8000 });
+  expect(stripOf(viewAfter(earlier, killLeaderAt('writing')))).toMatchObject({
+    headline: 'Writing, then killing n2.',
+    figures: [],
+  });
+  expect(stripOf(viewAfter(earlier, killLeaderAt('electing'), node(2, killed(2))))).toMatchObject({
+    headline: 'Leader n2 was killed.',
+    figures: [],
+  });
+});
+
 test('only a measured result is announced, with the leader, the outage and the loss', () => {
   const observations = [{ kind: 'leaderElected', nodeId: 1, term: 4, at: START }];
   const pending = { ...verdict(0), loss: { kind: 'pending', reason: 'checking' } };
