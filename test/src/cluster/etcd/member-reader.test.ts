@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
 import { EtcdError, EtcdGateway } from '../../../../src/cluster/etcd/gateway.ts';
 import { MemberReader } from '../../../../src/cluster/etcd/member-reader.ts';
+import { eventually } from '../../../support/wait-until.ts';
 
 const [N1, N2, N3] = ['13510015062231200447', '16322613195064898111', '5303474902600168587'];
 const HEADER = { cluster_id: '15276262748873838274', member_id: N1, revision: '2', raft_term: '3' };
@@ -127,6 +128,56 @@ test('the lag is 0 for a follower that was caught up at the previous poll, and g
     [0, 25],
     [0, 50],
   ]);
+  reader.close();
+  gateway.close();
+});
+
+test('a member that leads again reports no lag for a caught-up follower, and the lag of one that is down', async () => {
+  const applied = { raftAppliedIndex: '100' };
+  const followers = await Promise.all([N2, N3].map(() => serve({ '/v3/maintenance/status': applied })));
+  const [n2Server, n3Server] = servers;
+  const status = { ...PAGES['/v3/maintenance/status'], raftIndex: '100' };
+  const members = [
+    member(N1, 'n1'),
+    { ...member(N2, 'n2'), clientURLs: [followers[0].endpoint.url] },
+    { ...member(N3, 'n3'), clientURLs: [followers[1].endpoint.url] },
+  ];
+  const gateway = await serve({
+    ...PAGES,
+    '/v3/maintenance/status': status,
+    '/v3/cluster/member/list': { members },
+  });
+  const reader = new MemberReader(gateway, ({ name = '' }) => Number(name.slice(1)));
+  await eventually('the replies of both followers', async () => {
+    const { raft } = await reader.read();
+    return raft.progress.every(({ matchIndex }) => matchIndex === 100);
+  });
+
+  n3Server.close().closeAllConnections();
+  Object.assign(status, { leader: N2, raftIndex: '900' });
+  applied.raftAppliedIndex = '900';
+  let requests = 0;
+  n2Server.on('request', () => requests++);
+  // The reader sends the second request only after it has processed the reply to the first.
+  await eventually('two requests to n2 while n1 follows', () => reader.read().then(() => requests >= 2));
+
+  status.leader = N1;
+  expect((await reader.read()).raft.progress).toMatchObject([
+    { id: 2, matchIndex: 900, lagEntries: 0 },
+    { id: 3, matchIndex: 100, lagEntries: 800 },
+  ]);
+  for (const each of [reader, gateway, ...followers]) each.close();
+});
+
+test('the followers of a recreated cluster do not lag by the commit index of the old cluster', async () => {
+  const status = { ...PAGES['/v3/maintenance/status'], raftIndex: '5000' };
+  const gateway = await serve({ ...PAGES, '/v3/maintenance/status': status });
+  const reader = new MemberReader(gateway, ({ name = '' }) => Number(name.slice(1)), {
+    appliedOf: () => Number(status.raftIndex),
+  });
+  await reader.read();
+  status.raftIndex = '8';
+  expect((await reader.read()).raft.progress).toMatchObject([{ lagEntries: 0 }, { lagEntries: 0 }]);
   reader.close();
   gateway.close();
 });
