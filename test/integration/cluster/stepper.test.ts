@@ -193,5 +193,9 @@ test('requests wait without a timeout or a lease, and snapshots and forwarded wr
   await stepper.enter();
   await stepper.settle();
   await stepper.timeout(2);
-  expect(stepper.held).toMatchObject([{ from: 2 }, { from: 2 }]);
+  // A message that was on the network when step mode began is held when it arrives, which can be after `settle`.
+  expect(stepper.held.filter(({ type }) => type === 'PreVote')).toMatchObject([
+    { from: 2, to: 1 },
+    { from: 2, to: 3 },
+  ]);
 });
