@@ -6,6 +6,13 @@ import type { Requester } from '../../../../engine/replica/requests/requester.ts
 import { FakeClock } from '../../../support/fake-clock.ts';
 import { hostedQueue } from './hosted-queue.ts';
 
+/** Fills the current slab, which earlier test files in this worker can leave with too little room. */
+function beginNewSlab() {
+  const previous = allocateEntry(EntryKind.command, 0).bytes;
+  let current = previous;
+  while (current === previous) current = allocateEntry(EntryKind.command, 0).bytes;
+}
+
 test('writes that a full store refuses keep no memory alive between those that it takes', () => {
   const { keyspace, queue } = hostedQueue({}, { clock: new FakeClock() });
   vi.spyOn(keyspace, 'hasRoomFor').mockImplementation(({ data }) => data.length < 100);
@@ -13,6 +20,7 @@ test('writes that a full store refuses keep no memory alive between those that i
     ...{ closed: false, writesWaiting: 0, readsWaiting: 0, readsBehindWrites: 0 },
     ...{ hasRoomFor: () => true, reply() {}, fail() {} },
   };
+  beginNewSlab();
   const slabs = new Set<Uint8Array>();
   for (let round = 0; round < 50; round++) {
     for (let refused = 0; refused < 16; refused++) {
