@@ -14,7 +14,10 @@ test('Repair and Start over replace files only after they have copied them', asy
   const launcher = createChildProcessLauncher({ entryPath: findNodeEntry() });
   const host = await openCluster({ launcher, dataDir: null, ports: 'any' });
   const { supervisor, write, present, killAll } = await supervise(host, tcpDial);
-  const [index = 0] = await write('a', 'b');
+  // Each key gets its own batch on every node. A node treats damage in its last batch as a torn write and still votes,
+  // so a new leader could repair n1 before the files are copied. [W7]
+  const [index = 0] = await write('a');
+  await write('b');
   await killAll();
   await Promise.all([1, 3].map((id) => supervisor.corruptRecord(id, { index })));
 
