@@ -33,7 +33,7 @@ it('a snapshot on demand stands in the status', async () => {
   const nodeId = leaderId();
   await run(`snapshot n${nodeId}`);
   await waitUntil('the snapshot is listed', () => (node(nodeId).status?.disk.snapshots.length ?? 0) > 0);
-  expect(said(nodeId, /snapshotTaken/)).toBe(true);
+  await expect.poll(() => said(nodeId, /snapshotTaken/)).toBe(true);
 });
 
 it('power cut of all three at once: every acknowledged key is there', async () => {
@@ -94,5 +94,6 @@ it('a full disk gives leadership away and clears by itself once healed', async (
   expect(await run('set after-full yes')).toBe('OK');
   await run('heal');
   await whole();
-  expect(said(before, /alarmCleared/)).toBe(true);
+  // A status can arrive before the event that reports the same change.
+  await expect.poll(() => said(before, /alarmCleared.*noSpace/)).toBe(true);
 });
