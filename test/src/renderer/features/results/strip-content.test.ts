@@ -294,6 +294,15 @@ test.each(['electing', 'checking'])(
   },
 );
 
+test.each([
+  ['electing', 'The failover test is still running.'],
+  ['checking', 'The failover test is still running.'],
+  ['done', 'Choose Kill leader to watch an election and verify that no acknowledged write is lost.'],
+])('after a result is dismissed in the stage "%s", the advice is "%s"', (stage, advice) => {
+  const view = viewAfter(killLeaderAt(stage), ended([KILL], WON, ...BACK));
+  expect(stripOf(view, stripOf(view).key)).toMatchObject({ kind: 'advice', story: [advice] });
+});
+
 test('Kill leader does not show the verdicts of an earlier incident', () => {
   const earlier = incident({ startedAt: START - 9000, endedAt: START - 8000 });
   expect(stripOf(viewAfter(earlier, killLeaderAt('writing')))).toMatchObject({
