@@ -281,6 +281,20 @@ test('Tab completes a command, then a node; it leaves the console only from an e
   expect(input.value).toBe('campaign n');
 });
 
+test.each([
+  ['camp| n2', 'campaign| n2'],
+  ['camp|', 'campaign |'],
+  ['camp| ', 'campaign | '],
+])('Tab turns "%s" into "%s", where the bar is the cursor', async (before, after) => {
+  await openWindow();
+  const input = screen.getByTestId<HTMLInputElement>('console-input');
+  const target = { value: before.replace('|', ''), selectionStart: before.indexOf('|') };
+  fireEvent.change(input, { target });
+  fireEvent.keyDown(input, { key: 'Tab' });
+  const { value, selectionStart } = input;
+  expect(`${value.slice(0, selectionStart)}|${value.slice(selectionStart)}`).toBe(after);
+});
+
 test('pasted lines run one after another, each after the answer to the one before', async () => {
   const { bridge } = await openWindow();
   let running = 0;
