@@ -164,6 +164,10 @@ it('a command that is refused fails the lesson, unless that was expected', async
   expect((await take('  - do: heal\n    expect: refused within 10ms')).held).toBe(false);
 });
 
+it.each(['Refused', 'REFUSED'])('accepts a rejected command if the step expects "%s"', async (word) => {
+  expect((await take(`  - do: at n1 get x\n    expect: ${word}`)).held).toBe(true);
+});
+
 it('a command that makes no sense, as while $former is nobody, is no refusal', async () => {
   expect((await take('  - do: at $former get x\n    expect: refused')).held).toBe(false);
 });
