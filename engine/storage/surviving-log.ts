@@ -5,6 +5,7 @@ import { type FileSystem, joinPath } from './files/file-system.ts';
 import { readLegacyEntries } from './log/legacy-log.ts';
 import { findMemoryLoss } from './log/memory-mark.ts';
 import { recoverLog } from './log/recovery.ts';
+import { TORN_WRITE_CAVEAT } from './log/recovery-verdicts.ts';
 import {
   isSnapshotName,
   pointOfName,
@@ -78,7 +79,7 @@ export async function readSurvivingLog(fs: FileSystem, folder: string): Promise<
 
 /** A verdict about a torn write describes the truncation that a start would perform. */
 function describeVerdict({ kind, file, message }: RecoveryVerdict): Damage {
-  const torn = `${file} ends in a torn write, which this node never acknowledged; it is ignored`;
+  const torn = `${file} ends in a torn or damaged write, which is ignored; ${TORN_WRITE_CAVEAT}`;
   return { kind, file, message: kind === 'tornTail' ? torn : message };
 }
 

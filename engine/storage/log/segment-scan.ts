@@ -42,8 +42,8 @@ export interface Hole {
 
 /**
  * Adds the batches from `offset` up to `endBytes` to the replay, and stops at the first damage. The valid records at the
- * beginning of a damaged batch are added only if `keepPartial`: after a torn write nothing of it is kept, because nothing
- * was acknowledged. In the newest segment, a batch that extends beyond `endBytes` is damaged.
+ * beginning of a damaged batch are added only if `keepPartial`: a batch that is treated as a torn write is discarded
+ * entirely [W7]. In the newest segment, a batch that extends beyond `endBytes` is damaged.
  */
 export function scanSegment(
   bytes: Uint8Array,

@@ -34,7 +34,7 @@ export function describeEvent(event: NodeEvent['event']): string | null {
     case 'leaderChanged':
       return event.leaderId === 0 ? `no leader in term ${event.term}` : null;
     case 'logTruncated':
-      return `truncated uncommitted entries ${event.fromIndex} to ${event.toIndex}, which conflict with the leader of term ${event.term}`;
+      return `truncated entries ${event.fromIndex} to ${event.toIndex}, which conflict with the leader of term ${event.term}`;
     case 'configurationChanged':
       return `${event.committed ? pc.green('membership committed') : 'membership changed'}: ${eventReasonText(event)}`;
     case 'quorumLost':

@@ -35,7 +35,7 @@ interface Verification {
   log: LogVerification;
   findings: Finding[];
   snapshots: InspectedSnapshot[];
-  /** `tornTail`: only the last write is incomplete, which was never acknowledged. */
+  /** `tornTail`: only the last write is invalid, and it is treated as a torn write. [W7] */
   verdict: 'sound' | 'tornTail' | 'damaged';
   /** Entries that are missing although they may have been acknowledged. `to` is the first index after them. */
   missing: { from: number; to: number } | null;
@@ -50,9 +50,10 @@ export function addWalVerify(wal: Command): void {
     .addHelpText(
       'after',
       `
-This command runs the checks that a node runs at startup. A torn tail is an unacknowledged write that a crash
-interrupted; the node truncates it at its next start. Any other invalid record is damage: the node keeps the entries
-before it, and does not vote until it has fetched the rest from the leader.
+This command runs the checks that a node runs at startup. A torn tail is an invalid last write, which the node
+truncates at its next start. Normally a crash interrupted that write. If it was fsynced and damaged later, acknowledged
+writes can be lost. Any other invalid record is damage: unless a snapshot covers it, the node keeps the entries before
+it, and does not vote until it has fetched the rest from the leader.
 
 Examples:
   quorumlab wal verify data/n1

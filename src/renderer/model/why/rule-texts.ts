@@ -145,7 +145,7 @@ const LOGS = {
   },
   W7: {
     name: 'Torn writes',
-    says: 'The last write before a crash may be only partly on disk. Unless fsync reported a false success, that write was never acknowledged. The node discards all of it and truncates the log to the last intact record.',
+    says: 'The last write before a crash may be only partly on disk, so the node discards a damaged last write entirely. If fsync had reported success for that write, as when a bit flips afterwards, acknowledged writes can be lost silently.',
     source: null,
   },
   W8: {
