@@ -23,7 +23,7 @@ export interface WriteSession {
   id: string;
   /** An alias of `id`. */
   client?: string;
-  /** The sequence number: a non-negative integer that is unique to each write in the session. */
+  /** The sequence number: a non-negative integer that increases with each new write in the session. */
   seq: number;
 }
 

@@ -27,7 +27,7 @@ const NODE_CODEC: ByteStringCodec = {
   read: (source, start, end) => latin1Slice.call(source, start, end),
 };
 
-/** The same on all nodes of a cluster, and not known to anybody else. */
+/** Returns the hash seed, which is the same on all nodes. Clients can compute it unless a peer secret is set. */
 function seedOf({ clusterId, peerSecret, password }: NodeConfig): number {
   const secrets = JSON.stringify([clusterId, peerSecret, password]);
   return createHash('sha256').update(secrets).digest().readUInt32LE();

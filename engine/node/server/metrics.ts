@@ -108,7 +108,11 @@ function addClientTotals(
 ): void {
   counter('client_reads_total', 'Reads served', () => counters.readsTotal);
   counter('client_writes_total', 'Writes acknowledged', () => counters.writesTotal);
-  counter('client_errors_total', 'Requests that returned an error', () => counters.errorsTotal);
+  counter(
+    'client_errors_total',
+    'Error replies, except to JSON requests rejected before they run',
+    () => counters.errorsTotal,
+  );
   counter(
     'client_alternate_password_logins_total',
     'Authentications with the alternate password',

@@ -39,7 +39,7 @@ export type ClientCommand =
 
 export interface RequestOptions {
   id?: string | number | undefined;
-  /** The session ID. Together with a unique sequence number, it makes retries of a write idempotent. */
+  /** The session ID. Together with an increasing sequence number, it makes retries of a write idempotent. */
   session?: string | undefined;
   /** A UUID that identifies the client, in place of a session. */
   client?: string | undefined;

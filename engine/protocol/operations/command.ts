@@ -42,7 +42,7 @@ export interface SessionId {
 /** Identifies a write, which is applied at most once however often it is proposed. */
 export interface SessionWrite {
   session: SessionId;
-  /** A number below 2^48 that is unique within the session. */
+  /** A number below 2^48 that increases with each new write in the session. */
   sequence: number;
   /** The lowest sequence number whose reply the client still needs, or 0 if unspecified. */
   pendingFrom: number;

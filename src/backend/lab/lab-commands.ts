@@ -29,7 +29,9 @@ const DIFFERENCES: Readonly<Record<string, Partial<CommandHelp> & { argumentCoun
     summary:
       'Restore all links, resume paused nodes and release held messages. Nodes that are down stay down.',
   },
-  step: { summary: `Hold every message between nodes, or release them. ${TIMERS_KEEP_RUNNING}.` },
+  step: {
+    summary: `Hold the messages between nodes, up to a limit, or release them. ${TIMERS_KEEP_RUNNING}.`,
+  },
   hold: {
     summary: 'Hold the next message of a type from one node to another. The default type is AppendEntries.',
   },

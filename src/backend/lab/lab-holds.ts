@@ -67,7 +67,7 @@ export class LabHolds {
   #holdAll(): string {
     this.#cluster.holdAll(true);
     this.#holdsAll = true;
-    return `Every message between nodes is held. ${TIMERS_KEEP_RUNNING}`;
+    return `Messages between nodes are held, up to a limit. ${TIMERS_KEEP_RUNNING}`;
   }
 
   #releaseAll(): string {

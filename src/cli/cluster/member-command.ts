@@ -145,7 +145,7 @@ function addRemove(member: Command): void {
     member
       .command('remove')
       .argument('<id>', 'node ID', nodeId)
-      .description('remove a member; a leader transfers leadership first'),
+      .description('remove a member; a leader steps down after its removal'),
   )
     .addHelpText(
       'after',

@@ -17,7 +17,8 @@ export function addTestbed(program: Command): void {
       'after',
       `
 Prints one line of JSON, {"url":"http://127.0.0.1:…"}, and runs until it is stopped. If standard input is a pipe, the
-testbed also exits when the pipe closes, for example when the test process dies. Its clusters stop when it exits.
+testbed also exits if the pipe closes after the first request, for example because the test process dies. Its clusters
+stop when it exits.
 
   POST /clusters                {"nodes":3}        {"id":"1","addresses":[…],"leader":2,"leader_address":"…"}
   POST /clusters/1/kill         {"node":"leader"}  also pause, cut-off, cut-power, fill-disk,

@@ -103,7 +103,7 @@ export function withWriteOptions(command: Command): Command {
   return withClientOptions(command)
     .option(
       '--session <id>',
-      'session ID from "quorumlab session"; a write repeated with the same --session and --seq is applied once',
+      'session ID from "quorumlab session"; a write repeated with the same --session and --seq is applied once (not for etcd)',
     )
     .option('--client <uuid>', 'client ID to use instead of --session; --seq must increase with each write')
     .option('--seq <n>', 'sequence number of the write within its --session or --client', integer(0));

@@ -63,6 +63,6 @@ export function warnOfIgnoredSkipVerify(endpoints: readonly string[]): void {
   const isSet = /^(1|t|true)$/i.test(process.env.ETCDCTL_INSECURE_SKIP_TLS_VERIFY ?? '');
   if (!isSet || !endpoints.some((endpoint) => endpoint.startsWith('https://'))) return;
   remark(
-    'warning: ETCDCTL_INSECURE_SKIP_TLS_VERIFY is ignored, because Quorumlab always verifies server certificates. Set ETCDCTL_CACERT to the CA certificate, or to the server certificate if it is self-signed.',
+    'warning: ETCDCTL_INSECURE_SKIP_TLS_VERIFY is ignored. Set ETCDCTL_CACERT to the CA certificate, or to the server certificate if it is self-signed.',
   );
 }

@@ -13,7 +13,7 @@ export function addSession(program: Command): void {
       `
 A write with the same --session and --seq is applied once, however often it is
 sent. The cluster keeps the 10,000 most recently used sessions, and rejects a
-write whose session has been evicted.
+write whose session has been evicted. etcd does not support sessions.
 
 Examples:
   id=$(quorumlab session)

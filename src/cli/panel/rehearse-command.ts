@@ -46,7 +46,7 @@ Examples:
   quorumlab lesson ./slow-disks.yaml --repeat 10
   quorumlab lesson two-slow-disks --report report.html
   quorumlab lesson leader-dies --engine etcd
-  quorumlab lesson ./week-3.yaml --link 'playground.html#lesson=week-3&step=4&work=...'
+  quorumlab lesson ./week-3.lesson.yaml --link 'playground.html#lesson=week-3&step=4&work=...'
 
 Exit codes:
   0  nothing failed

@@ -165,7 +165,7 @@ export class EtcdRequests {
       return `${opening(id)}"status":"ok","session":"${this.#sessions.open()}"}\n`;
     }
     if (proposal.client !== undefined) {
-      return errorReply(id, 'INVALID_ARGUMENT', 'etcd cannot deduplicate writes by "client": use "session"');
+      return errorReply(id, 'INVALID_ARGUMENT', 'etcd cannot deduplicate writes: omit "client"');
     }
     if (session !== null && !this.#sessions.isNew(session)) {
       const why =

@@ -58,7 +58,7 @@ export interface TestCluster {
   slowDisk(delayMs: number, node?: Target): Promise<number>;
   /** Makes the node's disk writes fail as if the disk were full. */
   fillDisk(node?: Target): Promise<number>;
-  /** Simulates a power failure: stops the node's process and discards data that was not fsynced. */
+  /** Simulates a power failure: stops the node's process. Data that was not fsynced is kept, lost or torn. */
   cutPower(node?: Target): Promise<number>;
   /** Clears all faults and restarts nodes that are down. Resolves when all nodes have caught up with one leader. */
   heal(): Promise<void>;

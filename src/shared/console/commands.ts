@@ -190,7 +190,8 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
       { ...target, optional: true },
       { ...node('successor'), optional: true },
     ],
-    summary: 'Transfer leadership to the given node, or to the most up-to-date follower.',
+    summary:
+      'Transfer leadership from the leader to the successor (an ID), or to the most up-to-date follower.',
     examples: ['step-down', 'step-down leader n3'],
   },
   {
@@ -198,7 +199,8 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: ['lead'],
     group: 'nodes',
     arguments: [node('node')],
-    summary: 'Start an election on a node, beginning with a pre-vote.',
+    summary:
+      'Start an election on a node, beginning with a pre-vote. While a live cluster has a leader, use step-down.',
     examples: ['campaign n2'],
   },
   {

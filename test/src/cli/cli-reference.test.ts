@@ -37,7 +37,7 @@ function cliReference(): string {
 
 <!-- Generated from the command definitions by "npm run docs:cli". Do not edit. -->
 
-This page contains the help of every command, which \`-h\`, \`--help\` and \`quorumlab help COMMAND\` print. In a checkout, run the commands as \`npx quorumlab\`.
+This page contains the help of every command, which \`-h\` and \`--help\` print. In a checkout, run the commands as \`npx quorumlab\`.
 
 | Group | Commands |
 |---|---|

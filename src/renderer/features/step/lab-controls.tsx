@@ -25,7 +25,7 @@ export function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) 
         <p className="font-semibold">The programs' timers cannot be stopped.</p>
         <p className="text-dim">
           {holds.all
-            ? 'Every message between nodes is held, but the nodes still time out and start elections.'
+            ? 'Messages between nodes are held, up to a limit. The nodes still time out and start elections.'
             : 'Only the selected messages are held. The others flow, so a held message arrives late.'}
         </p>
       </div>
@@ -46,7 +46,7 @@ export function HoldControl() {
       >
         Real time
       </button>
-      <Hint text="Holds every message until you deliver or drop it. The programs' timers cannot be stopped or slowed.">
+      <Hint text="Holds messages, up to a limit, until you deliver or drop them. The programs' timers cannot be stopped or slowed.">
         <button
           type="button"
           aria-pressed={holdsAll}

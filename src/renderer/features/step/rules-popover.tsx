@@ -1,4 +1,4 @@
-// Shows the switches of a sandbox from the bottom bar, while a lesson has the right column.
+// Shows the switches of a sandbox beside the tabs, while a lesson has the right column.
 import { Popover } from 'radix-ui';
 import { Button } from '../../components/button.tsx';
 import { RuleSwitches } from './rule-switches.tsx';

@@ -53,7 +53,7 @@ function modeReference(): string {
 
 <!-- Generated from the command table by "npm run docs:cli". Do not edit. -->
 
-The table shows which modes accept each [console](console.md) command and its controls. Forms that differ from their command are listed separately. etcd and lab programs support only some key operations; see their guides.
+The table shows which modes accept each [console](console.md) command and its controls. Forms that differ from their command are listed separately. etcd and lab programs support only some key operations, and a lab changes some commands; see their guides. \`sandbox\` is unavailable in a panel that \`quorumlab attach\` started.
 
 While the window shows a replay or a saved recording, **typed reads and writes, including \`delete\`, run on the live cluster.** So do queries such as \`status\`, and other commands are rejected. A window without a cluster accepts no commands.
 
