@@ -94,8 +94,8 @@ export function addBench(program: Command): void {
       'after',
       `
 Each store runs in a temporary directory and fsyncs every write before acknowledging it. Quorumlab ("ours") and etcd
-run as three processes and commit on a majority. Redis runs both standalone and with two replicas (WAIT 1). etcd has its
-own load generator. A store that is not installed is skipped. The warm-up uses 64 clients and is split
+run as three processes and commit on a majority. Redis runs both standalone and with two replicas (WAIT 1). etcd gets a
+separate gRPC load generator. A store that is not installed is skipped. The warm-up uses 64 clients and is split
 equally between writes and reads. For volume, it uses 200 clients and is repeated for each value size.
 For tls, it uses only writes.
 

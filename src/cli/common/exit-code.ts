@@ -25,7 +25,7 @@ Exit codes:
   0  success
   1  negative result, such as a missing key, a failed comparison or no leader
   2  invalid command or request; nothing was changed
-  3  the cluster was unavailable or rejected the request; nothing was changed
+  3  the cluster was unavailable or rejected a valid request; nothing was changed
   4  outcome unknown: the write may have been applied, but its reply was lost
      or could not be printed`;
 

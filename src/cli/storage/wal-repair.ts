@@ -42,7 +42,7 @@ Most damage needs no repair: when you start a damaged node, it fetches the lost 
 again. Accept a loss only if no other node has the entries. Without --accept-loss-of, this command only truncates a torn
 tail; if acknowledged entries are missing, it prints their range and changes nothing.
 Copy the data directory before you accept a loss. Do not put that copy back after the node has run again.
-Restart the clients afterwards, because the discarded revisions are reused.
+Restart the clients after a loss, because revisions are reused.
 
 Examples:
   quorumlab wal repair data/n1
@@ -126,7 +126,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
       ...said,
       'Start the node without a repair. It votes again after it has contacted every other node and caught up.',
       `This requires a majority with intact data. If there is none, ${LAST_RESORT}.`,
-      'A single-node cluster also needs "quorumlab recover".',
+      'In a single-node cluster, run "quorumlab recover" instead.',
     ];
   }
   const { lost } = repair;

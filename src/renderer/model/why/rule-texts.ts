@@ -145,7 +145,7 @@ const LOGS = {
   },
   W7: {
     name: 'Torn writes',
-    says: 'The last write before a crash may be only partly on disk, so the node discards a damaged last write entirely. If fsync had reported success for that write, as when a bit flips afterwards, acknowledged writes can be lost silently.',
+    says: 'The last write before a crash may be only partly on disk, so the node discards a damaged last write entirely. If that write was fsynced and damaged later, or if fsync reported a false success, acknowledged writes can be lost silently.',
     source: null,
   },
   W8: {
