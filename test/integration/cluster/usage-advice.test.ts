@@ -23,6 +23,21 @@ test('a client of a peer port names that as a possible cause', async () => {
   );
 });
 
+test('status advises starting the stopped members and asking every member before recover', async () => {
+  const { serve, client } = await serveFixture();
+  await serve(1, [1, 2, 3], ['--was-member']);
+  const stdout = await until(async () => {
+    const status = await runHere(['status', '-e', client(1)]);
+    expect(status.stdout).toContain('Nodes with the refetching alarm cannot vote');
+    return status.stdout;
+  });
+  expect(stdout).toMatch(
+    /Start any stopped member, .* every member's endpoint\.\nIf there is still no leader, .*"quorumlab recover"/,
+  );
+  // The other two members were not asked, and may be a majority.
+  expect(stdout).not.toContain('not a majority');
+});
+
 test('a benchmark that cannot compare builds warns about --before', async () => {
   const bench = await startCli(['bench', 'failover', '--stores', 'redis', '--before', '.']);
   onTestFinished(() => bench.signal('SIGTERM'));
