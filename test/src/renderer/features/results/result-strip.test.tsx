@@ -1,6 +1,9 @@
 import { act, screen, waitFor, within } from '@testing-library/react';
-import { expect, test } from 'vitest';
+import { Tooltip } from 'radix-ui';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { App } from '../../../../../src/renderer/app.tsx';
+import { ResultStrip } from '../../../../../src/renderer/features/results/result-strip.tsx';
+import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { settled } from '../../hand-turned-host.ts';
 import { openPanel } from '../../open-panel.tsx';
 import { START, statusItem } from '../../sample-view.ts';
@@ -40,4 +43,53 @@ test('the reason for an aborted failover test is not shown with the next result'
   await waitFor(() => expect(strip()).toContain('3.05'));
   await act(settled);
   expect(strip()).not.toMatch(/did not finish|No quorum was left/);
+});
+
+const STOPPED = { type: 'experiment', experiment: { stage: 'stopped', why: 'You stopped the test.' } };
+const NOTICE = 'The failover test did not finish';
+const FIGURES = [expect.stringMatching(/^3\.05\ss$/), '0 of 90'];
+
+/** Returns the incident of a killed leader, which is still open if `endedAt` is null. */
+function killIncident(endedAt: number | null) {
+  const { faultResult } = incident({ kind: 'gap', totalMs: 3050, count: 1 });
+  const faults = [{ kind: 'kill', nodeId: 3, at: START, wasLeader: true, endedAt }];
+  return { type: 'faultResult', faultResult: { ...faultResult, endedAt, faults } };
+}
+
+/** The strip with every view, whereas the window limits its updates by real time. */
+function LiveStrip() {
+  const view = useCluster((state) => state.view);
+  return <Tooltip.Provider>{view && <ResultStrip view={view} />}</Tooltip.Provider>;
+}
+
+/** Renders the strip with fake timers, so that the notice of an aborted test expires only on request. */
+async function openStrip() {
+  const { happen } = await openPanel(<LiveStrip />);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const shown = () => {
+    const strip = screen.getByTestId('experiment');
+    const figures = [...strip.querySelectorAll('dd')].map((figure) => figure.textContent);
+    return { hasNotice: strip.textContent.includes(NOTICE), figures };
+  };
+  return { happen, shown };
+}
+
+test('the figures of a finished incident are hidden while the notice of an aborted test shows', async () => {
+  const { happen, shown } = await openStrip();
+  happen(killIncident(START + 4000));
+  expect(shown()).toEqual({ hasNotice: false, figures: FIGURES });
+  happen(STOPPED);
+  expect(shown()).toEqual({ hasNotice: true, figures: [] });
+  act(() => vi.advanceTimersByTime(10_000));
+  expect(shown()).toEqual({ hasNotice: false, figures: FIGURES });
+});
+
+test('a test that is aborted after its kill keeps its figures, also after the cluster has recovered', async () => {
+  const { happen, shown } = await openStrip();
+  happen(killIncident(null));
+  happen(STOPPED);
+  expect(shown()).toEqual({ hasNotice: true, figures: FIGURES });
+  happen(killIncident(START + 4000));
+  expect(shown()).toEqual({ hasNotice: false, figures: FIGURES });
 });
