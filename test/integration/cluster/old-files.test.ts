@@ -1,16 +1,21 @@
 // Files that somebody has put back from another time or cluster fit by index and term. The nodes must notice all the same.
-import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
 import { verifyLog } from '../../../engine/storage/log/log-inspect.ts';
+import { freePort } from '../../support/free-ports.ts';
 import { exploreCases } from './explore-only.ts';
-import { eventually, TestCluster, type TestNode } from './harness.ts';
+import { DEADLINE_MS, eventually, TestCluster, type TestNode } from './harness.ts';
+import { commandsOf, openShell } from './manual-commands.ts';
 import { ask } from './raw-connection.ts';
+import { startCli } from './run-cli.ts';
 import { runHere } from './run-here.ts';
 
 const GET = { command: 'get', key: 'a' };
+/** The keys that are written after the directories have been copied. */
+const LATER_KEYS = { 'user:1': 'first', 'user:2': 'second' };
 
 let cluster: TestCluster;
 let scratch: string;
@@ -47,6 +52,7 @@ async function copyAndGoOn(last: TestNode): Promise<void> {
   for (const node of cluster.nodes) await cp(node.dataDir, copyOf(node), { recursive: true, filter });
   await startAll();
   for (let count = 0; count < 20; count++) await client.set('a', 'new');
+  for (const [key, value] of Object.entries(LATER_KEYS)) await client.set(key, value);
   await cluster.converged();
   await last.act({ kind: 'snapshot' });
   await killAll();
@@ -62,23 +68,29 @@ async function reachTerm(term: number): Promise<void> {
   });
 }
 
+/** Restores the other two nodes from old copies, and starts the third after they have acknowledged `writes` writes. */
+async function divergeThirdNode(writes: number) {
+  const [first, second, third] = cluster.nodes as [TestNode, TestNode, TestNode];
+  await copyAndGoOn(third);
+  const { currentTerm } = (await verifyLog(createNodeFileSystem(), third.dataDir)).hardState;
+  for (const node of [first, second]) {
+    await rm(node.dataDir, { recursive: true });
+    await cp(copyOf(node), node.dataDir, { recursive: true });
+  }
+  await startAll([first, second]);
+  await reachTerm(currentTerm);
+  const client = cluster.client();
+  expect(await client.get('a')).toMatchObject({ value: 'old' });
+  for (let count = 0; count < writes; count++) await client.set('b', count);
+  await third.start();
+  await eventually('the alarm', () => third.status?.alarms.includes('diverged'));
+  return { third, client };
+}
+
 test.each([['was overtaken by them', 30], ...exploreCases(['is ahead of them', 0])])(
   '[L12] a node that %s stands apart from two old copies, and is mended by an empty folder',
   async (_, writes) => {
-    const [first, second, third] = cluster.nodes as [TestNode, TestNode, TestNode];
-    await copyAndGoOn(third);
-    const { currentTerm } = (await verifyLog(createNodeFileSystem(), third.dataDir)).hardState;
-    for (const node of [first, second]) {
-      await rm(node.dataDir, { recursive: true });
-      await cp(copyOf(node), node.dataDir, { recursive: true });
-    }
-    await startAll([first, second]);
-    await reachTerm(currentTerm);
-    const client = cluster.client();
-    expect(await client.get('a')).toMatchObject({ value: 'old' });
-    for (let count = 0; count < writes; count++) await client.set('b', count);
-    await third.start();
-    await eventually('the alarm', () => third.status?.alarms.includes('diverged'));
+    const { third, client } = await divergeThirdNode(writes);
     expect(await ask(third, GET)).toMatchObject({ status: 'redirect', leader: null });
     expect((await runHere(['status', '-e', cluster.addresses.join()])).stdout).toContain(
       'move its data directory aside',
@@ -90,6 +102,52 @@ test.each([['was overtaken by them', 30], ...exploreCases(['is ahead of them', 0
     await third.start();
     await cluster.converged();
     expect(await ask(third, { ...GET, consistency: 'stale' })).toMatchObject({ value: 'old' });
+  },
+);
+
+test('the alarm and status warn that a diverged node may hold the only copy of acknowledged writes', async () => {
+  const { third } = await divergeThirdNode(30);
+  const warning = 'may hold the only copy of acknowledged writes';
+  const alarm = await eventually('the event of the alarm', () =>
+    third.events.find(({ event }) => event.type === 'alarmRaised' && event.alarm === 'diverged'),
+  );
+  expect(alarm.event.message).toContain(warning);
+  const { stdout } = await runHere(['status', '-e', cluster.addresses.join()]);
+  expect(stdout).toContain(`${warning}: see "Diverged node" in docs/operations/backup-and-recovery.md`);
+});
+
+test.runIf(process.platform === 'linux')(
+  'the commands of "Diverged node" copy the missing keys and keep a newer value outside the prefix',
+  async () => {
+    const { third, client } = await divergeThirdNode(30);
+    await client.set('a', 'newer');
+    await third.stop();
+    await rename(third.dataDir, join(scratch, 'n3-copy'));
+    await third.start();
+    await cluster.converged();
+    for (const key of Object.keys(LATER_KEYS)) expect(await client.get(key)).toMatchObject({ found: false });
+
+    const [peerPort, clientPort] = [await freePort(), await freePort()];
+    const [recover, copy] = commandsOf('backup-and-recovery.md', 'Diverged node').map((command) =>
+      command.trim().replace(':7199', `:${peerPort}`).replace(':7099', `:${clientPort}`),
+    );
+    const { run } = await openShell(scratch, { QUORUMLAB_ENDPOINTS: cluster.addresses.join() });
+    // Without a terminal, recover cannot ask for a confirmation.
+    const recovery = run(`${recover} --yes`);
+    expect(recovery.status, recovery.stderr).toBe(0);
+    const [, serve] = /^ +quorumlab (serve .*)$/m.exec(recovery.stdout);
+    const separate = await startCli(serve.split(' '), { cwd: scratch });
+    onTestFinished(async () => {
+      separate.signal('SIGKILL');
+      await separate.exited();
+    });
+    expect(run(`quorumlab get a -e 127.0.0.1:${clientPort} -d ${DEADLINE_MS}`).stdout).toBe('new\n');
+
+    const copied = run(copy);
+    expect(copied.status, copied.stderr).toBe(0);
+    for (const [key, value] of Object.entries(LATER_KEYS))
+      expect(await client.get(key)).toMatchObject({ value });
+    expect(await client.get('a')).toMatchObject({ value: 'newer' });
   },
 );
 
