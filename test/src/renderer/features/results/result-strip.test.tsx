@@ -93,3 +93,40 @@ test('a test that is aborted after its kill keeps its figures, also after the cl
   happen(killIncident(START + 4000));
   expect(shown()).toEqual({ hasNotice: false, figures: FIGURES });
 });
+
+/** Returns the progress of the first round of a series. */
+function progress(stage: string, acknowledged: number) {
+  const series = { round: 1, rounds: 10 };
+  return { type: 'experiment', experiment: { stage, series, victim: 3, acknowledged } };
+}
+
+test('a test that is aborted after the cluster has recovered keeps its figures', async () => {
+  const { happen, shown } = await openStrip();
+  happen(progress('writing', 40));
+  happen(killIncident(null), progress('electing', 60));
+  happen(killIncident(START + 4000), progress('checking', 90));
+  happen(STOPPED);
+  expect(shown()).toEqual({ hasNotice: true, figures: FIGURES });
+});
+
+test.each([
+  ['restarts the victim of that kill', [progress('checking', 0)]],
+  ['writes before its own kill', [progress('checking', 0), progress('writing', 40)]],
+  ['writes in its next round', [progress('checking', 90), progress('writing', 0)]],
+])('the figures of a finished kill are hidden if a series is aborted while it %s', async (_, steps) => {
+  const { happen, shown } = await openStrip();
+  happen(killIncident(START + 4000));
+  for (const step of steps) happen(step);
+  happen(STOPPED);
+  expect(shown()).toEqual({ hasNotice: true, figures: [] });
+});
+
+test('the figures of an aborted test are hidden if the next test is aborted before it has written', async () => {
+  const { happen, shown } = await openStrip();
+  happen(killIncident(START + 4000), progress('checking', 90));
+  happen(STOPPED);
+  expect(shown()).toEqual({ hasNotice: true, figures: FIGURES });
+  happen(progress('checking', 0));
+  happen(STOPPED);
+  expect(shown()).toEqual({ hasNotice: true, figures: [] });
+});
