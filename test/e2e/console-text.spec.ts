@@ -1,6 +1,6 @@
-// How the window draws and copies the characters of keys and values. Only a real layout engine shows it.
+// How the window draws, selects and copies the characters of keys and values. Only a real layout engine shows it.
 import { expect, type Locator } from '@playwright/test';
-import { test } from './fixtures.ts';
+import { type Desktop, test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
 
 const OPERATORS = 'a!=b a->b YQ==';
@@ -11,6 +11,16 @@ async function hasLigatures(element: Locator): Promise<boolean> {
   const drawn = await element.screenshot();
   const style = '* { font-variant-ligatures: none !important }';
   return !drawn.equals(await element.screenshot({ style }));
+}
+
+/** Copies the selection into an emptied clipboard, so that the text of an earlier run cannot be returned. */
+async function copySelection({ app }: Desktop): Promise<string> {
+  const read = () => app.evaluate(({ clipboard }) => clipboard.readText());
+  await app.evaluate(({ clipboard }) => clipboard.clear());
+  await expect.poll(read).toBe('');
+  await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0].webContents.copy());
+  await expect.poll(read).not.toBe('');
+  return await read();
 }
 
 test('operators are drawn as separate characters, and common ligatures stay on', async ({ window }) => {
@@ -33,7 +43,7 @@ test('operators are drawn as separate characters, and common ligatures stay on',
 });
 
 test('copied rows have no empty lines between them, and are paragraphs', async ({ desktop }) => {
-  const { app, window } = desktop;
+  const { window } = desktop;
   const panel = new PanelPage(window);
   await panel.ready();
   await panel.run('bulk-set row:a=1 row:b=2 row:c=3');
@@ -43,8 +53,34 @@ test('copied rows have no empty lines between them, and are paragraphs', async (
   await rows.evaluateAll(([first, , last]) =>
     getSelection().setBaseAndExtent(first, 0, last, last.childNodes.length),
   );
-  await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0].webContents.copy());
-  await expect
-    .poll(() => app.evaluate(({ clipboard }) => clipboard.readText()))
-    .toMatch(/^row:a +"1"\nrow:b +"2"\nrow:c +"3"$/);
+  expect(await copySelection(desktop)).toMatch(/^row:a +"1"\nrow:b +"2"\nrow:c +"3"$/);
+});
+
+test('Select All selects only the focused text region or field', async ({ window }) => {
+  const panel = new PanelPage(window);
+  // The apps of parallel tests share a clipboard, so this test reads the selection.
+  const selection = () => window.evaluate(() => getSelection().toString().trim());
+  await panel.ready();
+  await panel.run('set note "buy more tea"');
+  await panel.tab('Keys').click();
+  const filter = window.getByLabel('Filter keys by prefix or pattern');
+  await filter.fill('note');
+  await window.getByRole('option', { name: /^note/ }).click();
+  const value = window.getByTestId('key').locator('pre').getByText('buy more tea');
+  await value.click();
+  await window.keyboard.press('ControlOrMeta+a');
+  await expect.poll(selection).toBe('buy more tea');
+
+  await test.step('the mouse still selects a word', async () => {
+    await value.dblclick({ position: { x: 5, y: 5 } });
+    await expect.poll(selection).toBe('buy');
+  });
+
+  await test.step('in the prompt, typed text replaces the selected line', async () => {
+    const prompt = window.getByTestId('console-input');
+    await prompt.fill('get note');
+    await prompt.press('ControlOrMeta+a');
+    await prompt.press('x');
+    await expect(prompt).toHaveValue('x');
+  });
 });
