@@ -221,3 +221,23 @@ test('a card that was opened while nobody led learns who was elected', async () 
   happen({ type: 'failover', failover: failoverOf() });
   expect(screen.getByTestId('why').ariaLabel).toBe('Why is n2 the leader?');
 });
+
+test.each([
+  ['Why?', ({ list }) => fireEvent.click(within(list).getAllByRole('button', { name: 'Why?' })[0])],
+  ['the inspector', ({ ui }) => act(() => ui.setState({ selectedNode: 2 }))],
+])('a search returns after %s, and typed text still goes to the console', async (_, replaceEvents) => {
+  const panel = await openEvents('leader-cut-off');
+  const field = () => screen.queryByLabelText<HTMLInputElement>('Filter events');
+  fireEvent.click(screen.getByRole('button', { name: 'Search and filter events' }));
+  expect(document.activeElement).toBe(field());
+  fireEvent.change(field(), { target: { value: 'granted its vote' } });
+  const matches = panel.list.textContent;
+  replaceEvents(panel);
+  expect(field()).toBeNull();
+
+  fireEvent.click(screen.getByRole('button', { name: 'Close the inspector' }));
+  expect(field()?.value).toBe('granted its vote');
+  expect(screen.getByTestId('events').textContent).toBe(matches);
+  fireEvent.keyDown(document.activeElement, { key: 'g' });
+  expect(document.activeElement).toBe(screen.getByTestId('console-input'));
+});
