@@ -327,6 +327,11 @@ describe('completion', () => {
   it('replaces the whole word that the cursor is in', () => {
     expect(complete('kill lead now', 7)).toEqual({ from: 5, to: 9, candidates: ['leader'] });
   });
+  it.each(['clear', 'CLEAR', 'all'])('describes clear in "help %s"', (topic) => {
+    expect(helpLines(topic).map(({ text }) => text)).toContainEqual(
+      expect.stringMatching(/^clear +Empty the window's console\. No key is deleted\.$/),
+    );
+  });
   it('offers every command, its options and its topic, and every command is in help', () => {
     const all = helpLines('all').map(({ text }) => text);
     for (const help of COMMAND_HELP) {

@@ -14,3 +14,11 @@ test.each([
   act(() => ui.setState({ consoleEntries: [{ id: 1, line, reply, watched: [], forgotten: 0 }] }));
   expect(output.scrollTop).toBe(offset);
 });
+
+test.each(['clear', 'CLEAR', ' Clear '])('"%s" empties the console', async (line) => {
+  const { ui, actions } = await openPanel(<ConsolePanel />);
+  act(() => actions.showReply('ping', { ok: true, lines: [], receipt: null }));
+  expect(ui.getState().consoleEntries).toHaveLength(1);
+  await act(async () => actions.submitLine(line));
+  expect(ui.getState().consoleEntries).toEqual([]);
+});

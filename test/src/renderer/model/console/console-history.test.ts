@@ -76,6 +76,10 @@ test('a pasted transaction of several lines is one command', () => {
   expect(pastedCommands('txn if a exists then get a\nget b')).toHaveLength(2);
 });
 
+test('a paste can contain clear in any letter case', () => {
+  expect(pastedCommands('CLEAR\nget a\nClear')).toEqual(['CLEAR', 'get a', 'Clear']);
+});
+
 test('of a paste with a line that is no command, nothing is run', () => {
   expect(pastedCommands('buy milk\ndelete job\n')).toMatch(/^buy milk: /);
 });
