@@ -16,19 +16,23 @@ import { runHere } from './run-here.ts';
 const GET = { command: 'get', key: 'a' };
 /** The keys that are written after the directories have been copied. */
 const LATER_KEYS = { 'user:1': 'first', 'user:2': 'second' };
+const SECRETS = { password: 'client password', peerSecret: 'secret between the nodes' };
 
 let cluster: TestCluster;
 let scratch: string;
 
 beforeEach(async () => {
   scratch = await mkdtemp(join(tmpdir(), 'quorumlab-old-files-'));
-  cluster = await TestCluster.start({ config: { requestTimeoutMs: 1000 } });
 });
 
 afterEach(async () => {
   await cluster.stop();
   await rm(scratch, { recursive: true, force: true });
 });
+
+async function startCluster(secrets = {}): Promise<void> {
+  cluster = await TestCluster.start({ config: { requestTimeoutMs: 1000, ...secrets } });
+}
 
 const copyOf = (node: TestNode) => join(scratch, `n${node.id}`);
 
@@ -42,8 +46,8 @@ async function startAll(nodes: readonly TestNode[] = cluster.nodes): Promise<voi
 }
 
 /** Copies all folders when `a` is `old`; then it becomes `new`, and `last` takes a snapshot. Leaves the nodes dead. */
-async function copyAndGoOn(last: TestNode): Promise<void> {
-  const client = cluster.client();
+async function copyAndGoOn(last: TestNode, password?: string): Promise<void> {
+  const client = cluster.client({ password });
   await client.set('a', 'old');
   await cluster.converged();
   await killAll();
@@ -69,9 +73,10 @@ async function reachTerm(term: number): Promise<void> {
 }
 
 /** Restores the other two nodes from old copies, and starts the third after they have acknowledged `writes` writes. */
-async function divergeThirdNode(writes: number) {
+async function divergeThirdNode(writes: number, secrets: Partial<typeof SECRETS> = {}) {
+  await startCluster(secrets);
   const [first, second, third] = cluster.nodes as [TestNode, TestNode, TestNode];
-  await copyAndGoOn(third);
+  await copyAndGoOn(third, secrets.password);
   const { currentTerm } = (await verifyLog(createNodeFileSystem(), third.dataDir)).hardState;
   for (const node of [first, second]) {
     await rm(node.dataDir, { recursive: true });
@@ -79,7 +84,7 @@ async function divergeThirdNode(writes: number) {
   }
   await startAll([first, second]);
   await reachTerm(currentTerm);
-  const client = cluster.client();
+  const client = cluster.client({ password: secrets.password });
   expect(await client.get('a')).toMatchObject({ value: 'old' });
   for (let count = 0; count < writes; count++) await client.set('b', count);
   await third.start();
@@ -117,9 +122,9 @@ test('the alarm and status warn that a diverged node may hold the only copy of a
 });
 
 test.runIf(process.platform === 'linux')(
-  'the commands of "Diverged node" copy the missing keys and keep a newer value outside the prefix',
+  'the commands of "Diverged node" keep the password, copy the missing keys and keep a newer value outside the prefix',
   async () => {
-    const { third, client } = await divergeThirdNode(30);
+    const { third, client } = await divergeThirdNode(30, SECRETS);
     await client.set('a', 'newer');
     await third.stop();
     await rename(third.dataDir, join(scratch, 'n3-copy'));
@@ -131,19 +136,29 @@ test.runIf(process.platform === 'linux')(
     const [recover, copy] = commandsOf('backup-and-recovery.md', 'Diverged node').map((command) =>
       command.trim().replace(':7199', `:${peerPort}`).replace(':7099', `:${clientPort}`),
     );
-    const { run } = await openShell(scratch, { QUORUMLAB_ENDPOINTS: cluster.addresses.join() });
+    const env = { QUORUMLAB_PASSWORD: SECRETS.password, QUORUMLAB_PEER_SECRET: SECRETS.peerSecret };
+    const { run } = await openShell(scratch, { ...env, QUORUMLAB_ENDPOINTS: cluster.addresses.join() });
     // Without a terminal, recover cannot ask for a confirmation.
     const recovery = run(`${recover} --yes`);
     expect(recovery.status, recovery.stderr).toBe(0);
     const [, serve] = /^ +quorumlab (serve .*)$/m.exec(recovery.stdout);
-    const separate = await startCli(serve.split(' '), { cwd: scratch });
+    const separate = await startCli(serve.split(' '), { cwd: scratch, env });
     onTestFinished(async () => {
       separate.signal('SIGKILL');
       await separate.exited();
     });
-    expect(run(`quorumlab get a -e 127.0.0.1:${clientPort} -d ${DEADLINE_MS}`).stdout).toBe('new\n');
+    const deadline = `-d ${DEADLINE_MS}`;
+    const get = `quorumlab get a -e 127.0.0.1:${clientPort} ${deadline}`;
+    expect(run(get).stdout).toBe('new\n');
+    expect(run(`unset QUORUMLAB_PASSWORD; ${get}`)).toMatchObject({
+      stdout: '',
+      stderr: expect.stringContaining('the nodes require a password'),
+    });
+    const dump = run('quorumlab wal dump n3-copy --json');
+    expect(dump.status, dump.stderr).toBe(0);
+    expect(dump.stdout).toContain('user:2');
 
-    const copied = run(copy);
+    const copied = run(`${copy.replace(' | ', ` ${deadline} | `)} ${deadline}`);
     expect(copied.status, copied.stderr).toBe(0);
     for (const [key, value] of Object.entries(LATER_KEYS))
       expect(await client.get(key)).toMatchObject({ value });
@@ -152,6 +167,7 @@ test.runIf(process.platform === 'linux')(
 );
 
 test('no node starts on a snapshot of another cluster, and its log stays as it was', async () => {
+  await startCluster();
   await cluster.client().set('a', 'own');
   await cluster.converged();
   const [node] = (await cluster.followers()) as [TestNode];
