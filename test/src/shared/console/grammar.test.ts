@@ -283,6 +283,12 @@ describe('a refused line names the way out', () => {
     expect(refused(line)).toMatch(message);
   });
 
+  it('escapes control characters and bidirectional overrides in the name of an unknown command', () => {
+    const name = 'a\u202eb\u001bc\u009bd';
+    const message = String.raw`Unknown command "a\u202eb\u001bc\u009bd". Type help all to list the commands.`;
+    expect(helpLines(name)).toEqual([{ tone: 'error', text: message }]);
+  });
+
   it('no line of random characters makes the parser throw', () => {
     let state = SEED;
     const next = (below: number) => {
