@@ -30,7 +30,7 @@ const SHARED = {
 
 /** These files are short and run for long: begun last, they would leave the other workers idle. */
 const LONG =
-  /\/simulator\/|\.slow\.test|\/(sentinel|package|lab-go|public-surface|cluster-command|serve-tls-migration|testing|chaos|release-data|release-files|release-links|serve-compatibility|disk-faults\.quick|cluster-identity|recover|backend-processes|membership)\.test/;
+  /\/simulator\/|\.slow\.test|\/(sentinel|package|lab-go|cluster-command|serve-tls-migration|testing|chaos|release-data|release-files|release-links|serve-compatibility|disk-faults\.quick|cluster-identity|recover|backend-processes|membership)\.test/;
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
