@@ -1,6 +1,7 @@
 title: "Challenge: logs that disagree"
 about: Without the consistency check, make two logs share an entry but differ before it (§5.3).
-sandbox: paper
+format: 2
+sandbox: legacy-paper
 earlier-checksums: ["d3f7f329"]
 steps:
   - show: log

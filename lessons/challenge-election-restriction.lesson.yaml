@@ -1,6 +1,7 @@
 title: "Challenge: a leader that is behind"
 about: Without the election restriction, elect a leader that lacks a committed entry (§5.4.1).
-sandbox: paper
+format: 2
+sandbox: legacy-paper
 earlier-checksums: ["1590e447"]
 steps:
   - show: log

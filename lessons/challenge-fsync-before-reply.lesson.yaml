@@ -1,6 +1,7 @@
 title: "Challenge: a write that disappears"
 about: Without fsync, lose a write that the cluster has acknowledged (Figure 2).
-sandbox: paper
+format: 2
+sandbox: legacy-paper
 earlier-checksums: ["eed7023d"]
 steps:
   - show: log

@@ -1,6 +1,7 @@
 title: "Challenge: two leaders"
 about: Without the one-vote rule, elect two leaders in one term (§5.2).
-sandbox: paper
+format: 2
+sandbox: legacy-paper
 earlier-checksums: ["11344e5f"]
 steps:
   - show: stage

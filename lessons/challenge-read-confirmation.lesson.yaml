@@ -1,6 +1,7 @@
 title: "Challenge: a stale read"
 about: Without read confirmation, make a read return a value that was already replaced (§8).
-sandbox: paper
+format: 2
+sandbox: legacy-paper
 earlier-checksums: ["043539da"]
 steps:
   - show: stage

@@ -1,6 +1,7 @@
 title: "Challenge: find the bug"
 about: A follower deletes every entry after a request's last one. Show a sequence that loses a committed entry (§5.3).
-sandbox: paper
+format: 2
+sandbox: legacy-paper
 steps:
   - show: stage
     do: ['rule truncation = "true"', timeout n1, settle]

@@ -1,5 +1,6 @@
 title: A partitioned leader
 about: Clients write on both sides of a partition, and there is no split brain.
+format: 2
 earlier-checksums: ["663ea412", "c5f06705"]
 steps:
   - show: stage

@@ -2,8 +2,9 @@
 
 import { z } from 'zod';
 import { crc32 } from '../../engine/protocol/bytes/crc32.ts';
-import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
+import { SANDBOX_KINDS, type SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import { MOVES_MAX, SANDBOX_NODES } from './console/step-commands.ts';
+import { upgradeLine } from './legacy/console-v1.ts';
 import type { SavedMove } from './lessons/draft-sandbox-lesson.ts';
 import { DAMAGED, repairFragment } from './link-repair.ts';
 
@@ -22,7 +23,6 @@ export const KEPT_WORK_MAX = 200;
 const FAILED = '!';
 
 export interface SandboxLink {
-  /** Stored as the version: 2 for `paper`, and otherwise 1. */
   kind: SandboxKind;
   /** The number of nodes before the first move. */
   nodes: number;
@@ -36,7 +36,8 @@ export type LinkTarget = { work?: string | undefined } & (
   | { kind: 'sandbox'; link: string; summary?: string | undefined }
 );
 
-const content = z.tuple([z.int()], z.string());
+const sandboxContent = z.tuple([z.int(), z.literal(SANDBOX_KINDS)], z.string());
+const legacySandboxContent = z.tuple([z.int()], z.string());
 const savedMoves = z.array(z.string().transform(parseMove));
 export const choiceSchema = z.union([z.int().min(1), z.array(z.int().min(1)).min(1).readonly()]);
 /** A step of the lesson file, from 1. */
@@ -112,7 +113,7 @@ export function formatFragment(target: LinkTarget): string {
 }
 
 export function encodeSandbox({ kind, nodes, moves }: SandboxLink): string {
-  return encode(kind === 'paper' ? 2 : 1, JSON.stringify([nodes, ...moves.map(formatMove)]));
+  return encode(3, JSON.stringify([nodes, kind, ...moves.map(formatMove)]));
 }
 
 export function encodeWork(work: LessonWork): string {
@@ -174,12 +175,23 @@ function encode(version: number, json: string): string {
 
 /** Checks the encoding and the limits. Whether each line is a move is decided in the replay. */
 export function decodeSandbox(link: string): SandboxLink {
-  const [nodes, ...lines] = decode(link, ['1', '2'], content);
+  const sandbox = /^[12]\./.test(link) ? decodeLegacySandbox(link) : decodeCurrentSandbox(link);
   const { min, max } = SANDBOX_NODES;
-  if (nodes < min || nodes > max)
-    throw new Error(`The link asks for ${nodes} nodes, but a sandbox has ${min} to ${max}.`);
-  checkMoveCount(lines.length);
-  return { kind: link.startsWith('2.') ? 'paper' : true, nodes, moves: lines.map(parseMove) };
+  if (sandbox.nodes < min || sandbox.nodes > max)
+    throw new Error(`The link asks for ${sandbox.nodes} nodes, but a sandbox has ${min} to ${max}.`);
+  checkMoveCount(sandbox.moves.length);
+  return sandbox;
+}
+
+function decodeCurrentSandbox(link: string): SandboxLink {
+  const [nodes, kind, ...lines] = decode(link, ['3'], sandboxContent);
+  return { kind, nodes, moves: lines.map(parseMove) };
+}
+
+function decodeLegacySandbox(link: string): SandboxLink {
+  const [nodes, ...lines] = decode(link, ['1', '2'], legacySandboxContent);
+  const moves = lines.map(parseMove).map(({ line, ok }) => ({ line: upgradeLine(line), ok }));
+  return { kind: link.startsWith('2.') ? 'legacy-paper' : 'legacy', nodes, moves };
 }
 
 function decode<Content>(link: string, versions: readonly string[], schema: z.ZodType<Content>): Content {

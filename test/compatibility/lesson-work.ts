@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { Choice } from '../../src/analysis/model/choice.ts';
+import { asWritten } from '../../src/shared/legacy/lesson-v1.ts';
 import { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
 import type { Json } from './node-process.ts';
 import { type CreateBackend, type ReleaseSandbox, withSandbox } from './release-sandbox.ts';
@@ -57,7 +58,7 @@ export function takeLesson(
   create: CreateBackend,
   beforeNext?: (backend: ReleaseSandbox['backend']) => Promise<void>,
 ): Promise<string> {
-  const { nodes, sandbox, steps } = parseLesson(readFileSync(file, 'utf8'));
+  const { nodes, sandbox, steps } = asWritten(parseLesson(readFileSync(file, 'utf8')));
   assert.ok(sandbox);
   const choices = steps
     .flatMap(({ question }) => question ?? [])

@@ -96,12 +96,21 @@ export const DEFAULT_RULES: SandboxRules = {
   'rejection-hints': false,
 };
 
-/** The value of `sandbox` in a lesson. `paper` starts with DEFAULT_RULES, and `true` also has the OPTIMIZATIONS on. */
-export type SandboxKind = true | 'paper';
+/**
+ * The values of `sandbox` in a lesson or link. `paper` starts with DEFAULT_RULES, and `true` also has the OPTIMIZATIONS on.
+ * `legacy-paper` and `legacy` have the same switches, and keep the node behavior on which documents of 0.10 depend.
+ */
+export const SANDBOX_KINDS = ['paper', true, 'legacy-paper', 'legacy'] as const;
+export type SandboxKind = (typeof SANDBOX_KINDS)[number];
+
+/** Returns the legacy kind that has the same switches. */
+export function legacyKind(kind: SandboxKind): SandboxKind {
+  return kind === 'paper' || kind === 'legacy-paper' ? 'legacy-paper' : 'legacy';
+}
 
 /** Returns the rules at the start and after a reset. Stored lessons and links depend on them. */
 export function initialRules(kind: SandboxKind): SandboxRules {
-  if (kind === 'paper') return DEFAULT_RULES;
+  if (kind === 'paper' || kind === 'legacy-paper') return DEFAULT_RULES;
   return { ...DEFAULT_RULES, ...Object.fromEntries(OPTIMIZATIONS.map((rule) => [rule, true])) };
 }
 

@@ -5,6 +5,7 @@ import type { LessonView } from '../../analysis/model/lesson-view.ts';
 import { type AnswerResult, gradeChoice } from '../../analysis/model/work-summary.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
+import { asWritten, sandboxInFormat1 } from '../../shared/legacy/lesson-v1.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { optionChecksums } from '../../shared/lessons/option-checksums.ts';
@@ -13,23 +14,25 @@ import { checksumOf, decodeWork, type GoalWork, type LessonWork } from '../../sh
 export const UNTOUCHED_GOAL: GoalWork = { moves: [], isSolved: false, hints: 0, solution: 'unseen' };
 
 /** Identifies a lesson by its commands, checks and answers, so that its wording can change. Links store the result. */
-function structureChecksum({ nodes, sandbox, steps }: Lesson, hasAnswers = true): string {
+function structureChecksum(lesson: Lesson, hasAnswers = true): string {
+  const { nodes, sandbox, steps } = asWritten(lesson);
   const content = steps.map(({ question, do: lines, challenge, expect }) => [
     [lines, expect],
     question && [question.options.length, hasAnswers ? question.answer : null],
     challenge && [challenge.rule, ...(challenge.allow?.toSorted() ?? [])],
   ]);
-  return checksumOf(JSON.stringify([nodes, sandbox, content]));
+  return checksumOf(JSON.stringify([nodes, sandbox && sandboxInFormat1(sandbox), content]));
 }
 
 /** The checksum in the links of release 03ac6e6d, which includes all text. */
-function textChecksum({ title, nodes, sandbox, steps }: Lesson): string {
+function textChecksum(lesson: Lesson): string {
+  const { title, nodes, sandbox, steps } = asWritten(lesson);
   const content = steps.map(({ say, question, do: lines, challenge, expect, happened }) => [
     [say, lines, expect, happened],
     question && [question.ask, question.options, question.answer, question.because],
     challenge && [challenge.goal, challenge.rule, challenge.hints, challenge.solution],
   ]);
-  return checksumOf(JSON.stringify([title, nodes, sandbox, content]));
+  return checksumOf(JSON.stringify([title, nodes, sandbox && sandboxInFormat1(sandbox), content]));
 }
 
 function belongsTo({ version }: LessonWork, lesson: Lesson): boolean {

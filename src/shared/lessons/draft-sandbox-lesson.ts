@@ -3,6 +3,7 @@
 import { stringify } from 'yaml';
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { LESSON_FORMAT } from './lesson.ts';
 import { parseLesson } from './parse-lesson.ts';
 import { sampleText } from './texts.ts';
 
@@ -58,6 +59,7 @@ export function draftSandboxLesson(
   const lesson = {
     title: narration.title,
     about: narration.about,
+    format: LESSON_FORMAT,
     nodes: end.nodes.length - countAdded(moves),
     sandbox,
     steps,

@@ -2,6 +2,7 @@
 export const LESSON_FIELDS = [
   'title',
   'about',
+  'format',
   'nodes',
   'pace',
   'timeouts',

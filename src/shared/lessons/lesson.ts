@@ -19,7 +19,12 @@ export const VIEWS = [
   'write',
 ] as const;
 
+/** The value of `format` in a new lesson. */
+export const LESSON_FORMAT = 2;
+
 export interface Lesson {
+  /** The format of the file, which is 1 if it names none. Its lines and `sandbox` have been converted to the current format. */
+  format: number;
   title: string;
   /** What it shows, in a sentence. */
   about: string;
@@ -53,6 +58,8 @@ export interface Step {
   question: Question | null;
   /** Console lines, one after the other. */
   do: readonly string[];
+  /** In format 1, the lines of `do` and `solution` before their conversion. */
+  written?: Record<'do' | 'solution', readonly string[]>;
   /** As they are written: parseExpectation. */
   expect: readonly string[];
   /** Describes the state after the commands. May hold `$names`. */

@@ -4,14 +4,15 @@
 import { isMap, isScalar, isSeq, type LineCounter, type Scalar, type YAMLMap } from 'yaml';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
-import { SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
+import { SAFETY_RULES, SANDBOX_KINDS } from '../../../engine/protocol/control/stepping.ts';
 import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import { LESSON_PARTS } from '../../analysis/model/lesson-view.ts';
 import { forbiddenMove, MOVE_KINDS } from '../console/allowed-moves.ts';
 import { COMMAND_TABLE } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
+import { upgradeLesson } from '../legacy/lesson-v1.ts';
 import { parseExpectation } from './expectation.ts';
-import { type Challenge, type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
+import { type Challenge, LESSON_FORMAT, type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
 import { CHALLENGE_FIELDS, LESSON_FIELDS, QUESTION_FIELDS, STEP_FIELDS } from './lesson-fields.ts';
 import { LessonError, parseYaml } from './lesson-yaml.ts';
 import { NAMES, sampleText, unknownName } from './texts.ts';
@@ -41,7 +42,8 @@ type Warn = (message: string) => void;
 /** Throws a LessonError. */
 export function parseLesson(text: string, warn: Warn = () => {}): Lesson {
   const { root, lines } = parseYaml(text);
-  const lesson = new Reader(lines, text, warn).lesson(root);
+  const written = new Reader(lines, text, warn).lesson(root);
+  const lesson = written.format === 1 ? upgradeLesson(written) : written;
   for (const warning of vacuousChecks(lesson)) warn(printable(warning));
   return lesson;
 }
@@ -72,8 +74,9 @@ class Reader {
     const steps = map.get('steps', true);
     if (!isSeq(steps) || steps.items.length === 0)
       this.#refuse(steps ?? map, '"steps" must list at least one step');
-    const sandbox = map.get('sandbox') ?? false;
-    if (typeof sandbox !== 'boolean' && sandbox !== 'paper')
+    const format = this.#whole(map, 'format', [1, LESSON_FORMAT]) ?? 1;
+    const sandbox = [false as const, ...SANDBOX_KINDS].find((kind) => kind === (map.get('sandbox') ?? false));
+    if (sandbox === undefined)
       this.#refuse(map.get('sandbox', true), '"sandbox" must be paper, true or false');
     this.#isSandbox = sandbox !== false;
     this.#isIsolated = this.#flag(map, 'isolated') && !this.#isSandbox;
@@ -86,6 +89,7 @@ class Reader {
       );
     const nodes = this.#whole(map, 'nodes', [this.#isSandbox ? SANDBOX_NODES_MIN : 1, NODES_MAX]) ?? 3;
     return {
+      format,
       title: this.#text(map, 'title') ?? this.#refuse(map, 'a lesson needs a "title"'),
       about: this.#text(map, 'about') ?? '',
       nodes,

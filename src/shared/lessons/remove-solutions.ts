@@ -1,5 +1,6 @@
 // Writes the version of a lesson that a teacher hands out.
 import { stringify } from 'yaml';
+import { asWritten } from '../legacy/lesson-v1.ts';
 import type { Lesson, Step } from './lesson.ts';
 import { LessonError } from './lesson-yaml.ts';
 import { isReset } from './script.ts';
@@ -11,7 +12,7 @@ import { isReset } from './script.ts';
 export function removeSolutions(lesson: Lesson, warn: (message: string) => void): string {
   checkResets(lesson, warn);
   // Trying every combination of answers against an earlier checksum would reveal the right one.
-  const { earlierChecksums: _, timeouts, steps, ...settings } = lesson;
+  const { earlierChecksums: _, timeouts, steps, ...settings } = asWritten(lesson);
   const file = withoutEmpty({
     ...settings,
     solutions: false,

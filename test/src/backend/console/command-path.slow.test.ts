@@ -122,7 +122,9 @@ test('a lesson reports the cause of a rejection and of a mismatch', async () => 
     { do: 'at n1 set x 1', expect: 'refused' },
     { do: ['timeout n1', 'settle', 'set job "timed out"', 'settle'], expect: 'n1 stores job = done' },
   ];
-  await host.call('lesson:start', { text: JSON.stringify({ title: 'x', sandbox: 'paper', steps }) });
+  await host.call('lesson:start', {
+    text: JSON.stringify({ title: 'x', format: 2, sandbox: 'paper', steps }),
+  });
   await host.call('lesson:next', {});
   const { lesson } = await view();
   expect(lesson?.lines).toContainEqual(

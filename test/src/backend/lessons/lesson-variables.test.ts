@@ -9,6 +9,7 @@ import { scriptOf } from '../../../../src/shared/lessons/script.ts';
 import { runHere } from '../../../integration/cluster/run-here.ts';
 
 const LESSON = `title: Week
+format: 2
 sandbox: paper
 steps:
   - do: [timeout n1, settle]

@@ -13,7 +13,7 @@ async function take(steps: string) {
   const stop = async () => (await lesson()).stop;
   const call = (name: string) => host.call(`lesson:${name}`, undefined).then(stop);
   const next = (choice?: number) => host.call('lesson:next', { choice }).then(stop);
-  await host.call('lesson:start', { text: `title: A\nsandbox: paper\nsteps:${steps}` });
+  await host.call('lesson:start', { text: `title: A\nformat: 2\nsandbox: paper\nsteps:${steps}` });
   await next();
   return { ...sandbox, lesson, stop, call, next };
 }

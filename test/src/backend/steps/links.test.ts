@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import {
+  checksumOf,
   counterexampleFragment,
   decodeSandbox,
   decodeSummary,
@@ -57,7 +58,9 @@ test('a version 1 link opens with its pinned state, and its last move can be und
       ],
     ]
   `);
-  expect(await host.call('link:create', undefined)).toBe(`sandbox=${VERSION_1}`);
+  expect(await host.call('link:create', undefined)).toBe(
+    `sandbox=${encodeSandbox(decodeSandbox(VERSION_1))}`,
+  );
   expect(await host.call('command', { command: { type: 'undo' } })).toMatchObject({
     lines: [{ text: 'Undid: deliver n2 n1' }],
   });
@@ -77,8 +80,9 @@ test('a link reproduces played moves, random damage, a failed move and an added 
 
 test.each([
   ['a new sandbox', 'console:execute', { line: 'sandbox' }, 'paper'],
-  ['a version 2 link', 'sandbox:load', { link: linkOf([]) }, 'paper'],
-  ['a version 1 link', 'sandbox:load', { link: VERSION_1 }, true],
+  ['a version 3 link', 'sandbox:load', { link: linkOf([]) }, 'paper'],
+  ['a version 2 link', 'sandbox:load', { link: `2.${checksumOf('WzNd')}.WzNd` }, 'legacy-paper'],
+  ['a version 1 link', 'sandbox:load', { link: VERSION_1 }, 'legacy'],
 ] as const)(
   '%s keeps its behavior after Reset and Undo, in its link and as a lesson',
   async (_, channel, argument, kind) => {
@@ -86,8 +90,9 @@ test.each([
     await host.call(channel, argument);
     for (const line of ['sandbox reset', 'timeout n1', 'settle', 'kill n1', 'undo', 'timeout n1'])
       await host.call('console:execute', { line });
-    expect((await view()).step?.held[0]?.type).toBe(kind === 'paper' ? 'AppendEntries' : 'Heartbeat');
-    expect(await host.call('link:create', undefined)).toContain(`sandbox=${kind === 'paper' ? 2 : 1}.`);
+    expect((await view()).step?.held[0]?.type).toBe(kind === 'legacy' ? 'Heartbeat' : 'AppendEntries');
+    const copy = await host.call('link:create', undefined);
+    expect(decodeSandbox(copy.replace('sandbox=', '')).kind).toBe(kind);
     expect(await host.call('lesson:draft', undefined)).toContain(`sandbox: ${kind}`);
   },
 );
@@ -135,7 +140,7 @@ test('every truncation of a link is detected', () => {
 });
 
 test('a link beyond the limits or of another version is rejected', () => {
-  expect(() => decodeSandbox(`3${VERSION_1.slice(1)}`)).toThrow('format version 3');
+  expect(() => decodeSandbox(`4${VERSION_1.slice(1)}`)).toThrow('format version 4');
   expect(() => decodeSandbox(VERSION_1.padEnd(64_001, 'A'))).toThrow('longer than');
   expect(() => decodeSandbox(linkOf([], 99))).toThrow('99 nodes');
   expect(() => decodeSandbox(linkOf(Array(2001).fill('heal')))).toThrow('2001 moves');

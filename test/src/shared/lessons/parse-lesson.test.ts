@@ -67,7 +67,7 @@ describe('a file that makes no sense is refused with its place and the way out',
     ['steps: []', 'line 1, column 8: "steps" must list at least one step'],
     [
       'title: x\nstep: 1',
-      'line 2, column 1: unknown key "step" in a lesson; valid keys are title, about, nodes, pace',
+      'line 2, column 1: unknown key "step" in a lesson; valid keys are title, about, format, nodes, pace',
     ],
     ['title: x\nnodes: 9\nsteps: [{say: a}]', 'line 2, column 8: "nodes" must be an integer from 1 to 7'],
     ['title: x\npace: 90\nsteps: [{say: a}]', 'line 2, column 7: "pace" must be an integer from 1 to 50'],
