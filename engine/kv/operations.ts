@@ -7,6 +7,7 @@ import type {
   Expiry,
   FailedResult,
   FailureReason,
+  Operand,
   Operation,
   OperationResult,
   StoredValue,
@@ -185,10 +186,13 @@ function compareAndSet(store: KeyStore, index: number, operation: Of<'cas'>): Op
   return { type: 'cas', swapped: true, current: { value, kind }, revision: index };
 }
 
-/** The text `"5"` and the JSON number 5 are different values. [K5] */
-export function equals(record: StoredValue | undefined, expected: StoredValue | null): boolean {
+/** The text `"5"` and the JSON number 5 are different values, unless the operand allows both. [K5] */
+export function equals(record: StoredValue | undefined, expected: Operand | null): boolean {
   if (record === undefined || expected === null) return record === undefined && expected === null;
-  return record.value === expected.value && record.kind === expected.kind;
+  if (expected.json === undefined) return record.value === expected.value && record.kind === expected.kind;
+  return (
+    record.value === expected.value || (record.kind === ValueKind.json && record.value === expected.json)
+  );
 }
 
 /** Writes the longer value as bytes, even if it was JSON before: what was appended may not be valid JSON. */

@@ -7,9 +7,11 @@ import type {
   OperationResult,
   ReadOperation,
   Relation,
+  StoredValue,
   Transaction,
 } from '../protocol/operations/command.ts';
 import { ValueKind } from '../protocol/operations/command.ts';
+import { quoted } from '../protocol/operations/command-text.ts';
 import { equals, execute } from './operations.ts';
 import { executeRead } from './read-operations.ts';
 import type { KeyRecord } from './records/key-record.ts';
@@ -102,7 +104,13 @@ export function executeTransaction(
   compareValue: ValueComparison = valueHolds,
 ): TransactionResult {
   const results = new Results(store);
-  const succeeded = compare.every((guard) => results.excess === null && holds(store, guard, compareValue));
+  let verdict: boolean | FailedResult = true;
+  for (const guard of compare) {
+    verdict = holds(store, guard, compareValue);
+    if (verdict !== true || results.excess !== null) break;
+  }
+  if (typeof verdict !== 'boolean') return verdict;
+  const succeeded = verdict;
   const operations = succeeded ? success : failure;
   let failed = results.excess;
   if (failed !== null) return failed;
@@ -131,7 +139,7 @@ export function executeTransaction(
   };
 }
 
-function holds(store: KeyStore, guard: Guard, compareValue: ValueComparison): boolean {
+function holds(store: KeyStore, guard: Guard, compareValue: ValueComparison): boolean | FailedResult {
   switch (guard.type) {
     case 'exists':
       return (store.factsOf(guard.key) !== undefined) === guard.exists;
@@ -141,6 +149,8 @@ function holds(store: KeyStore, guard: Guard, compareValue: ValueComparison): bo
     }
     case 'value':
       return compareValue(store.find(guard.key), guard);
+    case 'order':
+      return orderHolds(store.find(guard.key), guard);
   }
 }
 
@@ -169,7 +179,33 @@ function valueHolds(record: KeyRecord | undefined, guard: Extract<Guard, { type:
   return record !== undefined && value !== null && relates(compareBytes(record.value, value.value), relation);
 }
 
-/** Longer ones compare as bytes: some MiB of digits would keep every node from its heartbeats. */
+/** Byte order would put "50\n" above 100, so a number is ordered only against another number. [K13] */
+function orderHolds(
+  record: KeyRecord | undefined,
+  { key, relation, value }: Extract<Guard, { type: 'order' }>,
+): boolean | FailedResult {
+  if (record === undefined || value === null) return false;
+  const isLeftNumber = isNumber(record.value);
+  const isRightNumber = isNumber(value.value);
+  // Two texts are ordered as bytes, unless the operand is a typed word, which does not distinguish 50 from "50".
+  const isNumeric =
+    isJsonNumber(record) ||
+    isJsonNumber(value) ||
+    (value.json !== undefined && (isLeftNumber || isRightNumber));
+  if (!isNumeric) return relates(compareBytes(record.value, value.value), relation);
+  if (isLeftNumber && isRightNumber) return relates(numericOrder(record.value, value.value), relation);
+  const cause = isLeftNumber
+    ? `${quoted(key)} holds a number, but ${quoted(value.value)} is not one`
+    : `${quoted(key)} holds ${quoted(record.value)}, which is not a number`;
+  const message = `cannot evaluate "${relation}": ${cause}; the transaction was not applied`;
+  return { type: 'failed', code: 'INVALID_ARGUMENT', reason: 'notComparable', message };
+}
+
+function isJsonNumber({ value, kind }: StoredValue): boolean {
+  return kind === ValueKind.json && /^[-0-9]/.test(value);
+}
+
+/** Longer ones do not count as numbers: some MiB of digits would keep every node from its heartbeats. */
 const NUMBER_CHARACTERS_MAX = 1000;
 
 function isNumber(text: string): boolean {

@@ -13,7 +13,7 @@ import {
   mayHaveRiskyNumber,
   storedFromJson,
 } from '../operations/json-value.ts';
-import type { AmbiguousCas, ErrorCode, JsonLimits } from './line.ts';
+import type { ErrorCode, JsonLimits } from './line.ts';
 
 export type Body = Record<string, unknown>;
 
@@ -41,8 +41,6 @@ export function tooLarge(what: string, size: string, limit: number, setting: key
  */
 export class ParseContext {
   readonly limits: JsonLimits;
-  /** The ambiguous `cas` operations of the whole line. */
-  readonly ambiguous: AmbiguousCas[];
   readonly #text: () => string;
   readonly #line: ParseContext | null;
   #isSafe: boolean | null = null;
@@ -53,7 +51,6 @@ export class ParseContext {
     this.#text = typeof text === 'string' ? () => text : text;
     this.limits = limits;
     this.#line = line;
-    this.ambiguous = line?.ambiguous ?? [];
   }
 
   /**
@@ -102,13 +99,13 @@ export class ParseContext {
 /** Decodes a string field to bytes, as UTF-8 if `encoding` is undefined. `name` is used in errors. */
 export function stringBytes(text: unknown, encoding: unknown, name: string): ByteString {
   if (typeof text !== 'string') invalid(`"${name}" must be a string`);
-  if (encoding === undefined) {
+  if (encoding === undefined || encoding === 'text') {
     return (
       bytesOfText(text) ??
       invalid(`"${name}" contains an unpaired surrogate, which cannot be encoded as UTF-8`)
     );
   }
-  if (encoding !== 'base64') invalid('the encoding must be "base64" or, for a value, "json"');
+  if (encoding !== 'base64') invalid('the encoding must be "base64", "text" or, for a value, "json"');
   return bytesOfBase64(text) ?? invalid(`"${name}" is not valid base64`);
 }
 
@@ -164,6 +161,21 @@ function storedFromText(text: unknown, name: string, budget: ParseBudget): Store
   }
   if (typeof value === 'string') return { value: stringBytes(value, undefined, name), kind: ValueKind.bytes };
   return { value: stringBytes(compact(text), undefined, name), kind: ValueKind.json };
+}
+
+/** Returns the form in which the JSON value that `text` spells is stored, or '' for a JSON string or invalid JSON. */
+export function jsonFormOf(text: string, { budget }: ParseContext): ByteString {
+  // Long prose must not be rejected for the cost of parsing it.
+  if (!/^\s*(?:[-0-9[{]|true|false|null)/.test(text)) return '';
+  const refusal = budget.refusal(text);
+  if (refusal !== null) throw new Refusal('TOO_LARGE', refusal);
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return '';
+  }
+  return storedFromJson(value, hasRiskyNumber(text) ? compact(text) : null, () => compact(text)).value;
 }
 
 function millisecondsOf(value: unknown, name: string, least: number): number {

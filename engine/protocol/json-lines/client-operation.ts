@@ -1,6 +1,5 @@
 // Writes and transactions as a client gives them, and the members of the request that carries them.
 import type { ArgumentsOf, KeyOperationName } from '../operations/command.ts';
-import { bytesOfBase64 } from '../operations/json-value.ts';
 import type { ClientKey, ClientValue } from './client-value.ts';
 import { keyFields, valueFields } from './client-value.ts';
 import { findNearMiss } from './near-miss.ts';
@@ -28,8 +27,19 @@ export type BulkSetCommand = {
   items: readonly ({ key: ClientKey; value: ClientValue } & ExpiryOptions)[];
   onlyIf?: 'absent' | undefined;
 };
+
+interface OperandOptions {
+  /** Makes a string also match the JSON value that it spells, so that `'true'` equals both that text and `true`. */
+  orJson?: boolean | undefined;
+}
+
 /** A compare-and-swap. If `expected` is null, the key must not exist. */
-export type CasCommand = { command: 'cas'; key: ClientKey; expected: ClientValue; value: ClientValue };
+export type CasCommand = {
+  command: 'cas';
+  key: ClientKey;
+  expected: ClientValue;
+  value: ClientValue;
+} & OperandOptions;
 export type IncrCommand = { command: 'incr'; key: ClientKey; by?: number | bigint | undefined };
 export type ExpireCommand = {
   command: 'expire';
@@ -61,7 +71,13 @@ export type TransactionOperation =
 
 /** Compares a key's value or revision (0 for a missing key), or tests whether the key exists. `op` defaults to `=`. */
 export type TransactionCondition =
-  | { key: ClientKey; value: ClientValue; op?: '=' | '!=' | '<' | '>' | undefined }
+  | ({
+      key: ClientKey;
+      value: ClientValue;
+      op?: '=' | '!=' | '<' | '>' | undefined;
+      /** Makes `<` and `>` compare bytes if only one side is a number. By default, the transaction then fails. */
+      bytesFallback?: boolean | undefined;
+    } & OperandOptions)
   | { key: ClientKey; revision: number; op?: '=' | '!=' | '<' | '>' | undefined }
   | { key: ClientKey; exists: boolean };
 
@@ -87,6 +103,8 @@ const MEMBER_NAMES: Readonly<Record<string, string>> = {
   keepTtl: 'keep_ttl',
   onlyIf: 'only_if',
   returnPrevious: 'return_previous',
+  orJson: 'or_json',
+  bytesFallback: 'bytes_fallback',
 };
 
 /** Converts a request, or part of one, to protocol fields, including the encodings of keys and values. */
@@ -106,16 +124,9 @@ export function lineMembers(request: object): Fields {
     } else if (name === 'items') members.items = value.map(lineMembers);
     else members[MEMBER_NAMES[name] ?? name] = typeof value === 'bigint' ? String(value) : value;
   }
-  // Without an encoding of its own, text that is valid base64 could be decoded along with the value.
-  const { encoding, expected, expected_encoding: expectedEncoding } = members;
-  if (
-    encoding === 'base64' &&
-    expectedEncoding === undefined &&
-    typeof expected === 'string' &&
-    bytesOfBase64(expected) !== null
-  ) {
-    Object.assign(members, { expected: btoa(expected), expected_encoding: 'base64' });
-  }
+  // Without an encoding of its own, `expected` would be decoded along with the value.
+  if (members.encoding === 'base64' && typeof members.expected === 'string')
+    members.expected_encoding ??= 'text';
   return members;
 }
 

@@ -3,7 +3,7 @@
 
 import type { ByteString } from '../bytes/byte-string.ts';
 import type { Glob } from '../bytes/glob.ts';
-import type { KeyRange, Operation, Proposal, ReadOperation } from '../operations/command.ts';
+import type { KeyRange, Proposal, ReadOperation } from '../operations/command.ts';
 
 /**
  * An error code. After `TIMEOUT`, the write may have been applied or may be applied later. With any other code, only
@@ -60,20 +60,9 @@ interface Routed {
   forward: boolean;
 }
 
-/**
- * A `cas` with `"encoding":"base64"` and no `"expected_encoding"`, whose `expected` is valid base64. Some clients mean the
- * decoded bytes, which `operation` holds, and others mean `text` itself.
- */
-export interface AmbiguousCas {
-  operation: Extract<Operation, { type: 'cas' }>;
-  text: ByteString;
-}
-
 export interface WriteRequest extends Routed {
   type: 'write';
   proposal: Proposal;
-  /** Operations of `proposal` that must expect their `text` if the key holds that text. */
-  ambiguous?: readonly AmbiguousCas[];
   /** See WriteAcceptedEvent. */
   traceId?: number;
 }

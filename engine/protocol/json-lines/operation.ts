@@ -1,4 +1,5 @@
 // Parses requests on keys into operations of the state machine, whether alone on a line or inside a transaction.
+import { textFromByteString } from '../bytes/byte-string.ts';
 import {
   argumentsOf,
   type Command,
@@ -9,6 +10,7 @@ import {
   isRead,
   type KeyOperationName,
   type KeyValue,
+  type Operand,
   type Operation,
   type Presence,
   type Relation,
@@ -22,6 +24,7 @@ import {
   expiryOf,
   flagOf,
   invalid,
+  jsonFormOf,
   keyOf,
   type ParseContext,
   Refusal,
@@ -29,7 +32,6 @@ import {
   stringBytes,
   wordOf,
 } from './body.ts';
-import type { AmbiguousCas } from './line.ts';
 import { refuseStrayMembers } from './unknown-fields.ts';
 
 const SIGNED_DECIMAL = /^(?:0|-?[1-9][0-9]{0,18})$/;
@@ -52,22 +54,23 @@ function casOf(body: Body, context: ParseContext): Operation {
     invalid('"expected" is missing; use null to require that the key does not exist');
   // `encoding` also covers `expected`, so it may accompany a value that is not a string.
   const isShared = body.encoding === 'base64' && body.expected_encoding === undefined;
-  const text = body.expected;
-  const isBase64 = isShared && typeof text === 'string' && bytesOfBase64(text) !== null;
-  const expected =
-    text === null
-      ? null
-      : storedOf(text, { name: 'expected', encoding: isBase64 ? 'base64' : body.expected_encoding, context });
+  const isEncoded = isShared && typeof body.expected === 'string';
+  if (isEncoded && bytesOfBase64(String(body.expected)) === null)
+    invalid('"expected" is not valid base64; to compare it as text, add "expected_encoding":"text"');
+  const expected = operandOf(body, 'expected', isEncoded ? 'base64' : body.expected_encoding, context);
   const encoding = isShared && typeof body.value !== 'string' ? undefined : body.encoding;
   const { value, kind } = storedOf(body.value, { name: 'value', encoding, context });
-  const operation = { type: 'cas', key, expected, value, kind } as const;
-  if (isBase64 && encoding !== undefined) context.ambiguous.push({ operation, text });
-  return operation;
+  return { type: 'cas', key, expected, value, kind };
 }
 
-/** Makes the operation compare with the text of its `expected` field instead of the decoded bytes. */
-export function expectText({ operation, text }: AmbiguousCas): void {
-  operation.expected = { value: text, kind: ValueKind.bytes };
+/** Parses the field that a `cas` or a condition compares with. Null stands for a missing key. */
+function operandOf(body: Body, name: string, encoding: unknown, context: ParseContext): Operand | null {
+  const given = body[name];
+  const stored = given === null ? null : storedOf(given, { name, encoding, context });
+  if (!flagOf(body, 'or_json')) return stored;
+  const text = stored?.kind === ValueKind.bytes ? textFromByteString(stored.value) : null;
+  if (stored === null || text === null) invalid(`"or_json" requires "${name}" to be text`);
+  return { ...stored, json: jsonFormOf(text, context) };
 }
 
 /** `{"key":k,"value":v}` with its encodings and its end, or `[k,v]`. */
@@ -197,7 +200,7 @@ function guardOf(item: unknown, what: string, context: ParseContext): Guard {
     invalid(`${what}: "op" cannot be used with "exists"`);
   if (body.exists !== undefined) return { type: 'exists', key, exists: flagOf(body, 'exists') };
   const relation = wordOf<Relation>(body, 'op', ['=', '!=', '<', '>']);
-  const { revision, value } = body;
+  const { revision } = body;
   if (revision !== undefined) {
     if (
       typeof revision !== 'number' ||
@@ -209,13 +212,9 @@ function guardOf(item: unknown, what: string, context: ParseContext): Guard {
     }
     return { type: 'revision', key, relation, revision };
   }
-  if (value === null) return { type: 'value', key, relation, value: null };
-  return {
-    type: 'value',
-    key,
-    relation,
-    value: storedOf(value, { name: 'value', encoding: body.encoding, context }),
-  };
+  const value = operandOf(body, 'value', body.encoding, context);
+  const isOrder = (relation === '<' || relation === '>') && !flagOf(body, 'bytes_fallback');
+  return isOrder ? { type: 'order', key, relation, value } : { type: 'value', key, relation, value };
 }
 
 /** Throws a Refusal when a member of `body` is wrong. */

@@ -43,7 +43,7 @@ import {
   type WriteRequest,
 } from './line.ts';
 import { type MemberRequest, memberRequestOf } from './members.ts';
-import { expectText, operationOf, transactionOf } from './operation.ts';
+import { operationOf, transactionOf } from './operation.ts';
 import { errorReply } from './reply.ts';
 import { decodeCursor } from './scan-cursor.ts';
 import { rejectUnknownCommand } from './unknown-command.ts';
@@ -85,18 +85,14 @@ function isSequence(value: unknown): value is number {
 const CONSISTENCIES = ['linearizable', 'stale'] as const;
 /** Every event of the watch repeats the name. */
 const WATCH_ID_CHARACTERS_MAX = 64;
-/** Commands of many small parts. Their entry may take more bytes than their line, so it must be checked. */
-const MANY_PARTS: ReadonlySet<Command['type']> = new Set(['bulkSet', 'bulkSetWith', 'txn']);
+/** Commands whose entry may take more bytes than their line, and must therefore be checked. */
+const MANY_PARTS: ReadonlySet<Command['type']> = new Set(['bulkSet', 'bulkSetWith', 'txn', 'cas']);
 
 function writeRequest(id: RequestId, body: Body, command: Command, context: ParseContext): WriteRequest {
-  const { limits, ambiguous } = context;
   const proposal = proposalOf(command, body);
-  // Clients that use sessions always name the encoding of `expected`.
-  if (proposal.session !== null) ambiguous.forEach(expectText);
-  const refusal = MANY_PARTS.has(command.type) ? refusalOfWrite(proposal, limits) : null;
+  const refusal = MANY_PARTS.has(command.type) ? refusalOfWrite(proposal, context.limits) : null;
   if (refusal !== null) throw new Refusal('TOO_LARGE', refusal);
   const request: WriteRequest = { type: 'write', id, forward: flagOf(body, 'forward'), proposal };
-  if (ambiguous.length > 0 && body.seq === undefined) request.ambiguous = ambiguous;
   if (typeof body.quorumlab_trace === 'number') request.traceId = body.quorumlab_trace;
   return request;
 }

@@ -9,7 +9,7 @@
 //           delete   key
 //           bulkSet  varint count, then `count` times: kind, key, value
 //           incr     key, by (decimal digits)
-//           cas      key, u8 1 and kind, value when a value is expected, else u8 0; then kind, value
+//           cas      key, expected value (see `operand` in command.ts), kind, value
 //           others   see operation-codec.ts
 //
 // A kind is a u8 (ValueKind). Keys, values and digits are a varint length (LEB128, shortest form) and as many
@@ -33,6 +33,7 @@ import {
   type Command,
   type KeyValue,
   OPERATIONS,
+  operand,
   type Proposal,
   type SessionWrite,
   type StoredValue,
@@ -72,10 +73,8 @@ function commandBytes(command: Command): number {
     }
     case 'incr':
       return stringBytes(command.key) + stringBytes(command.by);
-    case 'cas': {
-      const expected = command.expected === null ? 0 : 1 + stringBytes(command.expected.value);
-      return stringBytes(command.key) + 1 + expected + 1 + stringBytes(command.value);
-    }
+    case 'cas':
+      return stringBytes(command.key) + operand.bytes(command.expected) + 1 + stringBytes(command.value);
     default:
       return commandCodec.fieldBytes(command);
   }
@@ -152,9 +151,7 @@ function writeCommand(bytes: Uint8Array, offset: number, command: Command): numb
     case 'incr':
       return writeString(bytes, writeString(bytes, offset, command.key), command.by);
     case 'cas': {
-      let at = writeString(bytes, offset, command.key);
-      bytes[at++] = command.expected === null ? 0 : 1;
-      if (command.expected !== null) at = writeStored(bytes, at, command.expected);
+      const at = operand.write(bytes, writeString(bytes, offset, command.key), command.expected);
       return writeStored(bytes, at, command);
     }
     default:
@@ -256,12 +253,6 @@ function readStored(reader: ByteReader): StoredValue {
   return { value: reader.lengthAndByteString(), kind };
 }
 
-function readExpected(reader: ByteReader): StoredValue | null {
-  const present = reader.u8();
-  if (present > 1) reader.fail(`invalid presence flag ${present}`);
-  return present === 0 ? null : readStored(reader);
-}
-
 function readBulkSet(reader: ByteReader): Command {
   const count = reader.varint();
   // Before allocating for `count`: so many items cannot be in what is left.
@@ -290,7 +281,7 @@ function readCommand(reader: ByteReader, code: number): Command {
     }
     case Code.cas: {
       const key = reader.lengthAndByteString();
-      const expected = readExpected(reader);
+      const expected = operand.read(reader);
       const { value, kind } = readStored(reader);
       return { type: 'cas', key, expected, value, kind };
     }

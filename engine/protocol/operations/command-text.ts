@@ -7,6 +7,7 @@ import {
   type Expiry,
   type Guard,
   type KeyValue,
+  type Operand,
   type StoredValue,
   ValueKind,
 } from './command.ts';
@@ -40,7 +41,7 @@ export function describeCommand(command: Command): string {
     case 'persist':
       return `persist ${quoted(command.key)}`;
     case 'cas': {
-      const expected = command.expected === null ? 'absent' : shown(command.expected);
+      const expected = command.expected === null ? 'absent' : shownOperand(command.expected);
       return `cas ${quoted(command.key)} from ${expected} to ${shown(command)}`;
     }
     case 'txn': {
@@ -73,7 +74,7 @@ function describeGuard(guard: Guard): string {
   const key = quoted(guard.key);
   if (guard.type === 'exists') return `${key} ${guard.exists ? 'exists' : 'missing'}`;
   if (guard.type === 'revision') return `${key} revision ${guard.relation} ${guard.revision}`;
-  return `${key} ${guard.relation} ${guard.value === null ? 'nil' : shown(guard.value)}`;
+  return `${key} ${guard.relation} ${guard.value === null ? 'nil' : shownOperand(guard.value)}`;
 }
 
 /** As the protocol writes keys and values: what is no text is base64, and says so. */
@@ -91,7 +92,7 @@ export function commandMembers(command: Command): Record<string, unknown> {
     case 'incr':
       return { type, ...keyMembers(command.key), by: BigInt(command.by) };
     case 'cas': {
-      const expected = command.expected === null ? null : storedMembers(command.expected);
+      const expected = command.expected === null ? null : plainMembers(command.expected);
       return { type, ...keyMembers(command.key), expected, ...storedMembers(command) };
     }
     case 'txn':
@@ -142,7 +143,13 @@ function shown({ value, kind }: StoredValue): string {
   return kind === ValueKind.json ? abridged(value, (text) => text) : quoted(value);
 }
 
-function quoted(value: ByteString): string {
+/** Text that also matches JSON is shown without quotes, as it is typed. */
+function shownOperand(operand: Operand): string {
+  return shown(operand.json ? { value: operand.value, kind: ValueKind.json } : operand);
+}
+
+/** Returns a key or a text in quotes, abridged if it is long. */
+export function quoted(value: ByteString): string {
   return abridged(value, JSON.stringify);
 }
 

@@ -26,6 +26,15 @@ export interface StoredValue {
   kind: ValueKind;
 }
 
+/** The value that a `cas` or a condition compares with. */
+export interface Operand extends StoredValue {
+  /**
+   * Present if `value` is text that may also stand for JSON, as a typed word does. Holds the stored form of that JSON
+   * value, or an empty string if the text is not JSON. [K5]
+   */
+  json?: ByteString;
+}
+
 export interface KeyValue extends StoredValue {
   key: ByteString;
 }
@@ -85,6 +94,36 @@ const kind: FieldCodec<ValueKind> = {
   },
 };
 export const stored: FieldCodec<StoredValue> = fields<StoredValue>({ kind, value: byteString });
+
+const OperandForm = { missing: 0, stored: 1, textOrJson: 2 } as const;
+const textOrJson = fields<{ value: ByteString; json: ByteString }>({ value: byteString, json: byteString });
+
+/** Encodes an operand, or null for a missing key, after a u8 that gives its form. */
+export const operand: FieldCodec<Operand | null> = {
+  bytes(given) {
+    if (given === null) return 1;
+    const { value, json } = given;
+    return 1 + (json === undefined ? stored.bytes(given) : textOrJson.bytes({ value, json }));
+  },
+  write(bytes, offset, given) {
+    if (given === null) {
+      bytes[offset] = OperandForm.missing;
+      return offset + 1;
+    }
+    const { value, json } = given;
+    bytes[offset] = json === undefined ? OperandForm.stored : OperandForm.textOrJson;
+    if (json === undefined) return stored.write(bytes, offset + 1, given);
+    return textOrJson.write(bytes, offset + 1, { value, json });
+  },
+  read(reader) {
+    const form = reader.u8();
+    if (form === OperandForm.missing) return null;
+    if (form === OperandForm.stored) return stored.read(reader);
+    if (form === OperandForm.textOrJson) return { ...textOrJson.read(reader), kind: ValueKind.bytes };
+    return reader.fail(`invalid presence flag ${form}`);
+  },
+};
+
 const item = { kind, key: byteString, value: byteString };
 
 const expiryType = choice(['none', 'keep', 'after', 'at']);
@@ -139,7 +178,7 @@ export const OPERATIONS = {
   /** A missing key counts as 0. Values are signed 64-bit integers in decimal; `by` is a decimal string. */
   incr: { code: 4, layout: { key: byteString, by: byteString } },
   /** Compare-and-swap. If `expected` is null, the key must not exist. */
-  cas: { code: 5, layout: { key: byteString, expected: optional(stored), kind, value: byteString } },
+  cas: { code: 5, layout: { key: byteString, expected: operand, kind, value: byteString } },
   /** A set with a TTL, a condition, or a request for the previous value. */
   setWith: {
     code: 6,
@@ -279,10 +318,13 @@ export type Relation = '=' | '!=' | '<' | '>';
 /** A condition of a transaction. */
 export type Guard =
   /**
-   * Compares a value. Equality compares bytes and kind, and null stands for a missing key. Ordering compares JSON
-   * numbers numerically and other values as bytes; a missing key is neither less nor greater.
+   * Compares a value; null stands for a missing key, which is neither less nor greater than any value. A JSON number is
+   * compared numerically with a stored value that has the form of a number. Otherwise equality compares bytes and kind,
+   * and ordering compares bytes.
    */
-  | { type: 'value'; key: ByteString; relation: Relation; value: StoredValue | null }
+  | { type: 'value'; key: ByteString; relation: Relation; value: Operand | null }
+  /** Orders a value as `value` does, but fails the transaction instead of ordering a number against other bytes. */
+  | { type: 'order'; key: ByteString; relation: '<' | '>'; value: Operand | null }
   /** Compares the index of the entry that last changed the key or its TTL; 0 for a missing key. */
   | { type: 'revision'; key: ByteString; relation: Relation; revision: number }
   | { type: 'exists'; key: ByteString; exists: boolean };
@@ -405,7 +447,7 @@ export interface FailedResult {
    */
   outcome?: 'unknown' | 'applied';
   /** The cause of the failure. Absent if the entry itself was invalid. */
-  reason?: FailureReason | 'transactionTooLarge' | 'replyForgotten';
+  reason?: FailureReason | 'transactionTooLarge' | 'replyForgotten' | 'notComparable';
   /** The zero-based position of the operation that aborted the transaction. */
   operation?: number;
 }

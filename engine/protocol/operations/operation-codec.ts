@@ -4,15 +4,16 @@
 // A key, value or number as text is a varint length (LEB128) and its bytes; a kind or a choice is a u8; an
 // optional value is a u8 0 or 1 before it; an expiry is a u8 (none, keep, after, at) and for the last two a u48
 // of milliseconds; a list is a varint count and its items.
-import { type Command, type Guard, OPERATIONS, type Operation, stored } from './command.ts';
-import { byteString, choice, flag, list, optional, u48, union } from './field-codec.ts';
+import { type Command, type Guard, OPERATIONS, type Operation, operand } from './command.ts';
+import { byteString, choice, flag, list, u48, union } from './field-codec.ts';
 
 const relation = choice(['=', '!=', '<', '>']);
 
 const guard = union<Guard>('a condition', {
-  value: { code: 1, layout: { key: byteString, relation, value: optional(stored) } },
+  value: { code: 1, layout: { key: byteString, relation, value: operand } },
   revision: { code: 2, layout: { key: byteString, relation, revision: u48 } },
   exists: { code: 3, layout: { key: byteString, exists: flag } },
+  order: { code: 4, layout: { key: byteString, relation: choice(['<', '>']), value: operand } },
 });
 
 const operations = list(union<Operation>('an operation', OPERATIONS), 1);

@@ -63,6 +63,7 @@ const reason = choice([
   'noSuchKey',
   'transactionTooLarge',
   'replyForgotten',
+  'notComparable',
 ]);
 
 const failedOperation = fields<

@@ -52,7 +52,7 @@ export function replyBytesOf(keyspace: Keyspace, command: Command, writtenBytes:
     case 'txn': {
       const compared = command.compare.reduce(
         (sum, guard) =>
-          sum + (guard.type === 'value' ? ifLong(valueBytesOf(keyspace, guard.key, writtenBytes)) : 0),
+          sum + ('value' in guard ? ifLong(valueBytesOf(keyspace, guard.key, writtenBytes)) : 0),
         0,
       );
       const operations = [...command.success, ...command.failure];

@@ -94,7 +94,7 @@ export function compareOf(guard: Guard): object {
   const key = btoa(guard.key);
   if (guard.type === 'exists') return guard.exists ? exists(guard.key) : isAbsent(guard.key);
   const result = RELATIONS[guard.relation];
-  if (guard.type === 'value' && guard.value !== null) mustCompareAlike(guard.relation, guard.value);
+  if (guard.type !== 'revision' && guard.value !== null) mustCompareAlike(guard.relation, guard.value);
   if (guard.type === 'revision') return { key, target: 'MOD', result, mod_revision: String(guard.revision) };
   if (guard.value !== null) return { key, target: 'VALUE', result, value: btoa(guard.value.value) };
   return guard.relation === '!=' ? exists(guard.key) : isAbsent(guard.key);

@@ -5,6 +5,7 @@ import type {
   Command,
   CommandResult,
   Expiry,
+  Guard,
   KeyRange,
   Operation,
   OperationResult,
@@ -111,12 +112,17 @@ export class EtcdStore {
     }
     if (command.type !== 'txn') {
       const { result, header } = await this.#carryOut(
-        command,
+        await this.#withStoredForm(command),
         await this.#leases.leasesFor(expiriesOf(command)),
       );
       return { result: { ...result, ...placeOf(header) }, hasChanged: isChange(result, header) };
     }
-    const { compare, success, failure, isInverse } = answerable(command);
+    const { compare, success, failure, isInverse } = answerable({
+      ...command,
+      compare: await Promise.all(command.compare.map((guard) => this.#withStoredForm(guard))),
+      success: await Promise.all(command.success.map((operation) => this.#withStoredForm(operation))),
+      failure: await Promise.all(command.failure.map((operation) => this.#withStoredForm(operation))),
+    });
     const leaseFor = await this.#leases.leasesFor([...success, ...failure].flatMap(expiriesOf));
     const [then, otherwise] = [success, failure].map((list) => list.map((each) => translate(each, leaseFor)));
     const answer = await this.#call<TransactionAnswer & { header: AnswerHeader }>('/v3/kv/txn', {
@@ -131,6 +137,20 @@ export class EtcdStore {
     const succeeded = (answer.succeeded === true) !== isInverse;
     const whole = { type: 'txn', succeeded, results, revision: hasChanged ? revision : 0 } as const;
     return { result: { ...whole, ...placeOf(answer.header) }, hasChanged };
+  }
+
+  /**
+   * etcd compares a key with a single value. If an operand matches a text and a differently spelled JSON value, such as
+   * `{"a": 1}` and `{"a":1}`, this selects the form that the key holds. The comparison itself remains atomic.
+   */
+  async #withStoredForm<Part extends Guard | Operation>(part: Part): Promise<Part> {
+    const given: Guard | Operation = part;
+    if (given.type !== 'cas' && given.type !== 'value') return part;
+    const operand = given.type === 'cas' ? given.expected : given.value;
+    if (!operand?.json || operand.json === operand.value) return part;
+    const { result } = await this.read({ type: 'get', key: given.key }, false);
+    if (result.type !== 'value' || result.value?.value !== operand.json) return part;
+    return { ...part, [given.type === 'cas' ? 'expected' : 'value']: result.value };
   }
 
   /** `isStale`: the member answers from what it has. `revision`: of the store. */

@@ -23,6 +23,7 @@ import {
   isKeyOperation,
   isOperation,
   type KeyValue,
+  type Operand,
   type Operation,
   type StoredValue,
   ValueKind,
@@ -111,11 +112,9 @@ function single(operation: Operation): ConsoleCommand {
   return { type: 'operations', operations: [operationOf(operation)] };
 }
 
-function writeOf({ proposal: { command, session, client }, ambiguous }: WriteRequest): ConsoleCommand {
+function writeOf({ proposal: { command, session, client } }: WriteRequest): ConsoleCommand {
   if (session !== null || client !== undefined)
     refuse('The console uses its own session. Remove "session", "client" and "seq".');
-  if (ambiguous !== undefined)
-    refuse('"expected" could be text or base64. Write it in base64 and add "expected_encoding":"base64".');
   if (isOperation(command)) return single(command);
   if (command.type !== 'txn')
     refuse('The console uses its own session. To open another, run "quorumlab session".');
@@ -165,7 +164,12 @@ function operationOf(operation: Operation): TransactionOperation {
         onlyIf: operation.ifAllAbsent ? 'absent' : undefined,
       };
     case 'cas':
-      return { command: 'cas', ...itemOf(operation), expected: clientValue(operation.expected) };
+      return {
+        command: 'cas',
+        ...itemOf(operation),
+        expected: clientValue(operation.expected),
+        ...operandOptions(operation.expected),
+      };
     case 'incr':
       return { command: 'incr', key: decode(operation.key), by: BigInt(operation.by) };
     case 'expire':
@@ -191,7 +195,13 @@ function conditionOf(guard: Guard): TransactionCondition {
   const key = decode(guard.key);
   if (guard.type === 'exists') return { key, exists: guard.exists };
   if (guard.type === 'revision') return { key, op: guard.relation, revision: guard.revision };
-  return { key, op: guard.relation, value: clientValue(guard.value) };
+  const { type, relation: op, value } = guard;
+  const condition = { key, op, value: clientValue(value), ...operandOptions(value) };
+  return type === 'value' && (op === '<' || op === '>') ? { ...condition, bytesFallback: true } : condition;
+}
+
+function operandOptions(operand: Operand | null): { orJson?: true } {
+  return operand?.json === undefined ? {} : { orJson: true };
 }
 
 function expiryOf(expiry: Expiry): Pick<SetOptions, 'ttlMs' | 'expiresAt' | 'keepTtl'> {

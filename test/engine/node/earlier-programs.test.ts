@@ -84,17 +84,24 @@ describe('cas with "encoding":"base64"', () => {
     expect(await leader.ask({ command: 'get', key: 'cas' })).toMatchObject({ value: { n: 1 } });
   });
 
-  test.each(['not base64', 'blue'])('still accepts the text %s as expected', async (expected) => {
-    await set(expected);
-    expect(await leader.ask({ ...cas, expected })).toMatchObject({ success: true });
+  test('reads expected as text only if expected_encoding says so, whatever the key holds', async () => {
+    await set('blue');
+    expect(await leader.ask({ ...cas, expected: 'blue' })).toMatchObject({ success: false });
+    expect(await leader.ask({ ...cas, expected: 'not base64' })).toMatchObject({
+      message: expect.stringContaining('"expected_encoding":"text"'),
+    });
+    expect(await leader.ask({ ...cas, expected: 'blue', expected_encoding: 'text' })).toMatchObject({
+      success: true,
+    });
   });
 
-  test('does not decode expected in a session, or from the library', async () => {
+  test('decodes expected in a session, but not the text that the library sends', async () => {
     await set('a');
     const { id } = await libraryClient().openSession();
     expect(await leader.ask({ ...cas, expected: 'YQ==', session: id, seq: 1 })).toMatchObject({
-      success: false,
+      success: true,
     });
+    await set('a');
     const client = libraryClient({ sessions: false });
     expect(await client.cas('cas', 'YQ==', Uint8Array.of(255))).toMatchObject({ swapped: false });
     await set('YQ==');

@@ -10,7 +10,6 @@ import type {
   WatchRequest,
   WriteRequest,
 } from '../../../protocol/json-lines/line.ts';
-import { expectText } from '../../../protocol/json-lines/operation.ts';
 import {
   errorReply,
   getReply,
@@ -207,9 +206,6 @@ export class JsonRequests {
     }
     const { owed } = session;
     if (request.type === 'write') {
-      for (const cas of request.ambiguous ?? []) {
-        if (keyspace.get(cas.operation.key)?.value === cas.text) expectText(cas);
-      }
       const { command } = request.proposal;
       const repeatable = request.proposal.client ?? request.proposal.session;
       const entry = encodeProposal(request.proposal, time.now());

@@ -1,0 +1,110 @@
+// Conditions and `cas`, from a client's request through the log entry to the result.
+import { describe, expect, it } from 'vitest';
+import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import { lineMembers, transactionMembers } from '../../../engine/protocol/json-lines/client-operation.ts';
+import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
+import { Machine } from './machine.ts';
+
+function send(machine, fields, session = null) {
+  const request = parseRequest(JSON.stringify(fields));
+  return request.type === 'write'
+    ? machine.apply(request.proposal.command, session)
+    : JSON.parse(request.reply);
+}
+
+function machineWith(value) {
+  const machine = new Machine();
+  if (value !== undefined) send(machine, lineMembers({ command: 'set', key: 'balance', value }));
+  return machine;
+}
+
+function transaction(condition) {
+  return transactionMembers({
+    compare: [{ key: 'balance', ...condition }],
+    success: [{ command: 'set', key: 'branch', value: 'then' }],
+    failure: [{ command: 'set', key: 'branch', value: 'else' }],
+    onFailure: 'continue',
+  });
+}
+
+/** Returns the branch that ran, or null if neither did. */
+function branchOf(stored, condition) {
+  const machine = machineWith(stored);
+  send(machine, transaction(condition));
+  return machine.get('branch');
+}
+
+describe('[K13] ordering', () => {
+  it.each([
+    ['50\n', { op: '>', value: 100 }, null],
+    ['9,50', { op: '>', value: 100 }, null],
+    ['none', { op: '>', value: 0 }, null],
+    ['', { op: '<', value: 0 }, null],
+    [true, { op: '>', value: 0 }, null],
+    ['1'.repeat(1001), { op: '<', value: 2 }, null],
+    [50, { op: '>', value: '1,000' }, null],
+    ['50', { op: '>', value: '1,000', orJson: true }, null],
+    ['50', { op: '>', value: 100 }, 'else'],
+    [50, { op: '>', value: '100' }, 'else'],
+    ['50', { op: '<', value: '100', orJson: true }, 'then'],
+    ['50', { op: '>', value: '1a' }, 'then'],
+    ['bob', { op: '>', value: 'alice', orJson: true }, 'then'],
+    [undefined, { op: '>', value: 100 }, 'else'],
+    [undefined, { op: '<', value: 100 }, 'else'],
+    ['50\n', { op: '>', value: 100, bytesFallback: true }, 'then'],
+  ])('of %j by %j runs the branch %s', (stored, condition, branch) => {
+    expect(branchOf(stored, condition)).toBe(branch);
+  });
+
+  it('names the key and its value, also in a retry after a snapshot', () => {
+    const machine = machineWith('50\n');
+    const write = machine.openSession()(1);
+    const request = transaction({ op: '>', value: 100 });
+    const result = send(machine, request, write);
+    expect(result).toMatchObject({
+      code: 'INVALID_ARGUMENT',
+      message:
+        'cannot evaluate ">": "balance" holds "50\\n", which is not a number; the transaction was not applied',
+    });
+    expect(send(machine.copy(), request, write)).toEqual(result);
+  });
+
+  it('[K12] keeps the byte order in an entry of release 0.10.12', () => {
+    const machine = machineWith('50\n');
+    // txn if balance > 100, with no operations
+    const entry = Buffer.from('011c0001010762616c616e6365030101033130300000', 'hex');
+    expect(machine.keyspace.apply(2, 1, entry)).toMatchObject({ succeeded: true });
+  });
+});
+
+describe('[K5] text that also stands for JSON', () => {
+  it.each([
+    [true, 'true', true],
+    ['true', 'true', true],
+    [false, 'true', false],
+    [1, '1', true],
+    [{ a: 1 }, '{"a":1}', true],
+    [{ a: 'é' }, '{ "a": "é" }', true],
+    ['{ "a": 1 }', '{ "a": 1 }', true],
+    ['{"a":1}', '{ "a": 1 }', false],
+    [new JsonText('[1.0]'), '[1.0]', true],
+    [new JsonText('[12345678901234567890]'), '[ 12345678901234567890 ]', true],
+    [new JsonText('[12345678901234567890]'), '[ 12345678901234567891 ]', false],
+    [null, 'null', true],
+    [undefined, 'null', false],
+    ['{oops', '{oops', true],
+    ['', 'word', false],
+  ])('%j equals %s: %s', (stored, text, isEqual) => {
+    expect(branchOf(stored, { value: text, orJson: true })).toBe(isEqual ? 'then' : 'else');
+    expect(branchOf(stored, { op: '!=', value: text, orJson: true })).toBe(isEqual ? 'else' : 'then');
+    const cas = lineMembers({ command: 'cas', key: 'balance', expected: text, value: 'new', orJson: true });
+    expect(send(machineWith(stored), cas)).toMatchObject({ swapped: isEqual });
+  });
+
+  it('is opt-in, and requires text', () => {
+    expect(branchOf(true, { value: 'true' })).toBe('else');
+    expect(send(machineWith(true), transaction({ value: true, orJson: true }))).toMatchObject({
+      message: '"or_json" requires "value" to be text',
+    });
+  });
+});
