@@ -47,13 +47,18 @@ export async function writePlayground(flags: PlaygroundFlags): Promise<void> {
     );
 }
 
-async function readAddedLesson(file: string, solutions: boolean): Promise<PlaygroundLesson> {
+export async function readAddedLesson(file: string, solutions: boolean): Promise<PlaygroundLesson> {
   let text = await readText(createReadStream(file), 'shortDocument').catch((error: Error) => {
     throw new UsageError(`cannot read ${file}: ${error.message}`);
   });
   try {
     const warn = (warning: string): void => remark(`${file}: ${warning}`);
-    const lesson = parseLesson(text, warn);
+    // A student cannot see what YAML has dropped, so text that it misreads is an error here.
+    const misread: string[] = [];
+    const lesson = parseLesson(text, (warning, isMisread) =>
+      isMisread ? misread.push(`${file}: ${warning}`) : warn(warning),
+    );
+    if (misread.length > 0) throw new UsageError(misread.join('\n'));
     if (!solutions) text = removeSolutions(await withHistory(lesson), warn);
   } catch (error) {
     throw error instanceof LessonError ? new UsageError(`${file}: ${error.message}`) : error;

@@ -36,8 +36,8 @@ const NODES_MAX = 7;
 const SANDBOX_NODES_MIN = 3;
 export const TIMEOUT_MS: readonly [min: number, max: number] = [100, 1000];
 
-/** Receives a message about text that is valid but probably not what the author meant. It starts with the line. */
-type Warn = (message: string) => void;
+/** Receives a message, which starts with the line, about valid but suspect text. `isMisread`: YAML changes its meaning. */
+type Warn = (message: string, isMisread?: boolean) => void;
 
 /** Throws a LessonError. */
 export function parseLesson(text: string, warn: Warn = () => {}): Lesson {
@@ -363,7 +363,7 @@ class Reader {
       text.split('\n').flatMap((line) => (line.trim() === '' ? [] : { text: line.trim(), place })),
     );
     if (lines.length === 0 && map.has(field))
-      this.#warnAt(map.get(field, true), `"${field}" is empty. Fill it in or remove it`);
+      this.#warnAt(map.get(field, true), `"${field}" is empty. Fill it in or remove it`, false);
     return lines;
   }
 
@@ -421,8 +421,8 @@ class Reader {
     return { line: Math.max(1, line), column: Math.max(1, col) };
   }
 
-  #warnAt(place: Place | undefined, message: string): void {
-    this.#warn(`line ${this.#at(place).line}: ${printable(message)}`);
+  #warnAt(place: Place | undefined, message: string, isMisread = true): void {
+    this.#warn(`line ${this.#at(place).line}: ${printable(message)}`, isMisread);
   }
 
   #refuse(place: Place | null | undefined, message: string): never {
