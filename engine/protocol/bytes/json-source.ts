@@ -61,8 +61,13 @@ const LONG_NAMES_MAX = 100;
 
 /** Limits the total work that JSON.parse would do for several texts. */
 export class ParseBudget {
-  #values = 0;
+  #values: number;
   #longNames = 0;
+
+  /** `freeFields` is the number of object fields that do not count, such as those that enclose a value. */
+  constructor(freeFields: number = 0) {
+    this.#values = -freeFields * (VALUES_A_NAME + 1);
+  }
 
   /** Returns an error message if `json` exceeds the remaining budget, or null. `json` may be invalid JSON. */
   refusal(json: string): string | null {
@@ -100,6 +105,19 @@ export function hasNumberLike(json: string, pattern: RegExp): boolean {
     at = quote === -1 ? json.length : skipString(json, quote);
   }
   return false;
+}
+
+/** Applies `change` to each part of the valid JSON text that is outside strings. */
+export function replaceOutsideStrings(json: string, change: (part: string) => string): string {
+  const pieces: string[] = [];
+  for (let at = 0; at < json.length; ) {
+    const quote = json.indexOf('"', at);
+    const partEnd = quote === -1 ? json.length : quote;
+    const stringEnd = skipString(json, partEnd);
+    pieces.push(change(json.slice(at, partEnd)), json.slice(partEnd, stringEnd));
+    at = stringEnd;
+  }
+  return pieces.join('');
 }
 
 /** Removes the white space between the tokens of valid JSON. */

@@ -3,6 +3,7 @@
 import { bytesFromByteString, readByteString } from '../bytes/byte-string.ts';
 import { JsonText } from '../bytes/json-text.ts';
 import { bytesOfBase64 } from '../operations/json-value.ts';
+import { type ExactJson, stringifyBigIntegers, withBigIntegers } from './big-integers.ts';
 import type { JsonValue } from './line.ts';
 
 type Fields = Record<string, unknown>;
@@ -46,8 +47,20 @@ export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 
   if (typeof value === 'bigint' || value instanceof JsonText) {
     return { value: String(value), encoding: 'json' };
   }
-  if (typeof value === 'object') JSON.stringify(value, refuseHollow);
+  if (typeof value === 'object' && value !== null && checkFields(value).hasBigInteger)
+    return { value: stringifyBigIntegers(value), encoding: 'json' };
   return { value: value as JsonValue };
+}
+
+/** Throws a TypeError if JSON cannot represent a part of `value`. */
+function checkFields(value: object): { hasBigInteger: boolean } {
+  let hasBigInteger = false;
+  JSON.stringify(value, (name: string, field: unknown) => {
+    if (typeof field !== 'bigint') return refuseHollow(name, field);
+    hasBigInteger = true;
+    return null;
+  });
+  return { hasBigInteger };
 }
 
 /** A replacer for `JSON.stringify`, which has called `toJSON` already. */
@@ -90,9 +103,7 @@ export function replyValue(fields: Fields, source: () => string | null, form: Js
     const isValue = value !== null || (fields.value === null && typeof fields.revision === 'number');
     return isValue ? new JsonText(source() ?? JSON.stringify(value)) : null;
   }
-  if (typeof value !== 'number' || Number.isSafeInteger(value)) return value;
-  const text = source();
-  return text !== null && /^-?[0-9]+$/.test(text) ? BigInt(text) : value;
+  return withBigIntegers(value, source);
 }
 
 /** A key: a string or binary data. */
@@ -100,9 +111,9 @@ export type ClientKey = string | Uint8Array;
 
 /**
  * A value to store. Binary data is stored unchanged, a string as text, and any other value as its `JSON.stringify`
- * output. `object` admits interface types, and `then` excludes promises that were not awaited.
+ * output, in which a bigint is a number. `object` admits interface types, and `then` excludes promises that were not awaited.
  */
 export type ClientValue = ReplyValue | (object & { then?: undefined });
 
-/** A value in a reply. Binary data is a Uint8Array, and an integer beyond 2^53 is a bigint. */
-export type ReplyValue = JsonValue | bigint | Uint8Array | JsonText;
+/** A value in a reply. Binary data is a Uint8Array, and an integer beyond 2^53 is a bigint at any depth. */
+export type ReplyValue = ExactJson | Uint8Array | JsonText;
