@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { fstatSync } from 'node:fs';
 import type { Receipt } from '../../../engine/client/call.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import { printable, printableLines } from '../../../engine/protocol/bytes/printable.ts';
@@ -132,9 +133,11 @@ export function valueOutput(value: string | Uint8Array, isTerminal: boolean): st
   return isUtf8(bytes) ? printableLines(bytes.toString()) : `base64:${bytes.toString('base64')}`;
 }
 
+/** Prints a value and a line feed. A regular file gets a binary value (not UTF-8, or with a NUL) without the line feed. */
 export function printValue(value: string | Uint8Array): void {
   process.stdout.write(valueOutput(value, process.stdout.isTTY));
-  process.stdout.write('\n');
+  const isBinary = typeof value !== 'string' || value.includes('\0');
+  if (!isBinary || !fstatSync(process.stdout.fd).isFile()) process.stdout.write('\n');
 }
 
 export function remark(text: string): void {

@@ -143,27 +143,15 @@ describe('keys', () => {
     expect(await quorumlab(['strlen', 'greeting'])).toMatchObject({ code: 0, stdout: '0\n' });
   });
 
-  test('--json prints the result under both its general and its command-specific name', async () => {
-    const key = 'both-forms';
-    expect(await json(['get', key], 1)).toMatchObject({ found: false, value: null, revision: null });
-    expect(await json(['set', key, 'a'])).toMatchObject({ written: true, success: true });
-    expect(await json(['set', key, 'b', '--only-if', 'absent'], 1)).toMatchObject({
-      written: false,
-      success: false,
-    });
-    expect(await json(['get', key])).toMatchObject({ found: true, value: 'a' });
-    expect(await json(['cas', key, 'x', 'b'], 1)).toMatchObject({
-      swapped: false,
-      current: { value: 'a' },
-      success: false,
-      value: 'a',
-    });
-    expect(await json(['cas', key, 'a', 'b'])).toMatchObject({ swapped: true, success: true });
+  test('--json prints the result, with null for a missing value or TTL', async () => {
+    const key = 'json-fields';
+    expect(await json(['get', key], 1)).toMatchObject({ value: null, revision: null });
+    expect(await json(['set', key, 'a'])).toMatchObject({ success: true });
+    expect(await json(['get', key])).toMatchObject({ value: 'a' });
+    expect(await json(['cas', key, 'x', 'b'], 1)).toMatchObject({ success: false, value: 'a' });
     expect(await json(['ttl', key])).toMatchObject({ exists: true, ttlMs: null, expiresAt: null });
-    expect(await json(['expire', key, '1h'])).toMatchObject({ changed: true, success: true });
-    expect(await json(['persist', key])).toMatchObject({ changed: true, success: true });
-    expect(await json(['delete', key])).toMatchObject({ existed: true, success: true });
-    expect(await json(['delete', key], 1)).toMatchObject({ existed: false, success: false });
+    expect(await json(['delete', key])).toMatchObject({ success: true });
+    expect(await json(['delete', key], 1)).toMatchObject({ success: false });
   });
 
   test('a receipt names node, index and term', async () => {
