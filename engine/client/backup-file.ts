@@ -6,7 +6,7 @@
 //   {"key":"/w==","key_encoding":"base64","value":{"n":9007199254740993},"expires_at":1769860800000}
 //   {"end":true,"keys":2}
 import { bytesFromByteString, textFromByteString } from '../protocol/bytes/byte-string.ts';
-import { refusalToParse } from '../protocol/bytes/json-source.ts';
+import { ParseBudget } from '../protocol/bytes/json-source.ts';
 import { JsonText } from '../protocol/bytes/json-text.ts';
 import { printable } from '../protocol/bytes/printable.ts';
 import { ParseContext, Refusal } from '../protocol/json-lines/body.ts';
@@ -24,6 +24,8 @@ const VERSION = 1;
 const MARKER_CHARS_MAX = 65_536;
 /** A longer line must be within a node's limit on JSON values, because parsing it could exhaust the memory. */
 const UNCHECKED_CHARS_MAX = 4 * 1024 * 1024;
+/** The fields of an item do not count toward that limit, so that every value that a node accepted can be read back. */
+const ITEM_FIELDS_MAX = 5;
 /** In JSON a control character takes six characters. Values that get longer than this are written as base64 instead. */
 const TEXT_CHARS_MAX = 8 * 1024 * 1024 + 2;
 
@@ -66,7 +68,7 @@ const NO_LIMITS = { ...DEFAULT_JSON_LIMITS, keyBytesMax: Infinity, valueBytesMax
 
 /** An item as `bulk_set` takes it. A string says why it is none. */
 export function readItem(line: string): BulkItem | string {
-  const refusal = line.length > UNCHECKED_CHARS_MAX ? refusalToParse(line) : null;
+  const refusal = line.length > UNCHECKED_CHARS_MAX ? new ParseBudget(ITEM_FIELDS_MAX).refusal(line) : null;
   if (refusal !== null) return refusal;
   try {
     const parsed: unknown = JSON.parse(line);
@@ -84,10 +86,10 @@ export function readItem(line: string): BulkItem | string {
   }
 }
 
-/** Counts the items whose expiry time has passed, by the local clock. */
-export function countExpired(items: readonly BulkItem[]): number {
+/** Omits the items that have expired by the local clock. Writing such an item would delete a live key of the same name. */
+export function withoutExpired(items: readonly BulkItem[]): BulkItem[] {
   const now = Date.now();
-  return items.filter(([, , expiry]) => (expiry?.expiresAt ?? Infinity) <= now).length;
+  return items.filter(([, , expiry]) => (expiry?.expiresAt ?? Infinity) > now);
 }
 
 export interface BackupProgress {

@@ -3,7 +3,7 @@
 
 import { JsonText } from '../protocol/bytes/json-text.ts';
 import type { ClientKey } from '../protocol/json-lines/client-value.ts';
-import { countExpired } from './backup-file.ts';
+import { withoutExpired } from './backup-file.ts';
 import type { BulkItem, Client } from './client-api.ts';
 import { ClientError } from './client-error.ts';
 
@@ -23,7 +23,7 @@ export interface RestoreProgress {
   replaced: number;
   /** The first few of them. */
   replacedFirst: readonly ClientKey[];
-  /** How many of the written keys had already expired. */
+  /** The number of entries that were skipped because they had expired. */
   expired: number;
   /** What etcd does not take, such as an empty key or a large value, and why the first was refused. Absent: nothing. */
   leftOut?: { keys: number; first: ClientKey; why: string };
@@ -66,14 +66,16 @@ export async function restoreItems(
       done = { ...done, ...change, reached: { began, done: done.reached.done + items.length } };
       onProgress(done);
     };
+    const live = withoutExpired(items);
+    const expired = done.expired + items.length - live.length;
+    if (live.length === 0) return goOn({ expired });
     try {
-      const { present, revision } = await writeBatch(client, items);
+      const { present, revision } = await writeBatch(client, live);
       const began = Math.min(done.reached.began, revision - 1);
       // Only one that goes on can meet its own keys: in any other, what is newer was written by somebody else meanwhile.
       const older = present.flatMap(([key, written]) => (from == null || written <= began ? [key] : []));
       replacedFirst.push(...older.slice(0, REPLACED_NAMED_MAX - replacedFirst.length));
-      const expired = done.expired + countExpired(items);
-      goOn({ keys: done.keys + items.length, replaced: done.replaced + older.length, expired }, began);
+      goOn({ keys: done.keys + live.length, replaced: done.replaced + older.length, expired }, began);
     } catch (error) {
       // Of our own nodes, which count the values that are replaced too.
       const isTooMuch = items.length > 1 && error instanceof ClientError && error.code === 'TOO_LARGE';

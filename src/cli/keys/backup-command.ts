@@ -23,13 +23,12 @@ import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
-import { rejectForeignBytes, rejectForeignLines } from '../../shared/text/foreign-file.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type CommonFlags, withClient, withClientOptions } from '../common/client-options.ts';
 import { CliExitCode, EXIT_CODES_HELP, WRONG_REQUESTS } from '../common/exit-code.ts';
 import { removeAtEnd } from '../common/remove-at-end.ts';
 import { whenAskedToStop } from '../common/stop-signals.ts';
-import { printJson, printLine, remark, showProgress, writeOut } from '../common/terminal.ts';
+import { printFatal, printJson, printLine, remark, showProgress, writeOut } from '../common/terminal.ts';
 import { shownInline } from '../common/values.ts';
 
 export function addBackup(program: Command): void {
@@ -148,8 +147,9 @@ export function addRestore(program: Command): void {
       `
 The file is validated before anything is written. Keys in the backup overwrite
 existing keys, and other keys are not changed. Values, types and expiry times are
-preserved, so a key whose expiry time has passed stays expired. The command
-reports the number of such keys. The file may be compressed with gzip.
+preserved. An entry whose expiry time has passed is skipped and counted. If the
+cluster rejects a key, as etcd does with a large value, the other keys are
+restored and the exit code is 1. The file may be compressed with gzip.
 
 Keys are written in batches of 1,000, so a restore is not atomic. After an error
 or Ctrl-C, the command prints its progress and the --from position to resume at.
@@ -195,12 +195,12 @@ function placeOf(text: string): RestorePoint & { backup: number | null } {
 }
 
 async function restore(file: string, flags: RestoreFlags): Promise<void> {
-  const lines = () => readLines(rejectForeignBytes(createReadStream(file)), 'backup');
+  const lines = () => readLines(createReadStream(file), 'backup');
   const {
     keys: keysTotal,
     revision,
     takenAt,
-  } = await checkBackup(rejectForeignLines(lines(), 'restore')).catch((error: Error) => {
+  } = await checkBackup(lines()).catch((error: Error) => {
     throw new UsageError(`${error.message}. Nothing was restored`);
   });
   const { backup = null, done: before = 0 } = flags.from ?? {};
@@ -213,7 +213,8 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   let reached: RestoreProgress | null = null;
   const done = await withClient(flags, (client) =>
     restoreItems(client, itemsOf(lines()), {
-      ...{ from: flags.from, signal: stop.signal },
+      from: flags.from,
+      signal: stop.signal,
       onProgress(now) {
         reached = now;
         progress.show(share('restored', now.reached.done, keysTotal));
@@ -235,6 +236,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   const { keys, replaced, expired, reached: end } = done;
   const isWhole = end.done === keysTotal;
   if (!isWhole) process.exitCode = CliExitCode.interrupted;
+  else if (done.leftOut !== undefined) process.exitCode = CliExitCode.negative;
   if (flags.json) {
     const place = isWhole ? {} : { from: placeWords(end, revision) };
     printJson({
@@ -248,14 +250,16 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
     });
     return;
   }
-  if (isWhole) printLine(`OK ${keys}`);
-  if (expired > 0) remark(`${counted(expired, 'key')} had already expired and cannot be read`);
-  if (done.leftOut !== undefined) remark(leftOutWords(done.leftOut));
+  if (done.leftOut !== undefined) printFatal(`error: ${leftOutWords(done.leftOut)}`);
+  else if (isWhole) printLine(`OK ${keys}`);
+  if (expired > 0) remark(`skipped ${counted(expired, 'expired key')}`);
   if (!isWhole) {
     remark(`${partWords(done, keysTotal)}. Resume ${wayOn(done, revision)}`);
     return;
   }
-  remark(`restored the backup of revision ${revision}, taken at ${printable(takenAt)}`);
+  remark(
+    `restored ${counted(keys, 'key')} from the backup of revision ${revision}, taken at ${printable(takenAt)}`,
+  );
   remark(replacedWords(done));
 }
 
@@ -273,7 +277,7 @@ function partWords(progress: RestoreProgress, keysTotal: number): string {
 }
 
 function leftOutWords({ keys, first, why }: NonNullable<RestoreProgress['leftOut']>): string {
-  return `${counted(keys, 'key')} skipped, starting with ${shownInline(first) || '""'}: ${why}`;
+  return `${counted(keys, 'key')} could not be restored, starting with ${shownInline(first) || '""'}: ${why}`;
 }
 
 function replacedWords({ replaced, replacedFirst }: RestoreProgress): string {

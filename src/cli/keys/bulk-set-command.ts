@@ -1,7 +1,7 @@
 // bulk-set: many keys in one log entry, all or nothing.
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
-import { countExpired } from '../../../engine/client/backup-file.ts';
+import { withoutExpired } from '../../../engine/client/backup-file.ts';
 import type { BulkItem } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { DEFAULT_JSON_LIMITS } from '../../../engine/protocol/json-lines/line.ts';
@@ -63,17 +63,23 @@ ${EXIT_CODES_HELP}`,
       if (file !== null) for (const item of await itemsFromFile(file, flags)) items.push(item);
       if (items.length === 0)
         throw new UsageError('no items to set: pass key=value arguments, --file, or items on standard input');
-      const { count, receipt } = await withClient(flags, (client) =>
-        client.bulkSet(items, writeOptions(flags)).catch((error) => explainTooLarge(error, items.length)),
-      );
-      const expired = countExpired(items);
-      if (flags.json) printJson({ count, expired, receipt });
-      else {
-        printLine(`OK ${count}`);
-        if (expired > 0) remark(`${counted(expired, 'item')} had already expired and cannot be read`);
-        remark(describeReceipt(receipt));
-      }
+      await writeItems(items, flags);
     });
+}
+
+async function writeItems(items: readonly BulkItem[], flags: BulkFlags): Promise<void> {
+  const live = withoutExpired(items);
+  const expired = items.length - live.length;
+  const { count, receipt } =
+    live.length === 0
+      ? { count: 0, receipt: null }
+      : await withClient(flags, (client) =>
+          client.bulkSet(live, writeOptions(flags)).catch((error) => explainTooLarge(error, live.length)),
+        );
+  if (flags.json) return printJson({ count, expired, receipt });
+  printLine(`OK ${count}`);
+  if (expired > 0) remark(`skipped ${counted(expired, 'expired item')}`);
+  if (receipt !== null) remark(describeReceipt(receipt));
 }
 
 /** A node checks the size of a request before it counts the items, so its message may not name the lower limit. */

@@ -87,7 +87,8 @@ async function* each(lines: readonly string[]): AsyncGenerator<string> {
   yield* lines;
 }
 
-const NOW = 1_000_000;
+/** Later than the local clock, by which a restore skips expired entries. */
+const NOW = Date.UTC(2200, 0, 1);
 const json = fc.oneof(
   fc
     .jsonValue({ maxDepth: 3 })
@@ -299,7 +300,7 @@ describe('a file that is not whole is refused by its line, before anything is wr
   });
 });
 
-test('a reformatted backup is restored, and its expired keys are counted', async () => {
+test('a reformatted backup is restored, and an expired entry is counted and leaves the live key', async () => {
   const lines = [
     ' ',
     '{"version":1,"format":"quorumlab-backup","revision":1,"taken_at":"now"}',
@@ -309,8 +310,19 @@ test('a reformatted backup is restored, and its expired keys are counted', async
     '  ',
   ];
   expect(await checkBackup(each(lines))).toEqual({ keys: 2, revision: 1, takenAt: 'now' });
-  const restored = await restoreItems(new OneNode().client, itemsOf(each(lines)));
-  expect(restored).toMatchObject({ keys: 2, expired: 1 });
+  const node = new OneNode();
+  node.write({ type: 'set', key: 'end', value: 'live', kind: 0 }, 1000);
+  const restored = await restoreItems(node.client, itemsOf(each(lines)));
+  expect(restored).toMatchObject({ keys: 1, replaced: 0, expired: 1, reached: { done: 2 } });
+  expect(node.dump()).toMatchObject([{ key: 'b' }, { key: 'end', value: 'live' }]);
+});
+
+test('a value with as many JSON values as a node accepts is restored', async () => {
+  const value = new JsonText(`[${Array(500_000).fill(1_700_000_000)}]`);
+  const line = itemLine({ key: Uint8Array.of(0xff), value, expiresAt: NOW });
+  const node = new OneNode();
+  await restoreItems(node.client, itemsOf(each(['{"format":"quorumlab-backup","version":1}', line])));
+  expect(node.dump()[0]?.value === value.text).toBe(true);
 });
 
 test.each(['1.0', '0.0000001', '-0', '{"price":19.90,"10":"x","2":"y"}', '{"a":1,"a":2}', '["\\u0041\\/"]'])(

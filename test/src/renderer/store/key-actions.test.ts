@@ -108,7 +108,7 @@ test('a compressed backup is checked and restored as what is in it', async () =>
   const { checkedBackup } = ui.getState();
   if (checkedBackup !== null) await actions.restoreKeys(checkedBackup);
   expect(bridge.asked('restore:write')).toMatchObject([{ text }, { text: null }]);
-  expect(ui.getState().keyWork?.words).toContain('2 had already expired.');
+  expect(ui.getState().keyWork?.words).toContain('2 skipped as expired.');
 });
 
 test('a UTF-16 backup is sent in pieces that keep every character intact', async () => {
@@ -121,13 +121,4 @@ test('a UTF-16 backup is sent in pieces that keep every character intact', async
   );
   expect(pieces.length).toBeGreaterThan(2);
   expect(Buffer.concat(pieces).equals(Buffer.from(text))).toBe(true);
-});
-
-test.each([
-  ['PK\x03\x04', 'a spreadsheet'],
-  ['{"tape":1,"nodes":["a"]}\n', 'a recording'],
-])('a file that is not a backup is named: %j', async (text, name) => {
-  const { actions, work } = open();
-  await actions.checkBackup(new File([text], 'monday'));
-  expect(work()?.words).toContain(name);
 });
