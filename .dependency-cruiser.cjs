@@ -112,7 +112,7 @@ const AREAS = {
       'src/sandbox/rule-language',
     ],
     types: ['engine/raft'],
-    packages: ['cli-table3', 'commander', 'edn-data', 'picocolors', 'zod'],
+    packages: ['cli-table3', 'commander', 'csv-parse', 'edn-data', 'picocolors', 'zod'],
     node: true,
   },
   'src/main': {

@@ -16,7 +16,6 @@ import {
 import { initialView } from '../reducer/reduce.ts';
 import { asName } from './normalize.ts';
 import { readOptionalFields } from './optional-fields.ts';
-import { describeOtherFile } from './other-files.ts';
 import { pastLimit, quoted, RECORDING_LIMITS, TapeError } from './recording-error.ts';
 import { type Fields, parseObject } from './row-object.ts';
 import { headerFieldNamed } from './spellings.ts';
@@ -38,7 +37,7 @@ export function parseHeader(text: string, number = 1): TapeHeader {
   if (text.trim() === '') throw new TapeError(number, `the file is empty; ${HEADER_WANTED}`);
   const header = parseObject(text.trim(), number);
   for (const name in header) if (header[name] === null) delete header[name];
-  if (header.tape === undefined) throw new TapeError(number, describeOtherFile(text) ?? HEADER_WANTED);
+  if (header.tape === undefined) throw new TapeError(number, HEADER_WANTED);
   if (typeof header.tape !== 'number')
     throw new TapeError(number, `"tape" must be the number ${TAPE_VERSION}, not ${quoted(header.tape)}`);
   if (header.tape !== TAPE_VERSION) {

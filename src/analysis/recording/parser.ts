@@ -4,7 +4,6 @@ import { inCausalOrder } from './causal-order.ts';
 import { hasTooManyValues } from './json-size.ts';
 import { recordInText } from './log-lines.ts';
 import { Normalizer } from './normalize.ts';
-import { describeOtherFile } from './other-files.ts';
 import { HEADER_WANTED, isHeader, parseHeader, parseLine } from './parse-line.ts';
 import { pastLimit, quoted, RECORDING_LIMITS, TapeError } from './recording-error.ts';
 import { type Fields, hasRecordField, isUnfinished, objectIn } from './row-object.ts';
@@ -94,8 +93,6 @@ export class TapeParser {
   isOne = true;
   /** The error of an unfinished object. It is forgiven at the end of a recording, where the writer was killed. */
   #cutOff: TapeError | null = null;
-  /** What the lines before the header show the file to be, in case no header follows. */
-  #otherFile: TapeError | null = null;
   /** How many headers of the current row are being split off. */
   #tornParts = 0;
   readonly #skipped = new LineCount();
@@ -154,7 +151,7 @@ export class TapeParser {
       this.#cutOff = null;
     }
     const found = objectIn(row);
-    if (this.#header === null) this.#parsePreamble(row, found?.text);
+    if (this.#header === null) this.#parsePreamble(found?.text);
     else if (found === null) return this.#parseText(row, this.#header);
     else return this.#parseObject(found, this.#header);
     if (found?.hasPrefix && this.#header !== null) this.#prefixed.add(this.#number);
@@ -166,7 +163,7 @@ export class TapeParser {
     // A line that has its line ending was written completely.
     if (this.#cutOff !== null && this.#cutOff.line < this.#number) throw this.#cutOff;
     if (this.#header !== null || this.#skipped.count === 0) return;
-    throw this.#otherFile ?? new TapeError(this.#skipped.first, `no line holds a header; ${HEADER_WANTED}`);
+    throw new TapeError(this.#skipped.first, `no line holds a header; ${HEADER_WANTED}`);
   }
 
   #parseText(row: string, header: TapeHeader): NumberedLine | null {
@@ -211,18 +208,15 @@ export class TapeParser {
   }
 
   /** Takes a row up to the first header. `text`: its object, if it has one. */
-  #parsePreamble(row: string, text: string | undefined): void {
+  #parsePreamble(text: string | undefined): void {
     if (text !== undefined && startsRecording(text)) {
       this.#header = this.#parseHeader(text);
       return;
     }
-    const other = describeOtherFile(row);
-    if (other !== null) this.#otherFile ??= new TapeError(this.#number, other);
     if (text === undefined) {
       this.#skipped.add(this.#number);
       return;
     }
-    if (this.#otherFile !== null) throw this.#otherFile;
     try {
       parseHeader(text, this.#number);
     } catch (error) {

@@ -10,7 +10,6 @@ import { UsageError } from '../../shared/usage-error.ts';
 import { checkByConvention, undecided } from './history/conventions.ts';
 import { type Entry, LineError, SizeLimit, type Source } from './history/entries.ts';
 import { detectFormat, HistoryCollector, type HistoryFormat } from './history/history-file.ts';
-import { describeOtherFile } from './history/other-files.ts';
 import { describeMissingKeys } from './history/spelling.ts';
 import { detectValues, splitTuples, type ValueConvention } from './history/tuples.ts';
 
@@ -29,10 +28,10 @@ export interface ReadHistory extends ClientHistory {
   asTuples?: ParsedHistory;
 }
 
-/** The part of a file in which EDN and the files of other tools are recognized. */
+/** The part of a file in which EDN is recognized. */
 const START_CHARACTERS = 16 * 1024;
 
-/** `rows`: of the file, as `readLines` gives them. Throws a UsageError past a limit and for a file of another tool. */
+/** `rows`: of the file, as `readLines` gives them. Throws a UsageError past a limit. */
 export async function readHistory(
   rows: AsyncGenerator<string, void>,
   options: ReadOptions = {},
@@ -57,10 +56,7 @@ export async function readHistory(
     for await (const text of rows) visit(text, ++line);
   };
   if (format === 'recording') return readRecording(forEachRow, options);
-  const read = await readEntries(forEachRow, format ?? 'json', options);
-  const other = read.parsed.ok ? null : describeOtherFile(start);
-  if (other !== null) throw new UsageError(other);
-  return read;
+  return readEntries(forEachRow, format ?? 'json', options);
 }
 
 export function checkClients(read: ReadHistory, options: CheckOptions = {}): CheckedText {

@@ -9,7 +9,6 @@ export const TEXT_FORMATS = {
   history: { lineCharactersMax: 64 * MIB, bytesMax: 2048 * MIB, isJsonLines: true, mayBeCutOff: true },
   // A backup is streamed and is as large as the data set. The largest value, 32 MiB, fits in a line as base64.
   backup: { lineCharactersMax: 64 * MIB, bytesMax: 1024 * 1024 * MIB, isJsonLines: true },
-  items: { lineCharactersMax: 64 * MIB, bytesMax: 256 * MIB, isJsonLines: true },
   /** The lines of bulk-set input as they are written. */
   rows: { lineCharactersMax: 64 * MIB, bytesMax: 256 * MIB, isJsonLines: false },
   transaction: { lineCharactersMax: 64 * MIB, bytesMax: 256 * MIB, isJsonLines: false },

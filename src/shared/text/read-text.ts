@@ -1,10 +1,9 @@
 // Reads the text files that users provide, for the CLI and the window alike. It accepts gzip, UTF-8, UTF-16, byte order
-// marks and any line ending, and it names the line of an invalid byte.
+// marks and any line ending.
 
 import { groupDigits } from '../../../engine/protocol/bytes/group-digits.ts';
 import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
 import { UsageError } from '../usage-error.ts';
-import { type Decoder, decoderFor } from './decoders.ts';
 
 export type Chunks = AsyncIterable<Uint8Array>;
 
@@ -37,10 +36,20 @@ export async function* splitLines(
 ): AsyncGenerator<string, void, undefined> {
   const { lineCharactersMax, bytesMax, charactersMax } = options;
   let characters = 0;
-  let decoder: Decoder | undefined;
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
   let [number, bytes, rest] = [1, 0, ''];
-  const invalid = (): UsageError =>
-    new UsageError(`line ${number} is not valid ${decoder?.name} text. Save the file as UTF-8`);
+  let encoding = '';
+  /** Without a chunk, checks that the text does not end in the middle of a character. */
+  const decode = (chunk?: Uint8Array): string => {
+    encoding ||= encodingOf(chunk);
+    decoder ??= new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
+    try {
+      return decoder.decode(chunk, { stream: chunk !== undefined });
+    } catch {
+      const place = number === 1 ? '' : ` after line ${number - 1}`;
+      throw new UsageError(`the file is not valid ${encoding.toUpperCase()} text${place}. Save it as UTF-8`);
+    }
+  };
   const checkLength = (line: string): void => {
     if (line.length <= lineCharactersMax) return;
     throw new UsageError(
@@ -51,8 +60,7 @@ export async function* splitLines(
     bytes += chunk.length;
     if (bytes > bytesMax)
       throw new UsageError(`the text is larger than the limit of ${groupDigits(bytesMax)} bytes`);
-    decoder ??= decoderFor(chunk);
-    const { text, isValid } = decoder.decode(chunk);
+    const text = decode(chunk);
     if (charactersMax !== undefined) {
       characters += text.replace(/[\r\ufeff]/g, '').length;
       if (characters > charactersMax)
@@ -67,9 +75,8 @@ export async function* splitLines(
     }
     rest += text.slice(start);
     checkLength(rest);
-    if (!isValid) throw invalid();
   }
-  if (decoder?.isIncomplete() && options.mayBeCutOff !== true) throw invalid();
+  if (options.mayBeCutOff !== true) decode();
   // A file without any LF may use CR alone, as some spreadsheets write it.
   let start = 0;
   for (let end = number === 1 ? rest.indexOf('\r') : -1; end >= 0; end = rest.indexOf('\r', start)) {
@@ -77,6 +84,13 @@ export async function* splitLines(
     start = end + 1;
   }
   yield trimmed(rest.slice(start));
+}
+
+/** Recognizes UTF-16 by its byte order mark, or by two leading Latin-1 characters. */
+function encodingOf([a, b, c, d]: Uint8Array = new Uint8Array()): string {
+  if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && c !== 0 && d === 0)) return 'utf-16le';
+  if ((a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0)) return 'utf-16be';
+  return 'utf-8';
 }
 
 /** Returns the whole text, with LF line endings. */

@@ -2,14 +2,15 @@
 import type { BulkItem } from '../../../../engine/client/client.ts';
 import { U48_MAX } from '../../../../engine/protocol/bytes/little-endian.ts';
 import { counted } from '../../../shared/console/counted.ts';
-import { COMMENT, type CsvLayout, failBelowTop, isHeader, namesOf } from './csv-layout.ts';
-import { CsvRows } from './csv-rows.ts';
+import { COLUMNS, columnNames, PLAIN_COLUMNS, readHeader } from './csv-header.ts';
+import { COMMENT, type CsvLayout, failBelowTop, isHeader } from './csv-layout.ts';
+import { type CsvRecord, forEachRecord } from './csv-records.ts';
 import { failAt, type ItemList, quoted } from './item-list.ts';
 
-const PLAIN_COLUMNS = ['key', 'value'];
-const COLUMNS = [...PLAIN_COLUMNS, 'expires_at', 'ttl_ms'];
-/** Ignoring such a column would drop an expiry or store encoded text. */
-const MISNAMED_COLUMN = /^(ttl|p?expir|time.?to.?live|(key.?|value.?)?encoding$)|[ _-]ttl/;
+/** The two parts of a number that contains a comma, such as $1,250.00 or 1.250,5. */
+const BEFORE_COMMA = /^[-+(\s\p{Sc}]*([A-Z]{3} )?\d+(\.\d{3})*$/u;
+const AFTER_COMMA = /^\d{1,3}(?![\d/:-])/;
+const DELIMITER_ADVICE = 'Quote a value that contains the delimiter';
 
 export interface CsvOptions extends CsvLayout {
   delimiter: string;
@@ -20,97 +21,74 @@ export interface CsvOptions extends CsvLayout {
 }
 
 export function readCsv(lines: readonly string[], list: ItemList, options: CsvOptions): void {
-  const { delimiter, header, parse, start, titleLine } = options;
+  const { delimiter, header, start, titleLine } = options;
   if (titleLine !== undefined)
     list.notice(titleLine, `the text above the header on line ${start + 1} was skipped`);
   let columns: readonly string[] | undefined;
-  let comments = 0;
-  const keepsQuotes = (column: number, text: string): boolean => {
-    if (columns === undefined && header !== false && COLUMNS.includes(text.toLowerCase())) return false;
-    const name = (columns ?? PLAIN_COLUMNS)[column] ?? '';
-    // The quotes are those of a JSON string, unless the text has the doubled quotes of CSV.
-    if (parse && name === 'value') return !/(?<!\\)"/.test(text);
-    return delimiter === '\t' && PLAIN_COLUMNS.includes(name);
-  };
-  new CsvRows(lines, delimiter, list, keepsQuotes).forEach(start, (row, line) => {
-    if (row.length === 1 && COMMENT.test(row[0] ?? '')) {
-      comments++;
-      list.notice(line, 'a comment was skipped');
+  let headerText: string | undefined;
+  let titles = 0;
+  forEachRecord(lines, start, delimiter, (record) => {
+    const { fields, line } = record;
+    const isComment = fields.length === 1 && COMMENT.test(fields[0] ?? '');
+    const isTitle = header && columns === undefined && titles === 0 && fields.slice(1).join('').trim() === '';
+    if (isComment || isTitle) {
+      titles++;
+      list.notice(line, isComment ? 'a comment was skipped' : 'a title was skipped');
       return;
     }
-    if (columns === undefined && header && comments === 1 && !mayBeHeader(row) && isItem(row, list)) {
-      columns = PLAIN_COLUMNS;
-      list.notice(
-        line,
-        `--header skipped the comment above, so ${quoted(row[0] ?? '')} was read as a key. If this row is the header, remove the comment`,
-      );
-    } else if (columns === undefined) {
-      const named = header === false ? null : readHeader(row, line, header === true, list);
+    const unpadded = withoutPadding(record, [], options);
+    if (columns === undefined) {
+      const named = readHeader(unpadded, line, { header, followsTitle: titles === 1 }, list);
       columns = named ?? PLAIN_COLUMNS;
-      if (header && (comments > 0 || start > 0))
-        list.notice(line, `the row ${quoted(row.join(delimiter))} was read as the header and not stored`);
-      if (named !== null) return;
-    } else if (header !== false && isHeader(row)) {
-      if (header === undefined) failBelowTop(line);
-      list.notice(
-        line,
-        'this row looks like a header, but was stored. If it is one, remove the lines above it',
-      );
-    }
+      if (named !== null) {
+        headerText = columnNames(unpadded).join();
+        return;
+      }
+    } else if (header !== false && (isHeader(unpadded) || columnNames(unpadded).join() === headerText))
+      failBelowTop(line);
+    const row = withoutPadding(record, columns, options);
+    if (row.some((text, at) => text !== fields[at]))
+      list.notice(line, 'the quotes of a field and the spaces outside them were removed');
+    rejectCutValue(record, columns, delimiter);
     addRow(row, line, columns, list);
   });
 }
 
-function isItem([key, value, ...others]: readonly string[], list: ItemList): boolean {
-  return key !== '' && value !== undefined && others.join('').trim() === '' && list.acceptsText(value);
+/** Returns the fields, and unquotes those that have spaces outside their quotes, as in `zip, "12345"`. */
+function withoutPadding(
+  { fields, areQuoted }: CsvRecord,
+  columns: readonly string[],
+  { delimiter, parse }: CsvOptions,
+): string[] {
+  return fields.map((field, at) => {
+    const inner = areQuoted[at] ? undefined : /^ *"(.*)" *$/.exec(field)?.[1];
+    if (inner === undefined || inner.replaceAll('""', '').includes('"')) return field;
+    const name = columns[at] ?? '';
+    // With --parse, the quotes are those of a JSON string, unless the text has the doubled quotes of CSV.
+    const keepsQuotes =
+      parse && name === 'value' ? !inner.includes('"') : delimiter === '\t' && PLAIN_COLUMNS.includes(name);
+    return keepsQuotes ? field : inner.replaceAll('""', '"');
+  });
 }
 
-function mayBeHeader(row: readonly string[]): boolean {
-  return isHeader(row) || /^\s*keys?\s*$/i.test(row[0] ?? '') || /^\s*val(ues?)?\s*$/i.test(row[1] ?? '');
-}
-
-/** Returns the column names, or null if the row is an item. */
-function readHeader(
-  row: readonly string[],
-  line: number,
-  isDeclared: boolean,
-  list: ItemList,
-): readonly string[] | null {
-  const names = namesOf(row.map((field) => field.slice(0, 1000)));
-  if (isHeader(names)) return checkedColumns(names, line, list);
-  if (names[0] === '' && names[1] && names[2])
+/** Throws a UsageError if the ignored column after the value may hold the rest of a value with an unquoted delimiter. */
+function rejectCutValue(
+  { fields, areQuoted, line }: CsvRecord,
+  columns: readonly string[],
+  delimiter: string,
+): void {
+  const at = columns.indexOf('value');
+  const [value = '', next = ''] = fields.slice(at);
+  const nextColumn = columns[at + 1];
+  if (!nextColumn || COLUMNS.includes(nextColumn) || next.trim() === '') return;
+  if (fields.length > columns.length)
+    failAt(line, `the row has more fields than the header. ${DELIMITER_ADVICE}`);
+  if (areQuoted[at] || areQuoted[at + 1]) return;
+  if (next.startsWith(' ') || (delimiter === ',' && BEFORE_COMMA.test(value) && AFTER_COMMA.test(next)))
     failAt(
       line,
-      'column 1 has no header. Remove it (in pandas, pass index=False), or name the other columns key and value',
+      `the value may be ${quoted(value)} or ${quoted(value + delimiter + next)}. Quote the value, or remove the unused column ${quoted(nextColumn)}`,
     );
-  const [first, mayBeTitle] = [quoted(row[0] ?? ''), !names[1]];
-  if (isDeclared) {
-    if (mayBeTitle) list.notice(line, `${first} was skipped as the header. If it is a title, remove it`);
-    return PLAIN_COLUMNS;
-  }
-  if (mayBeHeader(names))
-    failAt(line, 'this row may be a header. Pass --header to skip it, or --no-header to store it');
-  const advice = mayBeTitle ? 'a title, remove it' : 'a header, pass --header';
-  list.notice(line, `${first} was read as a key. If this row is ${advice}`);
-  return null;
-}
-
-/** Returns a name for each column. The name is empty if the column must be blank. */
-function checkedColumns(names: readonly string[], line: number, list: ItemList): string[] {
-  const firstNamed = names.findIndex((name) => name !== '');
-  if (firstNamed > 0) list.notice(line, 'column 1 has no header and was ignored as a row index');
-  for (const [at, name] of names.entries()) {
-    if (COLUMNS.includes(name)) {
-      if (names.indexOf(name) < at)
-        failAt(line, `the column ${quoted(name)} is repeated. Remove one of them`);
-    } else if (MISNAMED_COLUMN.test(name)) {
-      failAt(
-        line,
-        `the column ${quoted(name)} is unknown. Remove it, or use one of ${COLUMNS.join(', ')}; times are in milliseconds`,
-      );
-    } else if (name !== '') list.notice(line, `the column ${quoted(name)} was ignored`);
-  }
-  return names.map((name, at) => (at === 0 && firstNamed > 0 ? 'index' : name));
 }
 
 function addRow(row: readonly string[], line: number, columns: readonly string[], list: ItemList): void {
@@ -128,19 +106,8 @@ function addRow(row: readonly string[], line: number, columns: readonly string[]
       ? 'Remove the line if it is a comment'
       : extra < columns.length
         ? `Column ${extra + 1} has no header. Name or remove that column, or quote a value that contains the delimiter`
-        : 'Quote a value that contains the delimiter; further columns need a header such as key,value,ttl_ms';
+        : `${DELIMITER_ADVICE}; further columns need a header such as key,value,ttl_ms`;
     failAt(line, `unexpected field ${quoted(row[extra] ?? '')}. ${advice}`);
-  }
-  // An ignored column would otherwise absorb the rest of a value with an unquoted delimiter.
-  const next = columns.indexOf('value') + 1;
-  if (columns[next] && !COLUMNS.includes(columns[next]) && row[next]?.trim()) {
-    const advice = 'Quote a value that contains the delimiter';
-    if (row.length > columns.length) failAt(line, `the row has more fields than the header. ${advice}`);
-    if (/^(?:\d{3}\b| )/.test(row[next] ?? ''))
-      list.notice(
-        line,
-        `the field after the value was ignored, but it may be a part of the value. ${advice}`,
-      );
   }
   if (isComment) list.notice(line, 'a row that starts with "#" was stored. Remove it if it is a comment');
   if (/^-?\d+\.0$/.test(value))
@@ -160,8 +127,11 @@ function milliseconds(field: string | undefined, name: string, line: number): nu
   const text = field?.trim() ?? '';
   if (text === '') return undefined;
   // pandas writes 60 as 60.0 in a column that has empty cells. 60.000 may mean 60000.
-  const number = Number(/^(\d+)([.,]00?)?$/.exec(text)?.[1]);
-  if (number <= U48_MAX) return number;
+  const digits = /^(\d+)([.,]00?)?$/.exec(text)?.[1];
+  // R writes 100000 as 1e+05. An `expires_at` with an exponent has usually been rounded by a spreadsheet.
+  const hasExponent = name === 'ttl_ms' && /^\d+([.,]\d+)?e\+?\d+$/i.test(text);
+  const number = Number(hasExponent ? text.replace(',', '.') : digits);
+  if (Number.isInteger(number) && number <= U48_MAX) return number;
   return failAt(
     line,
     `"${name}" must be an integer number of milliseconds below 2^48, but is ${quoted(text)}`,

@@ -1,9 +1,9 @@
 // Reads JSON items, each on one line or indented over several, or one object whose fields are the keys.
 import { readItem } from '../../../../engine/client/backup-file.ts';
 import { counted } from '../../../shared/console/counted.ts';
-import { rejectForeignValue } from '../../../shared/text/foreign-file.ts';
 import { TEXT_FORMATS } from '../../../shared/text/formats.ts';
 import { describeJsonMistake, lineAt } from '../../common/json-document.ts';
+import { rejectForeignJson } from './foreign-json.ts';
 import { failAt, type ItemList, quoted, refusalOfJson } from './item-list.ts';
 
 const CHARACTERS_MAX = TEXT_FORMATS.rows.lineCharactersMax;
@@ -62,7 +62,7 @@ export class JsonItems {
   #readPending(): void {
     const [json, line, mayBeKeys] = [this.#pending.join('\n'), this.#line, this.#mayBeKeys];
     [this.#pending, this.#pendingCharacters, this.#depth, this.#mayBeKeys] = [[], 0, 0, false];
-    if (this.#list.items.length === 0 && refusalOfJson(json) === null) rejectForeignValue(json);
+    if (this.#list.items.length === 0 && refusalOfJson(json) === null) rejectForeignJson(json);
     const item = readItem(json);
     if (typeof item !== 'string') {
       this.#list.add(line, item);

@@ -3,7 +3,6 @@ import { basename } from 'node:path';
 import { readItem } from '../../../../engine/client/backup-file.ts';
 import { readLines } from '../../../backend/read-lines.ts';
 import { counted } from '../../../shared/console/counted.ts';
-import { rejectForeignBytes, rejectForeignLines } from '../../../shared/text/foreign-file.ts';
 import { TEXT_FORMATS } from '../../../shared/text/formats.ts';
 import { asJsonLines } from '../../../shared/text/json-lines.ts';
 import type { Chunks } from '../../../shared/text/read-text.ts';
@@ -44,14 +43,18 @@ export async function readItems(source: Chunks, file: string, flags: InputFlags)
   let json: JsonItems | undefined;
   let firstCharacter: string | undefined;
   async function* sourceLines(): AsyncGenerator<string, void, undefined> {
-    for await (const line of readLines(rejectForeignBytes(source), 'rows')) {
+    for await (const line of readLines(source, 'rows')) {
+      if (line.includes('\0'))
+        throw new UsageError(
+          'the input contains a NUL character, so it is binary, or UTF-16 without a byte order mark. Save it as UTF-8 text',
+        );
       firstCharacter ??= line.trimStart()[0];
       yield line;
     }
   }
   const input =
     isJson === false ? sourceLines() : asJsonLines(sourceLines(), TEXT_FORMATS.rows.lineCharactersMax);
-  for await (const line of rejectForeignLines(input, 'bulk-set')) {
+  for await (const line of input) {
     if (++number > LINES_MAX) throw overLimit(counted(LINES_MAX, 'line'));
     const isBlank = line.trim() === '';
     if (!isBlank) isJson ??= startsJson(line, name);

@@ -229,9 +229,9 @@ describe('what is no tape is refused with its line and the way out', () => {
   const header = JSON.stringify({ tape: 1, nodes: ['1'] });
   it.each([
     ['', 'line 1: the file is empty'],
-    ['<!doctype html>', 'line 1: the file is an HTML page'],
+    ['<!doctype html>', 'line 1: no line holds a header'],
     ['tape', 'line 1: no line holds a header'],
-    ['{"process":0,"type":"invoke"}', 'line 1: the file is a history'],
+    ['{"process":0,"type":"invoke"}', 'line 1: a recording must start with a header'],
     ['{"t":0,"n":"1"}', 'line 1: a recording must start with a header such as {"tape":1'],
     ['{"tape":2}', 'line 1: unsupported recording version 2; this release reads version 1'],
     ['{"tape":1,"startedAt":1e20}', 'line 1: "startedAt" must be a Unix time in milliseconds'],

@@ -154,14 +154,13 @@ describe('times', () => {
 });
 
 it.each([
-  ['{"format":"quorumlab-backup","version":1}', 'quorumlab restore'],
-  ['{"process":0,"type":"invoke","f":"read"}', 'quorumlab check'],
-  ['[{:process 0, :type :invoke, :f :read}', 'quorumlab check'],
-  ['INFO  jepsen.util - 4\t:invoke\t:read\tnil', 'quorumlab check'],
-  ['{"key":"a","value":1}', 'quorumlab bulk-set'],
-  ['title: A\nsteps:', 'quorumlab lesson'],
-])('names the command for %j', (file, command) => {
-  expect(() => readTape(file)).toThrow(command);
+  '{"format":"quorumlab-backup","version":1}',
+  '{"process":0,"type":"invoke","f":"read"}',
+  '[{:process 0, :type :invoke, :f :read}',
+  '{"key":"a","value":1}',
+  'title: A\nsteps:',
+])('rejects the file %j of another command', (file) => {
+  expect(() => readTape(file)).toThrow('line 1: ');
 });
 
 it('limits nesting and nodes', () => {

@@ -19,7 +19,7 @@ test.each(['utf8', 'utf16le'] as const)('reads %s with a byte order mark', async
 });
 
 test.each([
-  [Buffer.from('{\n"dataDir":"café"}', 'latin1'), 'line 2 is not valid UTF-8'],
+  [Buffer.from('{\n"dataDir":"café"}', 'latin1'), 'the file is not valid UTF-8'],
   ['{"client":{"hots":"::1"}}', 'client: Unrecognized key: "hots"'],
   ['{"peer":{"Port":1}}', 'peer: Unrecognized key: "Port"'],
   ['{"client":"127.0.0.1:1"}', 'client: must be an object such as'],

@@ -25,18 +25,17 @@ test.each<[string, Input]>([
   ['UTF-16', Buffer.from(`\ufeff${JSON_LINES}`, 'utf16le')],
   ['concatenated files', '\ufeff["a","x y"]\r\n\ufeff["b","2"]\r\n'],
   ['a JSON array', '[\n  {\n "key": "a", "value": "x y"},\n  ["b", "2"]\n]'],
-  ['CSV', 'a,x y\nb,2'],
   ['CSV with a header', '\nKey,Value,\r\n"a","x y",\r\n,,\r\nb,2,\r\n'],
   ['CSV with reordered columns', 'value;key\nx y;a\n2;b\n'],
-  ['CSV with a declared delimiter', 'sep=;\na;x y\nb;2\n'],
+  ['CSV with a declared delimiter', 'sep=;\nkey;value\na;x y\nb;2\n'],
   ['a title above the header', 'Prices, 2026\n\nkey;value\na;x y\nb;2'],
   ['a padded title and comments', 'Prices,\n# one, "two\nkey,value\na,x y\n# three\nb,2'],
   ...['"sep=;"', 'SEP=;', 'sep=;;', '\nsep = ; '].map((line): [string, Input] => [
     line,
-    `${line}\na;x y\nb;2`,
+    `${line}\nkey;value\na;x y\nb;2`,
   ]),
   ['another declared delimiter', 'sep=|\nkey|value\na|x y\nb|2'],
-  ['a declared tab', 'sep=\\t\na\tx y\nb\t2'],
+  ['a declared tab', 'sep=\\t\nkey\tvalue\na\tx y\nb\t2'],
   [
     'Export-Csv',
     Buffer.from('\ufeff#TYPE Pair\r\n"Name","Key","Value"\r\n"a","a","x y"\r\n"b","b","2"', 'utf16le'),
@@ -47,7 +46,7 @@ test.each<[string, Input]>([
   ['indented items', '{\n "key": "a",\n "value": "x y"\n}\n[\n "b",\n "2"\n]\n'],
   ['a JSON object', '{\n "a": "x y",\n "b": "2"\n}\n'],
   ['backticks and colons in .env', 'a=`x y`\nb: 2'],
-  ['TSV', 'a\tx y\nb\t2\n'],
+  ['TSV', 'key\tvalue\na\tx y\nb\t2\n'],
   ['.env', '# one, two\nexport a="x y" # note\n\nb = 2\n'],
 ])('reads %s', async (_, input) => {
   expect(await pairs(input)).toEqual([
@@ -70,49 +69,61 @@ test.each([
   ["a='C:\\new\n# b'", 'C:\\new\n# b'],
   ['a="\\"x\\"\\n\\d\\\\"', '"x"\n\\d\\'],
 ])('keeps the text of %j', async (input, value) => {
-  expect(await pairs(input)).toEqual([['a', value]]);
+  expect(await pairs(input, { header: false })).toEqual([['a', value]]);
 });
 
 test.each([
   ['a=Entry #3\nb=x # y', 'line 1 and 1 other line: the text from " #" on was read as a comment'],
-  ['key,value\na,"5\nb,6"', 'line 2: a quoted field spans several lines'],
   ['key,value\n#a,1', 'line 2: a row that starts with "#"'],
   ['key,value,note\na,1,x', 'the column "note" was ignored'],
   ['key,value\na,60.0', 'stored with its ".0"'],
   ['Title,\nkey,value\na,1', 'line 1: the text above the header on line 2'],
   ['{"a":1}', 'each of its fields was read as a key'],
-  ['a=1\nb=2;', 'line 2: a semicolon'],
-  ['a=1 b=2', 'a second NAME=value'],
-  ['a=1\\\nb=2', 'does not continue'],
-  ['a="1\\\n2"', 'does not continue'],
-  ['a="1\nb=2"', 'includes later NAME=value lines'],
-  ['a=x && y', 'shell syntax'],
-  ['a+=x', 'shell syntax'],
-  ['a=$(date)', 'variables are not expanded'],
-  ['a=x#y', 'dotenv starts a comment'],
-  ['a=$HOME/x', 'variables are not expanded'],
   ['a="C:\\new"', 'was read as an escape'],
-  ['name,colour\na,1', '"name" was read as a key'],
   ['key,value\na, 1', 'line 2: white space'],
 ])('reports how it read %j', async (input, notice) => {
   expect((await read(input)).notices()).toEqual([expect.stringContaining(notice)]);
 });
 
-test.each<[string, InputFlags, unknown, string]>([
-  ['# Title\na,1', { header: true }, '1', '"a" was read as a key'],
-  ['# Title\nname,value\na,1', { header: true }, '1', '"name,value" was read as the header'],
-  ['# Title\nname,size\na,1', { header: true, parse: true }, new JsonText('1'), 'read as the header'],
-  ['# One\n# Two\nb,2\na,1', { header: true }, '1', '"b,2" was read as the header'],
-  ['"key", "value"\na, "12"', { parse: true }, new JsonText(' "12"'), 'part of the field'],
-  ['a, "[""x""]"', { parse: true }, new JsonText('["x"]'), 'were removed'],
-  ['a\t "x"', {}, ' "x"', 'part of the field'],
-  ['a\t"x" ', {}, '"x" ', 'part of the field'],
-  ['a,"x, y" z', {}, '"x, y" z', 'text follows a closing quote'],
-  ['key,value\r\r\na,1\r\r\n', {}, '1', 'CR CR LF'],
-  ['a,"x,\r\r\ny"\r\r\n', {}, 'x,\r\ny', 'CR CR LF'],
-])('reads the ambiguous input %j with %j and reports how', async (input, flags, value, notice) => {
+test.each<[string, InputFlags, unknown]>([
+  ['a,1', {}, '1'],
+  ['a,-1.5e3', {}, '-1.5e3'],
+  ['a,https://example.org', {}, 'https://example.org'],
+  ['# Title\na,1', { header: true }, '1'],
+  ['Title,\na,1', { header: true }, '1'],
+  ['# Title\nname,value\na,1', { header: true }, '1'],
+  ['# Title\nname,size\na,1', { header: true, parse: true }, new JsonText('1')],
+  ['# One\n# Two\nb,2\na,1', { header: true }, '1'],
+  ['"key", "value"\na, "12"', { parse: true }, new JsonText(' "12"')],
+  ['a, "[""x""]"', { parse: true }, new JsonText('["x"]')],
+  ['a, "12345"', {}, '12345'],
+  ['a," ""x"" "', { header: false }, ' "x" '],
+  ['a\t "x"', { header: false }, ' "x"'],
+  ['a\t"x" ', { header: false }, '"x" '],
+  ['a,"x, y" z', { header: false }, '"x, y" z'],
+  ['a,5"', {}, '5"'],
+  ['key,value\r\r\n\r\r\na,1\r\r\n', {}, '1'],
+  ['a,"x,\r\r\ny"\r\r\n', { header: false }, 'x,\r\ny'],
+  ['key,value,note\na,"1",250', {}, '1'],
+  ['key,value,note\na,1,2026-01-31', {}, '1'],
+  ['a=$HOME && y;', { format: 'env' }, '$HOME && y;'],
+])('reads %j with %j', async (input, flags, value) => {
   expect(await pairs(input, flags)).toEqual([['a', value]]);
-  expect((await read(input, flags)).notices()).toContainEqual(expect.stringContaining(notice));
+});
+
+test.each(['name,price', 'Artikel;Preis (€)', 'имя,Иван', 'country,2024', '0,1', '# id,3', 'Title,'])(
+  'rejects the first row %j, which could be a header',
+  async (row) => {
+    await expect(read(row)).rejects.toThrow('Pass --header to skip it, or --no-header to store it');
+  },
+);
+
+test.each([
+  ['# Title\nname,price\na,1', 'line 2: the row "name,price" may be a header. Remove the line above'],
+  ['Title,\nname,price\na,1', 'line 2: the row "name,price" may be a header. Remove the line above'],
+  ['name,price\na,1\nname,price\nb,2', 'line 3: a header must be the first row'],
+])('does not store the header of %j with --header', async (input, message) => {
+  await expect(read(input, { header: true })).rejects.toThrow(message);
 });
 
 test('flags and file names resolve ambiguity', async () => {
@@ -126,8 +137,12 @@ test('flags and file names resolve ambiguity', async () => {
 });
 
 test('CSV columns set the expiry', async () => {
-  const { items } = await read('key,value,ttl_ms,expires_at\na,1,500.0,\nb,2,,4102444800000\n');
-  expect(items.map((item) => item[2])).toEqual([{ ttlMs: 500 }, { expiresAt: 4102444800000 }]);
+  const { items } = await read('key,value,ttl_ms,expires_at\na,1,500.0,\nb,2,,4102444800000\nc,3,1e+05,');
+  expect(items.map((item) => item[2])).toEqual([
+    { ttlMs: 500 },
+    { expiresAt: 4102444800000 },
+    { ttlMs: 100_000 },
+  ]);
 });
 
 test.each<[Input, string]>([
@@ -140,13 +155,20 @@ test.each<[Input, string]>([
   ['key,value,ttl_ms\na,1,60.000', 'must be an integer'],
   ['a,"1\nb,2\nc,"3"', 'line 1: a quote is not closed properly'],
   ['a\t"1\nb\t"3"', 'line 1: a quote is not closed properly'],
+  ['key,value\n\n\na, "x,y"', 'line 4: a quote is not closed properly'],
+  ['key,value,ttl_ms\na,1,1.55e+1', 'must be an integer'],
+  ['key,value,note\nrent,1,250', 'the value may be "1" or "1,250"'],
+  ['key,value,note\nprice,€12,50', 'the value may be "€12" or "€12,50"'],
+  ['key,value,note\nb,Smith, John', 'the value may be "Smith" or "Smith, John"'],
+  ['key,value,note\na,1,000,', 'more fields than the header'],
+  [Buffer.from('имя,Иван\n', 'utf16le').swap16(), 'NUL character'],
   ['a,"x,"y"', 'line 1: a quote is not closed properly'],
   ['\n{\n"a": 1,\n\n"b": 2,\n}', 'line 5 has a comma before a closing bracket'],
   ['["a",1]\n[\n"b"\n2]', 'in line 4'],
   ['[\n{"key":"a",\n"value":1,\n}]', 'line 2: invalid JSON: the item has a comma'],
   ['{\n"key": "YQ==",\n"mod_revision": 2,\n"value": "MQ=="\n}', 'etcdctl'],
-  ['a=1 \\\n  2', 'line 1: a backslash at the end'],
-  ['a=1\nb="2";', 'Remove the semicolon'],
+  ['a=1 \\\n  2', 'line 2: expected NAME=value'],
+  ['a=1\nb="2";', '";" follows the closing quote'],
   ['{"k":"a","v":1}\n{"k":"b","v":2}', 'line 1: '],
   ['[{"k":"a","v":1}]', 'Write each item as'],
   ['{"key":{"0":"a"},"value":{"0":1}}', 'orient="records"'],
@@ -168,14 +190,8 @@ test.each<[Input, string]>([
   ['key,value,expires_at\na,1,4.1E+12', 'must be an integer'],
   ['{"format":"quorumlab-backup","version":1}\n', 'quorumlab restore'],
   ['{"header":{"revision":2},"kvs":[]}', 'etcdctl'],
-  ['{\n  "header": {\n', 'etcdctl'],
-  [Buffer.from(`${'00'.repeat(8)}0400000000000000edda0ced02000000`, 'hex'), 'etcd snapshot'],
-  [Buffer.from('REDIS0011\xfa', 'latin1'), 'Redis RDB'],
-  [Buffer.from('*2\r\n$6\r\n\xff', 'latin1'), 'Redis append-only file'],
   ['[{"key":"YQ==","value":"MQ==","mod_revision":2}]', 'etcdctl'],
-  ['PK\x03\x04', 'spreadsheet'],
   ['{"nodes":["a"],"tape":1}', 'quorumlab recording check'],
-  ['{:process 0, :type :invoke}', 'quorumlab check'],
   ['{\n  "process": 0,\n  "type": "invoke",\n  "key": "x",\n  "value": 1\n}\n', 'quorumlab check'],
   ['{\n  "nodes": ["a"],\n  "tape": 1\n}\n', 'quorumlab recording check'],
 ])('rejects %j', async (input, message) => {
@@ -203,7 +219,7 @@ test('reads valid CSV as the strict mode of csv-parse does', async () => {
   const pieces = ['', 'x', ' ', ',', '""', '\n'];
   const values = pieces.flatMap((a) => pieces.flatMap((b) => pieces.map((c) => a + b + c)));
   const csv = values.map((value) => `"k${value}","${value}"\n`).join('');
-  expect(await pairs(csv, { format: 'csv' })).toEqual(parse(csv));
+  expect(await pairs(csv, { format: 'csv', header: false })).toEqual(parse(csv));
 });
 
 test('enforces its limits', async () => {
@@ -214,10 +230,4 @@ test('enforces its limits', async () => {
 
 test('reads a CSV key that starts like a JSON array if the format is given', async () => {
   expect(await pairs('[]a,1\n', { format: 'csv' })).toEqual([['[]a', '1']]);
-});
-
-test('an ignored column does not hide an unquoted delimiter', async () => {
-  const notices = (await read('key,value,note\na,1,000\nb,Smith, John')).notices();
-  expect(notices[1]).toContain('line 2 and 1 other line: the field after the value');
-  await expect(pairs('key,value,note\na,1,000,')).rejects.toThrow('more fields than the header');
 });

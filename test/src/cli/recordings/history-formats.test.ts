@@ -183,12 +183,12 @@ test.each([json(...op('read', null, 1, { process: '\u001b[31m\nok' })), '\u001b[
 );
 
 test.each([
-  ['{"format":"quorumlab-backup","version":1}', 'quorumlab restore'],
-  ['{"key":"a","value":"b"}', 'quorumlab bulk-set'],
-  ['title: A\nsteps:\n', 'quorumlab lesson'],
-  ['{:valid? true}', 'history.edn'],
-])('the file of another tool is named: %j', async (text, advice) => {
-  await expect(check(text)).rejects.toThrow(advice);
+  '{"format":"quorumlab-backup","version":1}',
+  '{"key":"a","value":"b"}',
+  'title: A\nsteps:\n',
+  '{:valid? true}',
+])('the file of another tool is invalid: %j', async (text) => {
+  expect((await check(text)).result).toBe('invalid');
 });
 
 test('the number of operations is limited', () => {

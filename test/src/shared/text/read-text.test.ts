@@ -41,7 +41,7 @@ it('returns the same lines for every encoding, line ending, compression and chun
     },
   ));
 
-it('names the line of an invalid byte', () =>
+it('rejects an invalid byte, and names no line beyond it', () =>
   asyncProperty(
     fc.tuple(fc.array(line), fc.constantFrom(0xfc, 0xe9, 0x93), line, fc.integer({ min: 1, max: 99 })),
     async ([before, byte, after, chunkBytes]) => {
@@ -50,9 +50,9 @@ it('names the line of an invalid byte', () =>
         Buffer.of(byte),
         Buffer.from(after),
       ]);
-      await expect(read(bytes, 'document', chunkBytes)).rejects.toThrow(
-        `line ${before.length + 1} is not valid UTF-8`,
-      );
+      const { message } = await read(bytes, 'document', chunkBytes).catch((error) => error);
+      expect(message).toContain('not valid UTF-8');
+      expect(Number(/after line (\d+)/.exec(message)?.[1] ?? 0)).toBeLessThanOrEqual(before.length);
     },
   ));
 
@@ -60,7 +60,7 @@ it('reads a JSON array like its elements on separate lines', () =>
   asyncProperty(
     fc.tuple(fc.array(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 2 }))), fc.constantFrom(0, 2)),
     async ([objects, indent]) => {
-      const lines = await read(JSON.stringify(objects, null, indent), 'items');
+      const lines = await read(JSON.stringify(objects, null, indent), 'backup');
       expect(lines.filter(Boolean).map((text) => JSON.stringify(JSON.parse(text)))).toEqual(
         objects.map((each) => JSON.stringify(each)),
       );
@@ -71,7 +71,7 @@ it('throws only UsageError for arbitrary bytes', () =>
   asyncProperty(
     fc.tuple(fc.constantFrom('', '\x1f\x8b', '\xff\xfe', '[{"'), fc.uint8Array()),
     async ([head, tail]) => {
-      const failure = await read(Buffer.concat([Buffer.from(head, 'latin1'), tail]), 'items').then(
+      const failure = await read(Buffer.concat([Buffer.from(head, 'latin1'), tail]), 'backup').then(
         () => null,
         (error) => error,
       );
@@ -80,7 +80,7 @@ it('throws only UsageError for arbitrary bytes', () =>
   ));
 
 it('keeps the line numbers and the digits of array elements', async () => {
-  expect(await read('[\n {"a":\n 12345678901234567890},\n\n {"b":"],"}\n]\n', 'items')).toEqual([
+  expect(await read('[\n {"a":\n 12345678901234567890},\n\n {"b":"],"}\n]\n', 'backup')).toEqual([
     '',
     '{"a":  12345678901234567890}',
     '',
@@ -100,7 +100,7 @@ it.each(['["key","value"]\n["a","b"]', '[{:process 0}]', '[INFO] started'])(
 it.each([
   ['[{"a":1},\n{"b":', 'line 2: the JSON array has no closing bracket'],
   ['[{"a":1}]\n{"b":2}', 'line 2: text follows the end of the JSON array'],
-])('rejects %j', (text, message) => expect(read(text, 'items')).rejects.toThrow(message));
+])('rejects %j', (text, message) => expect(read(text, 'backup')).rejects.toThrow(message));
 
 it('removes the byte order mark of a concatenated file', async () => {
   expect(await read('\ufeffa\n\ufeffb')).toEqual(['a', 'b']);
@@ -109,7 +109,7 @@ it('removes the byte order mark of a concatenated file', async () => {
 it('accepts a partial last character only in a format that may be cut off', async () => {
   const bytes = Buffer.from('a\nb€').subarray(0, -1);
   expect(await read(bytes, 'recording')).toEqual(['a', 'b']);
-  await expect(read(bytes, 'items')).rejects.toThrow('line 2 is not valid UTF-8');
+  await expect(read(bytes, 'backup')).rejects.toThrow('not valid UTF-8 text after line 1');
 });
 
 it('names the limit in characters of a short document, however large the file is', async () => {

@@ -1,0 +1,80 @@
+// Decides whether a CSV row is a header, and which columns it names. A row that could be either is rejected.
+import { COMMENT, isHeader, namesOf } from './csv-layout.ts';
+import { failAt, type ItemList, quoted } from './item-list.ts';
+
+export const PLAIN_COLUMNS: readonly string[] = ['key', 'value'];
+export const COLUMNS: readonly string[] = [...PLAIN_COLUMNS, 'expires_at', 'ttl_ms'];
+/** Ignoring such a column would drop an expiry or store encoded text. */
+const MISNAMED_COLUMN = /^(ttl|p?expir|time.?to.?live|(key.?|value.?)?encoding$)|[ _-]ttl/;
+const NAME_CHARACTERS_MAX = 1000;
+
+/** Values that do not name a column: a number, date or time, a JSON literal, object or array, a URL, and an email address. */
+const DATA_VALUE =
+  /^[^\p{L}\d]*\d[^\p{L}]*$|^[\d.+-]+e[+-]?\d+$|^(true|false|null)$|^\{|^\[[^\p{L}]|:\/\/|\w@\w/u;
+/** A key with an ID, such as user:1. */
+const DATA_KEY = /\w[:/]\d/;
+const YEAR = /^(19|20)\d\d$/;
+
+export function columnNames(row: readonly string[]): string[] {
+  return namesOf(row.map((field) => field.slice(0, NAME_CHARACTERS_MAX)));
+}
+
+/** Whether the names could be those of columns, like `name,price` but unlike `apples,3`. */
+export function couldBeHeader([key = '', value = '']: readonly string[]): boolean {
+  // pandas numbers the columns that have no names.
+  if (COMMENT.test(key) || YEAR.test(value) || (key === '0' && value === '1')) return true;
+  return !DATA_KEY.test(key) && !DATA_VALUE.test(value);
+}
+
+export interface HeaderContext {
+  /** The value of --header or --no-header. */
+  header: boolean | undefined;
+  /** Whether one comment or title precedes the row, which may be the line that --header refers to. */
+  followsTitle: boolean;
+}
+
+/** Returns the columns if the first row is a header, or null if it is an item. */
+export function readHeader(
+  row: readonly string[],
+  line: number,
+  { header, followsTitle }: HeaderContext,
+  list: ItemList,
+): readonly string[] | null {
+  if (header === false) return null;
+  const names = columnNames(row);
+  if (isHeader(names)) return checkedColumns(names, line, list);
+  if (names[0] === '' && names[1] && names[2])
+    failAt(
+      line,
+      'column 1 has no header. Remove it (in pandas, pass index=False), or name the other columns key and value',
+    );
+  const namesKeyOrValue = /^keys?$/.test(names[0] ?? '') || /^val(ues?)?$/.test(names[1] ?? '');
+  if (header && (!followsTitle || namesKeyOrValue || !list.acceptsText(row[1] ?? ''))) return PLAIN_COLUMNS;
+  if (row.length < 2 || !couldBeHeader(names)) return null;
+  const [text, advice] = [
+    quoted(row.slice(0, 2).join(',')),
+    header ? 'Remove the line above it, and pass' : 'Pass',
+  ];
+  return failAt(
+    line,
+    `the row ${text} may be a header. ${advice} --header to skip it, or --no-header to store it`,
+  );
+}
+
+/** Returns a name for each column. The name is empty if the column must be blank. */
+function checkedColumns(names: readonly string[], line: number, list: ItemList): string[] {
+  const firstNamed = names.findIndex((name) => name !== '');
+  if (firstNamed > 0) list.notice(line, 'column 1 has no header and was ignored as a row index');
+  for (const [at, name] of names.entries()) {
+    if (COLUMNS.includes(name)) {
+      if (names.indexOf(name) < at)
+        failAt(line, `the column ${quoted(name)} is repeated. Remove one of them`);
+    } else if (MISNAMED_COLUMN.test(name)) {
+      failAt(
+        line,
+        `the column ${quoted(name)} is unknown. Remove it, or use one of ${COLUMNS.join(', ')}; times are in milliseconds`,
+      );
+    } else if (name !== '') list.notice(line, `the column ${quoted(name)} was ignored`);
+  }
+  return names.map((name, at) => (at === 0 && firstNamed > 0 ? 'index' : name));
+}
