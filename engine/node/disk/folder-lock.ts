@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { FileSystemError, type FolderLock } from '../../storage/files/file-system.ts';
+import { listedPath } from './listed-path.ts';
 import { isListeningIn, listenIn, takeNameOf } from './lock-socket.ts';
 import { isIdentityPipeGone, openIdentityPipe, startTimeOf, ZOMBIE } from './process-identity.ts';
 import { removeFile } from './remove-path.ts';
@@ -42,7 +43,7 @@ export async function lockFolder(folder: string): Promise<FolderLock> {
       { cause: error },
     );
   };
-  const realFolder = await fs.promises.realpath(folder).catch(fail);
+  const realFolder = await listedPath(folder).catch(fail);
   const socket = `${LOCK_NAME}.${randomBytes(6).toString('hex')}`;
   const identity = {
     pid: process.pid,
@@ -241,9 +242,10 @@ function isRunning(holder: Holder): boolean {
  * only on Linux. Elsewhere the caller must check that the files did not change.
  */
 export async function lockFolderForReading(folder: string): Promise<FolderLock> {
+  const realFolder = await listedPath(folder);
   // An unreadable lock must not prevent the recovery of data from a failing disk.
-  const holder = holderIn(readText(join(folder, LOCK_NAME), { ignoreErrors: true }));
-  if (holder !== null && (await isAlive(folder, holder))) {
+  const holder = holderIn(readText(join(realFolder, LOCK_NAME), { ignoreErrors: true }));
+  if (holder !== null && (await isAlive(realFolder, holder))) {
     // A write-protected socket rejects every connection, and so resembles that of a living process.
     const isProtected = await fs.promises.access(join(folder, holder.socket), fs.constants.W_OK).then(
       () => false,
@@ -251,7 +253,7 @@ export async function lockFolderForReading(folder: string): Promise<FolderLock> 
     );
     if (!isProtected || isRunning(holder)) throw inUse(folder, holder);
   }
-  const returnName = await takeNameOf(folder);
+  const returnName = await takeNameOf(realFolder);
   if (returnName === null) throw locked(folder, 'in use by a running process; stop that process first');
   return { release: async () => returnName() };
 }
