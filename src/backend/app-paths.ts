@@ -42,10 +42,8 @@ export function engineFlag(args: readonly string[]): ClusterEngine | undefined {
 export function dataDirFlag(args: readonly string[], flag = '--data-dir'): string | null {
   const position = args.findIndex((arg) => arg === flag || arg.startsWith(`${flag}=`));
   if (position < 0) return null;
-  const inside = args[position]?.split('=').slice(1).join('=');
-  const dataDir = inside || args[position + 1];
-  if (dataDir === undefined || dataDir.startsWith('--'))
-    throw new UsageError(`${flag} requires a directory path`);
+  const dataDir = args[position] === flag ? args[position + 1] : args[position]?.slice(flag.length + 1);
+  if (!dataDir || dataDir.startsWith('--')) throw new UsageError(`${flag} requires a directory path`);
   return resolve(dataDir);
 }
 

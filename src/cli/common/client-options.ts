@@ -4,7 +4,7 @@ import { type Client, createClient } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { listedAddresses, splitAddress, UNSUPPORTED_SCHEME } from '../../../engine/client/dial.ts';
 import type { WriteOptions } from '../../../engine/client/options.ts';
-import { areTlsAddresses, TLS_SCHEME, withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
+import { areTlsAddresses, withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
 import { isUuid } from '../../../engine/protocol/json-lines/client-id.ts';
 import { parseSessionName } from '../../../engine/protocol/operations/session-name.ts';
 import { UsageError } from '../../shared/usage-error.ts';
@@ -12,9 +12,9 @@ import { explainClientError, warnOfIgnoredSkipVerify, withSettingHints } from '.
 import { UnavailableError } from './exit-code.ts';
 import { printsReplies } from './terminal.ts';
 import {
-  givenTlsFlag,
   type PemTexts,
   readTlsOptions,
+  rejectUnusedTls,
   type TlsFlags,
   tlsPaths,
   withTlsOptions,
@@ -69,6 +69,12 @@ export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (text: stri
     }
     return value;
   };
+}
+
+/** Rejects an empty path, which an unset shell variable produces and which would select the working directory. */
+export function directoryPath(text: string): string {
+  if (text === '') throw new InvalidArgumentError('Expected a directory path.');
+  return text;
 }
 
 export function withClientOptions(command: Command): Command {
@@ -137,23 +143,26 @@ export async function withClient<T>(flags: CommonFlags, use: (client: Client) =>
 /** Returns undefined for plain endpoints. Certificate flags are then an error, because the user expects encryption. */
 export async function tlsOptionsFor(flags: CommonFlags): Promise<PemTexts | undefined> {
   if (areTlsAddresses(flags.endpoints)) return readTlsOptions(flags);
-  const flag = givenTlsFlag(flags);
-  if (flag === null) return undefined;
-  const secure = flags.endpoints.map((endpoint) => TLS_SCHEME + endpoint).join(',');
-  throw new UsageError(`${flag} requires endpoints that use TLS. Pass --endpoints ${secure}`);
+  rejectUnusedTls(flags, flags.endpoints, Boolean(process.env.QUORUMLAB_PASSWORD), passEndpoints);
+  return undefined;
 }
+
+export const isPlainUrl = (address: string): boolean => address.startsWith('http://');
+
+const passEndpoints = (secure: string): string => `Pass --endpoints ${secure}`;
 
 /** The code for it is loaded only when it is used. */
 async function withEtcd<T>(flags: CommonFlags, use: (client: Client) => Promise<T>): Promise<T> {
   const { endpoints, deadline: deadlineMs } = flags;
+  const access = etcdAccess(flags);
+  if (endpoints.every(isPlainUrl))
+    rejectUnusedTls(flags, endpoints, access.password !== undefined, passEndpoints);
   warnOfIgnoredSkipVerify(endpoints);
   const { attachTo } = await import('../../backend/cluster/attach-to.ts');
-  const attached = await attachTo({ target: endpoints.join(','), ...etcdAccess(flags) }).catch(
-    (error: Error) => {
-      if (error instanceof UsageError) throw error;
-      throw new UnavailableError(withSettingHints(error.message, 'etcd', flags).replace(/\.$/, ''));
-    },
-  );
+  const attached = await attachTo({ target: endpoints.join(','), ...access }).catch((error: Error) => {
+    if (error instanceof UsageError) throw error;
+    throw new UnavailableError(withSettingHints(error.message, 'etcd', flags).replace(/\.$/, ''));
+  });
   // Its members are asked on, so that requests find the next leader.
   const ignore = () => {};
   attached.cluster.follow({ onProcess: ignore, onStatus: ignore, onEvents: ignore, onGone: ignore });

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { programFiles } from '../../backend/app-paths.ts';
 import { UsageError } from '../../shared/usage-error.ts';
-import { integer } from '../common/client-options.ts';
+import { directoryPath, integer } from '../common/client-options.ts';
 import { engineOption } from '../common/engine-option.ts';
 import type { PanelFlags } from './serve.ts';
 
@@ -18,7 +18,11 @@ export function addPanel(program: Command): void {
       'HTTP port of the panel; 0 selects a free port (default: 7080 if it is free)',
       integer(0, 65_535),
     )
-    .option('--data-dir <dir>', 'data directory (default: QUORUMLAB_DATA_DIR, or a per-user directory)')
+    .option(
+      '--data-dir <dir>',
+      'data directory (default: QUORUMLAB_DATA_DIR, or a per-user directory)',
+      directoryPath,
+    )
     .option('--ephemeral', 'use a temporary data directory and delete it on exit')
     .addOption(engineOption())
     .option('--history <minutes>', 'retention period of the timeline', integer(1), 120)

@@ -17,7 +17,6 @@ import { z } from 'zod';
 import { checkedText, parseChecked } from '../../../engine/node/disk/checked-json.ts';
 import { renameDurably } from '../../../engine/node/disk/durable-rename.ts';
 import { makeEphemeralFolder, removeAbandonedFolders } from '../../../engine/node/disk/ephemeral-folder.ts';
-import { FILE_MANAGER_FILES } from '../../../engine/node/disk/file-manager-files.ts';
 import { lockFolder } from '../../../engine/node/disk/folder-lock.ts';
 import { makeFolder } from '../../../engine/node/disk/make-folder.ts';
 import { type NodeOwner, readNodeOwner } from '../../../engine/node/disk/node-owner.ts';
@@ -28,6 +27,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { explained, FileSystemError, type FolderLock } from '../../../engine/storage/files/file-system.ts';
 import { CLUSTER_ENGINES, ENGINES } from '../engines.ts';
 import { type ClusterFolder, founders, HOST, MEMORY_LOST_MARK, type NodeRecord } from './cluster-host.ts';
+import { findForeignFile, isData, nodeDirsIn, REMOVED_FOLDER } from './foreign-files.ts';
 import { keepCopy } from './keep-copy.ts';
 
 export type { ClusterFolder };
@@ -67,9 +67,6 @@ const firstClusterFile = z
   .transform(({ clusterId, nodes }): z.infer<typeof clusterFile> => {
     return { version: 1, clusterId, createdAt: new Date().toISOString(), nodes: founders(nodes) };
   });
-
-/** Holds the folders of removed nodes that the user wanted to keep. */
-const REMOVED_FOLDER = 'removed';
 
 export interface ClusterFolderOptions {
   /** Null: a temporary folder, which `close` deletes. */
@@ -136,7 +133,8 @@ export async function openClusterFolder({
     const engine = found === null ? (wanted ?? 'quorumlab') : (found.engine ?? 'quorumlab');
     if (wanted !== undefined && wanted !== engine)
       throw new Error(`${root} contains ${engine} data, not ${wanted} data. Use ${wayOut}.`);
-    let facts = found === null ? rebuiltCluster(root, engine, count) : storedCluster(root, found, count);
+    let facts =
+      found === null ? rebuiltCluster(root, engine, count, wayOut) : storedCluster(root, found, count);
     // All folders are empty, so no node could tell the others anything: they begin as a new cluster.
     if (facts.nodes.every(({ nodeId }) => isEmpty(nodeId))) facts = restartedCluster(root, facts, count);
     const change = (changes: Partial<ClusterFacts>) => {
@@ -213,8 +211,6 @@ export async function openClusterFolder({
     throw error;
   }
 }
-
-const isData = (name: string): boolean => !FILE_MANAGER_FILES.has(name) && name !== 'lost+found';
 
 /** Returns null on success, and otherwise names a remaining file and the links that were removed. */
 function removeAll(paths: readonly string[]): string | null {
@@ -359,12 +355,13 @@ function readOne(path: string): ClusterFile | Error | null {
   return file ?? new Error(`${path} is corrupt. ${WITHOUT_CLUSTER_FILE}`);
 }
 
-function nodeDirsIn(root: string): string[] {
-  return readdirSync(root).flatMap((name) => (/^n\d+$/.test(name) ? join(root, name) : []));
-}
-
 /** Without the file and its copy. Throws where the members cannot be told from the folders. */
-function rebuiltCluster(root: string, engine: ClusterEngine, count: number): ClusterFacts {
+function rebuiltCluster(root: string, engine: ClusterEngine, count: number, wayOut: string): ClusterFacts {
+  const foreign = findForeignFile(root, engine);
+  if (foreign !== null)
+    throw new Error(
+      `Cannot create a cluster in ${root}: ${foreign} is not a node's file, and a reset would delete it. Move it, or use ${wayOut}.`,
+    );
   const owners = nodeDirsIn(root).flatMap((path) => readNodeOwner(path) ?? []);
   const nodes = founders(owners.find((owner) => owner.founders.length > 0)?.founders.length ?? count);
   if (owners.some(({ nodeId }) => nodeId > nodes.length)) {

@@ -243,3 +243,24 @@ test('the copy of cluster.json is used although one node.json cannot be read', a
   await second.close();
   expect(second.clusterId).toBe(first.clusterId);
 });
+
+test.each(['n1/deployment.yaml', 'n4/notes.txt', 'n2', 'removed/draft.md'])(
+  'no cluster is created where a reset would delete %s',
+  async (name) => {
+    const file = join(path, name);
+    mkdirSync(join(file, '..'), { recursive: true });
+    writeFileSync(file, 'mine');
+    await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow(`${file} is not a node's`);
+    expect(fs.readdirSync(path)).toEqual([name.split('/')[0]]);
+    expect(readFileSync(file, 'utf8')).toBe('mine');
+  },
+);
+
+test("a new cluster accepts empty node directories, and the user's files beside them", async () => {
+  mkdirSync(join(path, 'n1'));
+  for (const name of ['n1/.DS_Store', 'notes.txt']) writeFileSync(join(path, name), 'mine');
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  folder.reset();
+  await folder.close();
+  expect(readFileSync(join(path, 'notes.txt'), 'utf8')).toBe('mine');
+});
