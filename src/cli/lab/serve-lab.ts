@@ -48,7 +48,7 @@ export async function serveLab(cluster: MaelstromCluster, options: ServeLabOptio
     if (rate > 0) await host.call('command', { command: { type: 'loadDemo' } });
     printLine(`Quorumlab panel: ${server.url}`);
     printLine('Press Ctrl-C to stop the nodes and see the verdict.');
-    if (open) openBrowser(server.url);
+    if (open) openBrowser(server.createLaunchUrl());
     await stopped;
   } finally {
     server?.close();

@@ -125,7 +125,7 @@ async function serveHost(first: Promise<WindowHost>, flags: PageFlags, files: Pr
         ? `Data: ${dataDir}${ephemeral ? ' (deleted on exit)' : ''} · Press Ctrl-C to stop`
         : `Attached to ${attached.target} (read-only) · Press Ctrl-C to exit`;
     printLine(what);
-    if (flags.open) openBrowser(server.url);
+    if (flags.open) openBrowser(server.createLaunchUrl());
   } catch (error) {
     await host.close();
     cannotServe(error);

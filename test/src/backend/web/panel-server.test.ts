@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import type { PanelHost } from '../../../../src/backend/cluster-backend.ts';
 import { type PanelServer, startPanelServer } from '../../../../src/backend/web/panel-server.ts';
@@ -49,6 +49,25 @@ function rawRequest(path: string, options: { host?: string; method?: string } = 
 }
 
 const statusOf = (answer: string) => Number(answer.split(' ')[1]);
+
+describe('a launch URL', () => {
+  it('holds no token, and leads to the panel only once', async () => {
+    const url = server.createLaunchUrl();
+    expect(url).not.toContain(token);
+    expect((await fetch(url)).url).toBe(server.url);
+    const second = await rawRequest(new URL(url).pathname);
+    expect(statusOf(second)).toBe(410);
+    expect(second).not.toContain(token);
+  });
+
+  it('expires if no browser opens it', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout'] });
+    const url = server.createLaunchUrl();
+    vi.advanceTimersByTime(60_000);
+    vi.useRealTimers();
+    expect((await fetch(url)).status).toBe(410);
+  });
+});
 
 describe('files', () => {
   it('the page comes with a policy that allows its own scripts only', async () => {
