@@ -18,6 +18,7 @@ import {
 } from '../model/recording-line.ts';
 import { withoutValue } from '../model/typed-write.ts';
 import { sameJson } from '../reducer/reduce.ts';
+import { withoutReplies } from './private-replies.ts';
 
 const LIVES: Record<ProcessState, Life> = {
   starting: 'starting',
@@ -50,7 +51,9 @@ export class TapeWriter {
   /** The picture as a line of its own. What follows can be read without what came before. */
   frame(view: ClusterView): TapeLine {
     this.#statuses.clear();
-    const frame = view.writes === undefined ? view : { ...view, writes: view.writes.map(withoutValue) };
+    const frame = { ...view };
+    if (view.writes) frame.writes = view.writes.map(withoutValue);
+    if (view.step) frame.step = withoutReplies(view.step);
     return { t: this.#time(view.at), frame };
   }
 
@@ -93,6 +96,10 @@ export class TapeWriter {
         return { ...this.#about(item.nodeId, at), action: item.text };
       case 'typedWrite':
         return Object.assign(this.#about(null, at), { typedWrite: { write: withoutValue(item.write) } });
+      case 'step':
+        return Object.assign(this.#about(null, at), {
+          step: { step: item.step && withoutReplies(item.step) },
+        });
       case 'call':
       case 'cuts':
       case 'view':
