@@ -29,3 +29,7 @@ function isAddress(text: unknown): text is string {
     addressParts(text).port <= PORT_MAX
   );
 }
+
+export function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
+}

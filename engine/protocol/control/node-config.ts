@@ -2,7 +2,14 @@
 import { z } from 'zod';
 import { DEFAULT_TIMING, GRACE_PERIOD_MS, TIMING_BOUNDS_MS } from './election-timing.ts';
 import { linkFault } from './fault-schemas.ts';
-import { ADDRESS_FORMAT, addressParts, NODE_ID_MAX, PORT_MAX, STORABLE_ADDRESS } from './member-address.ts';
+import {
+  ADDRESS_FORMAT,
+  addressParts,
+  isLoopback,
+  NODE_ID_MAX,
+  PORT_MAX,
+  STORABLE_ADDRESS,
+} from './member-address.ts';
 
 const port = z.number().int().min(0).max(PORT_MAX);
 const nodeId = z.number().int().min(1).max(NODE_ID_MAX);
@@ -55,10 +62,6 @@ export const limitsSchema = z.strictObject({
   watchesPerConnectionMax: count(1, 100_000).default(256),
   uncommittedBytesMax: count(MIB, 4096 * MIB).default(256 * MIB),
 });
-
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
-}
 
 const settingsSchema = z.strictObject({
   clusterId: z
@@ -165,6 +168,8 @@ const settingsSchema = z.strictObject({
   tlsMode: z.enum(['allow', 'prefer', 'require']).optional(),
   /** Whether TLS clients of the client port present a certificate. The default is `none`. */
   tlsClientAuth: z.enum(['none', 'optional', 'require']).optional(),
+  /** Allows unencrypted connections on a non-loopback address: without a certificate, or in the modes `allow` and `prefer`. */
+  allowPlaintext: z.boolean().optional(),
   limits: limitsSchema.prefault({}),
 });
 
@@ -218,6 +223,19 @@ export const nodeConfigSchema = settingsSchema
     path: ['peer', 'host'],
     message:
       'a non-loopback address requires a peer secret of at least 16 characters. Set "peerSecret" in the configuration or QUORUMLAB_PEER_SECRET in the environment, with the same value on every node. Alternatively, listen on 127.0.0.1 and use tunnels (ssh -L)',
+  })
+  .superRefine(({ client, peer, tlsCert, tlsMode = 'require', allowPlaintext }, context) => {
+    const exposed = [client.host, peer.host].find((host) => !isLoopback(host));
+    if (exposed === undefined || allowPlaintext || (tlsCert !== undefined && tlsMode === 'require')) return;
+    const [path, remedy] =
+      tlsCert === undefined
+        ? ['tlsCert', 'Add --tls-cert, --tls-key and --tls-ca']
+        : ['tlsMode', 'Use the mode require'];
+    context.addIssue({
+      code: 'custom',
+      path: [path],
+      message: `the password and the data would travel unencrypted on ${exposed}. ${remedy}, or accept that with --allow-plaintext ("allowPlaintext": true)`,
+    });
   });
 
 export type NodeConfig = z.output<typeof nodeConfigSchema>;

@@ -68,7 +68,7 @@ function serveSteps(plan: Plan, { to, clusterId }: Created): Step[] {
         ]),
     flags.tls
       ? 'Replace the names of the TLS files with yours. If clients need a certificate, add --cert and --key to "member".'
-      : 'The commands do not use TLS. If the cluster did, add --tls-cert, --tls-key and --tls-ca, and use tls:// with -e.',
+      : 'The commands do not use TLS. If the cluster did, add --tls-cert, --tls-key and --tls-ca, and use tls:// with -e. Otherwise, a non-loopback address needs --allow-plaintext.',
     'Start the recovered node, with your usual secrets and settings. Use the same command for every later start.',
     'If the node loses its directory, the command exits with an error instead of forming another cluster:',
   ];

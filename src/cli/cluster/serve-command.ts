@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { type Command, Option } from 'commander';
 import type { NodeConfigInput, PartialSettings } from '../../../engine/protocol/control/node-config.ts';
 import { UsageError } from '../../shared/usage-error.ts';
-import { integer } from '../common/client-options.ts';
+import { directoryPath, integer } from '../common/client-options.ts';
 import { remark } from '../common/terminal.ts';
 import { type PeerFlag, parsePeers } from './peers-option.ts';
 
@@ -28,6 +28,7 @@ interface ServeFlags {
   tlsCa?: string;
   tlsMode?: NodeConfigInput['tlsMode'];
   tlsClientAuth?: NodeConfigInput['tlsClientAuth'];
+  allowPlaintext?: true;
 }
 
 const SECRET_VARIABLES = {
@@ -45,12 +46,16 @@ const PEER_PORT_BASE = 7100;
 const LOCAL_NODES_MAX = 9;
 
 export function addServe(program: Command): void {
-  program
+  const command = program
     .command('serve')
     .description('run one node of a cluster')
     .option('-c, --config <file>', 'JSON configuration file; flags override its settings')
     .option('--id <n>', 'node ID', integer(1, 65_535))
-    .option('--data-dir <dir>', 'data directory, used only by this node (default: quorumlab-n<id>)')
+    .option(
+      '--data-dir <dir>',
+      'data directory, used only by this node (default: quorumlab-n<id>)',
+      directoryPath,
+    )
     .option(
       '--cluster-id <name>',
       'cluster name; peers with a different name are rejected (default: quorumlab)',
@@ -83,21 +88,8 @@ export function addServe(program: Command): void {
     .option(
       '--lease-reads',
       'serve reads under a leader lease, without a quorum round trip; set it on all nodes',
-    )
-    .option('--tls-cert <file>', "this node's certificate (PEM); turns on TLS for both ports")
-    .option('--tls-key <file>', 'private key of that certificate (PEM)')
-    .option('--tls-ca <file>', 'CA certificates that verify peers and client certificates (PEM)')
-    .addOption(
-      new Option(
-        '--tls-mode <mode>',
-        'allow and prefer also accept plain connections, for a rolling migration (default: require)',
-      ).choices(['allow', 'prefer', 'require']),
-    )
-    .addOption(
-      new Option('--tls-client-auth <mode>', 'whether clients present a certificate (default: none)').choices(
-        ['none', 'optional', 'require'],
-      ),
-    )
+    );
+  addTlsOptions(command)
     .option('--json', 'print only one line of JSON, when the node has started')
     .addHelpText(
       'after',
@@ -110,8 +102,8 @@ effect while the data directory is intact. If the directory is lost, the node ca
 a second cluster. Never use --new-cluster on a member that lost its data: acknowledged writes could be lost.
 
 Listening on a non-loopback address requires QUORUMLAB_PASSWORD and QUORUMLAB_PEER_SECRET. While you rotate
-them, the node also accepts QUORUMLAB_ALTERNATE_PASSWORD and QUORUMLAB_ALTERNATE_PEER_SECRET. Traffic is encrypted
-only with --tls-cert, --tls-key and --tls-ca. The node reloads these files when they change.
+them, the node also accepts QUORUMLAB_ALTERNATE_PASSWORD and QUORUMLAB_ALTERNATE_PEER_SECRET. Such an address also
+requires TLS in the mode require, or --allow-plaintext. The node reloads its TLS files when they change.
 See docs/operations/deploying.md for bootstrap and --was-member, and docs/operations/security.md for TLS and secrets.
 
 Examples:
@@ -149,11 +141,30 @@ Exit codes:
     });
 }
 
+function addTlsOptions(command: Command): Command {
+  return command
+    .option('--tls-cert <file>', "this node's certificate (PEM); turns on TLS for both ports")
+    .option('--tls-key <file>', 'private key of that certificate (PEM)')
+    .option('--tls-ca <file>', 'CA certificates that verify peers and client certificates (PEM)')
+    .addOption(
+      new Option(
+        '--tls-mode <mode>',
+        'allow and prefer also accept plain connections, for a rolling migration (default: require)',
+      ).choices(['allow', 'prefer', 'require']),
+    )
+    .addOption(
+      new Option('--tls-client-auth <mode>', 'whether clients present a certificate (default: none)').choices(
+        ['none', 'optional', 'require'],
+      ),
+    )
+    .option('--allow-plaintext', 'accept unencrypted connections on a non-loopback address');
+}
+
 /** Options come before the file, and the file before defaults. parseNodeConfig checks the result. */
 async function configOf(flags: ServeFlags): Promise<{ config: NodeConfigInput; hasPeers: boolean }> {
   const { id, clusterId, dataDir, local, wasMember, join, leaseReads } = flags;
   const peers = local === undefined ? flags.peers : localPeers(local);
-  const { tlsCert, tlsKey, tlsCa, tlsMode, tlsClientAuth } = flags;
+  const { tlsCert, tlsKey, tlsCa, tlsMode, tlsClientAuth, allowPlaintext } = flags;
   // Secrets are not options, because everybody on this machine can see the arguments of a process.
   const overrides = {
     nodeId: id,
@@ -168,6 +179,7 @@ async function configOf(flags: ServeFlags): Promise<{ config: NodeConfigInput; h
     tlsCa,
     tlsMode,
     tlsClientAuth,
+    allowPlaintext,
     ...secretsOf(process.env),
   };
   // Imported only here, because the schema is slow to load.

@@ -1,6 +1,8 @@
 // The certificate options of the commands that connect to a cluster: --ca, --cert and --key.
 import { type Command, Option } from 'commander';
 import type { TlsFiles } from '../../../engine/client/tls/tls-files.ts';
+import { TLS_SCHEME } from '../../../engine/client/tls/tls-options.ts';
+import { isLoopback } from '../../../engine/protocol/control/member-address.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 
 export interface TlsFlags {
@@ -40,10 +42,29 @@ export function tlsPaths(flags: TlsFlags, engine: 'quorumlab' | 'etcd'): TlsFile
   };
 }
 
-/** Returns the first certificate flag that was given, or null. */
-export function givenTlsFlag({ ca, cert, key, keyFile }: TlsFlags): string | null {
-  const flags = Object.entries({ '--ca': ca, '--cert': cert, '--key': key, '--key-file': keyFile });
-  return flags.find(([, path]) => path !== undefined)?.[0] ?? null;
+/**
+ * Throws a UsageError if `addresses`, which do not use TLS, come with a sign that the user expects it: a certificate flag,
+ * or a CA in the environment and a password that would leave this machine. `advise` receives the corrected addresses.
+ */
+export function rejectUnusedTls(
+  flags: TlsFlags,
+  addresses: readonly string[],
+  hasPassword: boolean,
+  advise: (secure: string) => string,
+): void {
+  const { ca, cert, key, keyFile } = flags;
+  const given = Object.entries({ '--ca': ca, '--cert': cert, '--key': key, '--key-file': keyFile });
+  const flag = given.find(([, path]) => path !== undefined)?.[0];
+  const isEtcd = addresses.some((address) => address.startsWith('http://'));
+  const bare = addresses.map((address) => address.replace(/^\w+:\/\//, ''));
+  const advice = advise(bare.map((address) => `${isEtcd ? 'https://' : TLS_SCHEME}${address}`).join(','));
+  if (flag !== undefined) throw new UsageError(`${flag} requires endpoints that use TLS. ${advice}`);
+  const variable = isEtcd ? 'ETCDCTL_CACERT' : 'QUORUMLAB_CA';
+  const isRemote = bare.some((address) => !isLoopback(address.replace(/^\[|\]?(:\d+)?\/?$/g, '')));
+  if (hasPassword && isRemote && process.env[variable])
+    throw new UsageError(
+      `${variable} is set, but the password would be sent unencrypted. ${advice}, or unset ${variable}`,
+    );
 }
 
 /** Returns the paths for tls:// addresses. Throws a UsageError if a client certificate lacks its key, or the reverse. */

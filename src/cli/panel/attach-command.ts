@@ -8,11 +8,11 @@ import { followedLeader } from '../../analysis/model/membership.ts';
 import { programFiles } from '../../backend/app-paths.ts';
 import type { AttachRequest } from '../../shared/contract.ts';
 import { UsageError } from '../../shared/usage-error.ts';
-import { etcdAccess, integer, isUrl } from '../common/client-options.ts';
+import { etcdAccess, integer, isPlainUrl, isUrl } from '../common/client-options.ts';
 import { warnOfIgnoredSkipVerify, withSettingHints } from '../common/etcd-errors.ts';
 import { CliExitCode, EXIT_CODES_HELP, UnavailableError } from '../common/exit-code.ts';
-import { printJson, printLine, remark } from '../common/terminal.ts';
-import { givenTlsFlag, nodeTlsPaths, type TlsFlags, withTlsOptions } from '../common/tls-flags.ts';
+import { printJson, printLine } from '../common/terminal.ts';
+import { nodeTlsPaths, rejectUnusedTls, type TlsFlags, withTlsOptions } from '../common/tls-flags.ts';
 import { membersJson, membersTable } from './members-table.ts';
 import type { PageFlags } from './serve.ts';
 
@@ -76,16 +76,14 @@ ${EXIT_CODES_HELP}`,
 function requestOf(target: string, flags: AttachFlags): AttachRequest {
   const password = process.env.QUORUMLAB_PASSWORD || undefined;
   const addresses = listedAddresses(target);
+  const advise = (secure: string): string => `Attach to ${secure}`;
   if (addresses.some(isUrl)) {
     const access = etcdAccess(flags);
+    if (addresses.every(isPlainUrl)) rejectUnusedTls(flags, addresses, access.user !== undefined, advise);
     return { target, ...access, password: access.password ?? password };
   }
   if (addresses.some(isTlsAddress)) return { target, ...nodeTlsPaths(flags), password };
-  const flag = givenTlsFlag(flags);
-  if (flag !== null)
-    remark(
-      `warning: ${flag} is ignored and the connection is not encrypted. For TLS, start the address with tls://`,
-    );
+  rejectUnusedTls(flags, addresses, password !== undefined, advise);
   return { target, password };
 }
 

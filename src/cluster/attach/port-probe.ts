@@ -153,5 +153,6 @@ function connectOptions({ address, credentials: { ca, certificate, key } }: Targ
     ca,
     cert: certificate,
     key,
+    rejectUnauthorized: true,
   };
 }

@@ -104,9 +104,18 @@ export class EtcdGateway {
     this.#address = addressIn(endpoint.url);
     const { ca, certificate: cert, key } = endpoint;
     const isSecure = this.#url.protocol === 'https:';
+    // `rejectUnauthorized` is explicit, so that NODE_TLS_REJECT_UNAUTHORIZED cannot turn verification off.
     const agent = (connections: AgentOptions) =>
       isSecure
-        ? new HttpsAgent({ ...contextDefaults(), ...connections, lookup, ca, cert, key })
+        ? new HttpsAgent({
+            ...contextDefaults(),
+            ...connections,
+            lookup,
+            ca,
+            cert,
+            key,
+            rejectUnauthorized: true,
+          })
         : new HttpAgent({ ...connections, lookup });
     this.#agent = agent({ keepAlive: true, maxSockets: CONNECTIONS_MAX });
     this.#streamAgent = agent({});

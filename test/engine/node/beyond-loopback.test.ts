@@ -16,6 +16,7 @@ function parse(hosts: { client?: string; peer?: string }, secrets: object = {}) 
 
 const password = 'p';
 const peerSecret = 'sixteen letters!';
+const tls = { tlsCert: 'n1.pem', tlsKey: 'n1.key', tlsCa: 'ca.pem' };
 
 describe('listening', () => {
   test.each(['127.0.0.1', '127.9.9.9', 'localhost', '::1'])('on %s needs no secrets', (host) => {
@@ -35,8 +36,21 @@ describe('listening', () => {
   });
 
   test('beyond loopback takes both, each for its port', () => {
-    expect(() => parse({ client: '0.0.0.0', peer: '0.0.0.0' }, { password, peerSecret })).not.toThrow();
-    expect(() => parse({ client: '0.0.0.0' }, { password })).not.toThrow();
-    expect(() => parse({ peer: '0.0.0.0' }, { peerSecret })).not.toThrow();
+    const both = { client: '0.0.0.0', peer: '0.0.0.0' };
+    expect(() => parse(both, { password, peerSecret, ...tls })).not.toThrow();
+    expect(() => parse({ client: '0.0.0.0' }, { password, ...tls })).not.toThrow();
+    expect(() => parse({ peer: '0.0.0.0' }, { peerSecret, ...tls })).not.toThrow();
   });
+
+  test.each([{}, { ...tls, tlsMode: 'allow' }, { ...tls, tlsMode: 'prefer' }])(
+    'with %j needs allowPlaintext, but only beyond loopback',
+    (settings) => {
+      const all = { password, peerSecret, ...settings };
+      expect(() => parse({}, all)).not.toThrow();
+      for (const hosts of [{ client: '0.0.0.0' }, { peer: '0.0.0.0' }]) {
+        expect(() => parse(hosts, all)).toThrow('--allow-plaintext');
+        expect(() => parse(hosts, { ...all, allowPlaintext: true })).not.toThrow();
+      }
+    },
+  );
 });

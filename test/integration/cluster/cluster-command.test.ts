@@ -352,6 +352,7 @@ describe('serve', () => {
   test.each([
     [['--id', '1', '--host', '0.0.0.0'], 'a non-loopback address requires'],
     [['--id', '1', '--host', '192.168.1.5'], 'requires a client password'],
+    [['--id', '1', '--host', '0.0.0.0'], 'accept that with --allow-plaintext'],
     [[], 'the node ID is missing'],
     [['--id', '2', '--peers', '1=127.0.0.1:7101/127.0.0.1:7001'], 'must include this node'],
     [['--id', '1', '--peers', '1=nonsense'], 'id=host:peerPort/host:clientPort'],

@@ -219,3 +219,31 @@ test('commands name their own settings, and warn that verification is not skippe
   const verified = { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: 'false', ETCDCTL_CACERT: files.ca };
   expect(await runHere(['get', 'k', '-e', url], { env: verified })).toMatchObject({ stderr: '(nil)\n' });
 });
+
+test('NODE_TLS_REJECT_UNAUTHORIZED=0 sends nothing to an unverified server', async () => {
+  const requests: IncomingMessage[] = [];
+  const url = `https://${await etcd(CLIENT_PORT, identity(files.valid), requests)}`;
+  const env = { NODE_TLS_REJECT_UNAUTHORIZED: '0', ETCDCTL_USER: 'root:secret' };
+  expect(await runHere(['get', 'k', '-e', url], { env })).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('Pass --ca'),
+  });
+  expect(requests).toEqual([]);
+});
+
+test.each([
+  ['', 'tls://'],
+  ['http://', 'https://'],
+])('--ca with the scheme "%s" is an error before any connection', async (scheme, secure) => {
+  let connections = 0;
+  const address = await listen(createServer(() => connections++));
+  for (const command of [
+    ['attach', '--print'],
+    ['get', 'k', '-e'],
+  ])
+    expect(await runHere([...command, scheme + address, '--ca', files.ca])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(secure + address),
+    });
+  expect(connections).toBe(0);
+});
