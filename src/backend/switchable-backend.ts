@@ -56,7 +56,7 @@ export function createSwitchableHost({ own, attach, startSearch }: SwitchableHos
     else if (channel === 'cluster:detach') {
       if (current !== own) show(own);
     } else if (channel === 'lesson:start' && current.info.attached === null) await lessons.start(argument);
-    else if (channel === 'lesson:restart') await lessons.restart();
+    else if (channel === 'lesson:restart') await lessons.restart(argument);
     else {
       // One that somebody else has started knows its own permissions.
       if (current.info.attached === null && isPermitted(argument)) throw new Error(MEANT_FOR_ANOTHER);

@@ -240,12 +240,12 @@ export interface Calls {
   'lesson:texts': [undefined, Record<string, string>];
   /**
    * Starts a built-in lesson, or the one in `text`, whose errors are reported with line and column. `pace` replaces the lesson's
-   * own. `lesson` in the view shows its progress. A built-in lesson, or a file that does not fit, runs on a temporary cluster, which
+   * own. `lesson` in the view shows its progress. Without `onOwnCluster`, it runs on a temporary cluster, which
    * is shown until `lesson:stop`. `step` is the number of the first stop at which the lesson waits; earlier questions stay
    * unanswered. `replace` ends a running lesson first.
    */
   'lesson:start': [
-    ({ name: string } | { text: string }) & {
+    ({ name: string } | { text: string; onOwnCluster?: boolean | undefined }) & {
       pace?: number | undefined;
       step?: number | undefined;
       replace?: boolean | undefined;
@@ -267,7 +267,7 @@ export interface Calls {
   /** Returns to the end of a sandbox lesson with the recorded answers and moves. See `canReturnToSummary` in LessonView. */
   'lesson:summary': [undefined, undefined];
   /** Starts the lesson again, also after its end. */
-  'lesson:restart': [undefined, undefined];
+  'lesson:restart': [{ onOwnCluster: true } | undefined, undefined];
   /** Undoes the moves by which the reader has left the script. In an unsolved challenge, it returns to the start. */
   'lesson:return': [undefined, undefined];
   /** Reveals the next hint of a challenge. */

@@ -9,6 +9,7 @@ import { sleep, type Timer } from '../../../engine/client/timer.ts';
 import type { WorkloadStatus } from '../../analysis/model/cluster-view.ts';
 import type { Acknowledgement } from '../../cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
+import { APP_PREFIX } from '../../shared/app-prefix.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
 import { loadKey, loadKeysCount } from './load-keys.ts';
 import type { OwnCluster } from './panel-clients.ts';
@@ -68,6 +69,8 @@ export class Workload {
   #request: WorkloadRequest | null = null;
   /** Resolves when the last load was stopped and none of its operations is under way. */
   ended: Promise<void> = Promise.resolve();
+  /** The prefix of the next load's keys. Only a lesson on a temporary cluster changes it. */
+  appPrefix = APP_PREFIX;
 
   constructor(options: WorkloadOptions) {
     this.#options = options;
@@ -99,7 +102,7 @@ export class Workload {
     const onStatus = (status: WorkloadStatus) => {
       if (number === this.#startsCount) this.#options.onStatus(status);
     };
-    const run = new Run({ ...this.#options, onStatus }, request, this.#isGrouped);
+    const run = new Run({ ...this.#options, onStatus, appPrefix: this.appPrefix }, request, this.#isGrouped);
     this.#run = run;
     this.ended = run.ended;
     this.#underWay.add(run);
@@ -135,8 +138,10 @@ function paceIntervalMs({ ratePerSecond }: WorkloadRequest): number {
   return Math.min(PACE_INTERVAL_MS_MAX, Math.max(PACE_INTERVAL_MS_MIN, 2000 / ratePerSecond));
 }
 
+type RunOptions = WorkloadOptions & { appPrefix: string };
+
 class Run {
-  readonly #options: WorkloadOptions;
+  readonly #options: RunOptions;
   readonly #request: WorkloadRequest;
   readonly #clients: Client[];
   readonly #value: string;
@@ -154,7 +159,7 @@ class Run {
   #pacedAt = performance.now();
   #waiting: (() => void)[] = [];
 
-  constructor(options: WorkloadOptions, request: WorkloadRequest, isGrouped: boolean) {
+  constructor(options: RunOptions, request: WorkloadRequest, isGrouped: boolean) {
     this.#options = options;
     this.#request = request;
     this.#meter = new ShortfallMeter(request);
@@ -225,9 +230,9 @@ class Run {
   }
 
   async #operate(client: Client): Promise<void> {
-    const { random, keys } = this.#options;
+    const { random, keys, appPrefix } = this.#options;
     const number = Math.floor(random() * (keys?.length ?? loadKeysCount(this.#request.valueBytes)));
-    const key = keys?.[number] ?? loadKey(number);
+    const key = keys?.[number] ?? loadKey(appPrefix, number);
     this.#route.sent();
     this.#meter.sent();
     if (random() >= this.#request.writeRatio) {

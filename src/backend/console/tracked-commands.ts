@@ -70,12 +70,12 @@ export async function trackRedisCommand(
   return answer;
 }
 
-function writesOf(command: ConsoleCommand): TransactionOperation[] {
+export function writesOf(command: ConsoleCommand): TransactionOperation[] {
   const { success = [], failure = [] } = command.type === 'txn' ? command.request : {};
   return (command.type === 'operations' ? command.operations : [...success, ...failure]).filter(isWrite);
 }
 
-function keysOf(operations: readonly TransactionOperation[]): (string | Uint8Array)[] {
+export function keysOf(operations: readonly TransactionOperation[]): (string | Uint8Array)[] {
   return operations.flatMap((each) => ('items' in each ? each.items.map(({ key }) => key) : [each.key]));
 }
 

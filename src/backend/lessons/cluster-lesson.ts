@@ -4,7 +4,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Choice } from '../../analysis/model/choice.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
-import type { LessonStall, LessonView } from '../../analysis/model/lesson-view.ts';
+import type { LessonNotice, LessonStall, LessonView } from '../../analysis/model/lesson-view.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { plainEvent } from '../../shared/lessons/replied-lines.ts';
@@ -17,7 +17,6 @@ import type { Timing } from '../cluster/timing.ts';
 import type { LessonTranscript } from './lesson-transcript.ts';
 import {
   LessonRefused,
-  mayHoldLoadKeys,
   type PerformLessonOptions,
   performLesson,
   removeLessonKeys,
@@ -26,7 +25,7 @@ import {
 export interface ClusterLessonOptions extends PerformLessonOptions {
   /** Ends all faults. */
   heal: () => Promise<void>;
-  workload: Pick<Workload, 'current' | 'stop' | 'ended'>;
+  workload: Pick<Workload, 'current' | 'stop' | 'ended' | 'appPrefix'>;
   removeNode: (nodeId: NodeId) => Promise<void>;
 }
 
@@ -43,7 +42,7 @@ export class ClusterLesson {
   readonly #stopping = new AbortController();
   isUnderWay = true;
   #hasBegun = false;
-  /** Keys of a load that may be there are the lesson's: there were none before it. */
+  /** Whether the keys of a load are removed when the lesson ends. */
   #ownsLoadKeys = false;
   /** The cluster as the lesson has left it. What is changed later is the user's, and stays. */
   #atEnd: {
@@ -58,7 +57,7 @@ export class ClusterLesson {
     lesson: Lesson,
     options: ClusterLessonOptions,
     transcript: LessonTranscript,
-    notice: string | null,
+    notice: LessonNotice | null,
     firstStop = 1,
     saved?: LessonWork,
   ) {
@@ -85,7 +84,7 @@ export class ClusterLesson {
     };
     const perform = async () => {
       this.#hasBegun = true;
-      this.#ownsLoadKeys = !lesson.isolated && !(await mayHoldLoadKeys(options));
+      this.#ownsLoadKeys = !lesson.isolated;
       signal.throwIfAborted();
       return performLesson(lesson, { ...options, signal, reader }, (event) => this.#tell(event)).finally(
         async () => {

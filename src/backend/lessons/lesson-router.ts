@@ -1,4 +1,4 @@
-// Runs a lesson file on the user's cluster if it fits, and any other lesson on a temporary cluster that is shown until the lesson closes.
+// Runs a lesson on a temporary cluster that is shown until the lesson closes, unless the user moves a lesson file to their own.
 import type { CallChannel } from '../../shared/contract.ts';
 import { parseCallArgument } from '../../shared/contract-schemas.ts';
 import type { Hosts } from '../steps/sandbox-router.ts';
@@ -19,12 +19,12 @@ export class LessonRouter {
     const { own, current, show } = this.#hosts;
     const isRunning =
       current() !== own && (await current().call('cluster:view', undefined)).lesson?.ended === null;
-    const { replace } = parseCallArgument('lesson:start', request);
+    const { replace, ...which } = parseCallArgument('lesson:start', request);
     if ((isRunning && !replace) || this.#isOpening) throw new Error(ANOTHER_LESSON);
     try {
       await own.call('lesson:start', request);
     } catch (error) {
-      if (!(error instanceof NeedsNewCluster)) throw error;
+      if (!(error instanceof NeedsNewCluster) || ('text' in which && which.onOwnCluster)) throw error;
       if (this.#isOpening) throw new Error(ANOTHER_LESSON);
       this.#isOpening = true;
       return await this.#startOnTemporary(error, request).finally(() => {
@@ -35,26 +35,36 @@ export class LessonRouter {
     if (current().info.isStandIn) show(own);
   }
 
-  /** A lesson that no longer fits its cluster starts again on a temporary one. */
-  async restart(): Promise<void> {
+  /** `request` is the argument of `lesson:restart`. A lesson that no longer fits its cluster gets a temporary one. */
+  async restart(request: unknown): Promise<void> {
     const { own, current, show } = this.#hosts;
     const host = current();
     const hasLesson = async (): Promise<boolean> =>
       (await host.call('cluster:view', undefined)).lesson !== null;
     const isTemporary = host !== own && (await hasLesson());
     const kept = await host.call('lesson:work', undefined);
-    try {
-      await host.call('lesson:restart', undefined);
-    } catch (error) {
-      // A failed restart closes the lesson.
-      if (isTemporary && current() === host && !(await hasLesson())) show(own);
-      if (!(error instanceof NeedsNewCluster)) throw error;
-      await this.start({
-        ...parseCallArgument('lesson:start', this.#request),
+    const startAgain = (onOwnCluster: boolean): Promise<void> => {
+      const first = parseCallArgument('lesson:start', this.#request);
+      return this.start({
+        ...first,
+        ...('text' in first && { onOwnCluster }),
+        replace: true,
         step: undefined,
         work: undefined,
         kept: kept === null ? [] : [kept.work],
       });
+    };
+    try {
+      if (isTemporary && parseCallArgument('lesson:restart', request)?.onOwnCluster) await startAgain(true);
+      else
+        await host.call('lesson:restart', undefined).catch((error: unknown) => {
+          if (!(error instanceof NeedsNewCluster)) throw error;
+          return startAgain(false);
+        });
+    } catch (error) {
+      // A failed restart closes the lesson.
+      if (isTemporary && current() === host && !(await hasLesson())) show(own);
+      throw error;
     }
   }
 

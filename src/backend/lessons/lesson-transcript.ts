@@ -4,6 +4,7 @@ import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import {
   BEFORE_FIRST_STOP,
   type LessonLine,
+  type LessonNotice,
   type LessonStop,
   type LessonView,
 } from '../../analysis/model/lesson-view.ts';
@@ -87,9 +88,9 @@ export class LessonTranscript {
   }
 
   /** Waits for the reader before the first step. */
-  showNotice(text: string): void {
-    this.add({ step: 1, type: 'said', text });
-    this.stopAt({ number: 0, happened: null, prompt: { kind: 'note', text }, upcoming: [] });
+  showNotice(notice: LessonNotice): void {
+    this.add({ step: 1, type: 'said', text: notice.text });
+    this.stopAt({ number: 0, happened: null, prompt: { kind: 'note', ...notice }, upcoming: [] });
   }
 
   stopAt(stop: ScriptStop, canGoBack = false): void {

@@ -4,6 +4,7 @@ import type { Choice } from '../../analysis/model/choice.ts';
 import {
   type ChallengePrompt,
   hasRecordedWork,
+  type LessonNotice,
   type LessonPrompt,
   type LessonStall,
   type LessonView,
@@ -104,7 +105,7 @@ export class SandboxLesson {
   }
 
   /** With a `notice`, the lesson waits for the reader before its first step. */
-  begin(notice: string | null): Promise<void> {
+  begin(notice: LessonNotice | null): Promise<void> {
     return this.#inTurn(() => (notice === null ? this.#begin() : this.#transcript.showNotice(notice)));
   }
 

@@ -173,6 +173,15 @@ test('it stays in sight in the recording of what the tape does not reach back to
   await waitFor(isThere);
   expect(tape.store.getState().recording).not.toBeNull();
   expect(alarm()).toBeTruthy();
+
+  // The console does not change the live cluster behind a recording, even with a line that is too long for a hint.
+  for (const value of ['delete keep', `set keep ${'v'.repeat(2000)}`]) {
+    fireEvent.change(screen.getByTestId('console-input'), { target: { value } });
+    fireEvent.keyDown(screen.getByTestId('console-input'), { key: 'Enter' });
+    await act(settled);
+    expect(screen.getByTestId('console-reply').textContent).toContain('the window shows a recording');
+  }
+  expect(bridge.calls.filter(({ channel }) => channel === 'console:execute')).toEqual([]);
 });
 
 test('a presentation has playback controls, and the timeline during a replay', async () => {

@@ -160,6 +160,8 @@ export class HeadlessWindow {
   /** Starts a lesson, and continues or answers at up to `stops` of its stops. */
   async startLesson(request: CallArgument<'lesson:start'>, stops: number): Promise<void> {
     await this.#host.call('lesson:start', request);
+    // The user asks to run a file on their own cluster, which is rejected if that cluster has a fault.
+    if ('text' in request) await this.#host.call('lesson:restart', { onOwnCluster: true }).catch(() => {});
     this.#record(`start the lesson ${JSON.stringify(request)}`);
     const deadline = wallClockMs() + LESSON_MS_MAX;
     for (let passed = 0; passed < stops && wallClockMs() < deadline; ) {

@@ -32,7 +32,7 @@ export function observedDial(dial: Dial, bounds: () => OutageBounds, reportsSess
 }
 
 function writerOf(request: string) {
-  if (request.includes('"key":"load:')) return 'load';
+  if (request.includes('"key":"quorumlab:load:')) return 'load';
   return request.includes('"key":"typed"') ? 'console' : 'other';
 }
 

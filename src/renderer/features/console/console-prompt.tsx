@@ -33,7 +33,9 @@ export function ConsolePrompt() {
       <div className="prompt-help" hidden={prompt.text === '' && prompt.waiting === 0}>
         {time === 'past' ? (
           <p role="status" className="px-4 py-1 font-sans text-small text-accent">
-            The window shows a replay. Reads and writes go to the live cluster.
+            {cluster === 'recording'
+              ? 'The window shows a recording. Reads go to the live cluster, and other commands are rejected.'
+              : 'The window shows a replay. Reads and writes go to the live cluster.'}
           </p>
         ) : null}
         {shown.length > 0 ? <Candidates id={listId} prompt={prompt} shown={shown} /> : null}

@@ -39,7 +39,6 @@ function Lessons({ close }: { close: () => void }) {
   const endLesson = useEndLesson();
   const runningTitle = useCluster(() => (cluster.lesson?.ended === null ? cluster.lesson.title : null));
   const { lessons, error } = useLessons();
-  const [failure, setFailure] = useState<string | null>(null);
   const [isErasing, setErasing] = useState(false);
   const [pace, setPace] = useState('');
   const [isStarting, setStarting] = useState(false);
@@ -47,19 +46,12 @@ function Lessons({ close }: { close: () => void }) {
     const slower = pace === '' || isSandbox ? {} : { pace: Number(pace) };
     setStarting(true);
     tape.live();
-    const ending = runningTitle === null || endLesson();
-    // The end of a temporary cluster replaces this component and its bridge, so both requests must be sent now.
-    const isFree = cluster.store.getState().info?.isStandIn === true || (await ending);
-    if (isFree && (await actions.startLesson({ ...which, ...slower }))) close();
+    if (await actions.startLesson({ ...which, ...slower, replace: true })) close();
     setStarting(false);
   };
   const startFile = async (file: File) => {
     const text = await actions.readLessonFile(file);
-    if (text === null) return;
-    // An invalid file must not end the running lesson.
-    const problem = runningTitle === null ? null : await parseError(text);
-    setFailure(problem);
-    if (problem === null) await start({ text });
+    if (text !== null) await start({ text });
   };
   const erasure = {
     title: 'Erase your work?',
@@ -75,7 +67,7 @@ function Lessons({ close }: { close: () => void }) {
   };
   return (
     <>
-      {(failure ?? error) === null ? null : <Prose className="mt-3 text-bad">{failure ?? error}</Prose>}
+      {error === null ? null : <Prose className="mt-3 text-bad">{error}</Prose>}
       <Course
         lessons={lessons}
         isDisabled={isStarting}
@@ -112,15 +104,4 @@ function Lessons({ close }: { close: () => void }) {
       </div>
     </>
   );
-}
-
-/** Returns why the text is not a valid lesson, or null if it is. */
-async function parseError(text: string): Promise<string | null> {
-  const { parseLesson } = await import('../../../shared/lessons/parse-lesson.ts');
-  try {
-    parseLesson(text);
-    return null;
-  } catch (error) {
-    return (error as Error).message;
-  }
 }

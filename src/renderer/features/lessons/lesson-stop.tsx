@@ -2,9 +2,10 @@
 
 import { choiceText, isCorrectChoice } from '../../../analysis/model/choice.ts';
 import type { LessonPrompt, LessonView } from '../../../analysis/model/lesson-view.ts';
+import { Button } from '../../components/button.tsx';
 import { Prose } from '../../components/prose.tsx';
 import { comparedStates } from '../../model/text/sandbox-rules.ts';
-import { useMode } from '../../store/panel-context.tsx';
+import { useActions, useMode } from '../../store/panel-context.tsx';
 import { Challenge } from './lesson-challenge.tsx';
 import { Comparison } from './lesson-comparison.tsx';
 import { Ending } from './lesson-ending.tsx';
@@ -57,6 +58,19 @@ export function StopContent({ lesson, steps }: { lesson: LessonView; steps: Step
   );
 }
 
+function OwnClusterOffer({ effect }: { effect: string }) {
+  const actions = useActions();
+  if (useMode().time === 'past') return null;
+  return (
+    <Part label="Your cluster">
+      <Prose>{`The lesson runs on a temporary cluster, so your keys are safe. ${effect}`}</Prose>
+      <Button size="small" className="mt-2" onClick={() => void actions.runLessonOnOwnCluster()}>
+        Run on my cluster instead
+      </Button>
+    </Part>
+  );
+}
+
 function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: LessonView; steps: Steps }) {
   switch (prompt.kind) {
     case 'next':
@@ -67,9 +81,12 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
       );
     case 'note':
       return (
-        <Part label="Note">
-          <Prose>{prompt.text}</Prose>
-        </Part>
+        <>
+          <Part label="Note">
+            <Prose>{prompt.text}</Prose>
+          </Part>
+          {prompt.ownClusterOffer === undefined ? null : <OwnClusterOffer effect={prompt.ownClusterOffer} />}
+        </>
       );
     case 'question':
       return (

@@ -3,6 +3,7 @@
 import type { ClientRequest, StepView } from '../../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { APP_PREFIX } from '../../../shared/app-prefix.ts';
 import { forbiddenKind } from '../../../shared/console/allowed-moves.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { parseConsoleLine } from '../../../shared/console/grammar.ts';
@@ -51,14 +52,17 @@ export function requestLine(
   kind: RequestKind,
   nodeId: NodeId,
   { requests = [], finished = [] }: Requests,
+  { cluster }: Mode,
 ): string {
-  if (kind === 'read') return `at n${nodeId} get x`;
+  // The user's own cluster may have a key named x.
+  const key = cluster === 'own' ? `${APP_PREFIX}x` : 'x';
+  if (kind === 'read') return `at n${nodeId} get ${key}`;
   if (kind === 'retry') return `retry n${nodeId}`;
   const values = [...requests, ...finished]
     .map(({ line }) => operationOf(line))
     .map((operation) => (operation?.command === 'set' ? Number(operation.value) : 0))
     .filter((value) => Number.isSafeInteger(value));
-  return `at n${nodeId} set x ${Math.max(0, ...values) + 1}`;
+  return `at n${nodeId} set ${key} ${Math.max(0, ...values) + 1}`;
 }
 
 /** Returns a request in the notation of the log entries, such as `x←3`. */

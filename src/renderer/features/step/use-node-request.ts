@@ -2,16 +2,17 @@
 import { useCallback } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { motionEnded } from '../../store/motion-store.ts';
-import { usePanel } from '../../store/panel-context.tsx';
+import { useMode, usePanel } from '../../store/panel-context.tsx';
 import { type RequestKind, requestLine } from './node-requests.ts';
 
 export function useNodeRequest(nodeId: NodeId): (kind: RequestKind) => void {
   const { actions, cluster } = usePanel();
+  const mode = useMode();
   return useCallback(
     async (kind) => {
       const before = cluster.store.getState().view?.step;
       if (before === undefined) return;
-      const { ok, lines } = await actions.execute(requestLine(kind, nodeId, before), { isQuiet: true });
+      const { ok, lines } = await actions.execute(requestLine(kind, nodeId, before, mode), { isQuiet: true });
       if (ok) return;
       await motionEnded();
       const after = cluster.store.getState().view?.step;
@@ -19,6 +20,6 @@ export function useNodeRequest(nodeId: NodeId): (kind: RequestKind) => void {
       if (after?.requests?.at(-1)?.number === before.requests?.at(-1)?.number)
         actions.notify(`Could not ${kind}`, lines.map(({ text }) => text).join(' '));
     },
-    [actions, cluster, nodeId],
+    [actions, cluster, nodeId, mode],
   );
 }

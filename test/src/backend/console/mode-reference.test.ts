@@ -55,7 +55,7 @@ function modeReference(): string {
 
 The table shows which modes accept each [console](console.md) command and its controls. Forms that differ from their command are listed separately. etcd and lab programs support only some key operations, and a lab changes some commands; see their guides. \`sandbox\` is unavailable in a panel that \`quorumlab attach\` started.
 
-While the window shows a replay or a saved recording, **typed reads and writes, including \`delete\`, run on the live cluster.** So do queries such as \`status\`, and other commands are rejected. A window without a cluster accepts no commands.
+During a replay of the live cluster, typed reads, writes and queries run on that cluster, and other commands are rejected. While a recording file is open, only reads and queries run. A window without a cluster accepts no commands.
 
 | Commands | ${Object.keys(MODES).join(' | ')} |
 |---|${'---|'.repeat(Object.keys(MODES).length)}

@@ -78,7 +78,10 @@ test("a lesson runs with the default timing, and then restores the user's", asyn
     eventually(name, async () => presetOf(timingOf(await view()))?.name === name);
   await run('timing paper');
   await untilLeader();
-  await host.call('lesson:start', { text: 'title: x\nsteps:\n  - say: One.\n  - say: Two.' });
+  await host.call('lesson:start', {
+    onOwnCluster: true,
+    text: 'title: x\nsteps:\n  - say: One.\n  - say: Two.',
+  });
   await host.call('lesson:next', {});
   await untilPreset('default');
   await host.call('lesson:stop', undefined);

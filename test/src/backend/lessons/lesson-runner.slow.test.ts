@@ -24,7 +24,7 @@ const shown = async () => (await host.call('cluster:view', undefined)).lesson ??
 
 /** Resolves to the lesson once it waits for its reader, or has ended. */
 async function begin(title: string, steps: string): Promise<LessonView> {
-  await host.call('lesson:start', { text: `title: ${title}\nsteps:\n${steps}` });
+  await host.call('lesson:start', { onOwnCluster: true, text: `title: ${title}\nsteps:\n${steps}` });
   // It has said what it will do.
   await host.call('lesson:next', {});
   return eventually(`${title} waits`, async () => {
@@ -53,7 +53,10 @@ it('the pace that the cluster has already starts no node anew', async () => {
 });
 
 it('a file says what it will do, and does nothing before its reader agrees', async () => {
-  await host.call('lesson:start', { text: 'title: x\nsteps:\n  - do: [wipe n1, wipe $former]' });
+  await host.call('lesson:start', {
+    onOwnCluster: true,
+    text: 'title: x\nsteps:\n  - do: [wipe n1, wipe $former]',
+  });
   await run('slow n1 n2 5');
   const lesson = await shown();
   expect(lesson?.waitsFor).toBe('next');
@@ -73,7 +76,7 @@ it('a file says what it will do, and does nothing before its reader agrees', asy
 });
 
 it('a file that only sets the timing says that all nodes start anew', async () => {
-  await host.call('lesson:start', { text: 'title: x\npace: 2\nsteps:\n  - say: Slow.' });
+  await host.call('lesson:start', { onOwnCluster: true, text: 'title: x\npace: 2\nsteps:\n  - say: Slow.' });
   expect((await shown())?.lines).toMatchObject([{ text: expect.stringContaining('restarts all nodes') }]);
   await host.call('lesson:stop', undefined);
 });
@@ -101,12 +104,64 @@ it("starts and restarts a built-in lesson on a new cluster at the speed of the u
   await run('pace 1');
 });
 
+/** Continues past the notice of a file, and waits for the end. */
+async function finish(window) {
+  await window.call('lesson:next', {});
+  return eventually('the end', async () => {
+    const { lesson } = await window.call('cluster:view', undefined);
+    if (lesson?.waitsFor) await window.call('lesson:next', {});
+    return lesson?.ended ?? lesson?.stall;
+  });
+}
+
+it("runs a file on a temporary cluster, and on the user's only on request", async () => {
+  const window = openWindow();
+  const text = 'title: x\nsteps:\n  - do: [set color blue, at $leader delete old, get other, set k$term 1]';
+  await run('set color mine');
+  await window.call('lesson:start', { text });
+  expect((await window.call('cluster:view', undefined)).lesson?.stop?.prompt.ownClusterOffer).toContain(
+    'your values of: color, old, the keys of "set k$term 1".',
+  );
+  expect(await finish(window)).toMatchObject({ held: true });
+  expect(await run('get color')).toBe('"mine"');
+
+  await window.call('lesson:restart', { onOwnCluster: true });
+  expect(window.info.isStandIn).toBeUndefined();
+  await finish(window);
+  await window.call('lesson:stop', undefined);
+  expect(await run('get color')).toBe('"blue"');
+});
+
+it("does not show the user's cluster between two lessons, or during a restart", async () => {
+  const window = openWindow();
+  const standIns = [];
+  window.onSwitched(() => standIns.push(window.info.isStandIn));
+  await window.call('lesson:start', { name: 'power-cut' });
+  await window.call('lesson:start', { text: 'title: x\nsteps:\n  - say: One.', replace: true });
+  await window.call('lesson:next', {});
+  await window.call('lesson:restart', undefined);
+  expect(standIns).toEqual([true, true, true]);
+  await window.call('lesson:stop', undefined);
+});
+
+it.each([
+  ['', 'lesson:00001'],
+  ['format: 2\n', 'quorumlab:lesson:00001'],
+])('a file with "%s" writes %s on a temporary cluster', async (format, key) => {
+  const window = openWindow();
+  const text = `${format}title: x\nsteps:\n  - expect: n1 stores ${key} = write 1 within 10s`;
+  await window.call('lesson:start', { text });
+  expect(await finish(window)).toMatchObject({ held: true });
+  await window.call('lesson:stop', undefined);
+});
+
 it.each(['pause n2', 'partition n3', 'corrupt n2'])(
-  'runs a file on a temporary cluster after "%s"',
+  'keeps a file on its temporary cluster after "%s"',
   async (line) => {
     const window = openWindow();
     for (const each of ['set a 1', 'delete a', line]) await run(each);
     await window.call('lesson:start', { text: 'title: x\nsteps:\n  - do: power-cut all' });
+    await expect(window.call('lesson:restart', { onOwnCluster: true })).rejects.toThrow('cannot start');
     expect(window.info.isStandIn).toBe(true);
     await window.call('lesson:stop', undefined);
     await run('heal --repair');
@@ -117,7 +172,7 @@ it.each(['pause n2', 'partition n3', 'corrupt n2'])(
 );
 
 it('does not begin if a node was paused during the notice', async () => {
-  await host.call('lesson:start', { text: 'title: x\nsteps:\n  - say: All are up.' });
+  await host.call('lesson:start', { onOwnCluster: true, text: 'title: x\nsteps:\n  - say: All are up.' });
   await run('pause n2');
   await host.call('lesson:next', {});
   expect(await eventually('the end', async () => (await shown())?.ended?.why)).toContain('n2 is paused');
@@ -135,7 +190,7 @@ it('one that has cut all links is healed before its keys are removed, and the ne
   expect(await shown()).toMatchObject({ title: 'Whole', waitsFor: 'next' });
   await host.call('lesson:stop', undefined);
   expect(await shown()).toBeNull();
-  expect(await run('scan lesson:')).toBe('0 keys');
+  expect(await run('scan quorumlab:lesson:')).toBe('0 keys');
 });
 
 const names = async () =>
@@ -201,11 +256,11 @@ it('a load that ran before it goes on when it is closed, and so do faults that w
 it('one that ends without a leader has its keys removed once the cluster is healed', async () => {
   expect((await begin('Dark', '  - do: power-cut all')).ended?.tally?.lost).toBeNull();
   await host.call('lesson:stop', undefined);
-  expect(await run('scan lesson:')).toBe('0 keys');
+  expect(await run('scan quorumlab:lesson:')).toBe('0 keys');
 });
 
 it('one that loses a write was not as expected, unless its file says that it loses some', async () => {
-  const losing = '  - expect: writes within 5s\n  - do: delete lesson:00001';
+  const losing = '  - expect: writes within 5s\n  - do: delete quorumlab:lesson:00001';
   const { ended, lines } = await begin('Loses', losing);
   expect(ended).toMatchObject({ held: false, tally: { lost: 1 } });
   expect(lines.at(-1)).toMatchObject({ kind: 'expected', text: 'nothing lost', held: false });
@@ -215,27 +270,21 @@ it('one that loses a write was not as expected, unless its file says that it los
   await host.call('lesson:stop', undefined);
 });
 
-it('keys of a load that was started after its end stay', async () => {
+it("keys of a load that was started after the lesson's end stay", async () => {
   await begin('Loaded', '  - do: [load 200]\n    expect: writes within 5s\n  - do: load stop');
-  expect(await run('scan load:')).toBe('0 keys');
-  await run('set load:1 mine');
+  expect(await run('scan quorumlab:load:')).toBe('0 keys');
+  await run('set quorumlab:load:1 later');
   await host.call('lesson:stop', undefined);
-  expect(await run('get load:1')).toBe('"mine"');
-  await run('delete load:1');
+  expect(await run('get quorumlab:load:1')).toBe('"later"');
 });
 
-it('keys of its load go with it, and those that were there before stay', async () => {
-  const loads = '  - do: load 200\n    expect: writes within 5s\n  - say: It goes on.';
-  await begin('Loads', loads);
-  await eventually('a key of its load', async () => (await run('scan load:')) !== '0 keys');
+it("a lesson's load writes no key of the user, and its keys are removed", async () => {
+  await run('delete quorumlab:load:1');
+  await begin('Loads', '  - do: load 200\n    expect: writes within 5s\n  - say: It continues.');
+  await eventually('a key of its load', async () => (await run('scan quorumlab:load:')) !== '0 keys');
+  expect([await run('scan load:'), await run('scan lesson:')]).toEqual(['0 keys', '0 keys']);
   await host.call('lesson:stop', undefined);
-  expect(await run('scan load:')).toBe('0 keys');
-  // Loads write those below 10000.
-  await run('set load:10000 mine');
-  await begin('Loads again', loads);
-  await host.call('lesson:stop', undefined);
-  expect(await run('get load:10000')).toBe('"mine"');
-  await run('delete load:10000');
+  expect(await run('scan quorumlab:load:')).toBe('0 keys');
 });
 
 it('keys are equal whatever their values are', async () => {
@@ -249,7 +298,10 @@ it('keys are equal whatever their values are', async () => {
 });
 
 it('a command that times out offers Retry and Skip with a plain message', async () => {
-  await host.call('lesson:start', { text: 'title: x\nsteps:\n  - do: [pause n2, at n2 get a, resume n2]' });
+  await host.call('lesson:start', {
+    onOwnCluster: true,
+    text: 'title: x\nsteps:\n  - do: [pause n2, at n2 get a, resume n2]',
+  });
   await host.call('lesson:next', {});
   const stall = await eventually('a stall', async () => (await shown())?.stall ?? null);
   expect(stall).toMatchObject({
@@ -306,7 +358,10 @@ it('one about a node that has left does not begin', async () => {
   // A membership change is refused until the cluster has a leader.
   await eventually('n3 is removed', async () => (await run('member remove n3')).includes('was removed'));
   await eventually('a node is added', async () => (await run('member add')).includes('has caught up'));
-  const started = host.call('lesson:start', { text: 'title: x\nsteps:\n  - do: restart n3' });
+  const started = host.call('lesson:start', {
+    onOwnCluster: true,
+    text: 'title: x\nsteps:\n  - do: restart n3',
+  });
   await expect(started).rejects.toThrow('about n3, which has left');
 });
 
@@ -327,7 +382,7 @@ it.each([
   await begin(title, steps);
   await host.close();
   await open();
-  await eventually('no keys', async () => (await run('scan lesson:')) === '0 keys');
+  await eventually('no keys', async () => (await run('scan quorumlab:lesson:')) === '0 keys');
 });
 
 it('keys of "Kill the leader" are gone too when the panel was closed meanwhile', async () => {

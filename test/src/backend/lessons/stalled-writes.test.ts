@@ -17,7 +17,7 @@ it.each(['writes', 'Writes'])('a lesson that waits for "%s" continues after a lo
       await allUp();
       await run('load stop');
       const steps = `  - do: [kill n1, kill n2]\n    expect: ${word} within 1s`;
-      await host.call('lesson:start', { text: `title: Outage\nsteps:\n${steps}` });
+      await host.call('lesson:start', { onOwnCluster: true, text: `title: Outage\nsteps:\n${steps}` });
       await host.call('lesson:next', {});
       await sleep(ABSENCE_MS);
       expect(view.lesson.stall).toMatchObject({ kind: 'expectations' });

@@ -253,8 +253,9 @@ test('choosing another lesson ends the running one first', async () => {
   const choice = await screen.findByText('Next');
   expect(screen.queryByText('Starting a lesson ends "The leader dies".')).not.toBeNull();
   await act(async () => choice.click());
-  const channels = bridge.calls.map(({ channel }) => channel).filter((name) => name.startsWith('lesson:st'));
-  expect(channels).toEqual(['lesson:stop', 'lesson:start']);
+  expect(bridge.calls.filter(({ channel }) => channel.startsWith('lesson:st'))).toMatchObject([
+    { channel: 'lesson:start', argument: { name: 'next', replace: true } },
+  ]);
 });
 
 test('a translator reaches only the lesson, whose text stays current', async () => {
