@@ -116,7 +116,7 @@ async function finish(window) {
 
 it("runs a file on a temporary cluster, and on the user's only on request", async () => {
   const window = openWindow();
-  const text = 'title: x\nsteps:\n  - do: [set color blue, at $leader delete old, get other, set k$term 1]';
+  const text = 'title: x\nsteps:\n  - do: [set color blue, at $leader set old 1, get other, set k$term 1]';
   await run('set color mine');
   await window.call('lesson:start', { text });
   expect((await window.call('cluster:view', undefined)).lesson?.stop?.prompt.ownClusterOffer).toContain(
