@@ -6,11 +6,14 @@ import type { Timer } from '../../../engine/client/timer.ts';
 import type { Watch, WatchEvent } from '../../../engine/client/watch.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { counted } from '../../shared/console/counted.ts';
 import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 
 export const WATCHES_MAX = 8;
-/** Lines of one watch in one step; what comes faster is counted instead of shown. */
-const LINES_MAX = 50;
+/** The number of lines that one watch sends to the window in one step. Further lines wait. */
+const STEP_LINES_MAX = 200;
+/** A watch ends if a new revision arrives while this many lines are waiting. */
+const WAITING_LINES_MAX = 10_000;
 const STEP_MS = 100;
 const VALUE_CHARS_MAX = 200;
 /** The command replies after this time even if no node serves the watch yet. The watch begins later. */
@@ -25,7 +28,8 @@ export interface ConsoleWatchesOptions {
 interface Running {
   watch: Watch;
   waiting: ConsoleLine[];
-  skipped: number;
+  /** Set when no more events arrive. The last waiting line then states why. */
+  hasEnded: boolean;
   timer: Timer | null;
 }
 
@@ -54,7 +58,7 @@ export class ConsoleWatches {
       fromRevision: fromRevision ?? undefined,
     });
     const watchId = this.#nextId++;
-    const running: Running = { watch, waiting: [], skipped: 0, timer: null };
+    const running: Running = { watch, waiting: [], hasEnded: false, timer: null };
     this.#running.set(watchId, running);
     try {
       const from = await within(START_MS_MAX, watch.started);
@@ -82,7 +86,12 @@ export class ConsoleWatches {
       throw new Error(`There is no watch ${watchId}: ${known}.`);
     }
     const ids = watchId === null ? [...this.#running.keys()] : [watchId];
-    for (const id of ids) this.#running.get(id)?.watch.close();
+    for (const id of ids) {
+      const running = this.#running.get(id);
+      running?.watch.close();
+      // The user has asked to stop, so the waiting lines are not spread over further steps.
+      if (running?.waiting.length) this.#flush(id, running, running.waiting.length);
+    }
     return ids.length;
   }
 
@@ -94,31 +103,41 @@ export class ConsoleWatches {
   }
 
   async #read(watchId: number, running: Running, hidesAppKeys: boolean): Promise<void> {
+    const { watch, waiting } = running;
     let last: ConsoleLine = { tone: 'note', text: 'The watch has ended' };
     try {
-      for await (const event of running.watch) {
+      for await (const event of watch) {
         if (hidesAppKeys && typeof event.key === 'string' && event.key.startsWith(APP_PREFIX)) continue;
-        if (running.waiting.length < LINES_MAX) running.waiting.push(eventLine(event));
-        else running.skipped += 1;
-        running.timer ??= setTimeout(() => this.#flush(watchId, running, []), STEP_MS);
+        // A revision is never split, so a resumed watch neither repeats nor skips an event.
+        if (waiting.length >= WAITING_LINES_MAX && event.revision !== waiting.at(-1)?.revision) {
+          last = fellBehind(event.revision);
+          break;
+        }
+        waiting.push({ tone: 'table', text: eventText(event), revision: event.revision });
+        this.#schedule(watchId, running);
       }
     } catch (error) {
       const text = error instanceof Error ? error.message : String(error);
       last = { tone: 'error', text: `The watch has ended: ${text}` };
     }
-    this.#running.delete(watchId);
-    this.#flush(watchId, running, [last]);
+    watch.close();
+    waiting.push(last);
+    running.hasEnded = true;
+    this.#flush(watchId, running, STEP_LINES_MAX);
   }
 
-  #flush(watchId: number, running: Running, last: readonly ConsoleLine[]): void {
+  #schedule(watchId: number, running: Running): void {
+    running.timer ??= setTimeout(() => this.#flush(watchId, running, STEP_LINES_MAX), STEP_MS);
+  }
+
+  #flush(watchId: number, running: Running, linesMax: number): void {
     if (running.timer !== null) clearTimeout(running.timer);
     running.timer = null;
-    const { waiting, skipped } = running;
-    running.waiting = [];
-    running.skipped = 0;
-    const more: ConsoleLine[] =
-      skipped === 0 ? [] : [{ tone: 'note', text: `… and ${skipped} more changes` }];
-    this.#options.onLines(watchId, [...waiting, ...more, ...last], last.length > 0);
+    const lines = running.waiting.splice(0, linesMax);
+    const isLast = running.hasEnded && running.waiting.length === 0;
+    if (isLast) this.#running.delete(watchId);
+    else if (running.waiting.length > 0) this.#schedule(watchId, running);
+    this.#options.onLines(watchId, lines, isLast);
   }
 }
 
@@ -131,17 +150,20 @@ async function within<Result>(timeoutMs: number, work: Promise<Result>): Promise
   return Promise.race([work, late]).finally(() => clearTimeout(timer));
 }
 
-function eventLine({ type, key, value, revision, expiresAt, expired }: WatchEvent): ConsoleLine {
+function fellBehind(revision: number): ConsoleLine {
+  const text = `The watch has ended because the console fell ${counted(WAITING_LINES_MAX, 'event')} behind. To resume, run it again with --from ${revision}.`;
+  return { tone: 'error', text };
+}
+
+function eventText({ type, key, value, revision, expiresAt, expired }: WatchEvent): string {
   const at = `@${revision}`.padEnd(8);
-  if (type === 'flush') return { tone: 'table', text: `${at}  flush   all keys deleted` };
-  if (type === 'delete') {
-    return { tone: 'table', text: `${at}  delete  ${shownKey(key)}${expired ? '  (expired)' : ''}` };
-  }
+  if (type === 'flush') return `${at}  flush   all keys deleted`;
+  if (type === 'delete') return `${at}  delete  ${shownKey(key)}${expired ? '  (expired)' : ''}`;
   const text = shownValue(value);
   const shown = text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text;
   const end =
     expiresAt === null
       ? ''
       : `  expires ${new Date(expiresAt).toISOString().replace('T', ' ').slice(0, -5)} UTC`;
-  return { tone: 'table', text: `${at}  put     ${shownKey(key)}  ${shown}${end}` };
+  return `${at}  put     ${shownKey(key)}  ${shown}${end}`;
 }

@@ -3,24 +3,29 @@ import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 import { type ConsoleEntry, type InterfaceStore, WATCH_LINES_MAX } from './interface-store.ts';
 
-const MISSED: ConsoleLine = {
-  tone: 'error',
-  text: '… some changes are missing because the window fell behind. Run watch --from REVISION to replay them.',
-};
+/** `revision` is that of the last event that arrived. Further events of that revision may be among the missing ones. */
+function missedLine(revision: number | undefined): ConsoleLine {
+  const from = revision ?? 'and its first revision';
+  const text = `… some changes are missing because the window fell behind. To replay them, run the watch again with --from ${from}.`;
+  return { tone: 'error', text };
+}
 
 /** Returns the unsubscribe. */
 export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => void {
   /** Lines whose entry has no reply yet. */
   const early = new Map<number, readonly ConsoleLine[]>();
   const ended = new Set<number>();
+  const lastRevisions = new Map<number, number>();
   const add = (watchId: number, lines: readonly ConsoleLine[]) =>
     early.set(watchId, [...(early.get(watchId) ?? []), ...lines]);
   const stopWatches = cluster.onWatched((watched, missed) => {
     const entries = ui.getState().consoleEntries;
     const running = entries.flatMap(({ reply }) => reply?.watchId ?? []).filter((id) => !ended.has(id));
-    if (missed) for (const watchId of new Set(running)) add(watchId, [MISSED]);
+    if (missed)
+      for (const watchId of new Set(running)) add(watchId, [missedLine(lastRevisions.get(watchId))]);
     for (const { watchId, lines, ended: isLast } of watched) {
       if (isLast) ended.add(watchId);
+      for (const { revision } of lines) if (revision !== undefined) lastRevisions.set(watchId, revision);
       if (lines.length > 0) add(watchId, lines);
     }
     hand(ui, early, ended);

@@ -77,7 +77,12 @@ async function watching() {
 }
 
 const change = (number: number): ClusterItem => {
-  return { type: 'watch', watchId: 1, lines: [{ tone: 'table', text: `change ${number}` }], ended: false };
+  return {
+    type: 'watch',
+    watchId: 1,
+    lines: [{ tone: 'table', text: `change ${number}`, revision: number }],
+    ended: false,
+  };
 };
 
 test('a watch keeps every line while the window is in the background', async () => {
@@ -126,5 +131,9 @@ test('where batches never came, the watch says that changes are missing', async 
   bridge.push(change(1));
   bridge.send({ sequence: bridge.view.sequence + 5, at: START, dropped: 0, items: [change(9)] });
   await host.pass(WATCHED_MS);
-  expect(shown()).toEqual(['change 1', expect.stringContaining('some changes are missing'), 'change 9']);
+  expect(shown()).toEqual([
+    'change 1',
+    expect.stringMatching(/some changes are missing.* --from 1\./),
+    'change 9',
+  ]);
 });
