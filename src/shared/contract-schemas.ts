@@ -119,6 +119,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
     key: byteString,
     value: z.strictObject({ bytes: byteString, isJson: z.boolean() }).nullable(),
     revision,
+    ttlMs: z.int().positive().nullable().optional(),
     permitted,
   }),
   'keys:count': z.strictObject(keysBatch),

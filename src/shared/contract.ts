@@ -189,9 +189,14 @@ export interface Calls {
   'keys:read': [{ key: ByteString; nodeId: NodeId | null }, KeyRecord | null];
   /** Each node's copy of a key. A `key` of null selects the last key that the user wrote; without one, the result is null. */
   'keys:copies': [{ key: ByteString | null }, KeyCopies | null];
-  /** Only if the key has this revision (0: there is none); `value` null deletes it. Its end stays. */
+  /** Only if the key has this revision (0: there is none); `value` null deletes it. `ttlMs` null removes the TTL, and omitting it keeps the TTL. */
   'keys:write': [
-    { key: ByteString; value: StoredBytes | null; revision: number } & Permitted,
+    {
+      key: ByteString;
+      value: StoredBytes | null;
+      revision: number;
+      ttlMs?: number | null | undefined;
+    } & Permitted,
     { written: boolean },
   ];
   /** One batch of keys; `next` as in KeyPage. `revision`: the keys were counted as of then. */
@@ -224,7 +229,7 @@ export interface Calls {
       keys: number;
       replaced: number;
       replacedFirst: readonly ByteString[];
-      /** How many of the written keys had already expired. */
+      /** The number of entries that were skipped because they had expired. */
       expired?: number;
       /** What etcd does not take, and why the first key was refused. */
       leftOut?: { keys: number; why: string };

@@ -3,8 +3,11 @@
 import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 
-/** Characters of a filter that make it a pattern; without them it is the beginning of keys. */
-export const PATTERN_CHARACTERS = /[*?[\\]/;
+/**
+ * The characters that make a filter a pattern instead of a prefix. All others, including `\` and `[`, are literal. Because a
+ * wildcard also matches itself, every key is found by its own name.
+ */
+export const PATTERN_CHARACTERS = /[*?]/;
 
 /** Items of one page of `keys:list`. */
 export const KEYS_PAGE_MAX = 1000;

@@ -36,10 +36,6 @@ const DEADLINE_MS = 3_000;
 const BATCH_KEYS = 2000;
 /** A UTF-16 code unit takes at most three bytes in UTF-8. */
 const ROW_BYTES_MAX = 3 * PREVIEW_CHARACTERS_MAX;
-/** The size of the first page, when it is not yet known whether the nodes truncate values. */
-const PROBE_KEYS = 8;
-/** The target size of a page from a node that does not truncate values. */
-const PAGE_BYTES = 1024 * 1024;
 const CACHED_PAGES_MAX = 32;
 
 type ScanPage = Awaited<ReturnType<Client['scanPage']>>;
@@ -53,8 +49,6 @@ export class KeyBrowser {
   readonly #options: KeyBrowserOptions;
   /** The latest page of each scan, least recently used first. */
   readonly #pages = new Map<string, ScanPage>();
-  /** Null before the first page and after a failure. */
-  #pageKeysMax: number | null = null;
   readonly #nodes: CopyReader;
   /** The last key that the user wrote. */
   #writtenKey: ByteString | null = null;
@@ -105,12 +99,18 @@ export class KeyBrowser {
     this.#writtenKey = null;
   }
 
-  async write({ key, value, revision }: CallArgument<'keys:write'>): Promise<CallResult<'keys:write'>> {
+  async write({
+    key,
+    value,
+    revision,
+    ttlMs,
+  }: CallArgument<'keys:write'>): Promise<CallResult<'keys:write'>> {
     const name = bytesFromByteString(key);
+    const expiry = ttlMs === undefined ? { keepTtl: true } : { ttlMs: ttlMs ?? undefined };
     const operation =
       value === null
         ? ({ command: 'delete', key: name } as const)
-        : ({ command: 'set', key: name, value: clientValue(value), keepTtl: true } as const);
+        : ({ command: 'set', key: name, value: clientValue(value), ...expiry } as const);
     const { succeeded } = await this.#options
       .client()
       .txn({ compare: [{ key: name, revision }], success: [operation] });
@@ -155,29 +155,13 @@ export class KeyBrowser {
   }
 
   async #page(filter: string, after: ByteString | null, limit: number, valueBytesMax = 0) {
-    const chosen = PATTERN_CHARACTERS.test(filter) ? { match: filter } : { prefix: filter };
+    const chosen = PATTERN_CHARACTERS.test(filter)
+      ? { match: filter.replace(/[\\[]/g, '\\$&') }
+      : { prefix: filter };
     const cursor = after === null ? undefined : encodeCursor(after);
-    const page = await this.#boundedScan({ ...chosen, cursor, valueBytesMax }, limit);
+    const page = await this.#scan(this.#options.client(), { ...chosen, cursor, valueBytesMax, limit }, null);
     const next = page.cursor === null ? null : decodeCursor(page.cursor);
     return { items: page.items, next, index: page.receipt.index ?? 0, node: page.receipt.node };
-  }
-
-  /** Reads up to `limit` keys, or fewer if the node sends large values whole. */
-  async #boundedScan(options: ScanOptions, limit: number): Promise<ScanPage> {
-    const isProbe = this.#pageKeysMax === null && limit > PROBE_KEYS;
-    const bounded = { ...options, limit: Math.min(limit, this.#pageKeysMax ?? PROBE_KEYS) };
-    const page = await this.#scan(this.#options.client(), bounded, null).catch((error: unknown) => {
-      this.#pageKeysMax = null;
-      throw error;
-    });
-    if (page.digest !== undefined) {
-      this.#pageKeysMax = Infinity;
-      if (isProbe && page.cursor !== null) return this.#boundedScan(options, limit);
-    } else if (page.items.length > 0) {
-      const bytes = page.items.reduce((sum, { value }) => sum + storedBytes(value).bytes.length, 1);
-      this.#pageKeysMax = Math.ceil((PAGE_BYTES * page.items.length) / bytes);
-    }
-    return page;
   }
 
   /** Reads a page. The node sends the items only if they differ from the previous result of the same scan. */
@@ -185,8 +169,8 @@ export class KeyBrowser {
     const id = JSON.stringify([nodeId, options]);
     const known = this.#pages.get(id);
     const reply = await client.scanPage({ ...options, knownDigest: known?.digest, deadlineMs: DEADLINE_MS });
-    if (reply.digest === undefined) return reply;
-    const page = reply.digest === known?.digest ? { ...reply, items: known.items } : reply;
+    const page =
+      known !== undefined && reply.digest === known.digest ? { ...reply, items: known.items } : reply;
     this.#pages.delete(id);
     this.#pages.set(id, page);
     for (const oldest of [...this.#pages.keys()].slice(0, -CACHED_PAGES_MAX)) this.#pages.delete(oldest);

@@ -260,6 +260,16 @@ test('a shortcut follows a Latin letter, and the position of any other letter', 
   expect(opensPalette({ key: 'л', code: 'KeyK', altKey: true })).toBe(false);
 });
 
+test('the Enter that ends a composition does not submit the line', async () => {
+  await openPanel(<Keyboard />);
+  fireEvent.change(prompt(), { target: { value: 'set name にほん' } });
+  fireEvent.keyDown(prompt(), { key: 'Enter', isComposing: true });
+  fireEvent.keyDown(prompt(), { key: 'Enter', keyCode: 229 });
+  expect(prompt().value).toBe('set name にほん');
+  fireEvent.keyDown(prompt(), { key: 'Enter' });
+  expect(prompt().value).toBe('');
+});
+
 test('the Escape that ends a composition does not close a dialog', async () => {
   const { ui } = await openPanel(<Keyboard />);
   act(() => ui.setState({ overlay: 'shortcuts' }));

@@ -1,7 +1,8 @@
 // What is being written into a key. It stays while another key, another tab or the past is looked at.
-import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
-import type { KeyRecord } from '../../../shared/key-view.ts';
-import { usualForm, valueText } from '../../model/text/keys.ts';
+import { type ByteString, byteStringFromText } from '../../../../engine/protocol/bytes/byte-string.ts';
+import { parseDuration } from '../../../shared/console/durations.ts';
+import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
+import { storedFrom, usualForm, type ValueForm, valueText } from '../../model/text/keys.ts';
 import type { KeyDraft } from '../../store/interface-store.ts';
 import { useInterface, usePanel, useView } from '../../store/panel-context.tsx';
 
@@ -21,7 +22,15 @@ export function useKeyDraft(name: ByteString | null) {
     draft: kept?.clusterId === clusterId ? kept : null,
     /** From the key as it is seen now; null: there is none. */
     begin: (record: KeyRecord | null) =>
-      put({ ...draftOf(record), clusterId, unconfirmed: [], isSaving: false }),
+      put({
+        ...draftOf(record),
+        clusterId,
+        newName: '',
+        ttl: '',
+        isEdited: false,
+        unconfirmed: [],
+        isSaving: false,
+      }),
     change: (part: Partial<KeyDraft>) => {
       const now = ui.getState().keyDrafts.get(name);
       if (now !== undefined) put({ ...now, ...part });
@@ -30,11 +39,49 @@ export function useKeyDraft(name: ByteString | null) {
   };
 }
 
-function draftOf(record: KeyRecord | null): Omit<KeyDraft, 'clusterId' | 'unconfirmed' | 'isSaving'> {
-  if (record === null) return { newName: '', form: 'text', text: '', isJson: null, base: 0, expiresAt: null };
+function draftOf(
+  record: KeyRecord | null,
+): Pick<KeyDraft, 'form' | 'text' | 'bytes' | 'isJson' | 'base' | 'expiresAt'> {
+  if (record === null) return { form: 'text', text: '', bytes: null, isJson: null, base: 0, expiresAt: null };
   const usual = usualForm(record);
   // A text field makes \n of every \r\n.
   const form = usual === 'text' && record.bytes.includes('\r') ? 'hex' : usual;
-  const { isJson, revision: base, expiresAt } = record;
-  return { newName: '', form, text: valueText(record, form) ?? '', isJson, base, expiresAt };
+  const { bytes, isJson, revision: base, expiresAt } = record;
+  return { form, text: valueText(record, form) ?? '', bytes, isJson, base, expiresAt };
+}
+
+/** Returns the value that Save would store, or the reason why the draft is invalid. */
+export function valueOfDraft({ text, form, bytes, isJson }: KeyDraft): StoredBytes | string {
+  const typed = storedFrom(text, form, isJson);
+  return typeof typed === 'string' || typed.isJson || bytes === null ? typed : { bytes, isJson: false };
+}
+
+/** Returns the changes that display the same value in another form, or the reason why that is impossible. */
+export function inForm(draft: KeyDraft, form: ValueForm): Partial<KeyDraft> | string {
+  const value = valueOfDraft(draft);
+  // Invalid JSON is still text, but invalid hex has no value.
+  const plain =
+    draft.form === 'hex' ? storedFrom(draft.text, 'hex') : { bytes: byteStringFromText(draft.text) };
+  if (typeof plain === 'string') return plain;
+  const bytes = draft.bytes ?? (typeof value === 'string' ? plain : value).bytes;
+  const shownAs = (each: ValueForm): string | null => valueText({ bytes, isJson: false }, each);
+  const text = shownAs(form) ?? shownAs('text');
+  if (text === null || text.includes('\r')) return 'Converting to that format would change the value.';
+  return { form, text, bytes };
+}
+
+/** The text of the TTL field that removes the TTL. */
+export const NO_TTL = 'none';
+
+/** Returns the TTL to write (null removes it, and none keeps it), or the reason why the text is invalid. */
+export function ttlOfDraft({ ttl }: KeyDraft): { ttlMs?: number | null } | string {
+  const text = ttl
+    .replaceAll(/(?<=\d)\s+(?=\D)/g, '')
+    .trim()
+    .toLowerCase();
+  if (text === '') return {};
+  if (text === NO_TTL) return { ttlMs: null };
+  // A number without a unit means seconds, as in the console's `expire`.
+  const ttlMs = parseDuration(text) ?? parseDuration(`${text}s`);
+  return ttlMs === null ? `Invalid TTL. Enter a duration such as 30s, 5m or 2h, or "${NO_TTL}".` : { ttlMs };
 }

@@ -3,14 +3,14 @@ import { useState } from 'react';
 import { type ByteString, byteStringFromText } from '../../../../engine/protocol/bytes/byte-string.ts';
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
 import { Button } from '../../components/button.tsx';
-import { count } from '../../model/text/format.ts';
-import { keyWords, storedFrom, usualForm, type ValueForm, valueText } from '../../model/text/keys.ts';
+import { Confirm } from '../../components/confirm.tsx';
+import { keyWords, usualForm, type ValueForm } from '../../model/text/keys.ts';
 import type { KeyDraft } from '../../store/interface-store.ts';
 import { useActions } from '../../store/panel-context.tsx';
 import { FormChoice } from './form-choice.tsx';
-import { useKeyDraft } from './key-draft.ts';
-
-const LOSSY_CONVERSION = 'Converting to that format would change the value.';
+import { KeyConflict } from './key-conflict.tsx';
+import { inForm, ttlOfDraft, useKeyDraft, valueOfDraft } from './key-draft.ts';
+import { TtlField } from './ttl-field.tsx';
 
 export interface KeyEditorProps {
   /** Null: a new key, which is named here. */
@@ -25,44 +25,46 @@ export interface KeyEditorProps {
 export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
   const actions = useActions();
   const { draft, change, end } = useKeyDraft(name);
-  const [trouble, setTrouble] = useState<string | null>(null);
+  const [saveError, setSaveError] = useState<string | null>(null);
+  const [formError, setFormError] = useState<string | null>(null);
+  const [isDiscarding, setDiscarding] = useState(false);
   if (draft === null) return null;
-  const { newName, form, text, isJson, base, unconfirmed, isSaving } = draft;
+  const { newName, text, base, unconfirmed, isEdited, isSaving } = draft;
   const hasChanged = name !== null && current !== undefined && (current?.revision ?? 0) !== base;
   const key = name ?? byteStringFromText(newName);
-  const stored = storedFrom(text, form, isJson);
-  const hint = hintOf({ trouble, stored, hasChanged, draft });
+  const [stored, ttl] = [valueOfDraft(draft), ttlOfDraft(draft)];
+  const invalid = [stored, ttl].find((each) => typeof each === 'string');
+  // A conflict supersedes the error of a save and the hint.
+  const error = formError ?? (hasChanged ? null : saveError);
+  const hint = hasChanged || typeof stored === 'string' ? null : hintOf(draft, stored);
   const close = (written: ByteString | null) => {
     end();
     onClose(written);
   };
+  const edit = (part: Partial<KeyDraft>) => {
+    change({ ...part, isEdited: true });
+    setSaveError(null);
+    setFormError(null);
+  };
   const save = async (revision: number) => {
-    if (typeof stored === 'string' || isSaving) return;
+    if (typeof stored === 'string' || typeof ttl === 'string' || isSaving) return;
     change({ base: revision, isSaving: true });
+    setFormError(null);
     try {
-      const { written } = await actions.writeKey({ key, value: stored, revision });
+      const { written } = await actions.writeKey({ key, value: stored, revision, ...ttl });
       if (written) close(key);
-      else if (name !== null) setTrouble('The key has changed or no longer exists.');
-      else if (unconfirmed.length === 0) setTrouble(`${keyWords(key)} already exists.`);
-      else setTrouble(`${keyWords(key)} already exists. Your earlier save may have created it.`);
-    } catch (error) {
+      else setSaveError(name === null ? existsText(key, draft) : 'The key has changed or no longer exists.');
+    } catch (thrown) {
       change({ unconfirmed: [...unconfirmed, stored.bytes] });
-      setTrouble(error instanceof Error ? error.message : String(error));
+      setSaveError(thrown instanceof Error ? thrown.message : String(thrown));
     } finally {
       change({ isSaving: false });
     }
   };
-  const convert = (next: ValueForm) => {
-    // Text that is not valid JSON yet is taken as plain text.
-    const typed = typeof stored === 'string' ? storedFrom(text, form === 'json' ? 'text' : form) : stored;
-    const shown = typeof typed === 'string' ? null : valueText(typed, next);
-    // The hex digits would become the value.
-    const isUnfit = form === 'hex' && text !== '' && typeof typed !== 'string' && shown === null;
-    if (isUnfit || (next === 'text' && shown?.includes('\r'))) {
-      setTrouble(LOSSY_CONVERSION);
-      return;
-    }
-    change({ form: next, text: shown ?? text });
+  const convert = (form: ValueForm) => {
+    const converted = inForm(draft, form);
+    setFormError(typeof converted === 'string' ? converted : null);
+    if (typeof converted !== 'string') change(converted);
   };
   return (
     <form
@@ -74,44 +76,24 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
         void save(base);
       }}
       onKeyDown={(event) => {
-        if (event.key !== 'Escape') return;
+        // The events of the dialog bubble here too.
+        if (event.key !== 'Escape' || !event.currentTarget.contains(event.target as Node)) return;
         event.stopPropagation();
-        if (!isSaving) close(null);
+        if (isSaving) return;
+        if (isEdited) setDiscarding(true);
+        else close(null);
       }}
     >
-      <div className="flex h-9 shrink-0 items-center gap-2 border-b border-line px-3">
-        {name === null ? (
-          <input
-            className="field min-w-0 flex-1 font-mono"
-            placeholder="Key name"
-            aria-label="Key name"
-            // biome-ignore lint/a11y/noAutofocus: it has just been asked for.
-            autoFocus
-            spellCheck={false}
-            readOnly={isSaving}
-            value={newName}
-            onChange={(event) => change({ newName: event.target.value })}
-          />
-        ) : (
-          <h2 className="min-w-0 flex-1 truncate font-mono font-semibold" title={keyWords(name)}>
-            <bdi>{keyWords(name)}</bdi>
-          </h2>
-        )}
-        <FormChoice form={form} isPossible={() => !isSaving} onChoose={convert} />
-        <Button size="small" disabled={isSaving} onClick={() => close(null)}>
-          Cancel
-        </Button>
-        <Button
-          type="submit"
-          size="small"
-          kind="primary"
-          disabled={isSaving || hasChanged || typeof stored === 'string' || (name === null && newName === '')}
-        >
-          Save
-        </Button>
-      </div>
+      <EditorHead
+        name={name}
+        draft={draft}
+        canSave={!hasChanged && invalid === undefined && (name !== null || newName !== '')}
+        onRename={(next) => edit({ newName: next })}
+        onConvert={convert}
+        onCancel={() => close(null)}
+      />
       {hasChanged && !isSaving ? (
-        <Conflict
+        <KeyConflict
           key={current?.revision}
           current={current}
           draft={draft}
@@ -127,83 +109,82 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
         spellCheck={false}
         readOnly={isSaving}
         value={text}
-        onChange={(event) => {
-          change({ text: event.target.value });
-          setTrouble(null);
-        }}
+        onChange={(event) => edit({ text: event.target.value, bytes: null })}
       />
-      {hint === null ? null : (
-        <p
-          role="status"
-          className={`shrink-0 px-3 py-1 text-small ${trouble === null ? 'text-faint' : 'text-bad'}`}
-        >
-          {hint}
+      <div className="flex shrink-0 items-center gap-2 px-3 py-1 text-small">
+        <p role="status" className={`min-w-0 flex-1 ${error === null ? 'text-faint' : 'text-bad'}`}>
+          {error ?? invalid ?? hint}
         </p>
-      )}
+        <TtlField draft={draft} onChange={(next) => edit({ ttl: next })} />
+      </div>
+      {isDiscarding ? (
+        <Confirm
+          confirmation={{ ...DISCARD, onConfirm: () => close(null) }}
+          onClose={() => setDiscarding(false)}
+        />
+      ) : null}
     </form>
   );
 }
 
-function hintOf(of: {
-  trouble: string | null;
-  stored: StoredBytes | string;
-  hasChanged: boolean;
+const DISCARD = {
+  title: 'Discard your changes?',
+  description: 'They have not been saved.',
+  confirm: 'Discard',
+};
+
+interface EditorHeadProps {
+  name: ByteString | null;
   draft: KeyDraft;
-}): string | null {
-  const { trouble, stored, hasChanged, draft } = of;
-  // A conflict supersedes the error of a save.
-  if (trouble !== null && (!hasChanged || trouble === LOSSY_CONVERSION)) return trouble;
-  if (typeof stored === 'string') return stored;
-  // The conflict is shown above, and there is little room.
-  if (hasChanged) return null;
-  if (draft.base === 0) return 'The key is created without a TTL, and only if it does not exist.';
-  if (draft.form === 'hex' && usualForm(stored) === 'text' && stored.bytes.includes('\r'))
-    return 'Shown as hex, because a text field would change its carriage returns (0d).';
-  if (draft.form === 'json' && !draft.isJson)
-    return 'The value is stored as text, without whitespace between tokens.';
-  return 'Saved only if the key is unchanged (compare-and-swap). The TTL is kept.';
+  canSave: boolean;
+  onRename: (name: string) => void;
+  onConvert: (form: ValueForm) => void;
+  onCancel: () => void;
 }
 
-function Conflict(props: {
-  current: KeyRecord | null;
-  draft: KeyDraft;
-  onTake: () => void;
-  onOverwrite: () => void;
-}) {
-  const { current, draft, onTake, onOverwrite } = props;
-  const [noticedAt] = useState(Date.now);
-  const isOwnSave = current !== null && draft.unconfirmed.includes(current.bytes);
-  const hasLostTtl = current === null || (current.expiresAt === null && draft.expiresAt !== null);
+function EditorHead({ name, draft, canSave, onRename, onConvert, onCancel }: EditorHeadProps) {
+  const { newName, form, isSaving } = draft;
   return (
-    <div role="alert" className="key-conflict">
-      <span className="min-w-0 flex-1">
-        {current === null ? (
-          absenceText(draft.expiresAt, noticedAt)
-        ) : isOwnSave ? (
-          `Your save was not confirmed in time, but revision ${count(current.revision)} has its value.`
-        ) : (
-          <>
-            Another client changed the key. Revision {count(current.revision)} is{' '}
-            <code className="selectable font-mono break-words text-text">
-              {valueText(current, usualForm(current))?.slice(0, 200)}
-            </code>
-          </>
-        )}
-      </span>
-      <Button size="small" onClick={onTake}>
-        {current === null ? 'Discard edit' : isOwnSave ? 'Close' : 'Keep theirs'}
+    <div className="flex h-9 shrink-0 items-center gap-2 border-b border-line px-3">
+      {name === null ? (
+        <input
+          className="field min-w-0 flex-1 font-mono"
+          placeholder="Key name"
+          aria-label="Key name"
+          // biome-ignore lint/a11y/noAutofocus: it has just been asked for.
+          autoFocus
+          spellCheck={false}
+          readOnly={isSaving}
+          value={newName}
+          onChange={(event) => onRename(event.target.value)}
+        />
+      ) : (
+        <h2 className="min-w-0 flex-1 truncate font-mono font-semibold" title={keyWords(name)}>
+          <bdi>{keyWords(name)}</bdi>
+        </h2>
+      )}
+      <FormChoice form={form} isPossible={() => !isSaving} onChoose={onConvert} />
+      <Button size="small" disabled={isSaving} onClick={onCancel}>
+        Cancel
       </Button>
-      <Button size="small" kind="danger" onClick={onOverwrite}>
-        {hasLostTtl ? 'Save without a TTL' : 'Overwrite'}
+      <Button type="submit" size="small" kind="primary" disabled={isSaving || !canSave}>
+        Save
       </Button>
     </div>
   );
 }
 
-/** A read does not report why a key is missing, so each text names both possible causes. */
-function absenceText(expiresAt: number | null, noticedAt: number): string {
-  if (expiresAt === null) return 'Another client deleted the key, or set a TTL that has since expired.';
-  return expiresAt <= noticedAt
-    ? 'The TTL has run out: the key expired, unless it was deleted first.'
-    : 'The key was deleted, or it expired earlier than expected.';
+function existsText(key: ByteString, { unconfirmed }: KeyDraft): string {
+  const cause = unconfirmed.length === 0 ? '' : ' Your earlier save may have created it.';
+  return `${keyWords(key)} already exists.${cause}`;
+}
+
+function hintOf(draft: KeyDraft, stored: StoredBytes): string {
+  if (draft.base === 0)
+    return `The key is created as ${stored.isJson ? 'JSON' : 'text or bytes'}, and only if it does not exist.`;
+  if (draft.form === 'hex' && usualForm(stored) === 'text' && stored.bytes.includes('\r'))
+    return 'Shown as hex, because a text field would change its carriage returns (0d).';
+  if (draft.form === 'json' && !draft.isJson)
+    return 'If you edit it as JSON, the text is stored without whitespace between tokens.';
+  return 'Saved only if the key is unchanged (compare-and-swap).';
 }

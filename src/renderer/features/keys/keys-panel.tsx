@@ -175,7 +175,7 @@ function Head(props: HeadProps) {
         ref={props.filterField}
         className="field min-w-0 flex-1 font-mono"
         placeholder="Prefix or pattern"
-        title="A prefix such as user: or a pattern with *, ? or [a-z]"
+        title="A prefix such as user: or a pattern with * or ?"
         aria-label="Filter keys by prefix or pattern"
         maxLength={1000}
         spellCheck={false}

@@ -74,18 +74,18 @@ test('of a long value the window gets as much as it shows, and never half a char
 
 test('many keys are deleted as they were counted: what changed since stays', async () => {
   await client.bulkSet(Array.from({ length: 2500 }, (_, at) => [`job:${at}`, at] as const));
-  const filter = 'job:*[05]';
+  const filter = 'job:*5';
   const counted = await browser.count({ filter, after: null });
-  expect(counted).toMatchObject({ count: 500, next: null });
+  expect(counted).toMatchObject({ count: 250, next: null });
   await client.set('job:5', 'changed');
   let [after, deleted, kept]: [string | null, number, number] = [null, 0, 0];
   do {
     const batch = await browser.deleteBatch({ filter, after, revision: counted.revision });
     [after, deleted, kept] = [batch.next, deleted + batch.deleted, kept + batch.kept];
   } while (after !== null);
-  expect([deleted, kept]).toEqual([499, 1]);
+  expect([deleted, kept]).toEqual([249, 1]);
   const left = await browser.count({ filter: '', after: null });
-  expect(left.count).toBe(2001);
+  expect(left.count).toBe(2251);
 });
 
 test('the number of all keys is that of the node that was just read, not of one that is cut off', async () => {
@@ -183,17 +183,32 @@ test('only displayed bytes are transferred, and only after they change', async (
   scans.mockRestore();
 });
 
-test('a node that does not truncate values is read in small pages', async () => {
-  const keys = Array.from({ length: 24 }, (_, at) => `old:${at}`);
-  await Promise.all(keys.map((key) => client.set(key, 'x'.repeat(100_000))));
-  const scanPage: Client['scanPage'] = (options) => client.scanPage({ ...options, valueBytesMax: undefined });
-  const connect = () => ({ scanPage }) as Client;
-  const older = new KeyBrowser({ client: connect, clientAt: connect, recorder });
-  const first = await older.list({ filter: 'old:', after: null, limit: 500 });
-  const second = await older.list({ filter: 'old:', after: first.next, limit: 500 });
-  expect([first.rows.length, second.rows.length]).toEqual([8, 11]);
-  expect((await older.read({ key: 'old:1', nodeId: null }))?.bytes).toHaveLength(SHOWN_BYTES_MAX);
-  await Promise.all(keys.map((key) => client.delete(key)));
+test.each([
+  ['C:\\docs', ['C:\\docs\\a?.txt']],
+  ['C:\\docs\\a?.txt', ['C:\\docs\\a?.txt']],
+  ['arr[0]', ['arr[0]']],
+  ['*r[0]', ['arr[0]']],
+])('the filter %s lists and deletes exactly %j', async (filter, matching) => {
+  const keys = ['C:\\docs\\a?.txt', 'C:docs', 'arr0', 'arr[0]'];
+  await client.bulkSet(keys.map((key) => [key, 'v']));
+  const { rows } = await browser.list({ filter, after: null, limit: 10 });
+  expect(rows.map(({ key }) => key)).toEqual(matching);
+  const { revision } = await browser.count({ filter, after: null });
+  await browser.deleteBatch({ filter, after: null, revision });
+  for (const key of keys) expect((await client.delete(key)).existed).toBe(!matching.includes(key));
+});
+
+test('a write sets, keeps or removes the TTL', async () => {
+  const write = async (ttlMs?: number | null) => {
+    const revision = (await client.get('ttl')).revision ?? 0;
+    await browser.write({ key: 'ttl', value: { bytes: 'v', isJson: false }, revision, ttlMs });
+    return client.ttl('ttl');
+  };
+  const { ttlMs, expiresAt } = await write(3_600_000);
+  expect(ttlMs).toBeGreaterThan(3_000_000);
+  expect(await write()).toMatchObject({ expiresAt });
+  expect(await write(null)).toMatchObject({ exists: true, expiresAt: null });
+  await client.delete('ttl');
 });
 
 test('invalid preview options are rejected', async () => {

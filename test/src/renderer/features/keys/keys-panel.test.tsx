@@ -207,6 +207,63 @@ test('another form shows a value otherwise, and does not change what is stored',
   );
 });
 
+async function edit(text: string) {
+  const opened = store();
+  opened.write(text);
+  await openPanel(<Keys />, opened.bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  return { ...opened, field: screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Value' }) };
+}
+
+const press = (...names: string[]) => {
+  for (const name of names) fireEvent.click(screen.getByRole('button', { name }));
+};
+
+test.each([[['JSON']], [['JSON', 'Text']], [['Hex', 'JSON', 'Hex']]])(
+  'switching to %j keeps the spaces of JSON text',
+  async (forms) => {
+    const { bridge } = await edit('{"a": 1,  "b": "x y"}');
+    press(...forms, 'Save');
+    await waitFor(() =>
+      expect(bridge.asked('keys:write')).toMatchObject([{ value: { bytes: '{"a": 1,  "b": "x y"}' } }]),
+    );
+  },
+);
+
+test('incomplete hex does not become text', async () => {
+  const { field } = await edit('hi');
+  press('Hex');
+  fireEvent.change(field, { target: { value: '68 69 2' } });
+  press('Text');
+  expect(screen.getByRole('button', { name: 'Hex' }).ariaPressed).toBe('true');
+  expect(screen.getByRole('status').textContent).toContain('Invalid hex');
+});
+
+test.each([
+  ['90', 90_000],
+  ['5 min', 300_000],
+  ['none', null],
+])('the TTL %j is saved as %j, and an invalid one is not', async (value, ttlMs) => {
+  const { bridge } = await edit('hi');
+  for (const typed of ['soon', value]) {
+    fireEvent.change(screen.getByLabelText('TTL'), { target: { value: typed } });
+    press('Save');
+  }
+  await waitFor(() => expect(bridge.asked('keys:write')).toMatchObject([{ ttlMs }]));
+});
+
+test('Esc asks before it discards a draft, and a double click on Save does not open Delete', async () => {
+  const { field, value } = await edit('hi');
+  fireEvent.change(field, { target: { value: 'hello' } });
+  fireEvent.keyDown(field, { key: 'Escape' });
+  fireEvent.keyDown(await screen.findByRole('alertdialog'), { key: 'Escape' });
+  expect(screen.queryByRole('alertdialog')).toBeNull();
+  press('Save');
+  fireEvent.click(await screen.findByRole('button', { name: 'Delete this key…' }), { detail: 2 });
+  expect([value(), screen.queryByRole('alertdialog')]).toEqual(['hello', null]);
+});
+
 test('while a value is being saved nothing can be typed that would be lost', async () => {
   const { bridge } = store();
   let answer = (_: { written: boolean }) => {};

@@ -1,0 +1,32 @@
+// The editor's field for a key's TTL. While it is empty, the key keeps its TTL.
+import { Button } from '../../components/button.tsx';
+import { useWallTime } from '../../components/use-now.ts';
+import { endWords } from '../../model/text/keys.ts';
+import type { KeyDraft } from '../../store/interface-store.ts';
+import { NO_TTL } from './key-draft.ts';
+
+export function TtlField({ draft, onChange }: { draft: KeyDraft; onChange: (ttl: string) => void }) {
+  const { ttl, expiresAt, isSaving } = draft;
+  const now = useWallTime(1000, expiresAt !== null);
+  return (
+    <>
+      <label className="flex shrink-0 items-center gap-1.5 text-dim">
+        TTL
+        <input
+          className="field w-24 font-mono"
+          title="A duration such as 30s, 5m or 2h, counted from the save"
+          placeholder={endWords(expiresAt, now) ?? NO_TTL}
+          spellCheck={false}
+          readOnly={isSaving}
+          value={ttl}
+          onChange={(event) => onChange(event.target.value)}
+        />
+      </label>
+      {expiresAt === null ? null : (
+        <Button size="small" disabled={isSaving || ttl === NO_TTL} onClick={() => onChange(NO_TTL)}>
+          Remove TTL
+        </Button>
+      )}
+    </>
+  );
+}
