@@ -1,5 +1,7 @@
 // Rebuilds the log from its records, which are added in the order in which they were written.
-import type { Entry, EntryKind, HardState } from '../../raft/types.ts';
+import type { Entry, HardState } from '../../raft/types.ts';
+import type { BatchHead } from './segment-format.ts';
+import type { Records } from './segment-scan.ts';
 
 /** The last entry that the snapshot covers. Index 0: there is no snapshot. */
 export interface SnapshotPoint {
@@ -33,17 +35,25 @@ export class LogReplay {
     return this.#entriesBase;
   }
 
-  /** Adds an entry with an index of at most `lastIndex + 1`. One that the log has already is replaced, with all after it. */
-  add(index: number, term: number, kind: EntryKind, data: Uint8Array): void {
-    if (index <= this.lastIndex) this.#truncateTo(index - 1);
-    this.lastIndex = index;
-    this.lastTerm = term;
-    if (index > this.#snapshot.index) {
-      // Without `frame`: few of these entries are ever sent again, and it would be one more object for each.
-      this.entries.push({ index, term, kind, data });
-    } else if (index === this.#snapshot.index) {
-      this.termAtSnapshot = term;
+  /** Applies the records. An entry at an existing index replaces that entry and all later ones. [W3] */
+  add({ head, entries }: Records): void {
+    if (head === null) return;
+    this.hardState = head.hardState;
+    this.refetchIndex = head.refetchIndex;
+    for (const entry of entries) {
+      const { index, term } = entry;
+      if (index <= this.lastIndex) this.#truncateTo(index - 1);
+      this.lastIndex = index;
+      this.lastTerm = term;
+      if (index > this.#snapshot.index) this.entries.push(entry);
+      else if (index === this.#snapshot.index) this.termAtSnapshot = term;
     }
+  }
+
+  /** Takes the term, vote and refetch index from a head whose entries may be missing, and so are not committed. [C7] */
+  adoptState({ hardState, refetchIndex, lastIndexBefore }: BatchHead): void {
+    this.hardState = { ...hardState, commitIndex: Math.min(hardState.commitIndex, lastIndexBefore) };
+    this.refetchIndex = refetchIndex;
   }
 
   /** Skips damaged records whose entries the snapshot covers. The log continues after `lastIndex`. */

@@ -1,4 +1,4 @@
-// Reads the batches of one segment into a LogReplay, and tells where they end and why.
+// Validates the batches of one segment, and reports where they end and why.
 import { crc32 } from '../../protocol/bytes/crc32.ts';
 import { readU32, readU48 } from '../../protocol/bytes/little-endian.ts';
 import {
@@ -7,8 +7,7 @@ import {
   FRAME_VERSION,
   isEntryKind,
 } from '../../protocol/operations/entry-frame.ts';
-import type { EntryKind } from '../../raft/types.ts';
-import type { LogReplay } from './log-replay.ts';
+import type { Entry, EntryKind } from '../../raft/types.ts';
 import {
   BATCH_HEAD_BYTES,
   type BatchHead,
@@ -18,74 +17,103 @@ import {
   sameBytes,
 } from './segment-format.ts';
 
-export interface ScanEnd {
-  /** Offset behind the last valid batch. */
-  endBytes: number;
-  /** Sequence of the last valid batch; one less than the first one's when there is none. */
-  lastBatch: number;
+/** A valid batch head and its offset in the segment. */
+export interface LaterBatch {
+  readonly offsetBytes: number;
+  readonly head: BatchHead;
+}
+
+/** Valid records in the order in which they were written. */
+export interface Records {
+  /** The head of the last batch among them; null if there are no records. */
+  readonly head: BatchHead | null;
+  readonly entries: readonly Entry[];
+}
+
+/** Consecutive valid batches of one segment. */
+export interface Run extends Records {
+  readonly start: LaterBatch;
+  /** The offset after the last valid batch. */
+  readonly endBytes: number;
+  /** The number of the last valid batch, or one less than that of `start` if there is none. */
+  readonly lastBatch: number;
   /** The offset of the last valid batch, or `endBytes` if there is none. */
-  lastBatchOffsetBytes: number;
-  /** Highest index that was added to the replay, even if replaced later; 0 when there was none. */
-  maxIndex: number;
-  /** The first damage; null when everything up to the end is valid. */
-  hole: Hole | null;
+  readonly lastBatchOffsetBytes: number;
+  /** The last index of the log at `endBytes`. */
+  readonly lastIndex: number;
+  /** The damage that ends the run; null if only zeros follow. */
+  readonly hole: Hole | null;
+  /** The valid records of the damaged batch, up to the hole. */
+  readonly partial: Records;
 }
 
 /** Damaged or missing records. */
 export interface Hole {
-  /** Offset of the first one. */
-  offsetBytes: number;
-  /** The batch that it belongs to. */
-  batchSequence: number;
-  reason: string;
+  /** The offset of the first one. */
+  readonly offsetBytes: number;
+  readonly reason: string;
 }
 
-/**
- * Adds the batches from `offset` up to `endBytes` to the replay, and stops at the first damage. The valid records at the
- * beginning of a damaged batch are added only if `keepPartial`: a batch that is treated as a torn write is discarded
- * entirely [W7]. In the newest segment, a batch that extends beyond `endBytes` is damaged.
- */
-export function scanSegment(
-  bytes: Uint8Array,
-  from: { header: SegmentHeader; offset: number; batch: number; endBytes: number; keepPartial: boolean },
-  replay: LogReplay,
-  isNewest = false,
-): ScanEnd {
-  let { offset, batch } = from;
-  let maxIndex = 0;
+export interface ScanRange {
+  header: SegmentHeader;
+  start: LaterBatch;
+  /** The last index of the log before `start`. */
+  lastIndex: number;
+  endBytes: number;
+  /** Whether a batch that extends beyond `endBytes` is damaged. Otherwise the next segment has discarded its end. */
+  isNewest: boolean;
+  /** Entries up to this index are returned without their data, so that the segment's bytes can be freed. */
+  snapshotIndex: number;
+}
+
+const NO_RECORDS: Records = { head: null, entries: [] };
+const NO_DATA = new Uint8Array(0);
+
+/** Reads the batches of a range up to the first damage. */
+export function scanRun(bytes: Uint8Array, range: ScanRange): Run {
+  const { header, start, endBytes, snapshotIndex } = range;
+  const entries: Entry[] = [];
+  let { lastIndex } = range;
+  let offset = start.offsetBytes;
+  let batch = start.head.batchSequence;
+  let last: BatchHead | null = null;
   let lastBatchOffsetBytes = offset;
-  let hole: Hole | null = null;
-  while (offset < from.endBytes) {
+  const endAt = (hole: Hole | null, partial: Records = NO_RECORDS): Run => ({
+    start,
+    head: last,
+    entries,
+    endBytes: offset,
+    lastBatch: batch - 1,
+    lastBatchOffsetBytes,
+    lastIndex,
+    hole,
+    partial,
+  });
+  while (offset < endBytes) {
     const head = readBatchHead(bytes, offset);
-    const reason = misplaced(head, { header: from.header, batch, lastIndex: replay.lastIndex });
+    const reason = misplaced(head, { header, batch, lastIndex });
     if (head === null || reason !== null) {
-      if (isZero(bytes, offset, from.endBytes)) break;
-      hole = { offsetBytes: offset, batchSequence: batch, reason: reason ?? 'missing batch header' };
-      break;
+      if (isZero(bytes, offset, endBytes)) break;
+      return endAt({ offsetBytes: offset, reason: reason ?? 'missing batch header' });
     }
-    // If this batch was torn and the log went on in the next segment, `endBytes` is within the batch.
-    const limit = Math.min(offset + head.batchBytes, from.endBytes);
-    let broken = checkRecords(bytes, offset + BATCH_HEAD_BYTES, limit, head.lastIndexBefore);
-    if (isNewest && limit < offset + head.batchBytes)
-      broken ??= { offsetBytes: limit, reason: 'the file ends inside a batch' };
-    if (broken === null || from.keepPartial) {
-      const reached = enterRecords(bytes, { offset, limit: broken?.offsetBytes ?? limit, head }, replay);
-      maxIndex = Math.max(maxIndex, reached);
+    const first = offset + BATCH_HEAD_BYTES;
+    const limit = Math.min(offset + head.batchBytes, endBytes);
+    let hole = checkRecords(bytes, first, limit, lastIndex);
+    if (range.isNewest && limit < offset + head.batchBytes)
+      hole ??= { offsetBytes: limit, reason: 'the file ends inside a batch' };
+    if (hole !== null) {
+      const valid: Entry[] = [];
+      readEntries(bytes, { start: first, end: hole.offsetBytes, snapshotIndex }, valid);
+      return endAt(hole, { head, entries: valid });
     }
-    if (broken !== null) {
-      hole = { ...broken, batchSequence: batch };
-      break;
-    }
+    readEntries(bytes, { start: first, end: limit, snapshotIndex }, entries);
+    lastIndex = entries.at(-1)?.index ?? lastIndex;
+    last = head;
     lastBatchOffsetBytes = offset;
     offset = limit;
     batch++;
   }
-  return { endBytes: offset, lastBatch: batch - 1, lastBatchOffsetBytes, maxIndex, hole };
-}
-
-interface Break {
-  offsetBytes: number;
-  reason: string;
+  return endAt(null);
 }
 
 /** Why this is not the head of the next batch; null when it is, or when there is no head. */
@@ -105,12 +133,7 @@ function misplaced(
 }
 
 /** The first record in `[start, limit)` that is damaged or does not follow on the one before; null when there is none. */
-function checkRecords(
-  bytes: Uint8Array,
-  start: number,
-  limit: number,
-  lastIndexBefore: number,
-): Break | null {
+function checkRecords(bytes: Uint8Array, start: number, limit: number, lastIndexBefore: number): Hole | null {
   let at = start;
   let lastIndex = lastIndexBefore;
   while (at < limit) {
@@ -149,34 +172,19 @@ function hex32(value: number): string {
   return value.toString(16).padStart(8, '0');
 }
 
-function enterRecords(
+/** Appends the entries of a validated range to `into`. They have no `frame`, because few are ever sent again. */
+function readEntries(
   bytes: Uint8Array,
-  batch: { offset: number; limit: number; head: BatchHead },
-  replay: LogReplay,
-): number {
-  replay.hardState = batch.head.hardState;
-  replay.refetchIndex = batch.head.refetchIndex;
-  let at = batch.offset + BATCH_HEAD_BYTES;
-  let maxIndex = 0;
-  while (at < batch.limit) {
-    const end = at + readU32(bytes, at);
+  { start, end, snapshotIndex }: { start: number; end: number; snapshotIndex: number },
+  into: Entry[],
+): void {
+  for (let at = start; at < end; ) {
+    const next = at + readU32(bytes, at);
     const index = readU48(bytes, at + 8);
-    replay.add(
-      index,
-      readU48(bytes, at + 14),
-      bytes[at + 20] as EntryKind,
-      bytes.subarray(at + FRAME_HEADER_BYTES, end),
-    );
-    if (index > maxIndex) maxIndex = index;
-    at = end;
+    const data = index > snapshotIndex ? bytes.subarray(at + FRAME_HEADER_BYTES, next) : NO_DATA;
+    into.push({ index, term: readU48(bytes, at + 14), kind: bytes[at + 20] as EntryKind, data });
+    at = next;
   }
-  return maxIndex;
-}
-
-/** A valid batch behind damaged records. It proves that those were durable once. */
-export interface LaterBatch {
-  offsetBytes: number;
-  head: BatchHead;
 }
 
 /**

@@ -10,7 +10,6 @@ import {
   type MemoryFileSystem,
 } from '../../../engine/storage/files/memory-file-system.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
-import { LogReplay } from '../../../engine/storage/log/log-replay.ts';
 import {
   BATCH_HEAD_BYTES,
   readBatchHead,
@@ -19,7 +18,7 @@ import {
   writeBatchHead,
   writeSegmentHeader,
 } from '../../../engine/storage/log/segment-format.ts';
-import { scanSegment } from '../../../engine/storage/log/segment-scan.ts';
+import { scanRun } from '../../../engine/storage/log/segment-scan.ts';
 import {
   decodeHeaderBlock,
   encodeHeaderBlock,
@@ -168,13 +167,17 @@ describe('codecs', () => {
 
   it('[F4] no bytes make a reader throw or loop, and none become an entry without a CRC', async () => {
     await checkProperty(
-      fc.property(fc.uint8Array({ maxLength: 400 }), fc.boolean(), (noise, keepPartial) => {
-        const header = { logId: new Uint8Array(8), sequence: 1, previousSequence: 0, previousEndBytes: 0 };
-        const replay = new LogReplay({ index: 0, term: 0 }, { index: 0, term: 0 });
-        const of = { header: { ...header, baseIndex: 0, baseTerm: 0, firstBatch: 1 }, offset: 0, batch: 1 };
-        const end = scanSegment(noise, { ...of, endBytes: noise.length, keepPartial }, replay);
-        expect(end.endBytes).toBeLessThanOrEqual(noise.length);
-        expect(replay.entries).toEqual([]);
+      fc.property(fc.uint8Array({ maxLength: 400 }), fc.boolean(), (noise, isNewest) => {
+        const run = scanRun(noise, {
+          header: { logId: new Uint8Array(8), sequence: 1 },
+          start: { offsetBytes: 0, head: { batchSequence: 1 } },
+          lastIndex: 0,
+          endBytes: noise.length,
+          isNewest,
+          snapshotIndex: 0,
+        });
+        expect(run.endBytes).toBeLessThanOrEqual(noise.length);
+        expect([...run.entries, ...run.partial.entries]).toEqual([]);
         readSegmentHeader(noise);
         readBlock(noise, 0);
       }),
