@@ -44,6 +44,7 @@ import {
 } from './lesson-work.ts';
 import {
   EDIT_ONLY_LINK_SCENARIOS,
+  LAST_BATCH_LINK_SCENARIOS,
   LINK_SCENARIOS,
   type LinkScenario,
   PAPER_LINK_SCENARIOS,
@@ -295,6 +296,7 @@ if (descendsFrom('c6bcb8ed')) {
     ...(descendsFrom('03ac6e6d') ? PAPER_LINK_SCENARIOS : LINK_SCENARIOS),
     ...(descendsFrom('5dabc026') && EDIT_ONLY_LINK_SCENARIOS),
     ...(descendsFrom('1c445716') && PARTITION_RESTART_LINK_SCENARIOS),
+    ...(release === '4bcf2b5b' && LAST_BATCH_LINK_SCENARIOS),
   };
   for (const [name, scenario] of Object.entries(scenarios)) {
     await generate(`link-${name}`, () => writeLink(`link-${name}`, scenario));

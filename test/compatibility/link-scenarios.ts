@@ -214,3 +214,12 @@ export const PARTITION_RESTART_LINK_SCENARIOS: Record<string, LinkScenario> = {
   'partition-kill-first-side': paper(3, ...restartInPartition('kill n1, restart n1')),
   'partition-restart-other-side': paper(3, ...restartInPartition(`${N2_RESTARTS}, restart n3`)),
 };
+
+/** In these links, a node discards its corrupt last batch as a torn write, and then campaigns. */
+export const LAST_BATCH_LINK_SCENARIOS: Record<string, LinkScenario> = {
+  'corrupt-last-entry': paper(
+    3,
+    `${ELECT_N1}, kill n3, set x 1, deliver n1 n2, deliver n2 n1, kill n2, kill n1, drop all`,
+    'corrupt n2 1, restart n2, restart n3, timeout n2, settle, at n2 set y 2, settle, restart n1, timeout n2, settle',
+  ),
+};
