@@ -21,7 +21,6 @@ const MAIN_ENTRIES = {
   cli: resolve(root, 'src/cli/main.ts'),
   'needs-cli': resolve(root, 'src/main/needs-cli.ts'),
   search: resolve(root, 'src/backend/what-if/thread-entry.ts'),
-  serve: resolve(root, 'src/cli/serve-entry.ts'),
 };
 
 /** The command line is started as a program of its own. */

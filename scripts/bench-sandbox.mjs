@@ -23,17 +23,8 @@ const PAYLOAD = Buffer.from(JSON.stringify([5, ...MOVES])).toString('base64url')
 const LINK = `1.${crc32(PAYLOAD).toString(16).padStart(8, '0')}.${PAYLOAD}`;
 
 const CASES = {
-  link: {
-    entries: ['src/backend/memory-backend.ts'],
-    script: 'sandbox-cost.mjs',
-    missing: 'has no sandbox in memory. Use a checkout of release c6bcb8ed or later.',
-  },
-  search: {
-    // The second path is that of release 03ac6e6d.
-    entries: ['src/sandbox/search/search.ts', 'engine/sandbox/search/search.ts'],
-    script: 'search-cost.mjs',
-    missing: 'has no counterexample search. Use a later checkout.',
-  },
+  link: { entry: 'src/backend/memory-backend.ts', script: 'sandbox-cost.mjs' },
+  search: { entry: 'src/sandbox/search/search.ts', script: 'search-cost.mjs' },
 };
 
 function readFlags() {
@@ -52,9 +43,8 @@ function readFlags() {
 }
 
 /** @param {typeof CASES.link} benchmark @param {string} root @param {string} outfile */
-async function bundleCase({ entries, missing }, root, outfile) {
-  const entry = entries.find((path) => existsSync(join(root, path)));
-  if (entry === undefined) throw new PlainError(`${root} ${missing}`);
+async function bundleCase({ entry }, root, outfile) {
+  if (!existsSync(join(root, entry))) throw new PlainError(`${root} has no ${entry}. Use a later checkout.`);
   const contents = `export * from './${entry}'; export * from './engine/protocol/control/stepping.ts';`;
   await build({
     stdin: { contents, resolveDir: root },

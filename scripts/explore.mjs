@@ -50,7 +50,7 @@ function tests(name, { what, files, volume, only }) {
 
 /** @param {number} seed @param {string[]} more */
 function lessons(seed, ...more) {
-  return { args: [inProject('out', 'main', 'cli.js'), 'rehearse', '--all', '--seed', String(seed), ...more] };
+  return { args: [inProject('out', 'main', 'cli.js'), 'lesson', '--all', '--seed', String(seed), ...more] };
 }
 
 const documentedLessons = tests('lessons', {

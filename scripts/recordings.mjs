@@ -54,7 +54,7 @@ async function record(lesson, folder, engine) {
   const [file, tape] = [join(folder, 'lesson.yaml'), join(folder, 'it.tape.jsonl')];
   await writeFile(file, lesson);
   const cli = inProject('out', 'main', 'cli.js');
-  const args = [cli, 'rehearse', file, '--engine', engine, '--tape', tape];
+  const args = [cli, 'lesson', file, '--engine', engine, '--recording', tape];
   const { code, output } = await run(process.execPath, args);
   if (code !== 0) throw new PlainError(`${output}\n\nThe lesson failed. Run the script again.`);
   const rows = (await readFile(tape, 'utf8')).split('\n').filter((row) => row !== '');

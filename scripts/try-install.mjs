@@ -82,7 +82,7 @@ runMain(async () => {
       await writeFile(join(cwd, 'package.json'), '{}');
       const quorumlab = await step(`${name}: installing`, () => install(cwd));
       await step(`${name}: serving the panel`, () => checkPanel(cwd, quorumlab));
-      say(await step(`${name}: failover`, () => succeed(cwd, [...quorumlab, 'rehearse', 'leader-dies'])));
+      say(await step(`${name}: failover`, () => succeed(cwd, [...quorumlab, 'lesson', 'leader-dies'])));
     }
   } finally {
     await rm(root, { recursive: true, force: true });

@@ -3,7 +3,7 @@
 import type { OkReply, Outcome, Reply } from '../protocol/json-lines/client.ts';
 import { isUuid } from '../protocol/json-lines/client-id.ts';
 import type { JsonForm } from '../protocol/json-lines/client-value.ts';
-import { ClientError, type ClientErrorCode, type WriteSession, writeSession } from './client-error.ts';
+import { ClientError, type ClientErrorCode, type WriteSession } from './client-error.ts';
 import type { NextWrite } from './client-session.ts';
 import type { Exchange, NodeLink } from './node-link.ts';
 
@@ -123,7 +123,7 @@ export class Operation implements Exchange {
 
   /** Adds the write's identity to the request. All attempts share it, unless the cluster evicts the session. */
   adoptSession({ id, seq }: WriteSession): void {
-    this.session = writeSession(id, seq);
+    this.session = { id, seq };
     this.line = `${this.#request.slice(0, -1)},"${isUuid(id) ? 'client' : 'session'}":"${id}","seq":${seq}}`;
   }
 

@@ -2,7 +2,6 @@
 // effect, and what the caller can do next.
 import { brandClass } from '../protocol/bytes/class-brand.ts';
 import type { Outcome } from '../protocol/json-lines/client.ts';
-import { isUuid } from '../protocol/json-lines/client-id.ts';
 import type { ErrorCode } from '../protocol/json-lines/line.ts';
 
 /** The error codes that nodes return, plus those that originate in the client. */
@@ -21,15 +20,8 @@ export type ClientErrorCode =
 export interface WriteSession {
   /** The result of `openSession`, or a client ID (a UUID). */
   id: string;
-  /** An alias of `id`. */
-  client?: string;
   /** The sequence number: a non-negative integer that increases with each new write in the session. */
   seq: number;
-}
-
-/** Creates the identity that errors carry. The alias `client` is enumerable only for a client ID. */
-export function writeSession(id: string, seq: number): WriteSession {
-  return Object.defineProperty({ id, seq }, 'client', { value: id, enumerable: isUuid(id) });
 }
 
 export interface ClientErrorDetails {

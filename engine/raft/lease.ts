@@ -9,8 +9,8 @@ import type { Heartbeat, HeartbeatResponse, NodeId } from './types.ts';
 /** A follower's clock may run faster than the leader's by this share, so that its promise ends sooner. */
 const DRIFT_SHARE_MAX = 0.2;
 /**
- * A follower may count this many ticks after its promise for time that passed before it. The current host catches up
- * before it handles a heartbeat and loses less than one tick; a host of an earlier release can lose three.
+ * A follower may count this many ticks after its promise for time that passed before it. The driver catches up
+ * before it handles a heartbeat and loses less than one tick. The rest is a safety margin [R5].
  */
 const PROMISE_TICKS_LOST = 3;
 

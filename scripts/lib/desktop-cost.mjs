@@ -100,7 +100,6 @@ async function withApp(root, env, measure) {
     await awaitLeader(page);
     const startupMs = performance.now() - launchedAt;
     const atStartup = await processes(app);
-    // Release 46856717 can hang if it quits before its window has loaded.
     await page.waitForLoadState('load');
     await sleep(LOADED_MS);
     return await measure({ app, page, startupMs, atStartup });
@@ -120,10 +119,7 @@ export async function awaitLeader(page) {
 async function measureWindow(app, page, seconds) {
   /** @type {Map<string, number>} */
   const metrics = new Map();
-  // Earlier releases show their charts in a tab. Later ones load them after the leader appears.
-  const tab = page.getByRole('tab', { name: 'Charts' });
-  await tab.or(page.getByTestId('chart-throughput')).first().waitFor();
-  if ((await tab.count()) > 0) await tab.click();
+  await page.getByTestId('chart-throughput').waitFor();
   await execute(page, 'load stop');
   await sleep(SETTLE_MS);
   for (const [kind, percent] of await cpuPercent(app, seconds))
@@ -144,14 +140,8 @@ async function measureWindow(app, page, seconds) {
   };
   await execute(page, EVEN_LOAD);
   await measureLoad('Even load');
-  // Earlier releases start the demo load with a call, or have none and keep the even load.
-  const hasDemo = await execute(page, 'load demo')
-    .catch(() => call(page, 'workload:demo'))
-    .then(
-      () => true,
-      () => false,
-    );
-  if (hasDemo) await measureLoad('Demo load');
+  await execute(page, 'load demo');
+  await measureLoad('Demo load');
   metrics.set('Load: frames per second', await framesPerSecond(page));
   if (process.platform === 'linux') metrics.set('Load: memory (PSS), MiB', await memoryMiB(app));
   return metrics;

@@ -22,7 +22,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Back up and repair:': ['backup', 'restore', 'recover', 'wal', 'snapshot'],
   'Test your software:': ['lab', 'testbed', 'check'],
 };
-const ALIASES = ['put', 'del', 'bulk_set', 'mset', 'rehearse', 'tape'];
+const ALIASES = ['put', 'del', 'bulk_set', 'mset'];
 export const COMMAND_NAMES: readonly string[] = Object.values(COMMAND_GROUPS)
   .flat()
   .concat(ALIASES, 'completion', 'help');

@@ -51,7 +51,7 @@ export async function restoreBackup(
 
 /** Runs a lesson and returns the events that every successful run has in common. */
 export async function runLesson(cli: Cli, file: string, ...flags: string[]): Promise<Json[]> {
-  const events = parseJsonLines(await runCli(cli, 'rehearse', file, '--json', '--seed', '1', ...flags));
+  const events = parseJsonLines(await runCli(cli, 'lesson', file, '--json', '--seed', '1', ...flags));
   return events
     .filter(({ step }) => step !== undefined)
     .map(({ event, step, outcome }) => ({
@@ -63,5 +63,5 @@ export async function runLesson(cli: Cli, file: string, ...flags: string[]): Pro
 
 /** Returns the report, also for a recording with a violation (exit code 1). */
 export async function checkRecording(cli: Cli, file: string): Promise<Json> {
-  return JSON.parse(await runCli(cli, 'tape', 'judge', file, '--json').catch(outputOfViolation));
+  return JSON.parse(await runCli(cli, 'recording', 'check', file, '--json').catch(outputOfViolation));
 }

@@ -34,7 +34,7 @@ export type ParentMessage =
   /** Stops the node gracefully: it transfers leadership and closes its files. */
   | { type: 'stop'; requestId: number };
 
-/** A reading of a process's clocks. Absent from the messages of memory nodes and of earlier releases. */
+/** A reading of a process's clocks. Absent from the messages of memory nodes. */
 export interface ClockReading {
   /** The time of `process.hrtime`, which all processes of a machine share. */
   monotonicMs: number;

@@ -117,8 +117,7 @@ async function untilCaughtUp(client: Client, id: number, deadlineAt: number): Pr
       .list({ deadlineMs: Math.max(1, deadlineAt - performance.now()) })
       .catch(() => null);
     const found = list?.members.find((each) => each.id === id);
-    // A leader of an older release does not report `caughtUp`.
-    if (found?.caughtUp ?? (found?.active === true && found.behind === 0)) return true;
+    if (found?.caughtUp) return true;
     await new Promise((resolve) => setTimeout(resolve, LOOK_INTERVAL_MS));
   }
   return false;

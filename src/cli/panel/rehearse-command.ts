@@ -1,4 +1,4 @@
-// rehearse: runs a lesson without a window. The code for it is loaded only when the command is used.
+// lesson: runs a lesson without a window. The code for it is loaded only when the command is used.
 import { type Command, Option } from 'commander';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { programFiles } from '../../backend/app-paths.ts';
@@ -9,12 +9,11 @@ import type { RehearseFlags } from './rehearse.ts';
 // Found here and not in rehearse.ts, because the build puts files that are loaded later into another folder.
 const { lessonsDir, rendererDir } = programFiles(import.meta.dirname);
 
-type LessonFlags = Omit<RehearseFlags, 'lessonsDir' | 'rendererDir'> & { recording?: string };
+type LessonFlags = Omit<RehearseFlags, 'lessonsDir' | 'rendererDir'>;
 
 export function addRehearse(program: Command): void {
   program
     .command('lesson')
-    .alias('rehearse')
     .description('run a lesson on a temporary cluster and check its expectations')
     .argument('[lesson]', 'lesson file or name of a built-in lesson; omit it to list the built-in lessons')
     .option('--all', 'run all built-in lessons in sequence')
@@ -26,12 +25,11 @@ export function addRehearse(program: Command): void {
       '--recording <file>',
       'save a recording of the last failed run, or of the last run if none failed',
     )
-    .addOption(new Option('--tape <file>', 'alias of --recording').hideHelp())
     .option('--report <page>', 'save the same run as an HTML report with its steps and recording')
     .addOption(
       new Option('--link <link>', "report the answers and replay the moves in a student's playground link")
         .argParser((link: string, links: string[] = []) => [...links, link])
-        .conflicts(['all', 'repeat', 'pace', 'seed', 'engine', 'recording', 'tape', 'report']),
+        .conflicts(['all', 'repeat', 'pace', 'seed', 'engine', 'recording', 'report']),
     )
     .option('--json', 'print one line of JSON per event')
     .addHelpText(
@@ -57,8 +55,8 @@ Exit codes:
 With --link, 0 means that the lesson has goals and the student's own moves reach all of them.
 Several links get one result each, and the highest exit code.`,
     )
-    .action(async (name: string | undefined, { recording, ...flags }: LessonFlags) => {
+    .action(async (name: string | undefined, flags: LessonFlags) => {
       const { rehearse } = await import('./rehearse.ts');
-      await rehearse(name, { ...flags, tape: recording ?? flags.tape, lessonsDir, rendererDir });
+      await rehearse(name, { ...flags, lessonsDir, rendererDir });
     });
 }

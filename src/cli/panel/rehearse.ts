@@ -43,7 +43,7 @@ export interface RehearseFlags {
   pace?: number;
   seed?: number;
   engine?: ClusterEngine;
-  tape?: string | undefined;
+  recording?: string | undefined;
   report?: string;
   link?: string[];
   json?: true;
@@ -70,7 +70,7 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
     names.map(async (each) => ({ name: each, lesson: await load(each, flags, () => warnings++) })),
   );
   const lessons = all.filter(({ name: each, lesson }) => canBeTaken(each, lesson, flags));
-  for (const file of [flags.tape, flags.report]) {
+  for (const file of [flags.recording, flags.report]) {
     if (file === undefined) continue;
     if (await isSameFile(name ?? '', file))
       throw new UsageError(`cannot write ${file}: it is the lesson file. Choose another output file.`);
@@ -79,7 +79,7 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
       throw new UsageError(`cannot write ${file}: ${error.message}`);
     });
   }
-  if (await isSameFile(flags.tape ?? '', flags.report ?? ''))
+  if (await isSameFile(flags.recording ?? '', flags.report ?? ''))
     throw new UsageError('--recording and --report name the same file. Use a different file for each.');
   const firstSeed = flags.seed ?? randomInt(1_000_000);
   const files = new RehearsalFiles(flags);

@@ -36,14 +36,12 @@ const EXIT_CODES = { ok: 0, violation: 1, undecided: 2 } as const;
 export function addTape(program: Command): void {
   const tape = program
     .command('recording')
-    .alias('tape')
     .description('check, play and export recordings of a Raft cluster');
   const rules = Object.entries(RULES).map(([rule, what]) => `  ${rule.padEnd(20)}${what}`);
   const messageRules = Object.entries(MESSAGE_RULES).map(([rule, what]) => `  ${rule.padEnd(30)}${what}`);
   const applyRules = Object.entries(APPLY_RULES).map(([rule, what]) => `  ${rule.padEnd(22)}${what}`);
   tape
     .command('check')
-    .alias('judge')
     .argument('<file>', 'recording file or name of a built-in recording; - reads standard input')
     .description('check a recording for violations of the safety properties of Raft')
     .option('--json', 'print the verdict as one line of JSON')

@@ -235,8 +235,6 @@ export class SentinelConnection implements SentinelClient {
         [resp.bulk('proto'), resp.integer(this.version)],
         [resp.bulk('id'), resp.integer(this.id)],
         [resp.bulk('mode'), resp.bulk('sentinel')],
-        // Redis omits this field. It stays because earlier releases sent it.
-        [resp.bulk('role'), resp.bulk('sentinel')],
         [resp.bulk('modules'), resp.EMPTY_ARRAY],
       ],
       this.version,

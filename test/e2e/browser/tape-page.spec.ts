@@ -14,7 +14,7 @@ test('the buttons of the timeline play, stand still and step, and Messages leads
   page,
 }, testInfo) => {
   const output = testInfo.outputPath('page.html');
-  await promisify(execFile)(process.execPath, [CLI, 'tape', 'html', 'failover', '-o', output]);
+  await promisify(execFile)(process.execPath, [CLI, 'recording', 'html', 'failover', '-o', output]);
   const protocols: string[] = [];
   page.on('request', (request) => protocols.push(new URL(request.url()).protocol));
   await page.goto(pathToFileURL(output).href);
@@ -70,7 +70,7 @@ test('seven nodes and a finding fit in the smallest window', async ({ page }, te
   const end = { t: 90, outcome: { result: 'passed' } };
   const rows = [{ tape: 1, title: 'TestVotes', nodes }, ...lines, ...vote(1, '2'), ...vote(2, '4'), end];
   await writeFile(tape, rows.map((line) => JSON.stringify(line)).join('\n'));
-  await promisify(execFile)(process.execPath, [CLI, 'tape', 'html', tape, '-o', output]);
+  await promisify(execFile)(process.execPath, [CLI, 'recording', 'html', tape, '-o', output]);
   await page.setViewportSize({ width: 1100, height: 700 });
   await page.goto(pathToFileURL(output).href);
   const names = page.locator('.node-name');

@@ -29,7 +29,7 @@ const outFolder = resolve(process.env.QUORUMLAB_OUT ?? 'out/main');
 let built: Promise<void> | null = null;
 
 /** The path of a built program: `engine-node.js` or `cli.js`. Builds when the sources have changed. */
-export async function program(name: 'engine-node.js' | 'cli.js' | 'serve.js'): Promise<string> {
+export async function program(name: 'engine-node.js' | 'cli.js'): Promise<string> {
   built ??= process.env.QUORUMLAB_OUT === undefined ? ensureBuild() : Promise.resolve();
   await built;
   return join(outFolder, name);

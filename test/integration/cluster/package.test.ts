@@ -63,11 +63,7 @@ test('everything is bundled: it brings no other package, and runs', async () => 
 
 test('a recording that comes along is judged by its name', async () => {
   const bin = join(project, 'node_modules', '.bin', 'quorumlab');
-  for (const command of [
-    ['recording', 'check'],
-    ['tape', 'judge'],
-  ])
-    expect((await run(bin, [...command, 'failover'], { cwd: project })).stdout).toMatch(/^ok\n/);
+  expect((await run(bin, ['recording', 'check', 'failover'], { cwd: project })).stdout).toMatch(/^ok\n/);
 });
 
 test.each([

@@ -31,10 +31,10 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-describe('quorumlab rehearse', () => {
+describe('quorumlab lesson', () => {
   // `npm run explore -- lessons` takes all of them.
   it('leader-dies is as expected', async () => {
-    const { code, stdout } = await cli(['rehearse', 'leader-dies', '--json']);
+    const { code, stdout } = await cli(['lesson', 'leader-dies', '--json']);
     const lines = linesOf(stdout);
     const failed = lines.filter(({ outcome }) => outcome?.held === false);
     expect(failed).toEqual([]);
@@ -45,7 +45,7 @@ describe('quorumlab rehearse', () => {
   it.each(examples)('example %# of the documentation is as expected', async (text) => {
     const file = join(folder, 'mine.lesson.yaml');
     await writeFile(file, text);
-    const { code, stdout } = await cli(['rehearse', file]);
+    const { code, stdout } = await cli(['lesson', file]);
     expect(stdout).toContain('All checks passed.');
     expect(code).toBe(0);
   });
@@ -54,9 +54,9 @@ describe('quorumlab rehearse', () => {
     const [file, link] = [join(folder, 'mine.yaml'), join(folder, 'link')];
     await writeFile(file, 'title: Mine\nsteps:\n  - expect: n1 is dead within 1s\n');
     await symlink(file, link);
-    expect((await runHere(['rehearse', file, '--tape', link])).stderr).toContain('is the lesson');
+    expect((await runHere(['lesson', file, '--recording', link])).stderr).toContain('is the lesson');
     const both = join(folder, 'both');
-    expect((await runHere(['rehearse', file, '--tape', both, '--report', both])).stderr).toContain(
+    expect((await runHere(['lesson', file, '--recording', both, '--report', both])).stderr).toContain(
       'same file',
     );
   });
@@ -84,7 +84,7 @@ describe('quorumlab rehearse', () => {
     const file = join(folder, 'again.yaml');
     const step = '  - do: ping\n    expect: $leader leads\n';
     await writeFile(file, `title: x\nnodes: 1\nsteps:\n${step}${step}  - do: kill n9\n`);
-    const { code, stdout } = await cli(['rehearse', file, '--repeat', '2']);
+    const { code, stdout } = await cli(['lesson', file, '--repeat', '2']);
     expect(stdout.match(/> kill n9\n.*n9/g)).toHaveLength(2);
     expect(stdout).toMatch(/step 1: \$leader leads .* of 2 runs\)\n.*step 2: \$leader leads .* of 2 runs\)/);
     expect(code).toBe(1);
@@ -92,14 +92,14 @@ describe('quorumlab rehearse', () => {
 
   it('begins nothing when its tape cannot be written', async () => {
     const tape = join(folder, 'missing', 'run.tape.jsonl');
-    const { code, stdout, stderr } = await cli(['rehearse', 'leader-dies', '--tape', tape]);
+    const { code, stdout, stderr } = await cli(['lesson', 'leader-dies', '--recording', tape]);
     expect(stdout).toBe('');
     expect(stderr).toContain(`cannot write ${tape}`);
     expect(code).toBe(2);
   });
 
   it('ends with 3 when there is no cluster to take it on', async () => {
-    const { code, stderr } = await cli(['rehearse', 'leader-dies'], {
+    const { code, stderr } = await cli(['lesson', 'leader-dies'], {
       env: { TMPDIR: join(folder, 'missing') },
     });
     expect(stderr).toMatch(/^error: could not run leader-dies: .*no such file.*\n$/);
@@ -107,7 +107,7 @@ describe('quorumlab rehearse', () => {
   });
 
   it('does nothing when a lesson is named beside --all', async () => {
-    const { code, stdout, stderr } = await runHere(['rehearse', './mine.yaml', '--all']);
+    const { code, stdout, stderr } = await runHere(['lesson', './mine.yaml', '--all']);
     expect(stderr).toContain('cannot be combined with a lesson name (./mine.yaml)');
     expect([code, stdout]).toEqual([2, '']);
   });
@@ -115,7 +115,7 @@ describe('quorumlab rehearse', () => {
   it('does nothing with a file that makes no sense', async () => {
     const file = join(folder, 'wrong.yaml');
     await writeFile(file, 'title: x\nsteps:\n  - do: kil leader\n');
-    const { code, stderr } = await runHere(['rehearse', file]);
+    const { code, stderr } = await runHere(['lesson', file]);
     expect(stderr).toContain('line 3, column 9: Unknown command "kil"');
     expect(code).toBe(2);
   });

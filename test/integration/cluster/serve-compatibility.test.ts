@@ -1,5 +1,3 @@
-// `serve` on an empty data directory without --new-cluster, an obsolete setting, and the program out/main/serve.js.
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -9,8 +7,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test } from 'vitest';
 import { freeBlock } from '../../support/free-ports.ts';
-import { DEADLINE_MS, eventually, program } from './harness.ts';
-import { CliProcess, startCli } from './run-cli.ts';
+import { DEADLINE_MS, eventually } from './harness.ts';
+import { type CliProcess, startCli } from './run-cli.ts';
 import { runHere } from './run-here.ts';
 
 const cleanups: (() => unknown)[] = [];
@@ -124,15 +122,4 @@ test.each([
   await reportsMissing(node, new RegExp(`Waiting for: n2 .*${reason}`));
   expect(await stop(node)).toEqual({ code: 0, signal: null });
   expect(existsSync(dataDir(1))).toBe(false);
-});
-
-test('out/main/serve.js serves the panel', async () => {
-  const args = [await program('serve.js'), '--port', '0', '--ephemeral', '--json'];
-  const panel = new CliProcess(
-    spawn(process.execPath, args, { env: { ...process.env, QUORUMLAB_PORTS: 'any' } }),
-  );
-  cleanups.push(() => stop(panel));
-  const { url, pid } = await panel.firstJson<{ url: string; pid: number }>();
-  expect(pid).toBe(panel.pid);
-  expect(await (await fetch(url)).text()).toContain('<div id="root">');
 });

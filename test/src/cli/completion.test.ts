@@ -35,14 +35,11 @@ describe('in bash', () => {
     expect(await bash('member', 'a')).toEqual(['add']);
   });
 
-  test.each([
-    ['recording', 'check', 'lesson'],
-    ['tape', 'judge', 'rehearse'],
-  ])('%s, %s and %s are completed', async (recording, check, lesson) => {
-    expect(await bash('')).toEqual(expect.arrayContaining([recording, lesson]));
-    expect(await bash(recording, '')).toContain(check);
-    expect(await bash(recording, check, '--j')).toEqual(['--json']);
-    expect(await bash(lesson, '--rep')).toContain('--repeat');
+  test('the commands of the panel are completed', async () => {
+    expect(await bash('')).toEqual(expect.arrayContaining(['recording', 'lesson']));
+    expect(await bash('recording', '')).toContain('check');
+    expect(await bash('recording', 'check', '--j')).toEqual(['--json']);
+    expect(await bash('lesson', '--rep')).toContain('--repeat');
   });
 
   test('file names are left to Readline, which quotes them', async () => {
