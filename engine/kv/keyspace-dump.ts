@@ -8,6 +8,8 @@
 //               from; or a reply in the session before it: u8 2, u48 sequence, result (result-codec.ts)
 //   4 end       nothing
 //   5 clients   up to the end of the block: 16 bytes client ID, u53 sequence, u48 time of last use, result
+//   6 removed   up to the end of the block, by rising bucket: u32 bucket, u48 revision (removed-revisions.ts); before
+//               the end, and only if a key has been removed
 // The writer uses the lowest version that holds the state:
 //   5  has clients. Its header has u53 clients and a u8 before the checksum; 0 means that checksum and origin are absent.
 //   4  is the layout above, without clients.
@@ -28,7 +30,7 @@ import { END_FLAG, emptyFields } from './records/record-bytes.ts';
 import { Records } from './records/records.ts';
 import type { Session } from './sessions.ts';
 
-const Block = { header: 1, keys: 2, sessions: 3, end: 4, clients: 5 } as const;
+const Block = { header: 1, keys: 2, sessions: 3, end: 4, clients: 5, removed: 6 } as const;
 type BlockType = (typeof Block)[keyof typeof Block];
 
 const MAGIC = 'QLKEYS\r\n';
@@ -143,6 +145,13 @@ export function* dumpKeyspace(
     block.open();
   }
   if (block.length > PREFIX_BYTES) yield block.close(Block.clients);
+
+  block.open();
+  for (const [bucket, revision] of [...(view.removed ?? [])].sort(([left], [right]) => left - right)) {
+    block.u32(bucket);
+    block.u48(revision);
+  }
+  if (block.length > PREFIX_BYTES) yield block.close(Block.removed);
   block.open();
   yield block.close(Block.end);
 }
@@ -167,6 +176,7 @@ export class KeyspaceRestorer {
   readonly #fields = emptyFields();
   readonly #sessions: Session[] = [];
   readonly #clients: ClientWrite[] = [];
+  readonly #removed = new Map<number, number>();
   #header: DumpHeader | null = null;
   #ended = false;
   /** An unfinished block, of which `#filled` bytes have arrived. */
@@ -207,7 +217,17 @@ export class KeyspaceRestorer {
       throw new DecodeError('keyspace counts do not match its contents', this.#offset);
     }
     const { lastApplied, revision, time, checksum, origin } = header;
-    return { records, revision, lastApplied, checksum, origin, time, sessions, clients };
+    return {
+      records,
+      revision,
+      lastApplied,
+      checksum,
+      origin,
+      time,
+      sessions,
+      clients,
+      removed: this.#removed,
+    };
   }
 
   /** Copies bytes of `chunk` from `at` on until `#filled` is `target`; returns the offset behind them. */
@@ -240,6 +260,9 @@ export class KeyspaceRestorer {
         return;
       case Block.clients:
         while (reader.left > 0) this.#readClient(reader);
+        return;
+      case Block.removed:
+        while (reader.left > 0) this.#removed.set(reader.u32(), reader.u48());
         return;
       case Block.end:
         reader.finish();

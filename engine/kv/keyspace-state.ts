@@ -18,6 +18,8 @@ interface StateBesideRecords {
   sessions: readonly Session[];
   /** The last write of each client that identifies itself by an ID, least recently used first. */
   clients: readonly ClientWrite[];
+  /** See RemovedRevisions. Absent if there are none. */
+  removed?: ReadonlyMap<number, number>;
 }
 
 /** The replicated state as of one entry. dumpKeyspace reads it once; then it must be released. */

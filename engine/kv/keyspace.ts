@@ -9,6 +9,7 @@ import {
   type Command,
   type CommandResult,
   type FailedResult,
+  type Guard,
   type KeyRange,
   needsRoom,
   type OperationResult,
@@ -35,9 +36,16 @@ import type { KeyRecord, ScanPage } from './records/key-record.ts';
 import { KeyStore } from './records/key-store.ts';
 import { emptyFields } from './records/record-bytes.ts';
 import { Records } from './records/records.ts';
+import { RemovedRevisions } from './records/removed-revisions.ts';
 import { type KeyWalk, keysPage, scanPage, walkKeys } from './scan.ts';
 import { type EntryPosition, Sessions } from './sessions.ts';
-import { executeTransaction, readTogether, type ValueComparison } from './transaction.ts';
+import {
+  executeTransaction,
+  holds,
+  type OperationObserver,
+  readTogether,
+  type ValueComparison,
+} from './transaction.ts';
 
 export interface KeyspaceOptions {
   /** See SessionsOptions. All four must be the same on every node. */
@@ -74,6 +82,8 @@ export class Keyspace {
   /** The latest changes; null without `historyBytesMax`. */
   readonly history: ChangeHistory | null;
   readonly checksums = new CommandChecksums();
+  /** Observes the operations of the transactions that are applied while it is set. */
+  observer: OperationObserver | null = null;
   readonly #store: KeyStore;
   readonly #sessions: Sessions;
   readonly #clients = new ClientTable();
@@ -119,8 +129,13 @@ export class Keyspace {
 
   /** Above `bytesMax`, or see Records.isFull. Entries are applied all the same: it is for who proposes them. */
   get isFull(): boolean {
-    const { bytes, size, isFull } = this.#store.records;
-    return isFull || bytes + size * RECORD_OVERHEAD_BYTES > this.#bytesMax;
+    return this.#store.records.isFull || this.freeBytes < 0;
+  }
+
+  /** The room below `bytesMax`; negative above it. */
+  get freeBytes(): number {
+    const { bytes, size } = this.#store.records;
+    return this.#bytesMax - bytes - size * RECORD_OVERHEAD_BYTES;
   }
 
   /** Whether this encoded proposal should be made. When full, only those that store nothing, and repetitions, which get their reply. [X1] */
@@ -222,6 +237,11 @@ export class Keyspace {
     return this.#store.factsOf(key)?.revision ?? 0;
   }
 
+  /** Returns whether a condition of a transaction would hold now. */
+  satisfies(guard: Guard): boolean {
+    return holds(this.#store, guard) === true;
+  }
+
   /** Size of the value; 0 when there is no such key. */
   valueBytesOf(key: ByteString): number {
     return this.#store.factsOf(key)?.valueBytes ?? 0;
@@ -294,12 +314,13 @@ export class Keyspace {
       time: this.#store.time,
       sessions: this.#sessions.toArray(),
       clients: this.#clients.toArray(),
+      removed: new Map(this.#store.removed.byBucket),
     };
   }
 
   /** Replaces the whole state, for instance by one that a KeyspaceRestorer has read. `state` must not be used afterwards. */
   restore(state: KeyspaceState): void {
-    this.#store.restore(state.records, state.revision);
+    this.#store.restore(state.records, state.revision, new RemovedRevisions(state.removed));
     this.#store.time = state.time;
     this.#lastApplied = state.lastApplied;
     this.checksums.restore(state.lastApplied, state.checksum);
@@ -332,7 +353,11 @@ export class Keyspace {
     const { index, term } = at;
     switch (command.type) {
       case 'txn':
-        return { index, term, ...executeTransaction(this.#store, index, command, compareValue) };
+        return {
+          index,
+          term,
+          ...executeTransaction(this.#store, index, command, this.observer, compareValue),
+        };
       case 'advanceTime': {
         const count = this.#store.removeDue(index, REMOVED_BY_ADVANCE_TIME_MAX);
         return { type: 'count', index, term, count, revision: count === 0 ? 0 : index };

@@ -29,6 +29,9 @@ export type ValueComparison = (
   guard: Extract<Guard, { type: 'value' }>,
 ) => boolean;
 
+/** Called before the operation at position `at` of a transaction runs. It may list keys, but must not change the store. */
+export type OperationObserver = (at: number) => void;
+
 function tooLarge(message: string): FailedResult {
   return { type: 'failed', code: 'TOO_LARGE', reason: 'transactionTooLarge', message };
 }
@@ -101,6 +104,7 @@ export function executeTransaction(
   store: KeyStore,
   index: number,
   { compare, success, failure, onFailure }: Transaction,
+  observer: OperationObserver | null,
   compareValue: ValueComparison = valueHolds,
 ): TransactionResult {
   const results = new Results(store);
@@ -117,6 +121,7 @@ export function executeTransaction(
   const before = store.changesTotal;
   const isDone = store.atomically(results.workBytesMax, () => {
     for (const [at, operation] of operations.entries()) {
+      observer?.(at);
       const result = results.add(operation, () => execute(store, index, operation));
       if (result === null) {
         failed = results.excess;
@@ -139,7 +144,12 @@ export function executeTransaction(
   };
 }
 
-function holds(store: KeyStore, guard: Guard, compareValue: ValueComparison): boolean | FailedResult {
+/** Evaluates a condition. Returns a failure if it is neither true nor false. */
+export function holds(
+  store: KeyStore,
+  guard: Guard,
+  compareValue: ValueComparison = valueHolds,
+): boolean | FailedResult {
   switch (guard.type) {
     case 'exists':
       return (store.factsOf(guard.key) !== undefined) === guard.exists;
@@ -149,6 +159,8 @@ function holds(store: KeyStore, guard: Guard, compareValue: ValueComparison): bo
     }
     case 'value':
       return compareValue(store.find(guard.key), guard);
+    case 'missingSince':
+      return store.isMissingSince(guard.key, guard.revision);
     case 'order':
       return orderHolds(store.find(guard.key), guard);
   }

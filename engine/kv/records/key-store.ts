@@ -2,7 +2,7 @@
 // through here: they can be undone within a transaction, and are reported to a listener.
 import { writeVarint } from '../../protocol/bytes/byte-reader.ts';
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
-import { readByteString, writeByteString } from '../../protocol/bytes/byte-string.ts';
+import { bytesFromByteString, readByteString, writeByteString } from '../../protocol/bytes/byte-string.ts';
 import { KeyNames } from '../../protocol/bytes/key-names.ts';
 import type { StoredValue } from '../../protocol/operations/command.ts';
 import { OPERATION_LIMITS, type OperationLimits } from '../operation-limits.ts';
@@ -11,6 +11,7 @@ import type { KeyRecord, RecordFacts } from './key-record.ts';
 import { emptyFields, lengthsAndBytes, type RecordFields, readRecord } from './record-bytes.ts';
 import { Records } from './records.ts';
 import type { RecordsView } from './records-view.ts';
+import { RemovedRevisions } from './removed-revisions.ts';
 
 /** Is told of every change in its order. Changes that an entry undoes are taken back before the next entry. */
 export interface ChangeListener {
@@ -40,6 +41,7 @@ export class KeyStore {
   /** The limits for the entry that is being applied. */
   limits: OperationLimits;
   #records = new Records();
+  #removed = new RemovedRevisions();
   #revision = 0;
   #undo: (() => void)[] | null = null;
   /** Keys whose former records can be restored by `#undo`. */
@@ -62,6 +64,10 @@ export class KeyStore {
 
   get records(): Records {
     return this.#records;
+  }
+
+  get removed(): RemovedRevisions {
+    return this.#removed;
   }
 
   get bytes(): number {
@@ -126,6 +132,16 @@ export class KeyStore {
     return bytes;
   }
 
+  /** Returns whether the key is missing and no entry after `revision` has written it. [K14] */
+  isMissingSince(key: ByteString, revision: number): boolean {
+    const address = this.#records.find(key);
+    if (address !== NO_ADDRESS) {
+      const hasExpired = this.#records.hasEnded(address, this.time);
+      if (!hasExpired || this.#records.factsAt(address).revision > revision) return false;
+    }
+    return this.#removed.of(bytesFromByteString(key)) <= revision;
+  }
+
   #addressOf(key: ByteString): Address {
     const address = this.#records.find(key);
     return address === NO_ADDRESS || this.#records.hasEnded(address, this.time) ? NO_ADDRESS : address;
@@ -177,6 +193,7 @@ export class KeyStore {
     const bytes = new Uint8Array(key.length);
     writeByteString(bytes, 0, key);
     if (this.#undo !== null) this.#remember(bytes, 0, bytes.length);
+    this.#removed.add(bytes, this.#records.factsAt(address).revision, this.#undo);
     this.#revision = revision;
     this.#changesTotal++;
     this.#records.remove(bytes, 0, bytes.length);
@@ -201,6 +218,7 @@ export class KeyStore {
     this.#undo?.push(() => {
       this.#records = records;
     });
+    if (records.size > 0) this.#removed.add(null, this.#revision, this.#undo);
     this.#records = new Records();
     this.#workBytes += FLUSH_BYTES;
     this.#revision = revision;
@@ -237,7 +255,8 @@ export class KeyStore {
   }
 
   /** Replaces everything. The caller must not use `records` afterwards. */
-  restore(records: Records, revision: number): void {
+  restore(records: Records, revision: number, removed: RemovedRevisions): void {
+    this.#removed = removed;
     this.#records = records;
     this.#revision = revision;
     this.#listener?.restored(revision);

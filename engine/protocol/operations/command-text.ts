@@ -73,6 +73,7 @@ function describeExpiry(expiry: Expiry): string {
 function describeGuard(guard: Guard): string {
   const key = quoted(guard.key);
   if (guard.type === 'exists') return `${key} ${guard.exists ? 'exists' : 'missing'}`;
+  if (guard.type === 'missingSince') return `${key} missing since revision ${guard.revision}`;
   if (guard.type === 'revision') return `${key} revision ${guard.relation} ${guard.revision}`;
   return `${key} ${guard.relation} ${guard.value === null ? 'nil' : shownOperand(guard.value)}`;
 }

@@ -327,6 +327,8 @@ export type Guard =
   | { type: 'order'; key: ByteString; relation: '<' | '>'; value: Operand | null }
   /** Compares the index of the entry that last changed the key or its TTL; 0 for a missing key. */
   | { type: 'revision'; key: ByteString; relation: Relation; revision: number }
+  /** Holds if the key is missing and has not been written after `revision`. Only Redis's WATCH creates it. [K14] */
+  | { type: 'missingSince'; key: ByteString; revision: number }
   | { type: 'exists'; key: ByteString; exists: boolean };
 
 export interface Transaction {

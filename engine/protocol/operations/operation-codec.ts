@@ -14,6 +14,7 @@ const guard = union<Guard>('a condition', {
   revision: { code: 2, layout: { key: byteString, relation, revision: u48 } },
   exists: { code: 3, layout: { key: byteString, exists: flag } },
   order: { code: 4, layout: { key: byteString, relation: choice(['<', '>']), value: operand } },
+  missingSince: { code: 5, layout: { key: byteString, revision: u48 } },
 });
 
 const operations = list(union<Operation>('an operation', OPERATIONS), 1);

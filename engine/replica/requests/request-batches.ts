@@ -30,6 +30,8 @@ export interface WriteBatch {
   passedOnAt: number;
   /** Size of the entries. */
   bytes: number;
+  /** Size of the largest entry. */
+  entryBytesMax: number;
   entries: Entry[];
   clients: Requester[];
   slots: number[];
@@ -56,6 +58,7 @@ export function newWrites(arrivedAt: number): WriteBatch {
     term: 0,
     passedOnAt: 0,
     bytes: 0,
+    entryBytesMax: 0,
     applied: 0,
     entries: [],
     clients: [],

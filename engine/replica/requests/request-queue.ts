@@ -90,6 +90,15 @@ export class RequestQueue {
     return this.#pending.length > 0;
   }
 
+  /** The size of the largest write that this node has accepted and not yet applied. */
+  get entryBytesMax(): number {
+    const batches = [...this.#pending, ...this.#writes];
+    return batches.reduce(
+      (max, batch) => Math.max(max, batch.entryBytesMax),
+      this.#passedOn?.entryBytesMax ?? 0,
+    );
+  }
+
   /** Takes an encoded write, whose reply goes into the slot. The caller must not use the entry again. */
   write<Client extends Requester, Context>(
     client: Client,
@@ -115,7 +124,9 @@ export class RequestQueue {
       this.#pending.push(batch);
       this.#options.wake();
     }
-    batch.bytes += entryBytes(entry);
+    const bytes = entryBytes(entry);
+    batch.bytes += bytes;
+    if (bytes > batch.entryBytesMax) batch.entryBytesMax = bytes;
     batch.isStamped &&= this.#options.raft.role === 'leader';
     batch.isBehindReads ||= client.readsWaiting > 0;
     if (traceId !== undefined) {
@@ -288,6 +299,7 @@ export class RequestQueue {
           entry instanceof FramedEntry
             ? keyspace.apply(index, term, entry.bytes, entry.dataStart, entry.end)
             : keyspace.apply(index, term, entry.data);
+        keyspace.observer = null;
         raft.appliedUpTo(index);
         this.#applied(entry, result);
         counters.entriesAppliedTotal++;
@@ -311,7 +323,10 @@ export class RequestQueue {
     if (batch.firstIndex === index && batch.readsFirst > 0) this.#rounds.serveUpTo(batch.readsFirst);
     const offset = index - batch.firstIndex;
     const client = batch.clients[offset];
-    if (client !== undefined) this.reads.serveBefore(client, batch.slots[offset] as number);
+    if (client === undefined) return;
+    const slot = batch.slots[offset] as number;
+    this.reads.serveBefore(client, slot);
+    this.#options.keyspace.observer = client.observerOf?.(slot) ?? null;
   }
 
   /**

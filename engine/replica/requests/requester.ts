@@ -1,6 +1,7 @@
 // What the request queue needs of a client's connection, and the functions that make the replies.
 
 import type { Keyspace } from '../../kv/keyspace.ts';
+import type { OperationObserver } from '../../kv/transaction.ts';
 import type { CommandResult } from '../../protocol/operations/command.ts';
 
 /** Why a request failed. After `writeLost` and `writeLate`, the write may have been applied or may be applied later. */
@@ -26,6 +27,10 @@ export interface Requester {
   readsWaiting: number;
   /** Unanswered reads that wait for a write, of this or another client. */
   readsBehindWrites: number;
+  /** The replies are text, which is sent as UTF-8. Otherwise they are byte strings. */
+  readonly sendsText?: true;
+  /** Returns the observer for the transaction in this slot, if it has one. */
+  observerOf?(slot: number): OperationObserver | undefined;
   reply(slot: number, reply: string): void;
   fail(slot: number, failure: RequestFailure, context: unknown): void;
 }

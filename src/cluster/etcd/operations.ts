@@ -93,6 +93,7 @@ const hasLease = (key: ByteString, result: string) => ({
 export function compareOf(guard: Guard): object {
   const key = btoa(guard.key);
   if (guard.type === 'exists') return guard.exists ? exists(guard.key) : isAbsent(guard.key);
+  if (guard.type === 'missingSince') throw new NotInEtcd('etcd cannot compare the history of a missing key');
   const result = RELATIONS[guard.relation];
   if (guard.type !== 'revision' && guard.value !== null) mustCompareAlike(guard.relation, guard.value);
   if (guard.type === 'revision') return { key, target: 'MOD', result, mod_revision: String(guard.revision) };

@@ -194,6 +194,7 @@ function operationOf(operation: Operation): TransactionOperation {
 function conditionOf(guard: Guard): TransactionCondition {
   const key = decode(guard.key);
   if (guard.type === 'exists') return { key, exists: guard.exists };
+  if (guard.type === 'missingSince') refuse(`The console does not support the condition "${guard.type}".`);
   if (guard.type === 'revision') return { key, op: guard.relation, revision: guard.revision };
   const { type, relation: op, value } = guard;
   const condition = { key, op, value: clientValue(value), ...operandOptions(value) };

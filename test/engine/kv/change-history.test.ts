@@ -76,7 +76,7 @@ describe('the history of changes', () => {
           );
           expect(bytes).toBeLessThanOrEqual(BYTES_MAX);
         } else {
-          store.restore(new Records(), revision);
+          store.restore(new Records(), revision, store.removed);
           told = [];
         }
         const { lowestRevision } = history;

@@ -108,3 +108,49 @@ describe('[K5] text that also stands for JSON', () => {
     });
   });
 });
+
+describe('[K14] a key that is missing since a revision', () => {
+  const set = (key) => ({ type: 'set', key, value: 'v', kind: 0 });
+  const remove = { type: 'delete', key: 'k' };
+  const aborted = (...operations) => ({
+    type: 'txn',
+    compare: [],
+    success: [...operations, { type: 'rename', from: 'none', to: 'x', ifAbsent: false }],
+    failure: [],
+    onFailure: 'abort',
+  });
+
+  /** Evaluates the condition in an entry, on a node that has received the state in a snapshot. */
+  function isMissingSince(machine, revision) {
+    const compare = [{ type: 'missingSince', key: 'k', revision }];
+    return machine.copy().apply({ type: 'txn', compare, success: [], failure: [], onFailure: 'abort' })
+      .succeeded;
+  }
+
+  it.each([
+    ['is created', [set('k')], false],
+    ['is created and deleted', [set('k'), remove], false],
+    ['is created and renamed', [set('k'), { type: 'rename', from: 'k', to: 'x', ifAbsent: false }], false],
+    ['is created and flushed', [set('k'), { type: 'flush' }], false],
+    ['is only deleted or flushed', [remove, { type: 'flush' }], true],
+    [
+      'is created and deleted in an aborted transaction',
+      [aborted(set('k'), remove, { type: 'flush' })],
+      true,
+    ],
+    ['stays missing while another key comes and goes', [set('x'), { type: 'delete', key: 'x' }], true],
+  ])('%s', (_name, commands, holds) => {
+    const machine = new Machine();
+    for (const command of [set('other'), set('k'), remove]) machine.apply(command);
+    const { revision } = machine.keyspace;
+    for (const command of commands) machine.apply(command);
+    expect(isMissingSince(machine, revision)).toBe(holds);
+  });
+
+  it('has changed if it was created and has expired, but not if only an older value has expired', () => {
+    const machine = new Machine().at(1000);
+    machine.setFor(10, 'k');
+    machine.at(2000);
+    expect([isMissingSince(machine, 0), isMissingSince(machine, 1)]).toEqual([false, true]);
+  });
+});

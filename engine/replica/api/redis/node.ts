@@ -16,6 +16,7 @@ import type { ClientPortStatus } from '../../requests/client-port.ts';
 import type { ClusterTime } from '../../requests/cluster-time.ts';
 import type { RequestQueue } from '../../requests/request-queue.ts';
 import { failureReplies, type RespFailures } from './errors.ts';
+import { GrowthGate } from './growth-gate.ts';
 import { RespSettings } from './settings.ts';
 import { SlowLog } from './slow-log.ts';
 import { RespWaits } from './waits.ts';
@@ -61,6 +62,7 @@ export class RespNode {
   readonly settings: RespSettings;
   readonly slowLog: SlowLog;
   readonly waits: RespWaits;
+  readonly growth: GrowthGate;
   readonly clock: Clock;
   readonly process: ProcessFacts;
   readonly startedAt: number;
@@ -89,6 +91,7 @@ export class RespNode {
       config.alternatePassword === undefined ? null : byteStringFromText(config.alternatePassword);
     this.settings = new RespSettings(config);
     this.slowLog = new SlowLog(this.settings, clock);
+    this.growth = new GrowthGate(clock);
     this.waits = new RespWaits(raft, clock, options.wake);
     const { requestTimeoutMs } = config;
     this.failures = failureReplies(requestTimeoutMs);

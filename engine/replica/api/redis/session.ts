@@ -1,13 +1,16 @@
 // The state of one connection that speaks RESP, and the types of the commands that run on it. A command is either an
 // operation on keys with a function that makes its reply, or something that the node answers by itself.
+import type { OperationObserver } from '../../../kv/transaction.ts';
 import type { ByteString } from '../../../protocol/bytes/byte-string.ts';
 import { KeyNames } from '../../../protocol/bytes/key-names.ts';
 import type {
   Command,
+  Guard,
   Operation,
   OperationResult,
   ReadOperation,
 } from '../../../protocol/operations/command.ts';
+import { proposalBytes } from '../../../protocol/operations/command-codec.ts';
 import type { RespCommandSpec } from '../../../protocol/redis/command-table.ts';
 import { entryBytes } from '../../../raft/log.ts';
 import type { Entry } from '../../../raft/types.ts';
@@ -15,6 +18,7 @@ import type { ClientConnection } from '../../requests/client-connection.ts';
 import { OwedReplies } from '../../requests/pending-replies.ts';
 import { replyBytesOf, valueBytesWritten } from '../../requests/reply-size.ts';
 import type { ReadServe, Requester, RequestFailure, WriteReply } from '../../requests/requester.ts';
+import { amplifies, growthBytesOf } from './growth-gate.ts';
 import type { RespHandler } from './handler.ts';
 import type { RespNode } from './node.ts';
 import { readReplyBytes } from './read-reply-bytes.ts';
@@ -40,6 +44,8 @@ export interface ReadCommand extends DataCommand<ReadOperation> {
   kind: 'read';
   /** Outside of a transaction, replaces `operation` and `reply`. For commands that need more than one operation, or speed. */
   serve?: RespServe;
+  /** `reply` reads the keyspace itself, so a transaction must call it at the command's position. */
+  readsInReply?: true;
 }
 
 export interface WriteCommand extends DataCommand {
@@ -104,9 +110,9 @@ export class RespTransaction {
   }
 }
 
-/** The keys that WATCH has named, and their revisions then. */
+/** The keys that WATCH has named, each with the condition that it has not changed since. */
 export class WatchedKeys {
-  readonly revisions: [key: ByteString, revision: number][] = [];
+  readonly guards: Guard[] = [];
   readonly #watched = new Set<string>();
   readonly #names = new KeyNames();
   /** Size of the keys. */
@@ -115,11 +121,12 @@ export class WatchedKeys {
   unanswered = 0;
 
   /** A key that is watched already keeps the older revision, so that changes since the first WATCH count. */
-  add(key: ByteString, revision: number): void {
+  add(guard: Guard): void {
+    const { key } = guard;
     const name = this.#names.of(key);
     if (this.#watched.has(name)) return;
     this.#watched.add(name);
-    this.revisions.push([key, revision]);
+    this.guards.push(guard);
     this.bytes += key.length + WATCHED_KEY_BYTES;
   }
 }
@@ -164,6 +171,11 @@ export class RespSession implements Requester {
   #held: (() => void) | null = null;
   /** Slots of replies that the client has turned off with CLIENT REPLY. */
   readonly #unwanted = new Set<number>();
+  /** By slot: the transactions in flight that have an observer. */
+  readonly #observers = new Map<number, OperationObserver>();
+  /** By slot: the bytes that the writes in flight hold at the node's GrowthGate. */
+  readonly #growthBytes = new Map<number, number>();
+  #waitsAtGate = false;
 
   constructor(
     node: RespNode,
@@ -208,7 +220,16 @@ export class RespSession implements Requester {
     return slot;
   }
 
+  observerOf(slot: number): OperationObserver | undefined {
+    return this.#observers.size === 0 ? undefined : this.#observers.get(slot);
+  }
+
   reply(slot: number, reply: ByteString): void {
+    if (this.#observers.size > 0) this.#observers.delete(slot);
+    if (this.#growthBytes.size > 0) {
+      this.node.growth.release(this.#growthBytes.get(slot) ?? 0);
+      this.#growthBytes.delete(slot);
+    }
     this.owed.answered();
     this.connection.reply(slot, this.#unwanted.size > 0 && this.#unwanted.delete(slot) ? '' : reply);
     if (slot === this.#pausedUntil) {
@@ -280,12 +301,51 @@ export class RespSession implements Requester {
   }
 
   /** The same for any write. */
-  write(command: Command, reply: RespWriteReply, argv: readonly ByteString[]): void {
-    const { keyspace } = this.node;
+  write(
+    command: Command,
+    reply: RespWriteReply,
+    argv: readonly ByteString[],
+    observer?: OperationObserver,
+  ): void {
+    const { keyspace, queue, growth } = this.node;
     const { writtenBytes } = this.owed;
-    const valueBytes = valueBytesWritten(keyspace, command, writtenBytes);
-    this.propose(this.node.encode({ command, session: null }), reply, argv, valueBytes);
+    const encode = (): Entry => this.node.encode({ command, session: null });
+    const isGated = amplifies(command);
+    // A write that may wait is encoded afterwards, because its entry carries the time.
+    const entry = isGated ? null : encode();
+    const slot = this.reserve(entry === null ? proposalBytes({ command, session: null }) : entryBytes(entry));
+    this.owed.wrote(valueBytesWritten(keyspace, command, writtenBytes));
     this.owed.add(replyBytesOf(keyspace, command, writtenBytes));
+    if (observer !== undefined) this.#observers.set(slot, observer);
+    const enqueue = (): void => {
+      if (entry !== null || this.#admitGrowth(command, slot))
+        queue.write(this, slot, entry ?? encode(), reply, argv);
+    };
+    if (!isGated || growth.isOpen) {
+      enqueue();
+      return;
+    }
+    this.#waitsAtGate = true;
+    this.handler.pause();
+    growth.wait(() => {
+      this.#waitsAtGate = false;
+      if (this.closed) return;
+      enqueue();
+      this.#goOn();
+    });
+  }
+
+  /** Counts a write at the GrowthGate. Rejects it if it alone would exceed the data set limit by more than a SET can. */
+  #admitGrowth(command: Command, slot: number): boolean {
+    const { keyspace, queue, growth, limits } = this.node;
+    if (growthBytesOf(keyspace, command, 0) > Math.max(0, keyspace.freeBytes) + limits.valueBytesMax) {
+      this.fail(slot, 'keyspaceFull');
+      return false;
+    }
+    const growthBytes = growthBytesOf(keyspace, command, Math.max(queue.entryBytesMax, growth.largestBytes));
+    growth.add(growthBytes);
+    this.#growthBytes.set(slot, growthBytes);
+    return true;
   }
 
   /** To be called when the client has read enough replies that there is room for more. */
@@ -295,13 +355,13 @@ export class RespSession implements Requester {
   }
 
   #goOn(): void {
-    if (this.closed || this.#pausedUntil !== null) return;
+    if (this.closed || this.#pausedUntil !== null || this.#waitsAtGate) return;
     this.#waitsForRoom = this.connection.isFull;
     if (this.#waitsForRoom) return;
     const held = this.#held;
     if (held !== null && !this.owed.isAnswered) return;
     this.#held = null;
     held?.();
-    if (this.#pausedUntil === null) this.handler.resume();
+    if (this.#pausedUntil === null && !this.#waitsAtGate) this.handler.resume();
   }
 }

@@ -116,7 +116,7 @@ function describe(session: RespSession): string {
     sub: 0,
     psub: 0,
     multi: session.transaction?.queued.length ?? -1,
-    watch: session.watched?.revisions.length ?? 0,
+    watch: session.watched?.guards.length ?? 0,
     qbuf: session.handler.bufferedBytes,
     'tot-mem': connection.heldBytes,
     events: 'r',

@@ -87,8 +87,8 @@ function page(keyspace: Keyspace, argv: readonly ByteString[]): ByteString {
 
 export const scanCommand: ReadCommand = {
   kind: 'read',
-  // The reply is made from the keys themselves and not from this operation's result. Inside a transaction it therefore shows
-  // the keys after the whole transaction, which SCAN allows: it promises nothing about keys that come or go meanwhile.
+  // The order of hashes is not replicated state, so the operation only holds the command's position in a transaction.
+  readsInReply: true,
   operation(argv) {
     if (!isCursor(argv[1] as string)) return resp.error('ERR invalid cursor');
     const options = parseOptions(argv);

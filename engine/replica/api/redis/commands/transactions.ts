@@ -1,7 +1,8 @@
-// MULTI, EXEC, DISCARD, WATCH. The queued commands become one log entry, which is applied only if the watched keys still
-// have the revisions that they had at WATCH.
+// MULTI, EXEC, DISCARD, WATCH. The queued commands become one log entry, which is applied only if the watched keys have
+// not changed since WATCH.
 
 import type { Keyspace } from '../../../../kv/keyspace.ts';
+import type { OperationObserver } from '../../../../kv/transaction.ts';
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import {
   type CommandResult,
@@ -10,6 +11,7 @@ import {
   type Operation,
   type OperationResult,
   type ReadOperation,
+  type Transaction,
 } from '../../../../protocol/operations/command.ts';
 import { refusalOfWrite } from '../../../../protocol/operations/write-limits.ts';
 import { ANY_REPLY_BYTES, replyBytesOf } from '../../../requests/reply-size.ts';
@@ -24,6 +26,8 @@ import {
   WatchedKeys,
 } from '../session.ts';
 
+/** Passed to a reply that reads the keyspace itself. */
+const NO_RESULT: OperationResult = { type: 'count', count: 0, revision: 0 };
 const NOTHING: readonly ByteString[] = [];
 /** When the replies of one EXEC have taken so long, its further LCS, SCAN and KEYS are refused. */
 const REPLIES_MS_MAX = 500;
@@ -51,44 +55,65 @@ function stepsOf(
   return { steps, operations };
 }
 
-function guardsOf(watched: WatchedKeys | null): Guard[] {
-  if (watched === null) return [];
-  return watched.revisions.map(([key, revision]) => ({
-    type: 'revision',
-    key,
-    relation: '=',
-    revision,
-  }));
-}
+/** Builds the reply of one EXEC, within limits on its size and time. */
+class ExecReplies {
+  readonly #queued: readonly Queued[];
+  readonly #steps: readonly Step[];
+  readonly #session: RespSession;
+  /** By position: the replies that were built while the transaction ran. */
+  readonly #early = new Map<number, ByteString>();
+  #bytes = 0;
+  #spentMs = 0;
 
-function repliesOf(
-  queued: readonly Queued[],
-  steps: readonly Step[],
-  results: readonly OperationResult[],
-  session: RespSession,
-): ByteString {
-  const { keyspace, clock } = session.node;
-  const { replyBytesMax } = keyspace.limits;
-  const startedAt = clock.now();
-  let bytes = 0;
-  return array(
-    steps.map((step, position) => {
-      if ('refusal' in step) return step.refusal;
-      const { bound, argv } = queued[position] as Queued;
-      const { body } = bound;
-      const answer = (): ByteString =>
-        'local' in step
-          ? runNow(step.local, argv, session)
-          : replyOf(body as DataCommand, results[step.at] as OperationResult, argv, session);
-      if (body.kind === 'write' || (body.kind === 'read' && !bound.isMeasured)) return answer();
-      // Thousands of INFO or SCAN would make a string longer than JavaScript allows, or keep the node busy for minutes.
-      if (bytes > replyBytesMax) return error(`ERR the reply is over the limit of ${replyBytesMax} bytes`);
-      if (clock.now() - startedAt > REPLIES_MS_MAX) return TAKES_TOO_LONG;
-      const reply = answer();
-      bytes += reply.length;
-      return reply;
-    }),
-  );
+  constructor(queued: readonly Queued[], steps: readonly Step[], session: RespSession) {
+    this.#queued = queued;
+    this.#steps = steps;
+    this.#session = session;
+  }
+
+  /** Returns an observer that answers each SCAN before the later commands run, or undefined if there is no SCAN. */
+  observer(): OperationObserver | undefined {
+    const positions = new Map<number, number>();
+    for (const [position, step] of this.#steps.entries()) {
+      const { body } = (this.#queued[position] as Queued).bound;
+      if ('at' in step && body.kind === 'read' && body.readsInReply) positions.set(step.at, position);
+    }
+    if (positions.size === 0) return undefined;
+    return (at) => {
+      const position = positions.get(at);
+      if (position !== undefined) this.#early.set(position, this.#replyAt(position, []));
+    };
+  }
+
+  all(results: readonly OperationResult[]): ByteString {
+    return array(
+      this.#steps.map((_step, position) => this.#early.get(position) ?? this.#replyAt(position, results)),
+    );
+  }
+
+  #replyAt(position: number, results: readonly OperationResult[]): ByteString {
+    const session = this.#session;
+    const step = this.#steps[position] as Step;
+    if ('refusal' in step) return step.refusal;
+    const { bound, argv } = this.#queued[position] as Queued;
+    const { body } = bound;
+    const answer = (): ByteString =>
+      'local' in step
+        ? runNow(step.local, argv, session)
+        : replyOf(body as DataCommand, results[step.at] ?? NO_RESULT, argv, session);
+    if (body.kind === 'write' || (body.kind === 'read' && !bound.isMeasured)) return answer();
+    // Thousands of INFO or SCAN would make a string longer than JavaScript allows, or keep the node busy for minutes.
+    const { keyspace, clock } = session.node;
+    const { replyBytesMax } = keyspace.limits;
+    if (this.#bytes > replyBytesMax)
+      return error(`ERR the reply is over the limit of ${replyBytesMax} bytes`);
+    if (this.#spentMs > REPLIES_MS_MAX) return TAKES_TOO_LONG;
+    const startedAt = clock.now();
+    const reply = answer();
+    this.#bytes += reply.length;
+    this.#spentMs += clock.now() - startedAt;
+    return reply;
+  }
 }
 
 /** Runs a command that the node answers by itself. */
@@ -125,17 +150,22 @@ function exec(session: RespSession): ByteString | null {
   if (watched !== null && watched.unanswered > 0) return nullArray(session.version);
   const { queued } = transaction;
   const { steps, operations } = stepsOf(queued, session);
-  const command = {
-    ...{ type: 'txn' as const, onFailure: 'continue' as const },
-    ...{ compare: guardsOf(watched), success: operations, failure: [] },
+  const compare = watched?.guards ?? [];
+  const command: Transaction = {
+    type: 'txn',
+    onFailure: 'continue',
+    compare,
+    success: operations,
+    failure: [],
   };
+  const replies = new ExecReplies(queued, steps, session);
   // What may take long counts as a large reply, so that a pipeline of it is not carried out in one turn.
   const isSlow = queued.some(({ bound }) => bound.isMeasured && !bound.isWrite);
   const slowBytes = isSlow ? ANY_REPLY_BYTES : 0;
   if (areReads(operations)) {
     const slot = session.reserve(0);
     session.owed.add(slowBytes + replyBytesOf(node.keyspace, command, session.owed.writtenBytes));
-    readTogether(session, slot, { queued, steps, operations, watched });
+    readTogether(session, slot, { compare, operations, replies });
     return null;
   }
   const refusal = refusalOfWrite({ command, session: null }, node.limits);
@@ -144,9 +174,9 @@ function exec(session: RespSession): ByteString | null {
     session.lastWriteIndex = result.index;
     if (result.type === 'failed') return error(`ERR ${result.message}`);
     if (result.type !== 'txn' || !result.succeeded) return nullArray(session.version);
-    return repliesOf(queued, steps, result.results, session);
+    return replies.all(result.results);
   };
-  session.write(command, reply, NOTHING);
+  session.write(command, reply, NOTHING, replies.observer());
   session.owed.add(slowBytes);
   return null;
 }
@@ -155,22 +185,22 @@ function exec(session: RespSession): ByteString | null {
 function readTogether(
   session: RespSession,
   slot: number,
-  parts: {
-    queued: readonly Queued[];
-    steps: readonly Step[];
-    operations: readonly ReadOperation[];
-    watched: WatchedKeys | null;
-  },
+  parts: { compare: readonly Guard[]; operations: readonly ReadOperation[]; replies: ExecReplies },
 ): void {
   const serve = (keyspace: Keyspace): ByteString => {
-    for (const [key, revision] of parts.watched?.revisions ?? []) {
-      if (keyspace.revisionOf(key) !== revision) return nullArray(session.version);
-    }
+    if (!parts.compare.every((guard) => keyspace.satisfies(guard))) return nullArray(session.version);
     const results = keyspace.readTogether(parts.operations);
     if ('type' in results) return error(`ERR ${results.message}`);
-    return repliesOf(parts.queued, parts.steps, results, session);
+    return parts.replies.all(results);
   };
   session.node.queue.read(session, slot, serve, NOTHING);
+}
+
+/** Returns the condition that the key stays as it is now. */
+function unchangedGuard(keyspace: Keyspace, key: ByteString): Guard {
+  const revision = keyspace.revisionOf(key);
+  if (revision === 0) return { type: 'missingSince', key, revision: keyspace.revision };
+  return { type: 'revision', key, relation: '=', revision };
 }
 
 /** No further command runs until the revisions are known, because it may be the EXEC that needs them. */
@@ -186,7 +216,7 @@ function watch(argv: readonly ByteString[], session: RespSession): ByteString | 
   }
   const serve = (keyspace: Keyspace): ByteString => {
     watched.unanswered -= 1;
-    for (const key of keys) watched.add(key, keyspace.revisionOf(key));
+    for (const key of keys) watched.add(unchangedGuard(keyspace, key));
     return OK;
   };
   const slot = session.reserve(0);
