@@ -22,6 +22,7 @@ const NODE_CODEC: ByteStringCodec = {
   ...PURE_BYTE_STRING_CODEC,
   // In UTF-8 only ASCII characters take a single byte.
   isAscii: (text) => Buffer.byteLength(text, 'utf8') === text.length,
+  textBytes: (text) => Buffer.byteLength(text, 'utf8'),
   fromText: (text) => Buffer.from(text, 'utf8').toString('latin1'),
   write: (target, offset, value) => void latin1Write.call(target, value, offset),
   read: (source, start, end) => latin1Slice.call(source, start, end),

@@ -8,6 +8,8 @@ export type ByteString = string;
 export interface ByteStringCodec {
   /** Returns whether every char code is below 0x80. */
   isAscii(text: string): boolean;
+  /** Returns the length of `text` in UTF-8. */
+  textBytes(text: string): number;
   /** Encodes `text` as UTF-8. A lone surrogate becomes U+FFFD. */
   fromText(text: string): ByteString;
   /** Decodes UTF-8, keeping a leading U+FEFF. Returns null for invalid UTF-8. */
@@ -80,6 +82,7 @@ function toTextPure(value: ByteString): string | null {
 
 export const PURE_BYTE_STRING_CODEC: ByteStringCodec = {
   isAscii: isAsciiLoop,
+  textBytes: (text) => encoder.encode(text).length,
   fromText(text) {
     const bytes = encoder.encode(text);
     return readSlices(bytes, 0, bytes.length);
@@ -103,6 +106,11 @@ function isAscii(text: string): boolean {
 /** Encodes `text` as UTF-8. A lone surrogate becomes U+FFFD; check `text.isWellFormed()` first to prevent that. */
 export function byteStringFromText(text: string): ByteString {
   return isAscii(text) ? text : codec.fromText(text);
+}
+
+/** Returns the length of `text` in UTF-8. */
+export function textBytes(text: string): number {
+  return codec.textBytes(text);
 }
 
 /** Decodes UTF-8. Returns null for invalid UTF-8. */

@@ -187,13 +187,20 @@ function outcomeOf(outcome: unknown): Outcome {
   return outcome === 'unknown' || outcome === 'applied' ? outcome : 'definite';
 }
 
+/** Redis's error, which a node at `connectionsMax` sends if the client has not yet revealed its protocol. */
+export const REDIS_CONNECTION_LIMIT = '-ERR max number of clients reached';
+
 /** Parses a reply. Returns null if the line is not a valid reply. */
 export function parseReply(line: string, form: JsonForm = 'parsed'): Reply | null {
   let fields: Fields;
   try {
     fields = JSON.parse(line) as Fields;
   } catch {
-    return null; // a SyntaxError: not JSON
+    if (!line.startsWith(REDIS_CONNECTION_LIMIT)) return null;
+    return errorOf(null, {
+      code: 'UNAVAILABLE',
+      message: 'connection limit reached (setting connectionsMax)',
+    });
   }
   if (typeof fields !== 'object' || fields === null) return null;
   const id = stringOf(fields, 'id') ?? numberOf(fields, 'id');

@@ -2,6 +2,7 @@
 // ProtocolHandler reads the requests.
 import type { ByteStream } from '../../platform/byte-stream.ts';
 import type { Clock } from '../../platform/clock.ts';
+import { byteStringFromText } from '../../protocol/bytes/byte-string.ts';
 import type { ClientLimits } from './client-limits.ts';
 import {
   byteOrderMarkBytes,
@@ -169,9 +170,12 @@ export class ClientConnection implements GatedConnection {
     return this.#ring.reserve(requestBytes);
   }
 
-  /** Once for each reserved slot, in any order. `reply` includes the end of its line. Ignored after the close. */
-  reply(slot: number, reply: Reply): void {
+  /** Once for each reserved slot, in any order. The reply includes the end of its line. Ignored after the close. */
+  reply(slot: number, given: string | Uint8Array): void {
     if (this.#closed) return;
+    // The ring and the socket count the length of a string, so text is encoded first.
+    const reply =
+      typeof given === 'string' && this.replyEncoding === 'utf8' ? byteStringFromText(given) : given;
     this.#ring.fill(slot, reply);
     // Also when an earlier reply is missing: the request takes no more memory, and others may be read.
     this.#askForFlush();
@@ -284,7 +288,7 @@ export class ClientConnection implements GatedConnection {
   }
 
   #write(reply: Reply): void {
-    if (typeof reply === 'string') this.#stream.write(reply, this.replyEncoding);
+    if (typeof reply === 'string') this.#stream.write(reply, 'latin1');
     else this.#stream.write(reply);
   }
 

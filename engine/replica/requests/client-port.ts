@@ -3,6 +3,7 @@
 import type { ByteStream } from '../../platform/byte-stream.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/log.ts';
+import { REDIS_CONNECTION_LIMIT } from '../../protocol/json-lines/client.ts';
 import { ClientConnection, type ConnectionHost, type CutReason } from './client-connection.ts';
 import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './client-limits.ts';
 import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';
@@ -53,7 +54,8 @@ export class ClientPort implements ConnectionHost {
   readonly #options: ClientPortOptions;
   readonly #connections = new Set<ClientConnection>();
   readonly #httpStreams = new Set<ByteStream>();
-  readonly #turnedAway = new Set<ByteStream>();
+  /** Sends the error to a connection past the limit whose protocol is not known yet. The oldest is first. */
+  readonly #turnedAway = new Set<(protocol: ClientProtocol | null) => void>();
   readonly #stopWatch: () => void;
   #toFlush: ClientConnection[] = [];
   #flushScheduled = false;
@@ -198,26 +200,25 @@ export class ClientPort implements ConnectionHost {
     });
   }
 
-  /** Tells a client that there is no room: in its protocol when it speaks soon, else as a line of JSON, which people can read. */
+  /**
+   * Rejects a connection in its own protocol. A client that stays silent gets Redis's error, because Redis clients open
+   * idle connections for their pools, whereas the others connect in order to send a request.
+   */
   #turnAway(stream: ByteStream): void {
     const message = `connection limit of ${this.limits.connectionsMax} reached (setting connectionsMax)`;
     const refusals: Record<ClientProtocol, string> = {
       jsonLines: `${JSON.stringify({ status: 'error', code: 'UNAVAILABLE', message })}\n`,
-      // Redis's words, which its clients know.
-      resp: '-ERR max number of clients reached\r\n',
+      resp: `${REDIS_CONNECTION_LIMIT}\r\n`,
       http: HTTP_UNAVAILABLE,
     };
-    if (this.#turnedAway.size >= TURNED_AWAY_MAX) {
-      this.#refuse(stream, refusals.jsonLines);
-      return;
-    }
-    const tell = (protocol: ClientProtocol | null) => {
-      if (this.#turnedAway.delete(stream)) this.#refuse(stream, refusals[protocol ?? 'jsonLines']);
+    if (this.#turnedAway.size >= TURNED_AWAY_MAX) this.#turnedAway.values().next().value?.(null);
+    const reject = (protocol: ClientProtocol | null): void => {
+      if (this.#turnedAway.delete(reject)) this.#refuse(stream, refusals[protocol ?? 'resp']);
     };
-    this.#turnedAway.add(stream);
+    this.#turnedAway.add(reject);
     stream.on('error', () => {});
-    stream.on('data', (bytes) => tell(recognizeProtocol(bytes)));
-    this.clock.after(FIRST_BYTES_MS_MAX, () => tell(null));
+    stream.on('data', (bytes) => reject(recognizeProtocol(bytes)));
+    this.clock.after(FIRST_BYTES_MS_MAX, () => reject(null));
   }
 
   #refuse(stream: ByteStream, text: string): void {

@@ -2,6 +2,7 @@
 // taken too much of this turn. It is answered at the latest before the next write of its connection is applied, so that it
 // never sees that write.
 import type { Keyspace } from '../../kv/keyspace.ts';
+import { textBytes } from '../../protocol/bytes/byte-string.ts';
 import type { ClientCounters } from './client-counters.ts';
 import type { AnyServe, Requester } from './requester.ts';
 
@@ -58,7 +59,7 @@ export class ReadServer {
     const startedAt = now();
     const reply = serve(keyspace, client, context);
     client.reply(slot, reply);
-    this.spent(now() - startedAt, reply.length);
+    this.spent(now() - startedAt, client.sendsText ? textBytes(reply) : reply.length);
   }
 
   /** Counts towards this turn. Also for what a protocol answers by itself, and may take long. */

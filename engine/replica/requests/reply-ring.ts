@@ -1,7 +1,9 @@
 // Puts the replies of one connection into the order of its requests: slots are reserved in that order, filled in any
 // order, and taken in that order.
 
-export type Reply = string | Uint8Array;
+import type { ByteString } from '../../protocol/bytes/byte-string.ts';
+
+export type Reply = ByteString | Uint8Array;
 
 const SLOTS_INITIAL = 8;
 const SLOTS_KEPT_WHEN_IDLE = 256;
@@ -27,7 +29,7 @@ export class ReplyRing {
     return this.#tail - this.#head;
   }
 
-  /** Size of the replies not yet taken. Text counts its UTF-16 units. */
+  /** Size of the replies not yet taken. */
   get replyBytes(): number {
     return this.#replyBytes;
   }

@@ -50,6 +50,7 @@ interface HeldRequest {
 }
 
 export class JsonSession implements Requester {
+  readonly sendsText = true;
   writesWaiting = 0;
   readsWaiting = 0;
   readsBehindWrites = 0;

@@ -4,7 +4,7 @@
 
 import type { Change, ChangeHistory } from '../../../kv/change-history.ts';
 import type { Keyspace } from '../../../kv/keyspace.ts';
-import { bytesFromByteString } from '../../../protocol/bytes/byte-string.ts';
+import { bytesFromByteString, textBytes } from '../../../protocol/bytes/byte-string.ts';
 import type { UnwatchRequest, WatchRequest } from '../../../protocol/json-lines/line.ts';
 import { errorReply } from '../../../protocol/json-lines/reply.ts';
 import {
@@ -291,7 +291,7 @@ export class Watches {
     const line = progressLine(watcher.watch, watcher.nextRevision - 1, this.#options.node());
     pass.looksLeft -= LOOKS_PER_EVENT;
     send(connection, line);
-    return line.length;
+    return textBytes(line);
   }
 
   /** Returns how many more bytes the connection may be sent now. */
@@ -305,8 +305,9 @@ export class Watches {
     let held: Change | null = null;
     const sendChange = (change: Change, more: boolean) => {
       const line = eventLine(watcher.watch, lines.membersOf(change), more);
-      room -= line.length;
-      pass.looksLeft -= LOOKS_PER_EVENT + LOOKS_PER_KIB * Math.floor(line.length / 1024);
+      const bytes = textBytes(line);
+      room -= bytes;
+      pass.looksLeft -= LOOKS_PER_EVENT + LOOKS_PER_KIB * Math.floor(bytes / 1024);
       if (change.revision === this.#options.keyspace.revision) watcher.toldAtBytes = history.addedBytes;
       send(connection, line);
     };

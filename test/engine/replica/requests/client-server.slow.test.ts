@@ -303,6 +303,7 @@ describe('bounds', () => {
     const server = await open({ limits: { connectionsMax: 3 } });
     const accepted = [await client(server), await client(server), await client(server)];
     const refused = await client(server);
+    refused.socket.write(ping(1));
     await waitUntil('the refusal', () => refused.ended);
     expect(refused.replies).toMatchObject([{ status: 'error', code: 'UNAVAILABLE' }]);
     expect(refused.text).toContain('connectionsMax');
