@@ -26,7 +26,7 @@ export function addScan(program: Command): void {
     .option('--all', 'list all matching keys, ignoring --limit')
     .option('--cursor <cursor>', 'resume from the cursor that an earlier scan printed')
     .option('--keys', 'print keys only')
-    .option('--lines', 'print each item as a line of JSON, in the input format of bulk-set')
+    .option('--lines', 'print JSON lines for bulk-set; lists all keys unless --limit is given')
     .addHelpText(
       'after',
       `
@@ -39,35 +39,63 @@ Examples:
   quorumlab scan user: --keys
   quorumlab scan --match 'user:*:name'
   quorumlab scan --start a --end b --all
-  quorumlab scan user: --all --lines | quorumlab bulk-set -e 127.0.0.1:8001
+  quorumlab scan user: --lines | quorumlab bulk-set -e 127.0.0.1:8001
 ${EXIT_CODES_HELP}`,
     )
     .action(async (prefix: string | undefined, flags: ScanFlags) => {
       await withClient(flags, async (client) => {
-        const items: ReplyItem[] = [];
-        let left = flags.all ? Number.POSITIVE_INFINITY : (flags.limit ?? SCAN_LIMIT_DEFAULT);
-        let cursor = flags.cursor;
-        do {
-          const page = await readPage(client, pageOptions(prefix, flags, { cursor, left }));
-          left -= page.items.length;
-          cursor = page.cursor ?? undefined;
-          if (flags.json) items.push(...page.items);
-          else if (!(await writeOut(page.items.map((item) => `${showItem(item, flags)}\n`).join('')))) return;
-        } while (cursor !== undefined && left > 0);
-        if (flags.json) await printItems(items, cursor ?? null);
-        else if (cursor !== undefined)
-          remark(`more keys remain: use --all, or continue with --cursor ${cursor}`);
+        const pages = readPages(client, prefix, flags);
+        await (flags.json ? printDocument(pages) : printLines(pages, flags));
       });
     });
 }
 
-/** As one line of JSON, in pieces: the whole may be longer than a string can be. */
-async function printItems(items: readonly ReplyItem[], cursor: string | null): Promise<void> {
-  await writeOut('{"items":[');
-  for (const [at, item] of items.entries()) {
-    if (!(await writeOut(`${at === 0 ? '' : ','}${toJson(itemMembers(item))}`))) return;
+type Page = Awaited<ReturnType<Client['scanPage']>>;
+
+async function* readPages(
+  client: Client,
+  prefix: string | undefined,
+  flags: ScanFlags,
+): AsyncGenerator<Page> {
+  // The lines are a copy for bulk-set, which must not be cut short by a default.
+  const limitDefault = flags.lines ? Number.POSITIVE_INFINITY : SCAN_LIMIT_DEFAULT;
+  let left = flags.all ? Number.POSITIVE_INFINITY : (flags.limit ?? limitDefault);
+  let cursor = flags.cursor;
+  do {
+    const page = await readPage(client, pageOptions(prefix, flags, { cursor, left }));
+    left -= page.items.length;
+    cursor = page.cursor ?? undefined;
+    yield page;
+  } while (cursor !== undefined && left > 0);
+}
+
+async function printLines(pages: AsyncIterable<Page>, flags: ScanFlags): Promise<void> {
+  let cursor: string | null = null;
+  for await (const page of pages) {
+    if (!(await writeOut(page.items.map((item) => `${showItem(item, flags)}\n`).join('')))) return;
+    cursor = page.cursor;
   }
-  await writeOut(`],"cursor":${JSON.stringify(cursor)}}\n`);
+  if (cursor !== null) remark(`more keys remain: use --all, or continue with --cursor ${cursor}`);
+}
+
+/** Prints one line of JSON, page by page. If a page fails, the line stays invalid and the error gets a line of its own. */
+async function printDocument(pages: AsyncIterable<Page>): Promise<void> {
+  const opening = '{"items":[';
+  let cursor: string | null = null;
+  let hasItems = false;
+  try {
+    for await (const page of pages) {
+      for (const item of page.items) {
+        if (!(await writeOut(`${hasItems ? ',' : opening}${toJson(itemMembers(item))}`))) return;
+        hasItems = true;
+      }
+      cursor = page.cursor;
+    }
+  } catch (error) {
+    if (hasItems) await writeOut('\n');
+    throw error;
+  }
+  await writeOut(`${hasItems ? '' : opening}],"cursor":${JSON.stringify(cursor)}}\n`);
 }
 
 /** Nodes that are set to give fewer items at a time choose the size themselves. */
