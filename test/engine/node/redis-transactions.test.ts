@@ -1,10 +1,10 @@
 // WATCH, SCAN inside MULTI and the data set limit, through the sockets of three nodes.
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { RespConnection } from '../replica/api/redis/resp-connection.ts';
-import { startCluster } from './in-process-cluster.ts';
+import { type InProcessCluster, startCluster } from './in-process-cluster.ts';
 
 const MIB = 1024 * 1024;
-let cluster;
+let cluster: InProcessCluster;
 
 function connect(role) {
   const leader = cluster.leader();
