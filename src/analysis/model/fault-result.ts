@@ -92,6 +92,8 @@ export type InjectedFault = FaultAction & {
   place?: DiskPlace;
   /** Set if recovery does not treat the flipped bit as corruption. */
   outlook?: DamageOutlook;
+  /** Set if a partition has healed in part: the links that remain cut because of it. */
+  remainingCuts?: readonly (readonly [NodeId, NodeId])[];
   /** For a disk fault or a power cut: the last entry that the node had reported before it. */
   lastIndex?: number;
   /** When the fault was removed or used up, or the node ran again, or the entry was repaired; null until then. */
@@ -164,6 +166,20 @@ export interface DataLoss {
   writes: { lost: number; acknowledged: number } | null;
   /** A description of a lost committed entry, which any client may have written. */
   finding: string | null;
+  /** Keys of the lost `writes`, the user's own first. It has more than LOST_KEYS_MAX only to show that there are others. */
+  keys?: readonly string[] | undefined;
+}
+
+export const LOST_KEYS_MAX = 10;
+
+/** Whether the key belongs to one of the app's loads or tests. */
+export function isAppKey(key: string): boolean {
+  return key.startsWith('quorumlab:');
+}
+
+export function withLostKeys(known: readonly string[], found: readonly string[]): string[] {
+  const keys = [...new Set([...known, ...found])];
+  return keys.sort((a, b) => Number(isAppKey(a)) - Number(isAppKey(b))).slice(0, LOST_KEYS_MAX + 1);
 }
 
 export interface FaultVerdict {
@@ -178,8 +194,11 @@ export interface FaultVerdict {
  * is the longest wait of a slow write outside the outages.
  */
 export type WriteAvailability =
-  /** No client wrote during the incident, or during its failovers. `leaderlessMs` is the total duration of those. */
-  | { kind: 'noWrites'; leaderlessMs?: number }
+  /**
+   * No client wrote during the incident, or while the cluster could not commit. `leaderlessMs` is the total duration of its
+   * failovers and, with `hasLostQuorum`, of its other periods without a quorum.
+   */
+  | { kind: 'noWrites'; leaderlessMs?: number; hasLostQuorum?: true }
   /**
    * Writes were acknowledged throughout. `longestMs` is the longest time that a write waited. `isSlow`: the waits were as
    * long as outages, but they repeated and all succeeded.

@@ -6,7 +6,7 @@ import type { ProcessView } from '../../../engine/protocol/control/process-view.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FaultAction } from '../../analysis/model/fault-result.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
-import type { FaultOutcome } from '../faults/incident.ts';
+import type { Injection } from '../faults/fault-tracker.ts';
 import { linkWords } from './action-text.ts';
 import { throwFailures } from './error-text.ts';
 import { atOtherEnd, cutLink, cutsBetween, fromRunningEnd, mustHaveOwnEnd, sidesOf } from './link-faults.ts';
@@ -20,7 +20,7 @@ export interface FaultListener {
   /** Called when Repair has lost entries, and has kept those up to `lastIndex`. */
   onTruncated?(lastIndex: number): void;
   /** Called right before a fault is injected, or when one is observed. `outcome` rejects if the fault is refused. */
-  onFault?(action: FaultAction, outcome: Promise<FaultOutcome>): void;
+  onFault?(action: FaultAction, outcome: Promise<Injection>): void;
 }
 
 interface Members {
@@ -49,9 +49,9 @@ export class FaultInjection {
   }
 
   /** Runs `work`, which injects the fault, and reports the fault and its outcome. */
-  run<T>(action: FaultAction, work: () => Promise<T>, learn?: (result: T) => FaultOutcome): Promise<T> {
-    let settle: (outcome: Promise<FaultOutcome>) => void = () => {};
-    const outcome = new Promise<FaultOutcome>((resolve) => {
+  run<T>(action: FaultAction, work: () => Promise<T>, learn?: (result: T) => Injection): Promise<T> {
+    let settle: (outcome: Promise<Injection>) => void = () => {};
+    const outcome = new Promise<Injection>((resolve) => {
       settle = resolve;
     });
     // The caller receives the error.
@@ -110,7 +110,7 @@ export class FaultInjection {
   }
 
   #cutPower(node: ManagedNode, seed: number | null): Promise<void> {
-    const learn = (): FaultOutcome => ({ powerCut: node.lastPowerCut });
+    const learn = (): Injection => ({ powerCut: node.lastPowerCut });
     return this.run({ kind: 'powerCut', nodeId: node.nodeId }, () => node.cutPower(seed), learn);
   }
 

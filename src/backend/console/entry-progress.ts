@@ -2,8 +2,8 @@
 
 import type { EntryLife, EntryMoment } from '../../../engine/protocol/control/entry-view.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import { termAt } from '../../analysis/incident/commit-mark.ts';
 import type { AcceptedAttempt } from '../../analysis/model/typed-write.ts';
-import { termAt } from '../faults/commit-mark.ts';
 
 export function fateIn(status: NodeStatus, { index, term }: AcceptedAttempt): AcceptedAttempt['fate'] {
   const committedTerm = index <= status.raft.commitIndex ? termAt(status, index) : undefined;

@@ -15,6 +15,7 @@ const schema = z.object({
       at: z.number(),
       writes: z.object({ lost: z.number(), acknowledged: z.number() }).nullable(),
       finding: z.string().nullable(),
+      keys: z.array(z.string()).readonly().optional(),
     })
     .optional(),
 });

@@ -79,7 +79,7 @@ export function createActionParts(context: Context): ActionParts {
     view: () => recorder.view(),
     reset: context.reset,
     heal: (repair) => steps.heal(repair),
-    dismiss: () => context.faults.dismiss(),
+    dismiss: () => context.faults.report({ type: 'dismiss' }),
     setTiming: (timing) =>
       setTiming(context, { ...timing, scalesGracePeriod: recorder.view().lesson?.ended === null }),
   });
@@ -234,7 +234,8 @@ function createLessons(
 
 async function setTiming({ stopwatch, supervisor, faults }: Context, timing: Timing): Promise<void> {
   supervisor.checkTiming(timing);
-  faults.interrupt();
+  // The restart must not count toward the result of an incident.
+  faults.report({ type: 'interrupt' });
   stopwatch.allRestart();
   await supervisor.setTiming(timing);
 }

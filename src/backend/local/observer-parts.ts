@@ -3,6 +3,8 @@
 import type { Client } from '../../../engine/client/client-api.ts';
 import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { KeyLedger } from '../../analysis/incident/key-ledger.ts';
+import { WriteLedger } from '../../analysis/incident/write-ledger.ts';
 import { paceOf } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
@@ -13,8 +15,7 @@ import { type OwnCluster, PanelClients } from '../clients/panel-clients.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { WriteTracker } from '../console/write-tracker.ts';
 import { FaultTracker } from '../faults/fault-tracker.ts';
-import { KeyLedger } from '../faults/key-ledger.ts';
-import { type EntryReader, WriteLedger } from '../faults/write-ledger.ts';
+import { type EntryReader, performReadBack } from '../faults/read-back.ts';
 import { LiveJudge } from '../recorder/live-checker.ts';
 import { pictureListener } from '../recorder/node-listener.ts';
 import { Recorder } from '../recorder/recorder.ts';
@@ -53,12 +54,14 @@ export function createObserverParts(
     isEnabled: options.sandbox === undefined,
     marker: platform.lossMarker,
     createLedger: () =>
-      PROFILES[folder.engine].replyIndex === 'index'
-        ? new WriteLedger()
-        : new KeyLedger((key) => clients.probe().get(key)),
+      PROFILES[folder.engine].replyIndex === 'index' ? new WriteLedger() : new KeyLedger(),
     view: () => recorder.view(),
     now: wallClockMs,
-    confirmLeader: () => confirmLeader(clients.probe(), recorder, supervisor),
+    readBack: (readBack) =>
+      performReadBack(readBack, {
+        get: (key) => clients.probe().get(key),
+        openLog: () => confirmLeader(clients.probe(), recorder, supervisor),
+      }),
     record: (item) => recorder.add(item),
   });
   const judge = new LiveJudge((item) => recorder.add(item), stopwatch, folder.engine, {
@@ -86,7 +89,7 @@ export function createObserverParts(
   events.on('notice', recorder.notice);
   events.on('disruption', (nodeId) => stopwatch.disrupted(nodeId));
   events.on('fault', (action, outcome) => faults.inject(action, outcome));
-  events.on('truncated', (lastIndex) => faults.truncated(lastIndex));
+  events.on('truncated', (lastIndex) => faults.report({ type: 'truncated', lastIndex }));
   recorder.subscribe((batch) => faults.take(batch));
   const hasEntries = PROFILES[folder.engine].unsupported.entries === undefined;
   const writes = options.sandbox ? undefined : new WriteTracker(recorder, hasEntries ? supervisor : null);

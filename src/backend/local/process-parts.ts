@@ -8,7 +8,7 @@ import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import { Supervisor } from '../cluster/supervisor.ts';
 import { Outsiders } from '../cluster/unmanaged-members.ts';
 import { DiskBrowser } from '../disk/disk-browser.ts';
-import type { FaultOutcome } from '../faults/incident.ts';
+import type { Injection } from '../faults/fault-tracker.ts';
 import { Emitter } from './emitter.ts';
 import { type PanelHostOptions, randomOf } from './options.ts';
 
@@ -25,7 +25,7 @@ export type ProcessEvents = Emitter<{
   disruption: [nodeId: NodeId];
   truncated: [lastIndex: number];
   /** A fault is about to be injected. `outcome` rejects if it is refused. */
-  fault: [action: FaultAction, outcome: Promise<FaultOutcome>];
+  fault: [action: FaultAction, outcome: Promise<Injection>];
   /** A reset has killed all nodes and emptied their directories. No node of the new cluster has started yet. */
   cluster: [clusterId: string];
 }>;

@@ -20,7 +20,7 @@ import { StaleReads } from './stale-reads.ts';
 const TELL_INTERVAL_MS = 1000;
 const FINDINGS_MAX = 50;
 
-type WriteListener = Pick<FaultTracker, 'attempted' | 'acknowledged'>;
+type WriteListener = Pick<FaultTracker, 'step'>;
 
 export class LiveJudge {
   readonly #tell: (item: ClusterItem) => void;
@@ -55,8 +55,8 @@ export class LiveJudge {
   /** Returns a client whose answers are checked. */
   readonly observe = <Observed extends Partial<Client>>(client: Observed): Observed =>
     observedClient(client, {
-      attempted: (stage, latencyMs) => this.#writes?.attempted(stage, latencyMs),
-      answered: (operation, receipt) => this.#answered(operation, receipt),
+      attempted: (stage, latencyMs) => this.#writes?.step({ type: 'attempt', stage, latencyMs }),
+      answered: (operation, receipt, keys) => this.#answered(operation, receipt, keys),
       ended: (operation) => {
         if (operation.outcome === 'unknown' || operation.outcome === 'failed')
           this.#stopwatch.unanswered(operation.from, operation.outcome);
@@ -117,12 +117,15 @@ export class LiveJudge {
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
-  #answered(operation: AnsweredOperation, { nodeId, node, term }: Receipt): void {
+  #answered(operation: AnsweredOperation, { nodeId, node, term }: Receipt, keys: readonly string[]): void {
     const found = this.#clients.judge(operation);
     if (found !== null && this.#staleReads === null) this.#found({ rule: 'linearizable', ...found });
     if (term === null) return;
     const { index, at, key, isWrite } = operation;
-    this.#writes?.acknowledged({ index, term, at, key: isWrite ? key?.name : undefined });
+    this.#writes?.step({
+      type: 'acknowledged',
+      write: { index, term, at, keys, isSet: isWrite && key !== null },
+    });
     if (!this.#answersNameEntries) return;
     const lost = this.#nodes.checkAnswerAt({ index, term }, String(nodeId ?? node), at);
     if (lost !== null) this.#found(lost);

@@ -5,8 +5,8 @@ import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
+import type { WriteStage } from '../../analysis/incident/write-stalls.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
-import type { WriteStage } from '../faults/write-stalls.ts';
 import type { AnsweredOperation } from './client-checker.ts';
 import type { EndedOperation } from './slow-operations.ts';
 
@@ -22,6 +22,8 @@ interface Answer {
   /** False: the key stays as it was. */
   written?: boolean;
   success?: boolean | null;
+  /** The branch that a transaction took. */
+  succeeded?: boolean;
 }
 
 type Method = (...parameters: readonly unknown[]) => Promise<Answer>;
@@ -30,7 +32,8 @@ const UNAVAILABLE_CODES: readonly string[] = ['UNAVAILABLE', 'TIMEOUT', 'NO_SPAC
 
 export interface Observer {
   attempted?: (stage: WriteStage, latencyMs?: number) => void;
-  answered: (operation: AnsweredOperation, receipt: Receipt) => void;
+  /** `keys` are the text keys that the operation wrote. */
+  answered: (operation: AnsweredOperation, receipt: Receipt, keys: readonly string[]) => void;
   ended: (operation: EndedOperation) => void;
 }
 
@@ -81,6 +84,7 @@ function observedMethod(method: Method, name: string, { attempted, answered, end
       answered(
         { ...of, startedAt, at: wallClockMs(), index, key: keyOf(of.what, key, answer) },
         answer.receipt,
+        report ? writtenKeys(parameters[0], answer) : [],
       );
     }
     return answer;
@@ -91,6 +95,16 @@ function observedMethod(method: Method, name: string, { attempted, answered, end
 function isWriteCall(name: string, first: unknown): boolean {
   if (name === 'run') return !isRead((first as TransactionOperation).command);
   return name === 'txn' || IS_WRITE[name] === true;
+}
+
+/** `request` is a key, a list of items, an operation or a transaction. */
+function writtenKeys(request: unknown, answer: Answer): string[] {
+  if (typeof request === 'string') return [request];
+  if (Array.isArray(request)) return request.flatMap((part) => writtenKeys(part, answer));
+  const { command, key, items, success, failure } = (request ?? {}) as Record<string, unknown>;
+  const part = key ?? items ?? (answer.succeeded ? success : failure);
+  if (part === undefined || (command && isRead(command as TransactionOperation['command']))) return [];
+  return writtenKeys(part, answer);
 }
 
 /** Without values, which are nobody's business who is sent the recording. */

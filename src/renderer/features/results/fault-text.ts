@@ -66,6 +66,12 @@ export function partitionClause(sides: readonly (readonly NodeId[])[], isOver = 
   return `${isOver ? subject(apart.flat(), 'was', 'were') : subject(apart.flat(), 'is', 'are')} partitioned`;
 }
 
+function cutsClause(cuts: NonNullable<InjectedFault['remainingCuts']>): string {
+  const names = cuts.map((ends) => ends.map(nodeName).join('–'));
+  if (names.length === 1) return `Link ${names[0]} is still cut`;
+  return `${names.length > NAMES_MAX ? `${names.length} links` : `Links ${listed(names)}`} are still cut`;
+}
+
 /** A node name such as n1 keeps its case. */
 export function capitalized(text: string): string {
   return /^[a-z]{2}/.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text;
@@ -100,7 +106,7 @@ function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
     case 'corrupt':
       return `Entry ${count(fault.index)} ${is} corrupt on ${nodeName(fault.nodeId)}'s disk`;
     case 'partition':
-      return partitionClause(fault.groups, isOver);
+      return fault.remainingCuts ? cutsClause(fault.remainingCuts) : partitionClause(fault.groups, isOver);
     case 'link': {
       const { effect } = fault.fault;
       return `Link ${locationOf(fault)} ${is} ${effect.kind === 'loss' ? 'lossy' : linkEffectWords(effect)}`;

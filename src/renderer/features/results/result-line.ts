@@ -84,7 +84,7 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
   if (result.needsWrites) return `${UNTRIGGERED.write} yet.`;
   if (leader === null) return 'There is no leader.';
   const name = nodeName(leader.process.nodeId);
-  if (fault?.kind === 'partition') return `${name} leads the majority.`;
+  if (fault?.kind === 'partition' && !fault.remainingCuts) return `${name} leads the majority.`;
   const discard = fault === result.faults.at(-1) && lastDiscard(result);
   const election = result.elections.at(-1);
   if (election?.winner === leader.process.nodeId && election.at >= (fault?.at ?? 0)) {

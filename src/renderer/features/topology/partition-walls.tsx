@@ -1,6 +1,7 @@
 // The sides of a partition and the walls between them.
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
-import { quorumOf, type Sides } from '../../model/cluster/partition-sides.ts';
+import type { Sides } from '../../../analysis/model/partition.ts';
+import { quorumOf } from '../../model/cluster/partition-sides.ts';
 import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
 
 export function PartitionWalls({

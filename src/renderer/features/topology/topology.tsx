@@ -1,12 +1,13 @@
 // The stage: the result strip, the nodes with their links and messages, the clients and the quorum.
 import { useMemo } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { partitionSides } from '../../../analysis/model/partition.ts';
 import { deferred } from '../../components/deferred.tsx';
 import { useHiddenParts, useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
 import { clientRouteOf, placeClients } from '../../model/cluster/clients-place.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
-import { partitionSides, withIsolatedTogether } from '../../model/cluster/partition-sides.ts';
+import { withIsolatedTogether } from '../../model/cluster/partition-sides.ts';
 import { layoutWithClient } from '../../model/cluster/step-layout.ts';
 import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
@@ -46,7 +47,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const shownNodes = useHiddenParts().includes('nodes') ? view.nodes.slice(0, 1) : view.nodes;
   const ids = useStable(shownNodes.map(({ process }) => process.nodeId));
   const isThirdParty = useIsThirdParty();
-  const allSides = partitionSides(view, links);
+  const allSides = partitionSides(view);
   const sides = useStable(isThirdParty ? withIsolatedTogether(allSides) : allSides);
   const isStepping = step !== undefined;
   const lesson = useOpenLesson();

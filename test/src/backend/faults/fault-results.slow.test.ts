@@ -4,6 +4,7 @@ import { ClusterClient } from '../../../../engine/client/cluster-client.ts';
 import { leaderOf } from '../../../../src/analysis/model/leader.ts';
 import { damagesMajority, spareVoters } from '../../../../src/analysis/model/quorum.ts';
 import { faultStory } from '../../../../src/renderer/features/results/fault-text.ts';
+import { stripOf } from '../../../../src/renderer/features/results/strip-content.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
 import { allUp, host, leaderId, run, view, watch } from '../watch-backend.ts';
@@ -133,7 +134,17 @@ it('counts the writes that a power cut loses when fsync lies on every node', asy
   expect(await run('get key')).toContain('"v"');
   expect(view.faultResult.verdict.loss).toMatchObject({ acknowledged: 15, lost: 5 });
   expect(view.dataLoss.writes).toEqual({ acknowledged: 15, lost: 5 });
+  expect(view.dataLoss.keys).toEqual(['key']);
   expect(Math.max(...observed('discarded').map(({ entries }) => entries))).toBe(5);
+});
+
+it('lists the keys of every kind of lost write, and not those that were only read', async () => {
+  await run('mset kept=1 e=1');
+  const lines = ['incr a', 'mset b=1 c=2', 'txn get kept; set d 1', 'del e'];
+  await lose(async () => {
+    for (const line of lines) await run(line);
+  });
+  expect(stripOf(view).story[0]).toBe('Keys with lost writes: e, a, b, c and d.');
 });
 
 it.each([

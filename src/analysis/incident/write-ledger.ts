@@ -1,26 +1,38 @@
-// Remembers the log position of each acknowledged write, and reads the positions back from the leader's log. Reading keys
+// Remembers the log position of each acknowledged write, so that it can be read back from the leader's log. Reading keys
 // cannot reveal a loss under load, because the next write to a key hides it. A write has survived if the committed log has
 // an entry with its index and term, and then so have all earlier writes of that term (Log Matching, Raft paper §5.3).
-import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
+import { isAppKey } from '../model/fault-result.ts';
 
 /** The number of writes from before the first fault that an incident checks. */
 export const RECENT_WRITES_MAX = 500;
 
-interface LogPosition {
-  index: number;
-  term: number;
-}
+/** The number of keys that are remembered for each term, to name those of lost writes. */
+const KEYS_MAX = 1000;
 
 export interface LossCount {
   acknowledged: number;
   lost: number;
+  /** The known keys of the lost writes. */
+  keys?: readonly string[];
 }
 
-/** For etcd, `index` is a revision. `key` is present if the write set one key. */
-export type AcknowledgedWrite = LogPosition & { at: number; key?: string | undefined };
+export interface AcknowledgedWrite {
+  /** For etcd, a revision. */
+  index: number;
+  term: number;
+  at: number;
+  keys: readonly string[];
+  /** Whether the write gave its only key a new value. */
+  isSet: boolean;
+}
+
+/** The writes that were acknowledged before a read-back began. */
+export type ReadBack =
+  | { kind: 'log'; terms: readonly TermWrites[] }
+  | { kind: 'keys'; writes: readonly { key: string; revision: number }[] };
 
 /** Remembers the writes that were acknowledged to the app's clients, and counts the missing ones. */
-export interface LossCheck {
+export interface Ledger {
   readonly isEmpty: boolean;
   /** Whether new writes call for another read-back. */
   readonly hasUnchecked: boolean;
@@ -32,21 +44,20 @@ export interface LossCheck {
   markLost?(isLost: (write: AcknowledgedWrite) => boolean): void;
   truncated?(lastIndex: number): void;
   settle?(): LossCount | null;
-  readBack(openLog: () => Promise<EntryReader>): Promise<LossCount>;
+  beginReadBack(): ReadBack;
+  /** Takes a count for each part of the last read-back, and returns the total. */
+  endReadBack(counts: readonly LossCount[]): LossCount;
 }
-
-/** Reads the entry at one index from the leader's log. */
-export type EntryReader = (
-  index: number,
-) => Promise<Pick<EntriesRead, 'firstIndex'> & { entries: readonly LogPosition[] }>;
 
 type Range = [first: number, last: number];
 
 /** The writes that one leader acknowledged. */
-interface TermWrites {
+export interface TermWrites {
   term: number;
   /** Sorted and disjoint. */
   ranges: Range[];
+  /** The index of the last write to each key. */
+  keys: Map<string, number>;
   /** The time of the last acknowledgement. */
   at: number;
   /** Set if the term was used a second time: entries from this index on belong to the second leader. */
@@ -57,7 +68,7 @@ interface TermWrites {
   counted: LossCount;
 }
 
-export class WriteLedger implements LossCheck {
+export class WriteLedger implements Ledger {
   #recent: (AcknowledgedWrite & { isLost?: true })[] = [];
   /** Null outside an incident. */
   #terms: TermWrites[] | null = null;
@@ -99,8 +110,9 @@ export class WriteLedger implements LossCheck {
   settle(): LossCount | null {
     if (this.#terms !== null) return null;
     const writes = this.#recent.splice(0, this.#recent.findLastIndex(({ isLost }) => isLost) + 1);
-    const lost = writes.filter(({ isLost }) => isLost).length;
-    return lost === 0 ? null : { acknowledged: writes.length, lost };
+    const lost = writes.filter(({ isLost }) => isLost);
+    if (lost.length === 0) return null;
+    return { acknowledged: writes.length, lost: lost.length, keys: lost.flatMap(({ keys }) => keys) };
   }
 
   /** Nodes that have lost their durable term can elect a second leader in it, whose entries look like the lost ones. */
@@ -110,33 +122,49 @@ export class WriteLedger implements LossCheck {
     }
   }
 
-  /**
-   * Counts the writes that were acknowledged before the call. `confirm` runs after they have been
-   * listed and returns the reader. Writes that were compacted before any check are not counted.
-   */
-  async readBack(confirm: () => Promise<EntryReader>): Promise<LossCount> {
-    const terms = (this.#terms ?? []).map((writes) => ({ writes, ranges: structuredClone(writes.ranges) }));
+  beginReadBack(): ReadBack {
     this.hasUnchecked = false;
-    const read = await confirm();
-    const total = { acknowledged: 0, lost: 0 };
-    for (const { writes, ranges } of terms) {
-      writes.counted = await countTerm({ ...writes, ranges }, read);
-      total.acknowledged += writes.counted.acknowledged;
-      total.lost += writes.counted.lost;
-    }
-    return total;
+    // The lists are copied, because a later write may not be in the log that is read.
+    const copy = (writes: TermWrites): TermWrites => ({
+      ...writes,
+      ranges: [...writes.ranges],
+      keys: new Map(writes.keys),
+    });
+    return { kind: 'log', terms: (this.#terms ?? []).map(copy) };
   }
 
-  #file({ index, term, at }: AcknowledgedWrite): void {
+  endReadBack(counts: readonly LossCount[]): LossCount {
+    for (const [position, writes] of (this.#terms ?? []).entries())
+      writes.counted = counts[position] ?? writes.counted;
+    return {
+      acknowledged: counts.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
+      lost: counts.reduce((sum, { lost }) => sum + lost, 0),
+      keys: counts.flatMap(({ keys = [] }) => keys),
+    };
+  }
+
+  #file({ index, term, at, keys }: AcknowledgedWrite): void {
     if (this.#terms === null) return;
     this.hasUnchecked = true;
     let writes = this.#terms.findLast((known) => known.term === term && known.reusedFrom === null);
     if (writes === undefined) {
-      writes = { term, ranges: [], at, reusedFrom: null, counted: { acknowledged: 0, lost: 0 } };
+      writes = {
+        term,
+        ranges: [],
+        keys: new Map(),
+        at,
+        reusedFrom: null,
+        counted: { acknowledged: 0, lost: 0 },
+      };
       this.#terms.push(writes);
     }
     writes.at = at;
     insert(writes.ranges, index);
+    for (const key of keys) {
+      // A load with many keys leaves half of the room to the user's keys.
+      const hasRoom = writes.keys.size < (isAppKey(key) ? KEYS_MAX / 2 : KEYS_MAX);
+      if (hasRoom || writes.keys.has(key)) writes.keys.set(key, Math.max(index, writes.keys.get(key) ?? 0));
+    }
   }
 }
 
@@ -151,37 +179,7 @@ function insert(ranges: Range[], index: number): void {
   ranges.splice(joinsBefore ? position : position + 1, Number(joinsBefore) + Number(joinsAfter), joined);
 }
 
-function countFrom(ranges: readonly Range[], from: number): number {
+/** Counts the indexes from `from` on. */
+export function countFrom(ranges: readonly Range[], from: number): number {
   return ranges.reduce((sum, [first, last]) => sum + Math.max(0, last - Math.max(first, from) + 1), 0);
-}
-
-async function countTerm(writes: TermWrites, read: EntryReader): Promise<LossCount> {
-  const { term, ranges, reusedFrom, keptIndex, counted } = writes;
-  const [first, last] = [ranges[0]?.[0] ?? 0, ranges.at(-1)?.[1] ?? 0];
-  const acknowledged = countFrom(ranges, 0);
-  if (keptIndex !== undefined)
-    return { acknowledged, lost: Math.max(counted.lost, countFrom(ranges, keptIndex + 1)) };
-  const { firstIndex } = await read(last);
-  const has = async (index: number): Promise<boolean> => {
-    const found = await read(index);
-    if (found.firstIndex > index) throw new Error('The log was compacted during the read-back.');
-    return (
-      found.entries.some((entry) => entry.index === index && entry.term === term) &&
-      index < (reusedFrom ?? Number.POSITIVE_INFINITY)
-    );
-  };
-  if (await has(Math.max(last, firstIndex))) return { acknowledged, lost: 0 };
-  if (last < firstIndex) return counted;
-  let [low, high] = [Math.max(first, firstIndex), last];
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if (await has(middle)) low = middle + 1;
-    else high = middle;
-  }
-  const lost = countFrom(ranges, low);
-  if (low > firstIndex || first >= firstIndex) return { acknowledged, lost };
-  // No entry of the term is left that could vouch for the compacted writes.
-  const kept = Math.min(counted.acknowledged - counted.lost, acknowledged - lost);
-  const lostInAll = Math.max(lost, counted.lost);
-  return { acknowledged: kept + lostInAll, lost: lostInAll };
 }

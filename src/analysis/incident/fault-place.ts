@@ -3,9 +3,9 @@
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { DiskFault } from '../../../engine/protocol/control/faults.ts';
 import type { InjectedPlaces } from '../../../engine/protocol/control/node-status.ts';
-import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
-import type { InjectedFault } from '../../analysis/model/fault-result.ts';
-import { sameJson } from '../../analysis/reducer/reduce.ts';
+import type { ClusterItem } from '../model/cluster-view.ts';
+import type { InjectedFault } from '../model/fault-result.ts';
+import { sameJson } from '../reducer/reduce.ts';
 
 const FIELDS: Partial<Record<DiskFault['effect']['kind'], 'bitFlip' | 'unsynced' | 'failed'>> = {
   bitFlip: 'bitFlip',

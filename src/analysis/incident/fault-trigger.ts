@@ -2,7 +2,7 @@
 import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { FaultObservation, FaultTrigger, InjectedFault } from '../../analysis/model/fault-result.ts';
+import type { FaultObservation, FaultTrigger, InjectedFault } from '../model/fault-result.ts';
 
 interface Evidence {
   /** The status of the fault's node at the injection. */

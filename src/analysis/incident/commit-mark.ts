@@ -4,7 +4,7 @@
 import { reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
+import type { ClusterItem } from '../model/cluster-view.ts';
 
 export class CommitMark {
   /** The highest entry that a leader has reported as committed. */

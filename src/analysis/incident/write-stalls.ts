@@ -7,15 +7,10 @@ import {
   type FailoverGap,
   outagesOf,
   paceOf,
-} from '../../analysis/model/cluster-view.ts';
-import {
-  type Outage,
-  outageMsMin,
-  STALL_MS_MIN,
-  type WriteAvailability,
-} from '../../analysis/model/fault-result.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
-import { needsRepair, quorumState } from '../../analysis/model/quorum.ts';
+} from '../model/cluster-view.ts';
+import { type Outage, outageMsMin, STALL_MS_MIN, type WriteAvailability } from '../model/fault-result.ts';
+import { leaderOf } from '../model/leader.ts';
+import { needsRepair, quorumState } from '../model/quorum.ts';
 
 /** `failed`: the cluster could not commit the write. `dropped`: it ended otherwise, for example because it was invalid. */
 export type WriteStage = 'sent' | 'acknowledged' | 'failed' | 'dropped';
@@ -44,11 +39,17 @@ export class WriteStalls {
   #hasFailed = false;
   /** Whether the cluster had no leader or no quorum at some time during this wait. */
   #wasBlocked = false;
+  /** The start of the current time without a quorum or an acknowledgement; null if the cluster has a quorum. */
+  #quorumLostAt: number | null = null;
+  /** The periods without a quorum in this incident, whether or not a client wrote. */
+  #quorumless: Period[] = [];
   /** The last long wait that succeeded, unless a fast write has followed it. */
   #slowWait: Period | null = null;
   /** The periods in which the app itself did not run. */
   #suspensions: Period[] = [];
   #outageMs = outageMsMin(1);
+  /** A wait of this length is an outage if the cluster is known to be blocked. */
+  #stallMs = STALL_MS_MIN;
   /** Whether the cluster has been able to commit, or has needed Repair. The time before that is not an outage. */
   #hasStarted = false;
   /** True until the first acknowledgement, fault or loss of the leader. Until then, a long wait alone is no outage. */
@@ -62,6 +63,7 @@ export class WriteStalls {
     this.#isWarmingUp = false;
     this.#longestMs = null;
     this.#slowestMs = 0;
+    this.#quorumless = [];
   }
 
   /** `latencyMs` is the time since an acknowledged write was sent. */
@@ -95,12 +97,15 @@ export class WriteStalls {
   update(view: View, now: number): void {
     const isBlocked = !canCommit(view, this.#hasFailed);
     this.#outageMs = outageMsMin(paceOf(view));
+    this.#stallMs = Math.min(this.#outageMs, STALL_MS_MIN * (paceOf(view) ?? 1));
+    if (this.#hasStarted && isBlocked && quorumState(view).obstacle !== null) this.#quorumLostAt ??= now;
+    else this.#regainQuorum(now);
     if (view.step !== undefined || !this.#hasStarted) this.#endWait(now);
     else if (this.#waitingSince !== null) {
       const waitedMs = this.#waitedMs(now);
-      const stallMs = Math.min(this.#outageMs, STALL_MS_MIN * (paceOf(view) ?? 1));
       this.#wasBlocked ||= isBlocked;
-      this.#isStalled ||= this.isOverdue(now) || (isBlocked && (this.#hasFailed || waitedMs >= stallMs));
+      this.#isStalled ||=
+        this.isOverdue(now) || (isBlocked && (this.#hasFailed || waitedMs >= this.#stallMs));
       if (waitedMs >= STALL_MS_MIN) this.#longestMs = Math.max(this.#longestMs ?? 0, waitedMs);
       // Without a waiting write, only the state of the cluster can end an outage.
       if (!isBlocked && !this.isWriting(now)) this.#endWait(this.#wasBlocked ? now : this.#lastAttemptAt);
@@ -122,7 +127,11 @@ export class WriteStalls {
   measure({ failovers }: View, startedAt: number): WriteAvailability {
     const isDuring = ({ to }: Outage): boolean => to === null || to >= startedAt;
     const [outages, gaps] = [this.outages.filter(isDuring), outagesOf({ failovers }).filter(isDuring)];
-    const periods = merge([...outages, ...this.#whileRunning(gaps)]);
+    const measured = merge([...outages, ...this.#whileRunning(gaps)]);
+    const unmeasured = this.#whileRunning(this.#quorumless).filter(
+      ({ from, to }) => !measured.some((other) => other.from <= (to ?? from) && from <= (other.to ?? from)),
+    );
+    const periods = [...measured, ...unmeasured];
     const totalMs = totalMsOf(periods);
     const open = periods.find(({ to }) => to === null);
     const isIdle = outages.length === 0;
@@ -138,12 +147,23 @@ export class WriteStalls {
     const isBound = totalMs > totalMsOf(outages);
     if (!isIdle) return { kind: 'gap', count: periods.length, totalMs, ...(isBound && { isBound }), ...slow };
     const isSlow = (this.#longestMs ?? 0) >= this.#outageMs;
+    if (unmeasured.length > 0 && !isSlow)
+      return { kind: 'noWrites', leaderlessMs: totalMs, hasLostQuorum: true };
     if (gaps.length > 0 && !isSlow) return { kind: 'noWrites', leaderlessMs: totalMs };
     if (this.#longestMs === null) return { kind: 'noWrites' };
     return { kind: 'noGap', longestMs: Math.ceil(this.#longestMs), ...(isSlow && { isSlow }) };
   }
 
+  /** A client that writes steadily measures a short loss of the quorum itself. */
+  #regainQuorum(to: number): void {
+    const from = this.#quorumLostAt ?? to;
+    this.#quorumLostAt = null;
+    if (to - from > (from - this.#lastAttemptAt < this.#stallMs ? this.#stallMs : 0))
+      this.#quorumless = [...this.#quorumless, { from, to }].slice(-FAILOVERS_MAX);
+  }
+
   #acknowledge(at: number, latencyMs: number): void {
+    this.#regainQuorum(at);
     const wait = { from: this.#waitingSince ?? at, to: at };
     const waitedMs = this.#runningMs(wait);
     this.#longestMs = Math.max(this.#longestMs ?? 0, waitedMs, latencyMs);

@@ -1,21 +1,19 @@
 // Follows one incident: which faults are active, what the nodes did about them, and whether they have recovered.
 
-import type { DamageOutlook } from '../../../engine/protocol/control/corruption-request.ts';
-import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { assess } from '../../analysis/model/assessment.ts';
+import { assess } from '../model/assessment.ts';
 import {
   type ClusterItem,
   type ClusterView,
   type NodeView,
   paceOf,
   timingOf,
-} from '../../analysis/model/cluster-view.ts';
-import { isCovered } from '../../analysis/model/covered-damage.ts';
-import { exitCause } from '../../analysis/model/exit-cause.ts';
+} from '../model/cluster-view.ts';
+import { isCovered } from '../model/covered-damage.ts';
+import { exitCause } from '../model/exit-cause.ts';
 import type {
   DamagedEntry,
   FaultAction,
@@ -24,16 +22,15 @@ import type {
   IncidentCourse,
   IncidentSetup,
   InjectedFault,
-} from '../../analysis/model/fault-result.ts';
-import { trimObservations } from '../../analysis/model/incident-course.ts';
-import { entriesBehind } from '../../analysis/model/lag.ts';
-import { leaderOf } from '../../analysis/model/leader.ts';
-import { isDown } from '../../analysis/model/process-state.ts';
-import type { PowerCutLoss } from '../../cluster/local/power-cut-report.ts';
+} from '../model/fault-result.ts';
+import { trimObservations } from '../model/incident-course.ts';
+import { entriesBehind } from '../model/lag.ts';
+import { leaderOf } from '../model/leader.ts';
+import { isDown } from '../model/process-state.ts';
 import {
   effectiveState,
   hasBegun,
-  isListedIn,
+  isListed,
   isReplaced,
   noteUse,
   type TrackedFault,
@@ -41,6 +38,7 @@ import {
 } from './active-faults.ts';
 import { findPlace } from './fault-place.ts';
 import { firstTrigger, nextTrigger } from './fault-trigger.ts';
+import type { FaultOutcome } from './reports.ts';
 
 const LAG_MS_MIN = 150;
 /** A growing lag is updated at this interval, because each update is drawn and recorded. */
@@ -53,18 +51,6 @@ const DAMAGE_RULES: readonly string[] = ['W8', 'S3'];
 
 type View = Pick<ClusterView, 'at' | 'nodes' | 'workload'>;
 type Observed<Kind> = Extract<FaultObservation, { kind: Kind }>;
-
-/** What the supervisor has learned by injecting a fault. */
-export interface FaultOutcome {
-  /** The entry that was corrupted. */
-  index?: number;
-  place?: DiskPlace;
-  batchEnd?: number;
-  outlook?: DamageOutlook | undefined;
-  powerCut?: PowerCutLoss | null;
-  /** Returns whether a command has removed the disk fault. */
-  isRemoved?: () => boolean;
-}
 
 /** A node that has yet to catch up. */
 interface Recovery {
@@ -105,7 +91,9 @@ export class Incident {
     return this.#faults.length === 0;
   }
 
-  begin(action: FaultAction, view: ClusterView, at: number): TrackedFault {
+  begin(faultId: number, action: FaultAction, view: ClusterView, at: number): TrackedFault {
+    // An incident that still waits for its verdict continues.
+    this.endedAt = null;
     const node = nodeIn(view, action.nodeId);
     const lastIndex = lastIndexOf(node);
     const before = node?.status;
@@ -119,25 +107,31 @@ export class Incident {
       fault.place = before.injectedPlaces.unsynced;
     const awaits = firstTrigger(fault);
     if (awaits) fault.awaits = awaits;
-    const tracked = { fault, appliedAt: null, before, wasSeen: false };
+    const tracked = { faultId, fault, appliedAt: null, before, wasSeen: false };
     this.#faults.push(tracked);
     return tracked;
   }
 
-  /** The fault was refused. */
-  withdraw(tracked: TrackedFault): void {
-    this.#faults = this.#faults.filter((other) => other !== tracked);
+  /** Takes the outcome of an injection, or null if it was rejected. Returns false for a fault of another incident. */
+  settle(faultId: number, outcome: FaultOutcome | null, at: number): boolean {
+    const tracked = this.#faults.find((each) => each.faultId === faultId);
+    if (tracked && outcome) this.#apply(tracked, outcome, at);
+    else this.#faults = this.#faults.filter((other) => other !== tracked);
+    return tracked !== undefined;
   }
 
-  applied(
+  removed(faultId: number): void {
+    for (const tracked of this.#faults) if (tracked.faultId === faultId) tracked.isRemoved = true;
+  }
+
+  #apply(
     tracked: TrackedFault,
-    { index, place, batchEnd, outlook, powerCut, isRemoved }: FaultOutcome,
+    { index, place, batchEnd, outlook, powerCut }: FaultOutcome,
     at: number,
   ): void {
     const { fault } = tracked;
     const { nodeId } = fault;
     tracked.appliedAt = at;
-    tracked.isRemoved = isRemoved;
     this.revision += 1;
     for (const other of this.#faults) {
       if (other !== tracked && isReplaced(other.fault, fault)) other.fault.endedAt ??= at;
@@ -204,19 +198,19 @@ export class Incident {
   describe(view: View): Omit<FaultResult, 'id' | 'verdict' | keyof IncidentCourse> {
     const isWriting = view.workload.running && view.workload.writeRatio > 0;
     const waits = ({ fault }: TrackedFault): boolean => fault.awaits === 'write' && fault.endedAt === null;
-    return structuredClone({
+    return {
       setup: this.#setup,
       startedAt: this.startedAt,
       endedAt: this.endedAt,
-      faults: this.#faults.filter(hasBegun).map(({ fault }) => fault),
-      observations: this.#observations.toSorted((a, b) => a.at - b.at),
+      faults: this.#faults.filter(hasBegun).map(({ fault }) => ({ ...fault })),
+      observations: this.#observations.map((each) => ({ ...each })).sort((a, b) => a.at - b.at),
       needsWrites: !isWriting && this.#faults.some(waits),
       damage: view.nodes.flatMap(({ process: { nodeId, damage } }): DamagedEntry[] =>
         damage?.index === undefined
           ? []
           : [{ nodeId, index: damage.index, state: damage.isDetected ? 'repairing' : 'undetected' }],
       ),
-    });
+    };
   }
 
   #observe<Observation extends FaultObservation>(observation: Observation): Observation {
@@ -415,14 +409,14 @@ export class Incident {
     if (fault.kind === 'corrupt') return fault.outlook !== 'covered' && node.process.damage !== undefined;
     if (fault.kind !== 'disk' && fault.kind !== 'link' && fault.kind !== 'partition')
       return effectiveState(node.process) !== 'running';
-    const isListed = isListedIn(view, fault);
-    tracked.wasSeen ||= isListed;
+    const isReported = isListed(tracked, this.#faults, view);
+    tracked.wasSeen ||= isReported;
     // A node's reply can arrive before its report of the fault.
     const isEarly =
       !tracked.wasSeen && node.process.state === 'running' && (node.status?.at ?? 0) <= appliedAt;
     const mayExit = (node.status?.at ?? 0) <= (tracked.usedUpAt ?? -Infinity) + SURVIVAL_MS;
     const isExiting = fault.kind === 'disk' && (mayExit || this.#recoveries.get(fault.nodeId)?.isExiting);
-    return isListed || isEarly || (isExiting === true && !isDown(node));
+    return isReported || isEarly || (isExiting === true && !isDown(node));
   }
 }
 

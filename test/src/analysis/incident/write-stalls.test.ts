@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
 import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
+import { WriteStalls } from '../../../../src/analysis/incident/write-stalls.ts';
 import { quorumState } from '../../../../src/analysis/model/quorum.ts';
-import { WaitTimer } from '../../../../src/backend/faults/wait-timer.ts';
-import { WriteStalls } from '../../../../src/backend/faults/write-stalls.ts';
-import { sampleProcess, sampleStatus } from '../sample-values.ts';
+import { sampleProcess, sampleStatus } from '../../backend/sample-values.ts';
 
 /** Returns a view in which n1 leads, and both followers have these disk faults and alarms. */
 function viewOf(faults = [], alarms = []) {
@@ -163,24 +162,15 @@ it('allows four message delays in Slow', () => {
   expect([2599, 2600].map((ms) => verdictAfter([ms], { ...healthy, nodes }).kind)).toEqual(['noGap', 'gap']);
 });
 
-it('excludes the time in which the app did not run', () => {
+it('reports a period without a quorum in which no client wrote', () => {
   const stalls = new WriteStalls();
-  let now = 0;
-  const timer = new WaitTimer({
-    now: () => now,
-    onTick: () => false,
-    onSuspension: (period) => stalls.exclude(period),
-  });
-  stalls.update(healthy, timer.now());
+  stalls.update(healthy, 0);
   stalls.beginIncident();
-  stalls.take('sent', timer.now());
-  timer.start();
-  now = 60_000;
-  stalls.update(healthy, timer.now());
-  stalls.take('acknowledged', 60_005, 60_005);
-  stalls.update(healthy, 60_005);
-  timer.stop();
-  expect(stalls.measure(healthy, 0)).toEqual({ kind: 'noGap', longestMs: 5 });
+  stalls.take('sent', 10);
+  stalls.take('acknowledged', 15, 5);
+  stalls.update(hung, 1000);
+  stalls.update(healthy, 1200);
+  expect(stalls.measure(healthy, 0)).toEqual({ kind: 'noWrites', leaderlessMs: 200, hasLostQuorum: true });
 });
 
 it('does not call a full follower blocked until it falls behind', () => {

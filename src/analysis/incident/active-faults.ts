@@ -3,17 +3,22 @@ import { type DiskFault, diskFaultCost } from '../../../engine/protocol/control/
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessState, ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterView, FeedItem, NodeView } from '../../analysis/model/cluster-view.ts';
-import type { FaultAction, InjectedFault } from '../../analysis/model/fault-result.ts';
+import type { ClusterView, FeedItem, NodeView } from '../model/cluster-view.ts';
+import type { FaultAction, InjectedFault } from '../model/fault-result.ts';
+import { isCut } from '../model/partition.ts';
 
 export interface TrackedFault {
+  faultId: number;
   fault: InjectedFault;
   /** Null while the fault is being injected. */
   appliedAt: number | null;
   /** The node's status when the fault was injected. */
   before: NodeStatus | null | undefined;
   wasSeen: boolean;
-  isRemoved?: (() => boolean) | undefined;
+  /** Whether a command has removed the disk fault. */
+  isRemoved?: true;
+  /** Whether the nodes have reported every cut of the partition. */
+  wasComplete?: true;
   /** When the node used up a one-time fault that can end its process. */
   usedUpAt?: number;
   /** The highest index that the damaged batch can hold. Unset once the node has restarted. */
@@ -31,7 +36,7 @@ export function noteUse(tracked: TrackedFault, listed: readonly DiskFault[], at:
   const { fault } = tracked;
   if (fault.kind !== 'disk' || fault.endedAt !== null || diskFaultCost(fault.fault) !== 'process') return;
   if (listed.some(({ id }) => id === fault.fault.id)) tracked.wasSeen = true;
-  else if (tracked.wasSeen && !tracked.isRemoved?.()) {
+  else if (tracked.wasSeen && !tracked.isRemoved) {
     tracked.usedUpAt ??= at;
     delete fault.awaits;
   }
@@ -101,19 +106,40 @@ export function isReplaced(old: FaultAction, next: FaultAction): boolean {
   return old.nodeId === next.nodeId && 'fault' in old && 'fault' in next && old.fault.id === next.fault.id;
 }
 
-export function isListedIn(
+/** Returns whether the nodes report the fault. Of a partition, only the cuts count that no later partition has taken over. */
+export function isListed(
+  tracked: TrackedFault,
+  all: readonly TrackedFault[],
   view: Pick<ClusterView, 'nodes'>,
-  action: Extract<FaultAction, { kind: 'disk' | 'link' | 'partition' }>,
 ): boolean {
-  if (action.kind !== 'partition') {
-    const node = view.nodes.find(({ process }) => process.nodeId === action.nodeId);
+  const { fault } = tracked;
+  const nodeOf = (id: NodeId): NodeView | undefined =>
+    view.nodes.find(({ process }) => process.nodeId === id);
+  if (fault.kind === 'disk' || fault.kind === 'link')
     return (
-      (action.kind === 'disk' ? node?.disk : node?.links)?.some(({ id }) => id === action.fault.id) ?? false
+      nodeOf(fault.nodeId)?.[fault.kind === 'disk' ? 'disk' : 'links'].some(
+        ({ id }) => id === fault.fault.id,
+      ) ?? false
     );
-  }
-  const sideOf = (nodeId: NodeId): number => action.groups.findIndex((group) => group.includes(nodeId));
-  const crosses = (from: number, to: number): boolean => from !== to && from !== -1 && to !== -1;
-  return view.nodes.some(({ process, links }) =>
-    links.some(({ peer, effect }) => effect.kind === 'cut' && crosses(sideOf(process.nodeId), sideOf(peer))),
+  const links = linksAcross(fault).filter((link) => link.every(nodeOf));
+  const cuts = links.filter(([a, b]) => isCut(view, a, b));
+  const later = all
+    .slice(all.indexOf(tracked) + 1)
+    .filter((other) => hasBegun(other) && other.fault.endedAt === null);
+  const taken = later.flatMap((other) => linksAcross(other.fault)).map(String);
+  const own = cuts.filter((link) => !taken.includes(String(link)));
+  if (cuts.length === links.length) tracked.wasComplete = true;
+  if (tracked.wasComplete && cuts.length < links.length && own.length > 0) fault.remainingCuts = own;
+  else delete fault.remainingCuts;
+  return own.length > 0;
+}
+
+/** Returns the links that a partition cuts, each with the lower ID first. */
+function linksAcross(fault: FaultAction): [NodeId, NodeId][] {
+  const sides = fault.kind === 'partition' ? fault.groups : [];
+  return sides.flatMap((side) =>
+    side.flatMap((a) =>
+      sides.flat().flatMap((b): [NodeId, NodeId][] => (a < b && !side.includes(b) ? [[a, b]] : [])),
+    ),
   );
 }

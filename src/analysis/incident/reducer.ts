@@ -1,0 +1,269 @@
+// Computes `faultResult`, `outages` and `dataLoss` of the cluster view. Like the Raft core, it does no I/O and reads no
+// clock: each report advances its state, and returns the items to record, the read-backs to perform and the timers to set.
+import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
+import { type DataLoss, type FaultAction, type FaultResult, withLostKeys } from '../model/fault-result.ts';
+import { withCourse } from '../model/incident-course.ts';
+import { leaderOf } from '../model/leader.ts';
+import { quorumState } from '../model/quorum.ts';
+import { sameJson } from '../reducer/reduce.ts';
+import { hasBegun, incidentStartOf, startOf, unnoticedMs } from './active-faults.ts';
+import { CommitMark, lacks } from './commit-mark.ts';
+import { Incident } from './incident.ts';
+import { LossCheck } from './loss-check.ts';
+import type { FaultOutcome, Report, Request } from './reports.ts';
+import type { Ledger, LossCount } from './write-ledger.ts';
+import { WriteStalls } from './write-stalls.ts';
+
+/** An incident is followed this long after its end, because a fault can be used up before the node reacts to it. */
+const LINGER_MS = 2000;
+/** The interval of the timer that runs while writes wait, because a stalled cluster may report nothing. */
+const TICK_MS = 200;
+/** A longer time without a report, while that timer runs, shows that the app itself was suspended. */
+const SUSPENSION_MS_MIN = 700;
+
+interface Current {
+  id: number;
+  incident: Incident;
+  check: LossCheck;
+  hasLostEntries?: true;
+  /** Whether the incident has ended and has its verdict. */
+  isComplete: boolean;
+}
+
+export class IncidentReducer {
+  commits = new CommitMark();
+  readonly #createLedger: () => Ledger;
+  #ledger: Ledger;
+  #stalls = new WriteStalls();
+  /** Null while no incident is being followed. */
+  #current: Current | null = null;
+  #incidents = 0;
+  /** The last reported view, with the items that this reducer has recorded since. */
+  #view: ClusterView;
+  #now = 0;
+  #isTicking = false;
+  #requests: Request[] = [];
+
+  constructor(view: ClusterView, createLedger: () => Ledger) {
+    this.#view = view;
+    this.#createLedger = createLedger;
+    this.#ledger = createLedger();
+  }
+
+  step(report: Report, now: number): Request[] {
+    if (this.#isTicking && now - this.#now >= SUSPENSION_MS_MIN)
+      this.#stalls.exclude({ from: this.#now, to: now });
+    this.#now = now;
+    this.#take(report);
+    return this.#requests.splice(0);
+  }
+
+  #take(report: Report): void {
+    const current = this.#current;
+    switch (report.type) {
+      case 'acknowledged':
+        this.#ledger.add(report.write);
+        return;
+      case 'attempt':
+        this.#stalls.take(report.stage, this.#now, report.latencyMs);
+        if (!this.#isTicking) this.#tick();
+        if (report.stage === 'failed' && this.#stalls.outages.at(-1)?.to !== null)
+          this.#requests.push({ type: 'view' });
+        return;
+      case 'timer':
+        if (report.name === 'writes') this.#tick();
+        else if (current?.check.isScheduled) this.#readBack();
+        return;
+      case 'view':
+        this.#view = report.view;
+        for (const item of report.items) this.#takeItem(item);
+        break;
+      case 'fault':
+        if (!this.#begin(report.faultId, report.action)) return;
+        break;
+      case 'injected':
+        this.#settle(report.faultId, report.outcome);
+        break;
+      case 'removed':
+        current?.incident.removed(report.faultId);
+        return;
+      case 'truncated':
+        this.#truncate(report.lastIndex);
+        break;
+      case 'verify':
+        if (report.count.lost > 0) this.#addLoss(current?.check.count(report.count, this.#now));
+        this.#readBack();
+        break;
+      case 'readBack':
+        if (current?.id === report.incidentId) this.#addLoss(current.check.end(report.counts, this.#now));
+        break;
+      case 'restored':
+        this.commits.entry = report.committed;
+        if (report.dataLoss) this.#recordLoss(report.dataLoss);
+        return;
+      default:
+        this.#clear(report.type);
+        return;
+    }
+    this.#update();
+  }
+
+  #tick(): void {
+    if (this.#stalls.isOverdue(this.#now)) this.#requests.push({ type: 'view' });
+    this.#isTicking = this.#stalls.isWriting(this.#now);
+    if (this.#isTicking) this.#requests.push({ type: 'timer', name: 'writes', delayMs: TICK_MS });
+  }
+
+  #clear(reason: 'dismiss' | 'interrupt' | 'reset'): void {
+    if (reason === 'dismiss' && this.#view.dataLoss) this.#recordLoss(null);
+    if (reason === 'dismiss' && this.#current?.isComplete === false) return;
+    this.#close();
+    this.#show(null);
+    if (reason !== 'reset') return;
+    this.#ledger = this.#createLedger();
+    this.#stalls = new WriteStalls();
+    this.commits = new CommitMark();
+  }
+
+  /** Returns whether the fault is already part of the result. */
+  #begin(faultId: number, action: FaultAction): boolean {
+    const view = this.#view;
+    if (isScripted(view)) return false;
+    if (this.#current?.isComplete) this.#close();
+    const at = startOf(action, view, this.#now);
+    if (this.#current === null) {
+      const incident = new Incident(view, incidentStartOf(view, at));
+      // The nodes may have reacted before the fault was observed.
+      for (const item of action.observed || incident.startedAt < at ? view.feed : [])
+        if (item.source === 'node' && item.at >= incident.startedAt) incident.takeEvent(item);
+      this.#ledger.open?.();
+      this.#stalls.beginIncident();
+      const check = new LossCheck(this.#ledger, incident);
+      this.#current = { id: ++this.#incidents, incident, check, isComplete: false };
+    }
+    return hasBegun(this.#current.incident.begin(faultId, action, view, at));
+  }
+
+  #settle(faultId: number, outcome: FaultOutcome | null): void {
+    if (!this.#current?.incident.settle(faultId, outcome, this.#now)) return;
+    const { id, incident, check } = this.#current;
+    if (outcome !== null) check.noteRisk();
+    if (!incident.isEmpty) return;
+    this.#close();
+    if (this.#view.faultResult?.id === id) this.#show(null);
+  }
+
+  /** Stops following the incident. Its last result stays in the view. */
+  #close(): void {
+    this.#current = null;
+    this.#ledger.close();
+  }
+
+  #takeItem(item: ClusterItem): void {
+    this.#current?.incident.take(item, this.#view);
+    const finding = this.commits.take(item);
+    if (finding !== null) {
+      this.#loseEntry(finding);
+      if (item.type === 'status')
+        this.#ledger.markLost?.((write) => write.at < item.status.at && lacks(item.status, write));
+    }
+    if (item.type !== 'event' || item.event.event.type !== 'leaderElected') return;
+    const { term, firstIndex } = item.event.event;
+    const { at } = item.event;
+    if (firstIndex === undefined) return;
+    this.#ledger.elected?.({ term, firstIndex, at });
+    if (term < this.commits.term) return;
+    // The leader's own entries replace everything from `firstIndex` on. After a loss, its term may be a repeated one.
+    this.#ledger.markLost?.(
+      (write) => write.index >= firstIndex && (write.term < term || (finding !== null && write.at < at)),
+    );
+  }
+
+  #truncate(lastIndex: number): void {
+    this.#ledger.truncated?.(lastIndex);
+    this.#current?.check.invalidate();
+    const index = this.commits.entry?.index ?? 0;
+    if (index <= lastIndex) return;
+    this.commits.entry = null;
+    this.#loseEntry(`entry ${index} was committed, but Repair could not restore it`);
+  }
+
+  #update(): void {
+    this.#stalls.update(this.#view, this.#now);
+    const { outages } = this.#stalls;
+    if (!sameJson(outages, this.#view.outages)) this.#record({ type: 'outages', outages }, { outages });
+    if (isScripted(this.#view)) this.#clear('interrupt');
+    else if (this.#current !== null) this.#follow(this.#current);
+    this.#addLoss(this.#ledger.settle?.());
+  }
+
+  #follow(current: Current): void {
+    const { id, incident, check, hasLostEntries } = current;
+    const [view, isReadable] = [this.#view, canRead(this.#view)];
+    incident.update(view, this.#now);
+    if (!isReadable) check.noteRisk();
+    const described = incident.describe(view);
+    if (described.faults.length === 0) return;
+    const availability = this.#stalls.measure(view, incident.startedAt);
+    if (availability.kind === 'noWrites' && availability.leaderlessMs !== undefined)
+      availability.leaderlessMs += unnoticedMs(described.faults, view);
+    const verdict = {
+      availability,
+      loss: check.verdict(isReadable),
+      ...(hasLostEntries && { hasLostEntries }),
+    };
+    this.#show(withCourse({ id, ...described, verdict }, view));
+    current.isComplete = incident.endedAt !== null && check.isCurrent && availability.kind !== 'unavailable';
+    if (current.isComplete) {
+      if (this.#now - (incident.endedAt ?? this.#now) >= LINGER_MS) this.#close();
+      return;
+    }
+    const delayMs = isReadable ? check.schedule() : null;
+    if (delayMs !== null) this.#requests.push({ type: 'timer', name: 'readBack', delayMs });
+  }
+
+  #readBack(): void {
+    const current = this.#current;
+    const readBack = current?.check.begin(canRead(this.#view));
+    if (current && readBack) this.#requests.push({ type: 'readBack', incidentId: current.id, readBack });
+  }
+
+  #loseEntry(finding: string): void {
+    if (this.#current !== null) this.#current.hasLostEntries = true;
+    this.#recordLoss({ writes: null, ...this.#view.dataLoss, finding, at: this.#now });
+  }
+
+  /** Adds newly found losses to those that the user has not dismissed. */
+  #addLoss(found: LossCount | null | undefined): void {
+    if (!found) return;
+    const { writes: shown, finding = null, keys = [] } = this.#view.dataLoss ?? {};
+    const lost = (shown?.lost ?? 0) + found.lost;
+    const writes = { lost, acknowledged: Math.max(lost, (shown?.acknowledged ?? 0) + found.acknowledged) };
+    this.#recordLoss({ at: this.#now, writes, finding, keys: withLostKeys(keys, found.keys ?? []) });
+  }
+
+  #recordLoss(dataLoss: DataLoss | null): void {
+    this.#record({ type: 'dataLoss', dataLoss }, { dataLoss: dataLoss ?? undefined });
+  }
+
+  #show(faultResult: FaultResult | null): void {
+    if (!sameJson(faultResult, this.#view.faultResult ?? null))
+      this.#record({ type: 'faultResult', faultResult }, { faultResult: faultResult ?? undefined });
+  }
+
+  #record(item: ClusterItem, changes: Partial<ClusterView>): void {
+    this.#view = { ...this.#view, ...changes };
+    this.#requests.push({ type: 'record', item });
+  }
+}
+
+/** Lessons and step mode explain their faults themselves, and a read would disturb step mode. */
+function isScripted({ lesson, step }: ClusterView): boolean {
+  return lesson !== null || step !== undefined;
+}
+
+/** A read during a failover can block all reads of etcd 3.4 for seconds. */
+function canRead(view: ClusterView): boolean {
+  const isMajorityUp = quorumState(view).obstacle?.kind !== 'down';
+  return leaderOf(view) !== null && isMajorityUp && view.failovers.at(-1)?.gapMs !== null;
+}

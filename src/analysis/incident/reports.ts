@@ -1,0 +1,52 @@
+// The inputs of the incident reducer, and the requests that it returns to the backend.
+import type { DamageOutlook } from '../../../engine/protocol/control/corruption-request.ts';
+import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
+import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
+import type { DataLoss, FaultAction } from '../model/fault-result.ts';
+import type { CommitMark } from './commit-mark.ts';
+import type { AcknowledgedWrite, LossCount, ReadBack } from './write-ledger.ts';
+import type { WriteStage } from './write-stalls.ts';
+
+/** What the supervisor has learned by injecting a fault. */
+export interface FaultOutcome {
+  /** The entry that was corrupted. */
+  index?: number;
+  place?: DiskPlace;
+  batchEnd?: number;
+  outlook?: DamageOutlook | undefined;
+  powerCut?: { lastIndex: number; bytes: number; isLossless: boolean } | null;
+}
+
+export type TimerName = 'writes' | 'readBack';
+
+export type Report =
+  /** The current view, and the items that were added to it since the previous one. */
+  | { type: 'view'; view: ClusterView; items: readonly ClusterItem[] }
+  /** One of the app's clients has sent a write, or that write has ended. */
+  | { type: 'attempt'; stage: WriteStage; latencyMs?: number | undefined }
+  | { type: 'acknowledged'; write: AcknowledgedWrite }
+  /** A fault is being injected, or was observed. */
+  | { type: 'fault'; faultId: number; action: FaultAction }
+  /** The injection has ended. `outcome` is null if it was rejected. */
+  | { type: 'injected'; faultId: number; outcome: FaultOutcome | null }
+  /** A command has removed a disk fault, so its disappearance does not show that it was triggered. */
+  | { type: 'removed'; faultId: number }
+  /** Repair has discarded the entries after `lastIndex`. Its snapshot hides that from a read-back. */
+  | { type: 'truncated'; lastIndex: number }
+  /** A writer has read its own keys back, and needs the incident's count now. */
+  | { type: 'verify'; count: LossCount }
+  /** `counts` has an element for each part of the read-back, or is null if a read failed. */
+  | { type: 'readBack'; incidentId: number; counts: readonly LossCount[] | null }
+  | { type: 'timer'; name: TimerName }
+  /** The state that the previous launch stored. */
+  | { type: 'restored'; committed: CommitMark['entry']; dataLoss?: DataLoss | undefined }
+  /** `dismiss` removes a loss and a complete result, `interrupt` any result, and `reset` all knowledge of the cluster. */
+  | { type: 'dismiss' | 'interrupt' | 'reset' };
+
+export type Request =
+  | { type: 'record'; item: ClusterItem }
+  /** Asks for a `view` report. Reports about writes are too frequent to come with one. */
+  | { type: 'view' }
+  | { type: 'readBack'; incidentId: number; readBack: ReadBack }
+  /** Replaces the timer with this name. */
+  | { type: 'timer'; name: TimerName; delayMs: number };

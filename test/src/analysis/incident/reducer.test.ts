@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { IncidentReducer } from '../../../../src/analysis/incident/reducer.ts';
+import { WriteLedger } from '../../../../src/analysis/incident/write-ledger.ts';
+import { killed, START, viewAfter } from '../../renderer/sample-view.ts';
+
+/** Returns a reducer in an incident with a killed follower, and the verdict that it has recorded last. */
+function afterKill() {
+  const reducer = new IncidentReducer(viewAfter(), () => new WriteLedger());
+  const requests = [];
+  const step = (report, ms = 0) => {
+    const added = reducer.step(report, START + ms);
+    requests.push(...added);
+    return added;
+  };
+  const view = viewAfter({ type: 'process', process: killed(3) });
+  const show = (ms = 0) => step({ type: 'view', view, items: [] }, ms);
+  step({ type: 'view', view: viewAfter(), items: [] });
+  step({ type: 'fault', faultId: 1, action: { kind: 'kill', nodeId: 3 } });
+  show();
+  step({ type: 'injected', faultId: 1, outcome: {} });
+  const last = (type) => requests.findLast(({ item }) => item?.type === type)?.item[type];
+  return { step, show, last };
+}
+
+it('excludes the time in which the app did not run', () => {
+  const { step, show, last } = afterKill();
+  step({ type: 'attempt', stage: 'sent' });
+  show(60_000);
+  step({ type: 'attempt', stage: 'acknowledged', latencyMs: 60_005 }, 60_005);
+  show(60_005);
+  expect(last('faultResult').verdict.availability).toEqual({ kind: 'noGap', longestMs: 5 });
+});
+
+it('requests one read-back after a fault, and lists a bounded number of lost keys with the user’s first', () => {
+  const { step, show, last } = afterKill();
+  step({ type: 'acknowledged', write: { index: 5, term: 4, at: START, keys: ['grade'] } });
+  expect(show()).toContainEqual({ type: 'timer', name: 'readBack', delayMs: 300 });
+  expect(show(100).filter(({ type }) => type === 'timer')).toEqual([]);
+  expect(step({ type: 'timer', name: 'readBack' }, 300)).toMatchObject([{ type: 'readBack', incidentId: 1 }]);
+  const keys = [...Array.from({ length: 30 }, (_, n) => `quorumlab:demo:${n}`), 'grade'];
+  step({ type: 'readBack', incidentId: 1, counts: [{ acknowledged: 40, lost: 31, keys }] }, 310);
+  expect(last('faultResult').verdict.loss).toMatchObject({ kind: 'checked', acknowledged: 40, lost: 31 });
+  expect(last('dataLoss').keys).toEqual(['grade', ...keys.slice(0, 10)]);
+});
