@@ -115,7 +115,7 @@ const main: UserConfig['main'] = {
     licenses(mainSources),
   ],
   build: {
-    // The oldest host: Node.js 20.19 runs the browser host, and Electron 33 brings nearly the same.
+    // The oldest host: Node.js 20.19 runs the browser host.
     target: 'node20.19',
     externalizeDeps: false,
     outDir: resolve(root, 'out/main'),

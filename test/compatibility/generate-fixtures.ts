@@ -138,7 +138,7 @@ async function writeLesson(source: string, copy: string): Promise<unknown> {
 
 async function writeRecording(directory: string): Promise<unknown> {
   const file = join(directory, 'recording.tape.jsonl');
-  await runLesson(cli, 'leader-dies', '--tape', file);
+  await runLesson(cli, 'leader-dies', '--recording', file);
   writeFileSync(join(target, 'recording.tape.jsonl.br'), compress(readFileSync(file)));
   return checkRecording(cli, file);
 }
@@ -163,7 +163,7 @@ async function generateReplay(name: string, record: (directory: string) => Promi
 
 async function recordLesson(lesson: string, directory: string): Promise<string> {
   const file = join(directory, 'recording.tape.jsonl');
-  await runLesson(cli, lesson, '--tape', file);
+  await runLesson(cli, lesson, '--recording', file);
   return file;
 }
 

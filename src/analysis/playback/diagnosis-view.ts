@@ -1,6 +1,6 @@
 // Prepares the explanation of a failed test for the window: each link becomes a finding with its witnesses.
 
-import { NodeJudges } from '../checks/recording/check-recording.ts';
+import { judgeLines } from '../checks/recording/check-recording.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { describeLinks, describeUndecided, describeWait } from '../diagnosis/diagnosis-text.ts';
 import { describeEvent, describeRestart, historyHeading } from '../diagnosis/history-text.ts';
@@ -16,9 +16,7 @@ export function mayNeedDiagnosis({ source }: TapeHeader, outcome: TestOutcome | 
 
 /** `lines` are in order of time. Returns null if there is no failure to explain. */
 export function viewDiagnosis(header: TapeHeader, lines: readonly NumberedLine[]): DiagnosisView | null {
-  const judges = new NodeJudges(header);
-  for (const line of lines) judges.check(line);
-  const diagnosis = diagnose(header, lines, judges.findings);
+  const diagnosis = diagnose(header, lines, judgeLines(header, lines).findings);
   if (diagnosis === null) return null;
   const reader = new TapeReader(header);
   const log = new FindingLog(reader);

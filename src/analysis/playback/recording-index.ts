@@ -51,7 +51,7 @@ export class TapeIndex {
   readonly #operations = new ChosenOperations();
   #checker: { judges: JudgesInOrder; log: FindingLog } | null = null;
   #findings: readonly FindingView[] = [];
-  #problems: readonly string[] = [];
+  #hasClients = false;
   readonly #recordedClients = new RecordedClients();
   /** Of a line that was not understood. It may name a node that only a later header lists. */
   #failure: TapeError | null = null;
@@ -120,6 +120,7 @@ export class TapeIndex {
       this.#waiting.push(item);
     }
     this.#recordedClients.add(parsed);
+    this.#hasClients ||= line.process !== undefined;
     if (line.process === undefined) this.#check(line, items, at);
     if (this.#waiting.length >= ITEMS_MAX) this.#picture();
     return place !== null && cut !== undefined ? { ...place, endedAt } : place;
@@ -142,10 +143,8 @@ export class TapeIndex {
 
   /** After the last row: see `TapeParser.doubt`. Also covers the messages that the checks did not understand. */
   get doubt(): string | null {
-    if (this.#parser.doubt !== null || !this.isOrdered || this.findings().some(({ isHint }) => !isHint))
-      return this.#parser.doubt;
-    const text = this.#problems.join(' ');
-    return text === '' ? null : text.charAt(0).toLowerCase() + text.slice(1, -1);
+    if (this.#parser.doubt !== null || !this.isOrdered) return this.#parser.doubt;
+    return this.#checker?.judges.doubt(this.#hasClients) ?? null;
   }
 
   outline(): Outline {
@@ -162,7 +161,7 @@ export class TapeIndex {
   /** After the last row: the violations and hints about its nodes. */
   findings(): readonly FindingView[] {
     this.#checker?.judges.end();
-    return this.#findings;
+    return this.#checker?.judges.isInvalid ? [] : this.#findings;
   }
 
   /** After the last row. */
@@ -187,7 +186,6 @@ export class TapeIndex {
     const log = new FindingLog(this.#reader);
     const judges = new JudgesInOrder(this.header(), (found) => {
       this.#findings = log.views(found);
-      this.#problems = found.problems;
     });
     this.#checker = { judges, log };
     this.#view = this.#reader.begin();

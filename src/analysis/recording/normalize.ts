@@ -1,9 +1,11 @@
 // Rewrites a record to the documented spelling where its meaning is clear, and remembers what was not understood.
 import { LIVES } from '../model/recording-line.ts';
 import { knownFieldsOf, mayDescribeOther } from './log-lines.ts';
+import { findUnreadField } from './optional-fields.ts';
 import { quoted } from './recording-error.ts';
 import type { Fields } from './row-object.ts';
 import {
+  asName,
   BODY_NUMBERS,
   bodyFieldNamed,
   fieldNamed,
@@ -39,11 +41,6 @@ const FLAGS = new Map([
   ['false', false],
   ['0', false],
 ]);
-
-/** Whole numbers are accepted as node names. */
-export function asName(value: unknown): unknown {
-  return Number.isSafeInteger(value) ? String(value) : value;
-}
 
 function asNumber(value: unknown): unknown {
   return typeof value === 'string' && /^\d{1,15}$/.test(value) ? Number(value) : value;
@@ -118,6 +115,8 @@ export class Normalizer {
     if (typeof line.life === 'string') line.life = line.life.trim().toLowerCase();
     if (line.type === 'invoke' && line.f !== undefined)
       this.#doubtful('a client operation needs "process", the name of the client');
+    const unread = this.#doubt === null ? findUnreadField(line) : null;
+    if (unread !== null) this.#doubtful(unread);
     const isMessage = hasAny(line, MESSAGE_FIELDS);
     if (isMessage) this.#normalizeMessage(line);
     else if (line.answer !== undefined) normalizeBody(line.body);

@@ -1,9 +1,10 @@
 // Validates the fields that earlier recordings were free to use for their own data. A value of another shape is ignored.
 
 import { isRecord } from '../model/message-body.ts';
-import { asName } from './normalize.ts';
 import { addCauses } from './old-reasons.ts';
+import { quoted } from './recording-error.ts';
 import type { Fields } from './row-object.ts';
+import { asName } from './spellings.ts';
 import { isTypedWrite } from './typed-write-shape.ts';
 
 const RESULTS: readonly unknown[] = ['passed', 'failed', 'unfinished'];
@@ -126,4 +127,39 @@ export function readOptionalFields(line: Fields): void {
     if (value === undefined) delete line[name];
     else line[name] = value;
   }
+}
+
+/** The fields on which a verdict depends, and the parts of their values. */
+const CHECKED_PARTS: Readonly<Record<string, readonly string[]>> = {
+  answer: [],
+  saved: ['term', 'vote', 'last'],
+  apply: ['index', 'command', 'isSnapshot'],
+  commands: [],
+  entryHashes: [],
+};
+const CHECKED_FIELDS = new Map(Object.keys(CHECKED_PARTS).map((name) => [folded(name), name]));
+const READER_OF = new Map(READERS);
+
+function folded(name: string): string {
+  return name.toLowerCase().replace(/[_-]/g, '');
+}
+
+/** Describes the first field that seems meant for a check, but that `readOptionalFields` ignores in whole or in part. */
+export function findUnreadField(line: Fields): string | null {
+  for (const name in line) {
+    const value = line[name];
+    const isStructured = typeof value === 'object' && value !== null;
+    const field = isStructured || /^answer$/i.test(name) ? CHECKED_FIELDS.get(folded(name)) : undefined;
+    if (field === undefined || (field !== name && field in line)) continue;
+    if (field !== name) return `${quoted(name)} is not read; rename it to "${field}"`;
+    const read = READER_OF.get(field)?.(value);
+    if (read === undefined) return `"${field}" is ${quoted(value)}, which is not its documented shape`;
+    if (!isRecord(value) || !isRecord(read)) continue;
+    for (const given in value) {
+      const part = CHECKED_PARTS[field]?.find((each) => each === given || folded(each) === folded(given));
+      if (part !== undefined && !(part in read) && value[given] !== null && value[given] !== false)
+        return `${quoted(given)} in "${field}" is not read; write "${part}" with its documented type`;
+    }
+  }
+  return null;
 }

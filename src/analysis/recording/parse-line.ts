@@ -14,11 +14,10 @@ import {
   withChanges,
 } from '../model/recording-line.ts';
 import { initialView } from '../reducer/reduce.ts';
-import { asName } from './normalize.ts';
 import { readOptionalFields } from './optional-fields.ts';
 import { pastLimit, quoted, RECORDING_LIMITS, TapeError } from './recording-error.ts';
 import { type Fields, parseObject } from './row-object.ts';
-import { headerFieldNamed } from './spellings.ts';
+import { asName, headerFieldNamed } from './spellings.ts';
 import { isTypedWrite } from './typed-write-shape.ts';
 
 export { TapeError };

@@ -99,3 +99,8 @@ export const messageTypeNamed = bySpelling((folded) => {
 export function meansNobody(name: string): boolean {
   return /^(?:|-1|0|none|null|nil|<nil>|undefined|nobody)$/i.test(name);
 }
+
+/** Whole numbers are accepted as node names. */
+export function asName(value: unknown): unknown {
+  return Number.isSafeInteger(value) ? String(value) : value;
+}

@@ -1,5 +1,5 @@
 // Applies the rules for recordings to a user's programs while they run.
-import { NodeJudges } from '../../analysis/checks/recording/check-recording.ts';
+import { NodeJudges } from '../../analysis/checks/recording/node-judges.ts';
 import type { Finding } from '../../analysis/checks/recording/rules.ts';
 import type { ClusterItem, Judgement } from '../../analysis/model/cluster-view.ts';
 import type { FindingView } from '../../analysis/model/finding-view.ts';

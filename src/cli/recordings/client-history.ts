@@ -10,7 +10,7 @@ import { UsageError } from '../../shared/usage-error.ts';
 import { checkByConvention, undecided } from './history/conventions.ts';
 import { type Entry, LineError, SizeLimit, type Source } from './history/entries.ts';
 import { detectFormat, HistoryCollector, type HistoryFormat } from './history/history-file.ts';
-import { describeMissingKeys } from './history/spelling.ts';
+import { findKeyCandidate } from './history/spelling.ts';
 import { detectValues, splitTuples, type ValueConvention } from './history/tuples.ts';
 
 export interface ReadOptions {
@@ -24,9 +24,19 @@ export interface ReadHistory extends ClientHistory {
   notices: readonly string[];
   /** With `keepsRows`: the input of `checkedTape`, in which each entry is at the index of its line. */
   rows: readonly string[];
-  /** The history with its values read as [key, value] tuples, if the file leaves open whether they are. */
-  asTuples?: ParsedHistory;
+  /** What was not understood, if any verdict would depend on it. */
+  doubt?: string | null;
+  /** Other interpretations that the file leaves open. A violation must hold under each, or `reason` is reported. */
+  alternatives?: readonly Alternative[];
 }
+
+interface Alternative {
+  read: () => ParsedHistory;
+  reason: string;
+}
+
+const AMBIGUOUS_PAIRS =
+  'every value is a pair, and the verdict depends on its meaning. Pass --values keyed for [key, value] tuples, or --values plain for a single register';
 
 /** The part of a file in which EDN is recognized. */
 const START_CHARACTERS = 16 * 1024;
@@ -60,7 +70,8 @@ export async function readHistory(
 }
 
 export function checkClients(read: ReadHistory, options: CheckOptions = {}): CheckedText {
-  const { parsed, hasGaps, format, asTuples } = read;
+  const { parsed, hasGaps, format, doubt, alternatives = [] } = read;
+  if (doubt && parsed.ok) return undecided(doubt);
   const check = (each: ParsedHistory): CheckedText =>
     each.ok
       ? checkByConvention(each.history, options, format === 'edn' || format === 'log')
@@ -72,11 +83,12 @@ export function checkClients(read: ReadHistory, options: CheckOptions = {}): Che
     const verdict = { ...checked.verdict, result: 'undecided', reason } as const;
     return { ...checked, result: 'undecided', exitCode: 2, reason, verdict };
   }
-  if (checked.result !== 'violation' || !asTuples?.ok || check(asTuples).result === 'violation')
-    return checked;
-  return undecided(
-    'every value is a pair, and the verdict depends on its meaning. Pass --values keyed for [key, value] tuples, or --values plain for a single register',
-  );
+  if (checked.result !== 'violation') return checked;
+  const open = alternatives.find((alternative) => {
+    const other = alternative.read();
+    return other.ok && check(other).result !== 'violation';
+  });
+  return open === undefined ? checked : undecided(open.reason);
 }
 
 /** Visits the rows in order. It may omit blank rows. */
@@ -90,11 +102,12 @@ async function readEntries(
   const collector = new HistoryCollector(format);
   try {
     await forEachRow((text, line) => collector.push(text, line));
-    const { entries: plain, errors, errorCount, notices } = collector.finish();
+    const { entries: plain, errors, errorCount, notices, doubt } = collector.finish();
     if (errorCount > 0) return invalid(format, errors, errorCount);
     const values = options.values ?? detectValues(plain);
     const entries = values === 'keyed' ? splitTuples(plain) : plain;
-    notices.push(...describeMissingKeys(entries));
+    const key = findKeyCandidate(entries);
+    if (key !== null && !key.isLikely) notices.push(key.text);
     const parsed = historyFromLines(entries);
     const rows: string[] = [];
     if (options.keepsRows && parsed.ok) {
@@ -105,8 +118,11 @@ async function readEntries(
         limit.checkHeap(row);
       }
     }
-    const read = { parsed, hasGaps: false, format, notices, rows };
-    return values === 'ambiguous' ? { ...read, asTuples: readTuples(plain) } : read;
+    const alternatives: Alternative[] = [];
+    if (key !== null) alternatives.push({ read: () => readWithKey(entries, key.name), reason: key.text });
+    if (values === 'ambiguous') alternatives.push({ read: () => readTuples(plain), reason: AMBIGUOUS_PAIRS });
+    const unread = doubt ?? (key?.isLikely ? key.text : null);
+    return { parsed, hasGaps: false, format, notices, rows, doubt: unread, alternatives };
   } catch (error) {
     if (!(error instanceof LineError)) throw error;
     return invalid(format, [error]);
@@ -116,6 +132,15 @@ async function readEntries(
 function rowOf({ fields: { process, type, f, key, value, time, name, target, until } }: Entry): string {
   return JSON.stringify(
     type === 'fault' ? { type, name, target, time, until } : { process, type, f, key, value, time },
+  );
+}
+
+function readWithKey(entries: readonly Entry[], name: string): ParsedHistory {
+  return historyFromLines(
+    entries.map(({ line, fields }) => ({
+      line,
+      fields: { ...fields, key: fields.type === 'invoke' ? fields[name] : undefined },
+    })),
   );
 }
 
@@ -160,6 +185,7 @@ async function readRecording(forEachRow: ForEachRow, options: ReadOptions): Prom
       ...history,
       format: 'recording',
       notices: parser.notices(),
+      doubt: parser.doubt,
       rows: Array.from(rows, (row) => row ?? ''),
     };
   } catch (error) {

@@ -3,24 +3,27 @@
 import type { Judgement } from '../../model/cluster-view.ts';
 import { CLOCKS_APART_MS, type TapeHeader, type TapeLine } from '../../model/recording-line.ts';
 import type { NumberedLine } from '../../recording/reader.ts';
-import { NodeJudges, partForJudges } from './check-recording.ts';
+import { TapeError } from '../../recording/recording-error.ts';
+import { gapOf, partForJudges, RecordingChecker } from './check-recording.ts';
+import type { NodeJudges } from './node-judges.ts';
 
 /** Lines are sorted and judged in batches of at least so many. */
 const LINES_AT_ONCE = 10_000;
 
 export class JudgesInOrder {
-  readonly #judges: NodeJudges;
+  readonly #checker: RecordingChecker;
   readonly #onBatch: (judges: NodeJudges) => void;
   /** The time of each line, by its number. */
   readonly #times: number[] = [];
   #kept: (NumberedLine & { at: number })[] = [];
   #sortAt = LINES_AT_ONCE;
-  #broken: Judgement['broken'] = null;
+  /** Why the recording cannot be checked, if it cannot. */
+  #invalid: string | null = null;
 
   /** `onBatch` is called after each batch of lines has been checked. */
-  constructor({ continues = false, source, nodes }: TapeHeader, onBatch: (judges: NodeJudges) => void) {
-    // In other recordings, a later `voters` line may show that the header also lists nodes that join.
-    this.#judges = new NodeJudges({ continues, nodes: source === 'quorumlab lab' ? nodes : [] });
+  constructor(header: TapeHeader, onBatch: (judges: NodeJudges) => void) {
+    // A lab's header lists exactly the voters.
+    this.#checker = new RecordingChecker(header, header.source === 'quorumlab lab' ? false : undefined);
     this.#onBatch = onBatch;
   }
 
@@ -39,19 +42,32 @@ export class JudgesInOrder {
   /** After the last line: the first rule that was broken. */
   end(): Judgement['broken'] {
     this.#judgeBefore(Number.POSITIVE_INFINITY);
-    return this.#broken;
+    const { first } = this.#checker;
+    if (first === null || this.#invalid !== null) return null;
+    const { rule, message, witnesses } = first.finding;
+    const to = this.#times[first.number] ?? 0;
+    return { rule, message, from: this.#times[witnesses[0] ?? first.number] ?? to, to };
+  }
+
+  get isInvalid(): boolean {
+    return this.#invalid !== null;
+  }
+
+  /** After the last line: why the verdict is undecided, or null if it is not. */
+  doubt(hasClients: boolean): string | null {
+    return this.end() === null ? (this.#invalid ?? gapOf(this.#checker.judges, hasClients)) : null;
   }
 
   #judgeBefore(limit: number): void {
     const due = this.#kept.filter(({ at }) => at < limit).sort((left, right) => left.at - right.at);
-    for (const { at, number, line } of due) {
-      const found = this.#judges.check({ number, line });
-      if (found === null || this.#broken !== null) continue;
-      const { rule, message, witnesses } = found;
-      this.#broken = { rule, message, from: this.#times[witnesses[0] ?? number] ?? at, to: at };
+    try {
+      if (this.#invalid === null) for (const numbered of due) this.#checker.check(numbered);
+    } catch (error) {
+      if (!(error instanceof TapeError)) throw error;
+      this.#invalid = error.reason;
     }
     this.#kept = this.#kept.filter(({ at }) => at >= limit);
     this.#sortAt = 2 * this.#kept.length + LINES_AT_ONCE;
-    this.#onBatch(this.#judges);
+    this.#onBatch(this.#checker.judges);
   }
 }

@@ -17,6 +17,8 @@ export interface HistoryFile {
   errors: LineError[];
   errorCount: number;
   notices: string[];
+  /** What was not understood, if the verdict depends on it. */
+  doubt?: string;
 }
 
 const ERRORS_MAX = 20;
@@ -91,7 +93,9 @@ export class HistoryCollector {
       file.notices.push(
         `skipped ${groupDigits(this.#skipped)} log line${this.#skipped === 1 ? '' : 's'} without an operation`,
       );
-    file.notices.push(...adoptTimes(file.entries));
+    const times = adoptTimes(file.entries);
+    if (times?.isDoubt) file.doubt = times.text;
+    else if (times !== null) file.notices.push(times.text);
     return file;
   }
 

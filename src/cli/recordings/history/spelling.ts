@@ -54,8 +54,15 @@ export function markTransaction(fields: Fields, pending: Set<unknown>): void {
   if (isInvocation) pending.add(process);
 }
 
-/** Returns a notice if operations without `key` have an ignored field that may hold the key. */
-export function describeMissingKeys(entries: readonly Entry[]): string[] {
+/** An ignored field of operations without `key`, which may hold their key. */
+export interface KeyCandidate {
+  name: string;
+  /** Whether its name suggests a key, as `k` does. */
+  isLikely: boolean;
+  text: string;
+}
+
+export function findKeyCandidate(entries: readonly Entry[]): KeyCandidate | null {
   const calls = entries.filter(({ fields }) => fields.type === 'invoke');
   const keyless = calls.filter(({ fields }) => (fields.key ?? null) === null);
   const isAll = keyless.length === calls.length;
@@ -68,9 +75,10 @@ export function describeMissingKeys(entries: readonly Entry[]): string[] {
     const problem = isAll
       ? 'no line has "key", so all operations apply to one register'
       : `line ${line} has no "key", so it applies to the unnamed register`;
-    return [`${problem}. If ${quoted(name)} holds the key, rename it to "key"`];
+    const text = `${problem}. If ${quoted(name)} holds the key, rename it to "key"`;
+    return { name, isLikely: KEY_LIKE.test(name), text };
   }
-  return [];
+  return null;
 }
 
 /** Removes the colon of a keyword and ignores case. */
@@ -90,18 +98,36 @@ function singleOperation({ line, fields: { type, value } }: Entry): Fields {
   );
 }
 
-/** Uses `t`, `ts` or `timestamp` if no entry has `time`. Returns notices about times that are renamed or ignored. */
-export function adoptTimes(entries: readonly Entry[]): string[] {
+/**
+ * Uses `t`, `ts` or `timestamp` if no entry has `time`. Returns a notice if times are renamed or ignored. `isDoubt` is
+ * set if the ignored times contradict the order of the file.
+ */
+export function adoptTimes(entries: readonly Entry[]): { text: string; isDoubt: boolean } | null {
   const operations = entries.filter(({ fields }) => fields.type !== 'fault');
   const untimed = operations.filter(({ fields }) => (fields.time ?? null) === null);
-  if (untimed.length === 0) return [];
-  const inFileOrder = 'so the operations are checked in file order';
-  if (untimed.length < operations.length) return [`line ${untimed[0]?.line} has no "time", ${inFileOrder}`];
+  if (untimed.length === 0) return null;
+  const ignored = (problem: string, names: readonly string[], advice = '') => {
+    const unordered = names.find(
+      (name) => !isAscending(operations.flatMap(({ fields }) => fields[name] ?? [])),
+    );
+    const text =
+      unordered === undefined
+        ? `${problem}, so the operations are checked in file order${advice}`
+        : `${problem}, and "${unordered}" contradicts the order of the lines. Give every line a number in "time"`;
+    return { text, isDoubt: unordered !== undefined };
+  };
+  if (untimed.length < operations.length) return ignored(`line ${untimed[0]?.line} has no "time"`, ['time']);
   const present = OTHER_TIME_FIELDS.filter((name) => operations.some(({ fields }) => name in fields));
   const [name] = present;
-  if (name === undefined) return [];
+  if (name === undefined) return null;
   if (present.length > 1 || operations.some(({ fields }) => typeof fields[name] !== 'number'))
-    return [`no line has "time", ${inFileOrder}. To sort by "${name}", write it as a number in "time"`];
+    return ignored('no line has "time"', present, `. To sort by "${name}", write it as a number in "time"`);
   for (const { fields } of entries) if (typeof fields[name] === 'number') fields.time = fields[name];
-  return [`no line has "time", so the operations are sorted by "${name}"`];
+  return { text: `no line has "time", so the operations are sorted by "${name}"`, isDoubt: false };
+}
+
+/** Compares numbers, also in strings, by value, and other strings, such as ISO dates, as text. */
+function isAscending(values: readonly unknown[]): boolean {
+  const times = values.map((value) => (Number.isNaN(Number(value)) ? String(value) : Number(value)));
+  return times.every((time, index) => time >= (times[index - 1] ?? time));
 }

@@ -1,6 +1,6 @@
 // For each rule per message: a recording that violates it, and correct behavior that resembles the violation.
 import { describe, expect, it } from 'vitest';
-import { NodeJudges } from '../../../../src/analysis/checks/recording/check-recording.ts';
+import { NodeJudges } from '../../../../src/analysis/checks/recording/node-judges.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { Script } from './message-script.ts';
 

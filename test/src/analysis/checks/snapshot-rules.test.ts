@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { NodeJudges } from '../../../../src/analysis/checks/recording/check-recording.ts';
+import { NodeJudges } from '../../../../src/analysis/checks/recording/node-judges.ts';
 import type { TapeLine } from '../../../../src/analysis/model/recording-line.ts';
 
 type Step = Partial<TapeLine>[];

@@ -215,11 +215,6 @@ describe('exported histories', () => {
     });
   });
 
-  test('a notice names a field that may hold the key', async () => {
-    const { notices } = await check(json(...op('write', 1, 1, { index: 0, k: 'a' })));
-    expect(notices).toEqual([expect.stringMatching(/no line has "key".*"k"/)]);
-  });
-
   test('a transaction may omit f', async () => {
     const withoutF = (value: string) => edn('txn', value).replaceAll(':f :txn, ', '');
     expect((await check(withoutF('[[:append 1 1]]'))).result).toBe('ok');
@@ -234,5 +229,32 @@ describe('exported histories', () => {
     ].map(([text, cause]) => ({ text, cause })),
   )('the error includes $cause', async ({ text, cause }) => {
     expect(describeCheck(await check(text))).toContain(cause);
+  });
+});
+
+describe('a history that is only partly understood', () => {
+  const twoKeys = (name: string) =>
+    json(
+      ...op('write', 1, 1, { [name]: 'x' }),
+      ...op('write', 2, 2, { [name]: 'y' }),
+      ...op('read', null, 1, { [name]: 'x' }),
+    );
+  const times = (first: number, second: number) =>
+    json(
+      ...op('read', null, null, { time: first }),
+      ...op('write', 1, 1, { time: second }),
+      ...op('read', null, 1),
+    );
+
+  test.each([
+    ['the key is in "k"', twoKeys('k'), 'undecided', '"k" holds the key'],
+    ['the key is in an arbitrary field', twoKeys('account'), 'undecided', '"account" holds the key'],
+    ['an ignored field explains no violation', json(...op('read', null, 5, { id: 1 })), 'violation', ''],
+    ['some times contradict the file order', times(30, 10), 'undecided', 'contradicts the order'],
+    ['some times agree with the file order', times(10, 30), 'ok', ''],
+  ])('%s', async (_, text, result, reason) => {
+    const checked = await check(text);
+    expect(checked.result).toBe(result);
+    expect(checked.reason ?? '').toContain(reason);
   });
 });
