@@ -41,6 +41,7 @@ const kept = z.array(z.string()).max(KEPT_WORK_MAX);
 const lessonOptions = {
   work: z.string().optional(),
   kept: kept.optional(),
+  page: z.string().optional(),
   isReload: z.boolean().optional(),
   pace: pace.optional(),
   step: z.int().min(1).optional(),
@@ -131,7 +132,12 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'lesson:texts': nothing,
   'lesson:start': z.union([
     z.strictObject({ name: z.string().regex(/^[a-z0-9-]{1,60}$/), ...lessonOptions }),
-    z.strictObject({ text: z.string(), onOwnCluster: z.boolean().optional(), ...lessonOptions }),
+    z.strictObject({
+      text: z.string(),
+      fileName: z.string().optional(),
+      onOwnCluster: z.boolean().optional(),
+      ...lessonOptions,
+    }),
   ]),
   'lesson:next': z.strictObject({ choice: choiceSchema.optional() }),
   'lesson:back': z.strictObject({ step: z.int().min(1) }).optional(),
@@ -143,6 +149,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'lesson:resolve': z.strictObject({ choice: z.enum(['retry', 'skip']) }),
   'lesson:draft': nothing,
   'lesson:work': z.strictObject({ kept }).optional(),
+  'lesson:adopt': z.strictObject({ offer: z.int().min(0).nullable() }),
   'lesson:stop': nothing,
   'window:visible': z.strictObject({ windowId: z.string().max(100), isVisible: z.boolean() }),
   'tape:outline': nothing,

@@ -250,7 +250,10 @@ export interface Calls {
    * unanswered. `replace` ends a running lesson first.
    */
   'lesson:start': [
-    ({ name: string } | { text: string; onOwnCluster?: boolean | undefined }) & {
+    (
+      | { name: string }
+      | { text: string; fileName?: string | undefined; onOwnCluster?: boolean | undefined }
+    ) & {
       pace?: number | undefined;
       step?: number | undefined;
       replace?: boolean | undefined;
@@ -258,13 +261,17 @@ export interface Calls {
       work?: string | undefined;
       /** The results of `lesson:work` that the window has kept, newest first. The lesson continues its own. */
       kept?: readonly string[] | undefined;
+      /** The address of the playground, to which work belongs together with the lesson's name or `fileName`. */
+      page?: string | undefined;
       /** The page was reloaded, so kept work takes precedence over `step` and `work`. */
       isReload?: boolean | undefined;
     },
     undefined,
   ];
-  /** The reader's work on the open lesson, or null if there is none. It replaces kept work with the same `key`. */
-  'lesson:work': [{ kept: readonly string[] } | undefined, { key: string; work: string } | null];
+  /** The work on the open lesson, if one is open. It replaces kept work with the same `key`, which is null if there is nothing to keep. */
+  'lesson:work': [{ kept: readonly string[] } | undefined, { key: string | null; work: string } | null];
+  /** Continues the work at this index of `offers` in LessonView, or declines all offers with null. */
+  'lesson:adopt': [{ offer: number | null }, undefined];
   /** Undoes the reader's own moves and continues. `choice` answers a question, counted from 1. */
   'lesson:next': [{ choice?: Choice | undefined }, undefined];
   /** Returns a sandbox lesson and its sandbox to the previous stop, or to the question or goal of `step`. See `canGoBack` in LessonStop. */

@@ -38,38 +38,52 @@ export type LinkTarget = { work?: string | undefined } & (
 
 const sandboxContent = z.tuple([z.int(), z.literal(SANDBOX_KINDS)], z.string());
 const legacySandboxContent = z.tuple([z.int()], z.string());
-const savedMoves = z.array(z.string().transform(parseMove));
+export const savedMoves = z.array(z.string().transform(parseMove));
 export const choiceSchema = z.union([z.int().min(1), z.array(z.int().min(1)).min(1).readonly()]);
-/** A step of the lesson file, from 1. */
-const stepKey = z.string().regex(/^[1-9]\d{0,5}$/);
-const goalWork = z.object({
+export const answerWork = z.object({
+  choice: choiceSchema.nullable(),
+  wasSkipped: z.boolean(),
+  /** The Unix time in milliseconds of a choice on a page without solutions, where the latest counts. */
+  chosenAt: z.number().optional(),
+});
+export const goalWork = z.object({
   moves: savedMoves,
   isSolved: z.boolean(),
   hints: z.int().min(0),
   /** `shownAfter`: after the reader had solved the challenge. `skipped`: played by a link to a later step. */
   solution: z.enum(['unseen', 'shown', 'shownAfter', 'skipped']),
 });
-const lessonWork = z.object({
-  /** The checksum of the lesson. */
+/** A question or goal as the reader saw it, with the work on it. */
+const storedTask = z.object({
+  kind: z.enum(['question', 'goal']),
+  text: z.string(),
+  /** The checksums of a question's options or of a goal's expectations. */
+  parts: z.array(z.string()),
+  /** `texts` holds the chosen options in ascending order. */
+  answer: answerWork.extend({ texts: z.array(z.string()) }).optional(),
+  goal: goalWork.optional(),
+  /** The task was added or changed by an edit after which some work could not be placed. */
+  isChanged: z.literal(true).optional(),
+});
+const storedWork = z.object({
+  /** The checksum of the lesson's script, on which `current` and `stop` depend. A repair recognizes work by this first field. */
   version: z.string(),
-  /** Keeps the work of two readers apart when one window opens both links. */
+  /** The name of the lesson. */
+  lesson: z.string(),
+  /** Distinguishes the reader's own links from those of others. */
   id: z.int(),
-  answers: z.record(
-    stepKey,
-    z.object({
-      choice: choiceSchema.nullable(),
-      wasSkipped: z.boolean(),
-      /** The Unix time in milliseconds of a choice on a page without solutions, where the latest counts. */
-      chosenAt: z.number().optional(),
-      /** The result of `optionChecksums` when the choice was made. */
-      options: z.string().optional(),
-    }),
-  ),
-  goals: z.record(stepKey, goalWork),
+  /** Every question and goal, in the lesson's order. */
+  tasks: z.array(storedTask),
+  /** Work on tasks that an edit has changed or removed. It is placed if the edit is undone. */
+  unplaced: z.array(storedTask),
   /** The moves in effect at the link's stop. */
   current: z.union([z.literal('solution'), savedMoves]),
   /** That stop, in work that a window keeps. A link has `step` instead. */
   stop: z.int().min(1).optional(),
+  /** The key under which a window keeps the work. */
+  key: z.string().optional(),
+  /** In work that a window keeps, the record or link that it continues. Null if the reader has declined earlier work. */
+  source: z.string().nullable().optional(),
 });
 
 /** What the What if panel says about the moves of a sandbox link. */
@@ -85,7 +99,19 @@ const summary = z.object({
 
 export type LinkSummary = z.infer<typeof summary>;
 export type GoalWork = z.infer<typeof goalWork>;
-export type LessonWork = z.infer<typeof lessonWork>;
+export type AnswerWork = z.infer<typeof answerWork>;
+export type StoredTask = z.infer<typeof storedTask>;
+export type StoredWork = z.infer<typeof storedWork>;
+
+/** Work whose answers and goals are placed in the current version of a lesson. Steps count from 1. */
+export interface LessonWork extends Pick<StoredWork, 'id' | 'unplaced' | 'current' | 'stop'> {
+  answers: Record<string, AnswerWork>;
+  goals: Record<string, GoalWork>;
+  /** The steps whose task has `isChanged`. */
+  changedSteps: readonly number[];
+  /** The lesson was edited, so a link's step no longer applies and the goals must be checked again. */
+  isOutdated?: boolean;
+}
 
 /** Returns null if the fragment names nothing to open. Throws if its step is not a number, or if its work is damaged. */
 export function parseFragment(fragment: string): LinkTarget | null {
@@ -116,24 +142,24 @@ export function encodeSandbox({ kind, nodes, moves }: SandboxLink): string {
   return encode(3, JSON.stringify([nodes, kind, ...moves.map(formatMove)]));
 }
 
-export function encodeWork(work: LessonWork): string {
-  // Every array except a choice is a list of moves.
+export function encodeWork(work: StoredWork): string {
   return encode(
-    1,
+    2,
     JSON.stringify(work, (key, value: unknown) =>
-      Array.isArray(value) && key !== 'choice' ? value.map(formatMove) : value,
+      Array.isArray(value) && ['moves', 'current'].includes(key) ? value.map(formatMove) : value,
     ),
   );
 }
 
-export function decodeWork(link: string): LessonWork {
-  const work = decode(link, ['1'], lessonWork);
-  for (const { moves } of Object.values(work.goals)) checkMoveCount(moves.length);
+/** Reads version 2. Version 1 has its own reader, legacy/work-v1.ts. */
+export function decodeWork(link: string): StoredWork {
+  const work = decode(link, ['2'], storedWork);
+  for (const { goal } of [...work.tasks, ...work.unplaced]) checkMoveCount(goal?.moves.length ?? 0);
   if (work.current !== 'solution') checkMoveCount(work.current.length);
   return work;
 }
 
-function checkMoveCount(count: number): void {
+export function checkMoveCount(count: number): void {
   if (count > MOVES_MAX)
     throw new Error(`The link has ${count} moves, but a sandbox holds at most ${MOVES_MAX}.`);
 }
@@ -194,7 +220,11 @@ function decodeLegacySandbox(link: string): SandboxLink {
   return { kind: link.startsWith('2.') ? 'legacy-paper' : 'legacy', nodes, moves };
 }
 
-function decode<Content>(link: string, versions: readonly string[], schema: z.ZodType<Content>): Content {
+export function decode<Content>(
+  link: string,
+  versions: readonly string[],
+  schema: z.ZodType<Content>,
+): Content {
   if (link.length > LINK_CHARACTERS_MAX)
     throw new Error(`The link is longer than the limit of ${LINK_CHARACTERS_MAX} characters.`);
   const version = /^(\d{1,6})\./.exec(link)?.[1];

@@ -2,11 +2,10 @@
 // If a changed lesson fails here, add its former checksum to its `earlier-checksums`.
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { findKeptWork } from '../../src/backend/lessons/work-record.ts';
 import { keptWork, takenLessons, useUnsavedWork } from '../../src/renderer/store/lesson-progress.ts';
 import { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
 import { findFixtures, readExpected } from './fixture-files.ts';
-import { type ExpectedStorage, resumeLesson, STORAGE_FILE, storageOver } from './stored-work.ts';
+import { type ExpectedStorage, openAnswers, resumeLesson, STORAGE_FILE, storageOver } from './stored-work.ts';
 
 describe.each(findFixtures(STORAGE_FILE))('the localStorage of $release', ({ release, name, path }) => {
   const { completed, work } = readExpected<ExpectedStorage>(release, name);
@@ -26,7 +25,11 @@ describe.each(findFixtures(STORAGE_FILE))('the localStorage of $release', ({ rel
     const kept = keptWork();
     const restored = lesson.sandbox
       ? await resumeLesson(lessonName, lesson, kept)
-      : findKeptWork(kept, lesson);
-    expect(restored).toMatchObject(expected);
+      : await openAnswers(lessonName, lesson, kept);
+    // Version 1 had the checksums of the options in each answer.
+    const withoutOptions = JSON.stringify(expected, (field, value) =>
+      field === 'options' ? undefined : value,
+    );
+    expect(restored).toMatchObject(JSON.parse(withoutOptions));
   });
 });

@@ -37,7 +37,7 @@ const handoutsWithChecksums = findFixtures(`exam--handout${WORK_SUFFIX}`).filter
 );
 
 test.each(handoutsWithChecksums)(
-  '$name of $release causes a warning only if the teacher reordered the options',
+  '$name of $release keeps the chosen option if the teacher reordered the options',
   async ({ release, path }) => {
     const directory = mkdtempSync(join(tmpdir(), 'quorumlab-release-work-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -45,12 +45,11 @@ test.each(handoutsWithChecksums)(
     const reordered = join(directory, 'exam.lesson.yaml');
     writeFileSync(
       reordered,
-      readFileSync(original, 'utf8').replace('[One, Two, Three]', '[Two, One, Three]'),
+      readFileSync(original, 'utf8').replace('[One, Two, Three]', '[Three, Two, One]'),
     );
     const link = readFileSync(path, 'utf8').trim();
     expect(await gradeWorkLink(runHere, original, link)).not.toHaveProperty('warnings');
-    expect(await gradeWorkLink(runHere, reordered, link)).toMatchObject({
-      warnings: [expect.stringContaining('in another order')],
-    });
+    const { answers } = await gradeWorkLink(runHere, reordered, link);
+    expect(answers[2]).toMatchObject({ chosen: 1, result: 'wrong' });
   },
 );

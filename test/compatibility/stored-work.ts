@@ -1,8 +1,12 @@
 // Writes and resumes the lesson work that the app and the playground keep in localStorage.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { lessonNames } from '../../src/backend/lessons/lesson-files.ts';
+import { openWork } from '../../src/backend/lessons/open-work.ts';
 import type { Lesson } from '../../src/shared/lessons/lesson.ts';
-import { decodeWork, type LessonWork } from '../../src/shared/link-format.ts';
+import { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
+import { readWork } from '../../src/shared/lessons/read-work.ts';
+import type { LessonWork } from '../../src/shared/link-format.ts';
 import { takeLesson } from './lesson-work.ts';
 import { backendOf, type CreateBackend, importRelease, withSandbox } from './release-sandbox.ts';
 
@@ -11,12 +15,13 @@ export const STORAGE_FILE = 'stored-work.local-storage.json';
 export interface ExpectedStorage {
   completed: readonly string[];
   /** The work that the release restored, by lesson name. */
-  work: Record<string, Omit<LessonWork, 'version'>>;
+  work: Record<string, LessonWork>;
 }
 
 type Release = typeof import('../../src/renderer/store/lesson-progress.ts') &
   typeof import('../../src/backend/lessons/work-record.ts') &
   typeof import('../../src/shared/lessons/parse-lesson.ts') &
+  typeof import('../../src/shared/lessons/place-work.ts') &
   typeof import('../../src/shared/link-format.ts');
 
 /** Returns a localStorage that reads and writes `items`. */
@@ -32,22 +37,34 @@ export function storageOver(items: Record<string, string>): object {
 /** Starts a sandbox lesson with the stored records, and returns the work and the stop with which it continues. */
 export function resumeLesson(
   name: string,
-  { nodes, sandbox }: Lesson,
+  lesson: Lesson,
   kept: string[],
   create?: CreateBackend,
-): Promise<LessonWork | undefined> {
+): Promise<LessonWork> {
   return withSandbox(
-    { nodes, kind: sandbox || true },
+    { nodes: lesson.nodes, kind: lesson.sandbox || true },
     async ({ backend }) => {
       await backend.call('lesson:start', { name, kept });
-      const record = await backend.call('lesson:work', undefined);
-      return record ? decodeWork(record.work) : undefined;
+      return readWork((await backend.call('lesson:work', undefined)).work, name, lesson);
     },
     create,
   );
 }
 
-/** Stores work on every built-in lesson of a release in the global localStorage. */
+/** Returns the work with which a real-time lesson opens. It consists of answers, so the lesson need not run. */
+export async function openAnswers(
+  name: string,
+  lesson: Lesson,
+  kept: string[],
+): Promise<LessonWork | undefined> {
+  const others = async () =>
+    (await lessonNames('lessons'))
+      .filter((each) => each !== name)
+      .map((each) => parseLesson(readFileSync(`lessons/${each}.lesson.yaml`, 'utf8')));
+  return (await openWork({ lesson, name, key: `#${name}` }, { kept }, others)).own;
+}
+
+/** Stores work on every built-in lesson of a release from 0.11.0 on in the global localStorage. */
 export async function storeWork(checkout: string): Promise<ExpectedStorage> {
   const create = await backendOf(checkout);
   const release = await importRelease<Release>(
@@ -55,6 +72,7 @@ export async function storeWork(checkout: string): Promise<ExpectedStorage> {
     'src/renderer/store/lesson-progress.ts',
     'src/backend/lessons/work-record.ts',
     'src/shared/lessons/parse-lesson.ts',
+    'src/shared/lessons/place-work.ts',
     'src/shared/link-format.ts',
   );
   const work: ExpectedStorage['work'] = {};
@@ -68,26 +86,26 @@ export async function storeWork(checkout: string): Promise<ExpectedStorage> {
         release.keepWork(await backend.call('lesson:work', undefined)),
       );
     } else {
-      storeAnswers(release, lesson);
+      storeAnswers(release, name, lesson);
       release.rememberLesson(name);
     }
     const kept = release.keptWork();
     const restored = lesson.sandbox
       ? await resumeLesson(name, lesson, kept, create)
-      : release.findKeptWork(kept, lesson);
-    if (restored === undefined) continue;
-    const { version: _version, ...content } = restored;
-    work[name] = content;
+      : await openAnswers(name, lesson, kept);
+    if (restored !== undefined) work[name] = restored;
   }
   return { completed: release.takenLessons(), work };
 }
 
 /** The work on a real-time lesson consists of its answers, so the lesson need not run. */
-function storeAnswers(release: Release, lesson: Lesson): void {
+function storeAnswers(release: Release, name: string, lesson: Lesson): void {
   const record = new release.WorkRecord(lesson, []);
   for (const [index, { question }] of lesson.steps.entries()) {
     if (question) record.addAnswer(index + 1, question.answer);
   }
   const work = record.save([], true);
-  if (work) release.keepWork({ key: `${work.version} ${work.id}`, work: release.encodeWork(work) });
+  const key = `#${name}`;
+  if (work)
+    release.keepWork({ key, work: release.encodeWork({ ...release.storeWork(work, name, lesson), key }) });
 }

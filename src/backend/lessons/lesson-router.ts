@@ -50,7 +50,7 @@ export class LessonRouter {
         ...('text' in first && { onOwnCluster }),
         replace: true,
         step: undefined,
-        work: undefined,
+        work: kept?.work,
         kept: kept === null ? [] : [kept.work],
       });
     };

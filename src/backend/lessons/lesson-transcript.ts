@@ -16,9 +16,11 @@ import type { LessonEvent, ScriptStop } from '../../shared/lessons/run-types.ts'
 import { countStops, hiddenAt, scriptOf } from '../../shared/lessons/script.ts';
 import type { LessonWork } from '../../shared/link-format.ts';
 import type { GoalChecker } from './goal-result.ts';
+import type { ReaderWork } from './reader-work.ts';
 import { answerResults, type WorkRecord } from './work-record.ts';
 
 export class LessonTranscript {
+  readonly #work: ReaderWork | undefined;
   readonly #record: WorkRecord | undefined;
   readonly #onChange: (lesson: LessonView) => void;
   readonly #lesson: Lesson;
@@ -37,12 +39,13 @@ export class LessonTranscript {
   constructor(
     lesson: Lesson,
     onChange: (lesson: LessonView) => void,
-    reader?: { name: string | null; record?: WorkRecord },
+    reader?: { name: string | null; work?: ReaderWork },
   ) {
     const { title, about, steps } = lesson;
     this.#lesson = lesson;
     this.#onChange = onChange;
-    this.#record = reader?.record;
+    this.#work = reader?.work;
+    this.#record = reader?.work?.record;
     const nothing = { lines: [], waitsFor: null, ended: null };
     this.#view = { at: wallClockMs(), title, about, step: 1, steps: steps.length, ...nothing };
     const script = scriptOf(lesson);
@@ -185,7 +188,13 @@ export class LessonTranscript {
 
   show(changes: Partial<LessonView>, at = wallClockMs()): void {
     const hasOpenQuestion = this.#openQuestions.size > 0;
-    this.#view = this.#withWork({ ...this.#view, ...changes, at, hasOpenQuestion });
+    this.#view = this.#withWork({
+      ...this.#view,
+      ...changes,
+      ...this.#work?.describe(),
+      at,
+      hasOpenQuestion,
+    });
     if (this.#hasSkips) this.#afterSkip.add(this.#view);
     if (!this.#isClosed) this.#onChange(this.#view);
   }

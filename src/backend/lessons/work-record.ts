@@ -1,100 +1,15 @@
 // Records a reader's work on a lesson. Going back, restarting or reopening the lesson removes nothing from it, because the
 // window keeps the record and passes it to the next start.
-import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
+import type { Choice } from '../../analysis/model/choice.ts';
 import type { LessonView } from '../../analysis/model/lesson-view.ts';
-import { type AnswerResult, gradeChoice } from '../../analysis/model/work-summary.ts';
+import { type AnswerResult, type GoalResult, gradeChoice } from '../../analysis/model/work-summary.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
-import { asWritten, sandboxInFormat1 } from '../../shared/legacy/lesson-v1.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
-import { optionChecksums } from '../../shared/lessons/option-checksums.ts';
-import { checksumOf, decodeWork, type GoalWork, type LessonWork } from '../../shared/link-format.ts';
+import type { GoalWork, LessonWork } from '../../shared/link-format.ts';
 
 export const UNTOUCHED_GOAL: GoalWork = { moves: [], isSolved: false, hints: 0, solution: 'unseen' };
-
-/** Identifies a lesson by its commands, checks and answers, so that its wording can change. Links store the result. */
-function structureChecksum(lesson: Lesson, hasAnswers = true): string {
-  const { nodes, sandbox, steps } = asWritten(lesson);
-  const content = steps.map(({ question, do: lines, challenge, expect }) => [
-    [lines, expect],
-    question && [question.options.length, hasAnswers ? question.answer : null],
-    challenge && [challenge.rule, ...(challenge.allow?.toSorted() ?? [])],
-  ]);
-  return checksumOf(JSON.stringify([nodes, sandbox && sandboxInFormat1(sandbox), content]));
-}
-
-/** The checksum in the links of release 03ac6e6d, which includes all text. */
-function textChecksum(lesson: Lesson): string {
-  const { title, nodes, sandbox, steps } = asWritten(lesson);
-  const content = steps.map(({ say, question, do: lines, challenge, expect, happened }) => [
-    [say, lines, expect, happened],
-    question && [question.ask, question.options, question.answer, question.because],
-    challenge && [challenge.goal, challenge.rule, challenge.hints, challenge.solution],
-  ]);
-  return checksumOf(JSON.stringify([title, nodes, sandbox && sandboxInFormat1(sandbox), content]));
-}
-
-function belongsTo({ version }: LessonWork, lesson: Lesson): boolean {
-  const [checksum = ''] = version.split('.');
-  // A page without solutions has the checksum without answers.
-  const current = [structureChecksum(lesson), structureChecksum(lesson, false), textChecksum(lesson)];
-  return [...current, ...(lesson.earlierChecksums ?? [])].includes(checksum);
-}
-
-/** Short quizzes can have the same structure, so work also has a checksum of its lesson's title. */
-export function hasOtherTitle({ version }: LessonWork, { title }: Lesson): boolean {
-  return version.includes('.') && !version.endsWith(`.${checksumOf(title)}`);
-}
-
-/** Decodes the `work` of a link. Throws if it is damaged or does not belong to this lesson. */
-export function readWork(link: string, lesson: Lesson): LessonWork {
-  const work = decodeWork(link);
-  if (!belongsTo(work, lesson)) {
-    const checksum = /^[0-9a-f]{8}/.exec(work.version)?.[0] ?? 'unknown';
-    throw new Error(
-      `The link was made for another lesson, or another version of "${lesson.title}" (checksum ${checksum}). Use the lesson file or the page from which it was copied.`,
-    );
-  }
-  for (const [step, { choice }] of Object.entries(work.answers))
-    if ((optionsOf(choice).at(-1) ?? 1) > (lesson.steps[Number(step) - 1]?.question?.options.length ?? 0))
-      throw new Error(
-        'The link has an answer that the lesson does not offer. Ask its sender for a new link.',
-      );
-  return work;
-}
-
-/**
- * Returns the window's latest work on the lesson. With `linked`, it must have that ID. Work under another title may belong to
- * a copy of the lesson, so it counts only if no work has this title. It is continued as a new record with the same ID.
- */
-export function findKeptWork(
-  kept: readonly string[],
-  lesson: Lesson,
-  linked?: Pick<LessonWork, 'id'> & { version?: string },
-): LessonWork | undefined {
-  const isQuiz = lesson.steps.every((step) => step.do.length + step.expect.length === 0);
-  let retitled: LessonWork | undefined;
-  for (const text of kept) {
-    try {
-      const work = readWork(text, lesson);
-      if (linked && work.id !== linked.id) continue;
-      if (!hasOtherTitle(work, lesson)) return work;
-      if (linked || (!isQuiz && sharesOptions(work, lesson))) retitled ??= work;
-    } catch {
-      // It is the work on another lesson.
-    }
-  }
-  return linked?.version?.endsWith(`.${checksumOf(lesson.title)}`) ? undefined : retitled;
-}
-
-/** Returns whether each answered question still has one of its recorded options. Old work recorded none. */
-function sharesOptions({ answers }: LessonWork, { steps }: Lesson): boolean {
-  return Object.entries(answers).every(([step, { options }]) => {
-    const current = steps[Number(step) - 1]?.question?.options.map(checksumOf) ?? [];
-    return options?.split('.').some((checksum) => current.includes(checksum)) ?? true;
-  });
-}
 
 export function answerResults({ steps }: Lesson, work: LessonWork | null): AnswerResult[] {
   return steps.flatMap(({ question }, index) => {
@@ -107,29 +22,28 @@ export function answerResults({ steps }: Lesson, work: LessonWork | null): Answe
 }
 
 export class WorkRecord {
-  readonly version: string;
   id: number;
   readonly #lesson: Lesson;
   /** The steps whose answer or solution was shown while work was restored. See `skip`. */
   readonly #revealed = new Set<number>();
   #answers: LessonWork['answers'] = {};
   #goals: LessonWork['goals'] = {};
+  readonly #unplaced: LessonWork['unplaced'] = [];
+  readonly #changedSteps = new Set<number>();
   /** The steps whose solution was withdrawn. */
   readonly #rejected = new Set<string>();
 
   /** Continues the `earlier` work, oldest first. */
-  constructor(lesson: Lesson, earlier: readonly LessonWork[]) {
+  constructor(lesson: Lesson, earlier: readonly LessonWork[], id = Math.floor(Math.random() * 2 ** 32)) {
     this.#lesson = lesson;
-    this.version = `${structureChecksum(lesson)}.${checksumOf(lesson.title)}`;
-    this.id = earlier[0]?.id ?? Math.floor(Math.random() * 2 ** 32);
+    this.id = id;
     for (const work of earlier) this.#merge(work);
   }
 
   addAnswer(step: number, choice: Choice): void {
-    const options = optionChecksums(this.#lesson.steps[step - 1]?.question?.options ?? []);
     // The time increases even if the clock is behind that of the earlier answer.
     const chosenAt = Math.max(Math.round(wallClockMs()), (this.#answers[step]?.chosenAt ?? 0) + 1);
-    const answer = { choice, wasSkipped: this.#revealed.has(step), options };
+    const answer = { choice, wasSkipped: this.#revealed.has(step) };
     this.#mergeAnswer(step, this.#lesson.solutions === false ? { ...answer, chosenAt } : answer);
   }
 
@@ -146,8 +60,9 @@ export class WorkRecord {
 
   answering(step: number): NonNullable<LessonView['answering']> {
     const { choice: recorded = null, wasSkipped = this.#revealed.has(step) } = this.#answers[step] ?? {};
-    if (this.#lesson.solutions === false) return { counts: 'last', recorded };
-    return { counts: wasSkipped ? 'none' : 'first', recorded };
+    const isChanged = recorded === null && this.#changedSteps.has(step);
+    if (this.#lesson.solutions === false) return { counts: 'last', recorded, isChanged };
+    return { counts: wasSkipped ? 'none' : 'first', recorded, isChanged };
   }
 
   addHints(step: number, count: number): void {
@@ -172,6 +87,12 @@ export class WorkRecord {
     const goal = this.#goal(step);
     if (!goal.isSolved)
       this.#goals[step] = { ...goal, moves: moves.map(({ line, ok }) => ({ line, ok })), isSolved };
+  }
+
+  /** Marks the goals as solved that the recorded moves reach in the current version of the lesson. */
+  confirmGoals(results: readonly GoalResult[]): void {
+    for (const { step, result } of results)
+      if (result === 'reached' || result === 'assisted') this.#goal(step).isSolved = true;
   }
 
   /** Withdraws a solution that an earlier release has accepted wrongly, so that the reader can replace it. */
@@ -201,7 +122,7 @@ export class WorkRecord {
 
   /** Merges the window's stored work, to which another tab may have added. Returns whether that changed anything. */
   absorb(kept: LessonWork): boolean {
-    const own = { answers: this.#answers, goals: this.#goals };
+    const own = this.snapshot([]);
     [this.#answers, this.#goals] = [{}, {}];
     this.id = kept.id;
     this.#merge(kept);
@@ -218,7 +139,10 @@ export class WorkRecord {
     else if (earlier.choice === null) this.#answers[step] = { ...answer, wasSkipped: true };
   }
 
-  #merge({ answers, goals }: Pick<LessonWork, 'answers' | 'goals'>): void {
+  #merge({ answers, goals, unplaced, changedSteps }: LessonWork): void {
+    for (const step of changedSteps) this.#changedSteps.add(step);
+    for (const task of unplaced)
+      if (!this.#unplaced.some((known) => sameJson(known, task))) this.#unplaced.push(task);
     for (const [step, answer] of Object.entries(answers)) this.#mergeAnswer(Number(step), answer);
     for (const [step, { hints, solution, moves, isSolved }] of Object.entries(goals)) {
       this.addHints(Number(step), hints);
@@ -231,7 +155,7 @@ export class WorkRecord {
   save(current: LessonWork['current'], countsSkips = false): LessonWork | null {
     const [answers, goals] = [this.#answers, this.#goals];
     const hasWork =
-      current.length > 0 ||
+      current.length + this.#unplaced.length > 0 ||
       (countsSkips && Object.keys({ ...answers, ...goals }).length > 0) ||
       Object.values(answers).some(({ choice }) => choice !== null) ||
       Object.values(goals).some(
@@ -241,7 +165,14 @@ export class WorkRecord {
   }
 
   snapshot(current: LessonWork['current']): LessonWork {
-    return { version: this.version, id: this.id, answers: this.#answers, goals: this.#goals, current };
+    return {
+      id: this.id,
+      answers: this.#answers,
+      goals: this.#goals,
+      unplaced: [...this.#unplaced],
+      changedSteps: [...this.#changedSteps],
+      current,
+    };
   }
 
   #goal(step: number): GoalWork {

@@ -10,20 +10,19 @@ import {
   type GoalResult,
   SOLUTION_TEXT,
 } from '../../analysis/model/work-summary.ts';
-import { answerResults, hasOtherTitle, readWork } from '../../backend/lessons/work-record.ts';
+import { answerResults } from '../../backend/lessons/work-record.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
-import { areOptionsReordered } from '../../shared/lessons/option-checksums.ts';
+import { lessonNameOf } from '../../shared/lessons/lesson-name.ts';
+import { type LinkedWork, readWork } from '../../shared/lessons/read-work.ts';
 import { fillText } from '../../shared/lessons/texts.ts';
-import { type LessonWork, parseFragment } from '../../shared/link-format.ts';
+import { parseFragment } from '../../shared/link-format.ts';
 import { DAMAGED, distinctLinks } from '../../shared/link-repair.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode, reportError } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
 import { inGradingSandbox } from './grading-sandbox.ts';
-
-const OTHER_TITLE = 'the link was made for a lesson with the same steps, but another title.';
 
 /** Reports each distinct link in `texts`, and sets the highest of their exit codes. */
 export async function checkLinks(
@@ -65,7 +64,7 @@ async function checkLink(
   const reached = goals.filter(({ result }) => result === 'reached').length;
   const passed = goals.length > 0 && reached === goals.length;
   const exitCode = passed ? CliExitCode.ok : CliExitCode.negative;
-  const warnings = work === null ? [] : warningsOf(work, lesson);
+  const warnings = work === null ? [] : warningsOf(work, answers);
   if (flags.json) {
     const result = { lesson: name, event: 'work', hasWork: work !== null, passed, answers, goals };
     printJson({ ...result, link: flags.label, ...(warnings.length > 0 && { warnings }) });
@@ -92,21 +91,24 @@ async function checkLink(
   return exitCode;
 }
 
-function warningsOf(work: LessonWork, lesson: Lesson): string[] {
-  const reordered = lesson.steps.flatMap(({ question, line }, index) =>
-    areOptionsReordered(work.answers[index + 1]?.options, question?.options ?? [])
-      ? `the student saw the options of the step in line ${line} in another order, and answers are graded by position. Restore that order.`
-      : [],
-  );
-  return hasOtherTitle(work, lesson) ? [OTHER_TITLE, ...reordered] : reordered;
+function warningsOf({ warning, unplaced }: LinkedWork, answers: readonly AnswerResult[]): string[] {
+  const isOpen = answers.some(({ result }) => result === 'unanswered');
+  const ungraded = unplaced.flatMap(({ text, answer }) => {
+    if (answer === undefined)
+      return `the moves for "${text}" are not graded, because the lesson no longer has that goal.`;
+    return isOpen
+      ? `the answer "${answer.texts.join('; ')}" to "${text}" is not graded, because the question or its options have changed.`
+      : [];
+  });
+  return [warning ?? [], ungraded].flat().map(printable);
 }
 
 /** Returns null for a plain link to a lesson. */
-function workIn(link: string, name: string, lesson: Lesson): LessonWork | null {
+function workIn(link: string, name: string, lesson: Lesson): LinkedWork | null {
+  const fileName = lessonNameOf(basename(name));
   try {
     const target = parseFragment(link.trim().replace(/^[^#&]*#(?=lesson=|sandbox=)/, ''));
-    if (target?.work !== undefined) return readWork(target.work, lesson);
-    const fileName = basename(name).replace(/\..*/, '');
+    if (target?.work !== undefined) return readWork(target.work, fileName, lesson);
     if (target?.kind === 'lesson' && target.name !== fileName && fileName.startsWith(target.name))
       throw new Error(DAMAGED);
     if (target?.kind === 'lesson') return null;

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { readText } from '../../backend/read-lines.ts';
+import { lessonNameOf } from '../../shared/lessons/lesson-name.ts';
 import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
 import { removeSolutions } from '../../shared/lessons/remove-solutions.ts';
 import { type PlaygroundLesson, playgroundPage } from '../../shared/playground-page.ts';
@@ -63,7 +64,7 @@ export async function readAddedLesson(file: string, solutions: boolean): Promise
   } catch (error) {
     throw error instanceof LessonError ? new UsageError(`${file}: ${error.message}`) : error;
   }
-  const name = basename(file).replace(/(\.lesson)?\.ya?ml$/i, '');
+  const name = lessonNameOf(basename(file));
   if (!/^[a-z0-9][a-z0-9-]{0,59}$/.test(name)) {
     throw new UsageError(
       `${file}: "${name}" cannot be a lesson name in a link. Rename the file with up to 60 lowercase letters, digits and hyphens, such as week-3.lesson.yaml.`,

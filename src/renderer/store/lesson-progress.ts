@@ -1,6 +1,8 @@
 // Keeps a reader's completed lessons and work in this browser, or until the window closes if it has no storage.
 import { create } from 'zustand';
+import type { CallResult } from '../../shared/contract.ts';
 import { KEPT_WORK_MAX } from '../../shared/link-format.ts';
+import { playgroundData } from '../transport/playground-data.ts';
 import { recall, remember } from './remember.ts';
 
 const WORK = 'lesson-work';
@@ -49,30 +51,29 @@ export function keptWork(preferred?: string): string[] {
   return (preferred === undefined ? stored : [preferred, ...stored]).slice(0, KEPT_WORK_MAX);
 }
 
-/** The lesson that is open in this tab. Its work has the tab's own stop and moves, which other tabs overwrite in storage. */
-interface TabLesson {
-  name: string;
-  step: number | undefined;
-  work: string | undefined;
+/** Returns the address of a playground without its origin. Pages of one origin share their storage, but not their work. */
+export function pageName(): string {
+  return playgroundData() === undefined ? '' : location.pathname.replace(/index\.html$/, '');
 }
 
-export function tabLesson(): TabLesson | undefined {
-  return history.state?.lesson;
+/** Returns the fragment to which a reload of this tab returns. It has the tab's own stop and moves. */
+export function tabFragment(): string | undefined {
+  return history.state?.fragment;
 }
 
 /** Uses the tab's history entry, which survives a reload and is not inherited by another link. */
-export function rememberTabLesson(lesson: TabLesson | undefined): void {
+export function rememberTabFragment(fragment: string | undefined): void {
   try {
-    history.replaceState({ lesson }, '');
+    history.replaceState({ fragment }, '');
   } catch {
-    // Browsers limit the rate of these calls. The next change of the lesson tries again.
+    // Browsers limit the rate of these calls. The next change tries again.
   }
 }
 
-/** Returns the work. With null, it only finds out whether storage works. */
-export function keepWork(latest: { key: string; work: string } | null): string | undefined {
+/** Returns the work. Without a key, it only finds out whether storage works. */
+export function keepWork(latest: CallResult<'lesson:work'>): string | undefined {
   const others = records().filter(([key]) => key !== latest?.key);
-  const all = latest ? [[latest.key, latest.work] as const, ...others] : others;
+  const all = latest?.key ? [[latest.key, latest.work] as const, ...others] : others;
   useUnsavedWork.setState({ records: remember(WORK, all.slice(0, KEPT_WORK_MAX)) ? null : all });
   return latest?.work;
 }

@@ -15,7 +15,7 @@ test('a lesson leads to its challenge, and a reload restores the moves of its ow
   const file = info.outputPath('playground.html');
   await promisify(execFile)(process.execPath, [CLI, 'playground', '--out', file]);
   const button = (name: string) => page.getByRole('button', { name, exact: true });
-  const tabWork = () => page.evaluate('history.state?.lesson?.work');
+  const tabWork = () => page.evaluate('history.state?.fragment');
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.goto(`${pathToFileURL(file)}#lesson=two-candidates&step=13`);
   await expect(page.getByTestId('lesson')).toHaveAttribute('data-stop', '13');
@@ -24,8 +24,10 @@ test('a lesson leads to its challenge, and a reload restores the moves of its ow
   await button('Show everything').click();
   await expect(page.getByTestId('log')).toBeVisible();
 
+  const beforeEnd = await tabWork();
   await button('Continue').click();
-  await expect.poll(() => page.evaluate('history.state?.lesson?.step')).toBe(14);
+  await expect(button('Start the challenge')).toBeVisible();
+  await expect.poll(tabWork).not.toBe(beforeEnd);
   await page.reload();
   await expect(button('Start the challenge')).toBeInViewport({ ratio: 0.99 });
   await button('Start the challenge').click();
@@ -40,7 +42,7 @@ test('a lesson leads to its challenge, and a reload restores the moves of its ow
   await page.keyboard.press('Enter');
   await expect.poll(tabWork).not.toBe(before);
   await hint.click();
-  await expect.poll(() => other.evaluate('history.state?.lesson?.work')).toBeDefined();
+  await expect.poll(() => other.evaluate('history.state?.fragment')).toBeDefined();
   await page.reload();
   await expect(page.getByTestId('node-3')).toHaveAttribute('data-role', 'candidate');
 });

@@ -1,28 +1,35 @@
-// lesson --link with several links, reordered options and too many moves.
+// lesson --link with several links, edited options, another name and too many moves.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { optionChecksums } from '../../../src/shared/lessons/option-checksums.ts';
-import { encodeWork, type LessonWork } from '../../../src/shared/link-format.ts';
+import { parseLesson } from '../../../src/shared/lessons/parse-lesson.ts';
+import { storeWork } from '../../../src/shared/lessons/place-work.ts';
+import { encodeWork } from '../../../src/shared/link-format.ts';
 import { runHere } from '../../integration/cluster/run-here.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'check-link-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 const file = join(directory, 'quiz.yaml');
-writeFileSync(
-  file,
-  `title: Quiz
+const QUIZ = `title: Quiz
 sandbox: paper
-earlier-checksums: [abcdef12]
 steps:
   - { ask: Which?, options: [Leader, Follower], answer: 1, because: It leads. }
-`,
-);
+`;
+writeFileSync(file, QUIZ);
 
-function link(choice: number, options = ['Leader', 'Follower'], current: LessonWork['current'] = []): string {
-  const answers = { 1: { choice, wasSkipped: false, options: optionChecksums(options) } };
-  return `page.html#lesson=quiz&work=${encodeWork({ version: 'abcdef12', id: 1, answers, goals: {}, current })}`;
+/** Returns the link of a student who saw `options`. */
+function link(choice: number, options = ['Leader', 'Follower'], current = [], name = 'quiz'): string {
+  const lesson = parseLesson(QUIZ.replace('Leader, Follower', options.join()));
+  const work = {
+    id: 1,
+    answers: { 1: { choice, wasSkipped: false } },
+    goals: {},
+    unplaced: [],
+    changedSteps: [],
+    current,
+  };
+  return `page.html#lesson=${name}&work=${encodeWork(storeWork(work, name, lesson))}`;
 }
 
 const grade = (texts: string[], ...flags: string[]) =>
@@ -54,15 +61,24 @@ test.each([
 });
 
 test.each([
-  [['Follower', 'Leader'], true],
-  [['A follower', 'Leader'], true],
-  [['The leader', 'Follower'], false],
-])('work on the options %j is graded, with a warning: %s', async (options, warns) => {
-  for (const flags of [[], ['--json']]) {
-    const { stdout } = await grade([link(1, options)], ...flags);
-    expect(stdout).toContain('correct');
-    expect(stdout.includes('line 5 in another order')).toBe(warns);
-  }
+  [['Follower', 'Leader'], 'Wrong: Follower'],
+  [['Leeder', 'Follower'], 'Correct: Leader'],
+  [['Candidate', 'Follower'], 'Not answered'],
+])('the first of the options %j is graded as "%s"', async (options, verdict) => {
+  const { stdout } = await grade([link(1, options)]);
+  expect(stdout).toContain(verdict);
+  expect(stdout.includes('the answer "Candidate" to "Which?" is not graded')).toBe(
+    verdict === 'Not answered',
+  );
+});
+
+test('the link of another lesson is graded, with a warning, only if the lessons have the same steps', async () => {
+  const { stdout } = await grade([link(1, undefined, [], 'copy')], '--json');
+  expect(JSON.parse(stdout)).toMatchObject({
+    answers: [{ result: 'correct' }],
+    warnings: [expect.stringContaining('made for the lesson "copy"')],
+  });
+  expect(await grade([link(1, ['Yes', 'No'], [], 'copy')])).toMatchObject({ code: 2, stdout: '' });
 });
 
 test('work with too many moves is rejected with the limit', async () => {

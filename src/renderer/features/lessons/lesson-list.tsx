@@ -51,7 +51,7 @@ function Lessons({ close }: { close: () => void }) {
   };
   const startFile = async (file: File) => {
     const text = await actions.readLessonFile(file);
-    if (text !== null) await start({ text });
+    if (text !== null) await start({ text, fileName: file.name });
   };
   const erasure = {
     title: 'Erase your work?',

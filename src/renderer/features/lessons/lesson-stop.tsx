@@ -91,6 +91,12 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
     case 'question':
       return (
         <Part label={prompt.multiple ? 'Choose all that apply, then Continue' : 'Predict'}>
+          {lesson.answering?.isChanged ? (
+            <Prose className="text-warn">
+              The lesson has changed since you answered it. This question is new or was edited, so no earlier
+              answer counts for it.
+            </Prose>
+          ) : null}
           <Question
             ask={prompt.ask}
             options={prompt.options}

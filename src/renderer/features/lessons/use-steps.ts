@@ -27,6 +27,8 @@ export interface Steps {
   canGoBack: boolean;
   back: () => void;
   next: () => void;
+  /** Submits the selected options, and returns to the summary. */
+  toSummary: () => Promise<void>;
   answer: (choice: number) => void;
 }
 
@@ -67,6 +69,9 @@ export function useSteps(lesson: LessonView): Steps {
       if (stop.ownMoves > 0) void actions.returnToLesson();
       else if (canSubmit) void actions.nextInLesson(selected);
       else if (!isPlaying && steps.canContinue) void actions.nextInLesson();
+    },
+    toSummary: async () => {
+      if (!canSubmit || (await actions.nextInLesson(selected))) await actions.returnToSummary();
     },
     answer: (option) => {
       const toggled = selected.includes(option)

@@ -7,7 +7,7 @@ import {
   type LinkTarget,
   parseFragment,
 } from '../../../shared/link-format.ts';
-import { tabLesson } from '../../store/lesson-progress.ts';
+import { tabFragment } from '../../store/lesson-progress.ts';
 import type { Panel } from '../../store/panel-context.tsx';
 import { useWhatIf } from '../../store/what-if-store.ts';
 import { closeLinkDialog, showLinkDialog } from './link-dialog.tsx';
@@ -18,7 +18,7 @@ const NAME_CHARS_MAX = 60;
 /** Never rejects. It stays pending if the window switches clusters, which replaces `panel`. */
 export async function openLink(panel: Panel, fragment: string, isReload = false): Promise<void> {
   try {
-    const target = isReload ? reloadTarget(fragment) : parseFragment(fragment);
+    const target = parseFragment((isReload && tabFragment()) || fragment);
     if (target === null) return;
     closeLinkDialog();
     panel.tape.live();
@@ -31,16 +31,6 @@ export async function openLink(panel: Panel, fragment: string, isReload = false)
       .loadSandbox(empty)
       .catch(({ message }: Error) => panel.actions.notify('Could not open an empty sandbox', message));
   }
-}
-
-/** Prefers the lesson that was open before the reload. A link with work on that lesson selects the work to continue. */
-function reloadTarget(fragment: string): LinkTarget | null {
-  const lesson = tabLesson();
-  const linked = new URLSearchParams(fragment);
-  if (lesson === undefined || (linked.get('lesson') === lesson.name && linked.has('work')))
-    return parseFragment(fragment);
-  const { name, step, work } = lesson;
-  return { kind: 'lesson', name, step, work: step === undefined ? undefined : work };
 }
 
 async function open({ actions }: Panel, target: LinkTarget, isReload: boolean): Promise<void> {

@@ -21,7 +21,7 @@ async function start(text) {
   const host = createSwitchableHost({ own, attach: () => Promise.reject(new Error('unused')) });
   onTestFinished(() => host.close());
   const view = () => host.call('cluster:view', undefined);
-  await host.call('lesson:start', { text });
+  await host.call('lesson:start', { text, fileName: 'exam.lesson.yaml' });
   if ((await view()).lesson.waitsFor === 'next') await host.call('lesson:next', {});
   const work = async () => decodeWork((await host.call('lesson:work', { kept: [] })).work);
   return { host, view, work, type: (line) => host.call('console:execute', { line }) };
@@ -46,7 +46,7 @@ test('the window and the checker accept only the moves that a goal allows', asyn
   const solved = await work();
   expect((await type('kill n1')).ok).toBe(true);
   expect((await grade(GOAL, solved)).goals).toMatchObject([{ result: 'reached' }]);
-  solved.goals[1].moves.unshift({ line: 'kill n1', ok: true });
+  solved.tasks[0].goal.moves.unshift({ line: 'kill n1', ok: true });
   expect((await grade(GOAL, solved)).goals).toMatchObject([
     { result: 'invalid', reason: expect.stringContaining(REASON) },
   ]);

@@ -1,7 +1,5 @@
 // A student's work in a link: recording it, reopening it, and checking it with `lesson --link`.
-import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { readWork } from '../../../../src/backend/lessons/work-record.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { decodeWork, encodeWork, parseFragment } from '../../../../src/shared/link-format.ts';
@@ -34,7 +32,7 @@ async function openPage(fragment = `lesson=${CHALLENGE}`, kept = new Map(), isRe
       else if (line.startsWith('lesson:')) await host.call(line, line === 'lesson:next' ? {} : undefined);
       else await host.call('console:execute', { line });
       const latest = await host.call('lesson:work', { kept: [...kept.values()].reverse() });
-      if (latest !== null) kept.set(latest.key, latest.work);
+      if (latest?.key) kept.set(latest.key, latest.work);
     }
     return link();
   };
@@ -108,14 +106,14 @@ test('forbidden moves, another lesson and a truncated link are rejected', async 
   const link = await (await openPage()).act(...MOVES);
   for (const line of ['rule election-restriction off', 'reset', 'x\n\x1b[2J']) {
     const work = decodeWork(parseFragment(link)?.work ?? '');
-    work.goals[2]?.moves.unshift({ line, ok: true });
+    work.tasks[0].goal.moves.unshift({ line, ok: true });
     const { code, stdout } = await check(`lesson=a&work=${encodeWork(work)}`);
     expect([code, stdout]).toEqual([1, expect.stringContaining('Invalid moves')]);
     expect(stdout).not.toContain('x\n');
   }
   expect(await check(link, 'figure-8')).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('another version'),
+    stderr: expect.stringContaining('made for the lesson "challenge-one-vote"'),
   });
   expect(await check(link.slice(0, -1))).toMatchObject({
     code: 2,
@@ -185,7 +183,7 @@ test('moves that break safety without the rule of the challenge do not pass', as
     'restart n3',
   ];
   const lines = [...lies, 'partition n1 --replace', 'timeout n2', 'settle'];
-  work.goals[2].moves = lines.map((line) => ({ line, ok: true }));
+  work.tasks[0].goal.moves = lines.map((line) => ({ line, ok: true }));
   const { code, stdout } = await check(`lesson=a&work=${encodeWork(work)}`);
   expect([code, stdout]).toEqual([1, expect.stringContaining("Raft's own rule too")]);
 });
@@ -203,14 +201,6 @@ test('a link is read after mail programs have changed it, and is damaged if it i
     expect(parseFragment(changed), changed).toEqual(parseFragment(link));
   for (let end = link.indexOf('&work') + 2; end < link.length; end++)
     expect(() => parseFragment(link.slice(0, end)), link.slice(0, end)).toThrow('damaged');
-});
-
-test('work survives a change of wording, but not of a check', async () => {
-  const { work } = parseFragment(await (await openPage()).act(...MOVES));
-  const lesson = parseLesson(readFileSync(`lessons/${CHALLENGE}.lesson.yaml`, 'utf8'));
-  const edited = (change) => ({ ...lesson, steps: lesson.steps.map((step) => ({ ...step, ...change })) });
-  expect(readWork(work, edited({ say: 'Other words.' })).goals[2].isSolved).toBe(true);
-  expect(() => readWork(work, edited({ expect: ['no leader'] }))).toThrow('another version');
 });
 
 test('a question stays open after going back, until it is answered', async () => {

@@ -309,12 +309,3 @@ test('the lesson says when the browser cannot store work', async () => {
   await screen.findByText(/does not store your work/);
   setItem.mockRestore();
 });
-
-test('the header reports inherited work', async () => {
-  const { happen } = await openPanel(<App />);
-  const note = () => screen.queryByText('This continues your work on a lesson with another title.');
-  happen(lesson({ stop: stop(1, NOTE) }));
-  expect(note()).toBeNull();
-  happen(lesson({ stop: stop(1, NOTE), isInherited: true }));
-  expect(note()).not.toBeNull();
-});

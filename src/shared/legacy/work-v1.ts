@@ -1,0 +1,154 @@
+// Reads work in version 1, which identifies its lesson by checksums of its structure and title, and a task by its step.
+import { z } from 'zod';
+import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
+import type { SavedMove } from '../lessons/draft-sandbox-lesson.ts';
+import type { Lesson } from '../lessons/lesson.ts';
+import { matchChoice } from '../lessons/match-tasks.ts';
+import { outdated, UNKNOWN_OPTION } from '../lessons/place-work.ts';
+import {
+  answerWork,
+  checkMoveCount,
+  checksumOf,
+  decode,
+  goalWork,
+  type LessonWork,
+  savedMoves,
+} from '../link-format.ts';
+import { upgradeLine } from './console-v1.ts';
+import { asWritten, sandboxInFormat1 } from './lesson-v1.ts';
+
+const stepKey = z.string().regex(/^[1-9]\d{0,5}$/);
+const workV1 = z.object({
+  /** The checksum of the lesson's structure and, in most releases, a period and that of its title. */
+  version: z.string(),
+  id: z.int(),
+  /** `options` holds the checksums of the options, separated by periods. The first releases omitted it. */
+  answers: z.record(stepKey, answerWork.extend({ options: z.string().optional() })),
+  goals: z.record(stepKey, goalWork),
+  current: z.union([z.literal('solution'), savedMoves]),
+  stop: z.int().min(1).optional(),
+});
+type WorkV1 = z.infer<typeof workV1>;
+
+/** A record of a window's storage that may belong to the lesson. */
+export interface RecordV1 {
+  /** Identifies the record. */
+  source: string;
+  work: LessonWork;
+  /** Returns whether a lesson has the record's structure, title and options. */
+  matches: (lesson: Lesson) => boolean;
+}
+
+export function isWorkV1(link: string): boolean {
+  return link.startsWith('1.');
+}
+
+/** Reads a link. Throws if it is damaged or does not belong to this lesson. */
+export function readWorkV1(link: string, lesson: Lesson): LessonWork & { warning?: string } {
+  const old = decode(link, ['1'], workV1);
+  if (!hasStructure(old, lesson)) {
+    const checksum = /^[0-9a-f]{8}/.exec(old.version)?.[0] ?? 'unknown';
+    throw new Error(
+      `The link was made for another lesson, or another version of "${lesson.title}" (checksum ${checksum}). Use the lesson file or the page from which it was copied.`,
+    );
+  }
+  const work = upgradeWork(old, lesson);
+  if (hasTitle(old, lesson)) return work;
+  return { ...work, warning: 'the link was made for a lesson with the same steps, but another title.' };
+}
+
+/** Reads a stored record. Returns null if nothing relates it to the lesson, and throws if it does not fit. */
+export function readRecordV1(text: string, lesson: Lesson): RecordV1 | null {
+  const old = decode(text, ['1'], workV1);
+  const isSameScript = hasStructure(old, lesson);
+  const hasSameOptions = Object.values(old.answers).some(({ options }) => options) && hasOptions(old, lesson);
+  if (!isSameScript && !hasSameOptions && !old.version.endsWith(`.${checksumOf(lesson.title)}`)) return null;
+  const work = upgradeWork(old, lesson);
+  return {
+    source: `${old.version} ${old.id}`,
+    work: isSameScript ? work : outdated(work),
+    matches: (each) =>
+      isListed(old, each) || (hasStructure(old, each) && hasTitle(old, each) && hasOptions(old, each)),
+  };
+}
+
+function upgradeWork(old: WorkV1, { steps }: Lesson): LessonWork {
+  const answers: LessonWork['answers'] = {};
+  const changedSteps: number[] = [];
+  for (const [step, { options, ...answer }] of Object.entries(old.answers)) {
+    const current = steps[Number(step) - 1]?.question?.options.map(checksumOf) ?? [];
+    if ((optionsOf(answer.choice).at(-1) ?? 1) > current.length) throw new Error(UNKNOWN_OPTION);
+    const choice = answer.choice && upgradeChoice(answer.choice, options?.split('.') ?? current, current);
+    if (choice === null && answer.choice !== null) changedSteps.push(Number(step));
+    else answers[step] = { ...answer, choice };
+  }
+  const goals = Object.entries(old.goals)
+    .filter(([step]) => steps[Number(step) - 1]?.challenge)
+    .map(([step, goal]) => [step, { ...goal, moves: upgradeMoves(goal.moves) }]);
+  const work: LessonWork = {
+    id: old.id,
+    answers,
+    goals: Object.fromEntries(goals),
+    unplaced: [],
+    changedSteps,
+    current: old.current === 'solution' ? old.current : upgradeMoves(old.current),
+    stop: old.stop,
+  };
+  return changedSteps.length > 0 ? outdated(work) : work;
+}
+
+/** Version 1 allowed any rewording, so a choice keeps its position unless an option has moved. */
+function upgradeChoice(choice: Choice, before: readonly string[], after: readonly string[]): Choice | null {
+  const hasMoved = before.some((option, index) => option !== after[index] && after.includes(option));
+  // The record has no texts that could show that a changed option is still the same.
+  return hasMoved ? matchChoice(choice, before, after, () => false) : choice;
+}
+
+function upgradeMoves(moves: readonly SavedMove[]): SavedMove[] {
+  checkMoveCount(moves.length);
+  return moves.map(({ line, ok }) => ({ line: upgradeLine(line), ok }));
+}
+
+function hasStructure(old: WorkV1, lesson: Lesson): boolean {
+  // A page without solutions has the checksum without answers.
+  const checksums = [structureChecksum(lesson, true), structureChecksum(lesson, false), textChecksum(lesson)];
+  return checksums.includes(old.version.slice(0, 8)) || isListed(old, lesson);
+}
+
+function isListed({ version }: WorkV1, { earlierChecksums = [] }: Lesson): boolean {
+  return earlierChecksums.includes(version.slice(0, 8));
+}
+
+function hasTitle({ version }: WorkV1, { title }: Lesson): boolean {
+  return !version.includes('.') || version.endsWith(`.${checksumOf(title)}`);
+}
+
+/** Returns whether each answered question has the recorded options, in any order. */
+function hasOptions({ answers }: WorkV1, { steps }: Lesson): boolean {
+  return Object.entries(answers).every(([step, { options }]) => {
+    const current = steps[Number(step) - 1]?.question?.options.map(checksumOf) ?? [];
+    return options === undefined || options.split('.').sort().join() === current.sort().join();
+  });
+}
+
+/** Covers the commands, checks and answers as the file has them, before their conversion. */
+function structureChecksum(lesson: Lesson, hasAnswers: boolean): string {
+  const { nodes, sandbox, steps } = asWritten(lesson);
+  const content = steps.map(({ question, do: lines, challenge, expect }) => [
+    [lines, expect],
+    question && [question.options.length, hasAnswers ? question.answer : null],
+    challenge && [challenge.rule, ...(challenge.allow?.toSorted() ?? [])],
+  ]);
+  return checksumOf(JSON.stringify([nodes, sandbox && sandboxInFormat1(sandbox), content]));
+}
+
+/** The checksum in the links of release 03ac6e6d, which includes all text. */
+function textChecksum(lesson: Lesson): string {
+  const { title, nodes, sandbox, steps } = asWritten(lesson);
+  const content = steps.map(({ say, question, do: lines, challenge, expect, happened }) => [
+    [say, lines, expect, happened],
+    question && [question.ask, question.options, question.answer, question.because],
+    challenge && [challenge.goal, challenge.rule, challenge.hints, challenge.solution],
+  ]);
+  return checksumOf(JSON.stringify([title, nodes, sandbox && sandboxInFormat1(sandbox), content]));
+}
