@@ -1,44 +1,55 @@
-// A checksum over all commands that a keyspace has applied. Two keyspaces with the same one at an index have the same history up to
-// there, which index and term alone prove only as long as nobody puts back old files. [L12]
+// A checksum over all commands that a keyspace has applied. Two keyspaces with the same checksum at an index have the same
+// history up to there. Index and term prove that only if no disk has lost data and no old files were restored. [L12]
 import { crc32 } from '../protocol/bytes/crc32.ts';
 
-/** For so many of the newest indexes the checksum can be looked up. */
-const KEPT = 1024;
-
 export class CommandChecksums {
-  readonly #ring = new Uint32Array(KEPT);
-  /** The first index that is known, and the last. */
-  #from = 0;
-  #to = 0;
+  /** The indexes of the commands in ascending order, and the checksum after each. The first is a snapshot's or 0. */
+  #indexes: number[] = [0];
+  #checksums: number[] = [0];
   #latest: number | null = 0;
 
-  /** Null in a state that goes back to a snapshot without one. */
+  /** Null if the state descends from a snapshot without a checksum. */
   get latest(): number | null {
     return this.#latest;
   }
 
-  /** The command in `data[start, end)` is the next one, at `index`. */
+  /** Adds the command in `data[start, end)`, which is at `index`. */
   add(index: number, data: Uint8Array, start: number, end: number): void {
     if (this.#latest === null) return;
-    // Entries in between were no commands.
-    for (let at = Math.max(this.#to + 1, index - KEPT); at < index; at++)
-      this.#ring[at % KEPT] = this.#latest;
     this.#latest = crc32(data, start, end, this.#latest);
-    this.#ring[index % KEPT] = this.#latest;
-    this.#to = index;
+    this.#indexes.push(index);
+    this.#checksums.push(this.#latest);
   }
 
-  /** Of the commands up to `index`, given that all of them have been added. Null: too long ago, or not known. */
+  /** Returns the checksum of the added commands up to `index`, or null if it is unknown or was discarded. */
   at(index: number): number | null {
-    if (this.#latest === null || index >= this.#to) return this.#latest;
-    return index < Math.max(this.#from, this.#to - KEPT + 1) ? null : (this.#ring[index % KEPT] as number);
+    return this.#latest === null ? null : (this.#checksums[this.#positionOf(index)] ?? null);
   }
 
-  /** Goes on from a snapshot whose last command is at `index`. */
+  /** Discards the checksums that `at` needs only for indexes below `index`. */
+  compact(index: number): void {
+    if ((this.#indexes[1] ?? Number.POSITIVE_INFINITY) > index) return;
+    const position = this.#positionOf(index);
+    this.#indexes = this.#indexes.slice(position);
+    this.#checksums = this.#checksums.slice(position);
+  }
+
+  /** Continues from a snapshot whose last command is at `index`. */
   restore(index: number, checksum: number | null): void {
-    this.#from = index;
-    this.#to = index;
+    this.#indexes = [index];
+    this.#checksums = [checksum ?? 0];
     this.#latest = checksum;
-    this.#ring[index % KEPT] = checksum ?? 0;
+  }
+
+  /** Returns the position of the last command at or below `index`, or -1. */
+  #positionOf(index: number): number {
+    let low = 0;
+    let high = this.#indexes.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#indexes[middle] as number) <= index) low = middle + 1;
+      else high = middle;
+    }
+    return low - 1;
   }
 }

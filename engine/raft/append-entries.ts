@@ -1,7 +1,7 @@
 // The receiver of AppendEntries in Figure 2 of the Raft paper (§5.3), and of the separate Heartbeat message.
 import { entriesTruncated, entryAppended } from './active-configuration.ts';
 import type { Core, Outgoing } from './core.ts';
-import { fenceIfDiverged } from './divergence.ts';
+import { compareHistory, requestProbe } from './divergence.ts';
 import { promise } from './lease.ts';
 import { isSilenced, leaderIsAware } from './rejoin.ts';
 import { becomeFollower } from './roles.ts';
@@ -35,7 +35,7 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
   // Extensions.
   if (!isWellFormed(core, message)) return;
   if (message.placed) core.noteProposalPlace(message.placed);
-  if (fenceIfDiverged(core, message)) return;
+  if (!compareHistory(core, message)) return;
   if (acknowledgeCommittedPrefix(core, message)) return;
 
   // 2. Reject the message unless the log has the entry that precedes the new ones. [L2]
@@ -146,6 +146,7 @@ function truncateConflict(core: Core, { prevLogIndex, entries }: AppendEntries):
 
 /** Tells the leader that everything up to `matchIndex` is here; leaves only when it is durable. [L8] */
 function acknowledge(core: Core, message: AppendEntries, matchIndex: number): void {
+  core.divergence.noteMatch(message.from, message.term, matchIndex);
   if (isSilenced(core)) return;
   leaderIsAware(core);
   core.repair.noteMatch(core.persistent.currentTerm, matchIndex);
@@ -202,7 +203,7 @@ function repeatContext(core: Core, response: Response, rpc: RpcContext | undefin
 }
 
 function cannotVoteOrWrite(core: Core): boolean {
-  return core.isRefetching || !core.disk.isWritable;
+  return core.isRefetching || core.divergence.isFenced || !core.disk.isWritable;
 }
 
 function reply(core: Core, response: Response, rpc?: RpcContext): void {
@@ -214,8 +215,10 @@ function reply(core: Core, response: Response, rpc?: RpcContext): void {
 
 /** Follower: responds immediately, without waiting for the disk. */
 export function handleHeartbeat(core: Core, message: Heartbeat): void {
-  core.log.commitTo(Math.min(message.leaderCommit, core.heartbeatCommitMax));
-  const { from: to, readRound } = message;
+  const { from: to, readRound, leaderCommit } = message;
+  // The leader may rely on acknowledgements from before this node restarted, possibly with other files. [L12]
+  if (leaderCommit > core.comparedIndex) requestProbe(core, Math.max(leaderCommit, core.log.commitIndex));
+  else core.log.commitTo(Math.min(leaderCommit, core.heartbeatCommitMax));
   const promiseMs = promise(core, message);
   const isUnable = cannotVoteOrWrite(core);
   core.send({

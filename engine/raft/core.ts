@@ -54,6 +54,10 @@ export interface RaftStart {
   refetchIndex?: number;
   /** Whether this node was a member and lost its data directory. See Core.rejoin. */
   hasLostMemory?: boolean;
+  /** See Divergence.leaderId. */
+  divergedFrom?: NodeId;
+  /** See Core.lostIndex. */
+  lostIndex?: number;
 }
 
 export class Core {
@@ -79,10 +83,12 @@ export class Core {
 
   // Extensions.
   readonly backlog: Backlog;
-  readonly divergence = new Divergence();
+  readonly divergence: Divergence;
   readonly fastFailover = new FastFailover();
   readonly forwarding = new Forwarding();
   readonly lease = new Lease();
+  /** The highest index that this node or one of its voters has discarded after acknowledging it; 0 for none. [W18] */
+  lostIndex: number;
   readonly membership = new Membership();
   readonly preVoteRetry = new PreVoteRetry();
   readonly reads = new Reads();
@@ -97,6 +103,8 @@ export class Core {
     this.options = { ...PRODUCTION_VARIANT, ...options };
     const lastIndex = start.lastIncludedIndex + start.entries.length;
     this.repair = new Repair(refetchIndex > lastIndex ? refetchIndex : 0, hardState);
+    this.divergence = new Divergence(start.divergedFrom ?? 0);
+    this.lostIndex = start.lostIndex ?? 0;
     this.rejoin = start.hasLostMemory === true ? new Rejoin() : null;
     // Lost entries may have replaced some that are still here, so the saved commit index may not fit this log. [C7]
     const commitIndex = this.isRefetching ? start.lastIncludedIndex : hardState.commitIndex;
@@ -159,6 +167,22 @@ export class Core {
   get heartbeatCommitMax(): number {
     if (!this.isRefetching) return this.log.lastIndex;
     return this.repair.matchedIndex(this.persistent.currentTerm);
+  }
+
+  /** Whether followers compare checksums with their leader. [L12] */
+  get comparesHistory(): boolean {
+    return this.options.checksumAt !== undefined && this.options.extensions.divergenceFence;
+  }
+
+  /** Follower: the index up to which the log is known to equal the leader's; unlimited without comparisons. [L12] */
+  get comparedIndex(): number {
+    if (!this.comparesHistory) return Number.POSITIVE_INFINITY;
+    return this.divergence.matchedIndex(this.leaderId, this.persistent.currentTerm);
+  }
+
+  /** See RaftOptions.checksumAt. */
+  checksumAt(index: number): number | null {
+    return this.options.checksumAt?.(this.log, index) ?? null;
   }
 
   /** Whether this node is joining and has not received a configuration yet. [M9] */
@@ -233,7 +257,7 @@ export class Core {
 
   /** Whether a leader is known and this node, as a member, will receive its commits. */
   get hasLeader(): boolean {
-    return this.leaderId !== 0 && !hasLeft(this.committedConfiguration, this.id);
+    return this.leaderId !== 0 && !this.divergence.isFenced && !hasLeft(this.committedConfiguration, this.id);
   }
 
   /** Follower: records the log position that the leader assigned to its last `Propose`. [L11] */

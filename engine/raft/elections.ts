@@ -37,7 +37,8 @@ export function tickElection(core: Core): void {
 /** Asks the voters whether they would vote for this node, before it raises its term. [E6] */
 export function startPreVote(core: Core, why: TransitionReason): void {
   if (!core.mayCampaign || isPromised(core, core.id)) return;
-  if (!core.options.extensions.preVote) {
+  // Only the pre-votes of a fenced majority let a fenced node campaign. [L12]
+  if (!core.options.extensions.preVote && !core.divergence.isFenced) {
     startElection(core, false, why);
     return;
   }
@@ -97,7 +98,9 @@ export function countOwnVote(core: Core): void {
 export function requestVote(core: Core, to: NodeId): void {
   const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = core.log;
   if (core.role === 'preCandidate') {
-    core.send({ type: 'PreVote', to, term: core.persistent.currentTerm + 1, lastLogIndex, lastLogTerm });
+    const term = core.persistent.currentTerm + 1;
+    const fence = core.divergence.isFenced && { isFenced: true as const };
+    core.send({ type: 'PreVote', to, term, lastLogIndex, lastLogTerm, ...fence });
     return;
   }
   const leadershipTransfer = core.transfer.isSuccessor;
@@ -111,6 +114,7 @@ export function logEndOf({ log }: Core): LogEnd {
 
 export function handleRequestVoteResponse(core: Core, message: RequestVoteResponse): void {
   if (core.role !== 'candidate') return;
+  core.lostIndex = Math.max(core.lostIndex, message.lostIndex ?? 0);
   // An earlier rejection may have answered a request of an earlier term.
   if (message.voteGranted && !core.options.extensions.firstVoteResponseOnly)
     core.election.votes.delete(message.from);

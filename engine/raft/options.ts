@@ -1,6 +1,7 @@
 // What a core is made with. Time is counted in ticks and randomness is passed in, so that a run can be repeated.
 import { assert, throwViolation, type ViolationHandler } from './assert.ts';
 import { ALL_EXTENSIONS, type Extensions } from './extensions.ts';
+import type { LogView } from './log.ts';
 import { type LogTerms, RAFT_SAFETY_RULES, type SafetyRules } from './safety-rules.ts';
 import type {
   Configuration,
@@ -71,6 +72,11 @@ export interface RaftOptions extends Partial<RaftVariant> {
    * [R5]
    */
   leaseClock: (() => number) | null;
+  /**
+   * Returns the checksum of all commands up to an index of the log, or null if the state has none. Without this option,
+   * histories are compared only by their terms. [L12]
+   */
+  checksumAt?: (log: LogView, index: number) => number | null;
   /** Like Math.random: in [0, 1). */
   random: () => number;
 }

@@ -130,6 +130,16 @@ export class Progress {
     this.#reset('probe');
   }
 
+  /** Enters the `probe` state at the follower's request. Returns false if the request is redundant. [L12] */
+  probeAt(index: number): boolean {
+    const nextIndex = Math.max(index, this.matchIndex) + 1;
+    if (this.state === 'probe' && this.nextIndex === nextIndex) return false;
+    if (this.state === 'snapshot' && index < this.pendingSnapshotIndex) return false;
+    this.#reset('probe');
+    this.nextIndex = nextIndex;
+    return true;
+  }
+
   becomeReplicate(): void {
     this.#reset('replicate');
     this.nextIndex = this.matchIndex + 1;

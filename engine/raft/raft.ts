@@ -160,8 +160,7 @@ export class Raft {
   /** A new connection to a peer stands. What was under way on an old one is lost, so the leader probes anew. */
   peerConnected(peer: NodeId): void {
     const core = this.#core;
-    // It may have come back with other files.
-    if (core.divergence.leaderId === peer) core.divergence.leaderId = 0;
+    core.divergence.resetComparison(peer);
     askWhenConnected(core, peer);
     askWhenReachable(core, peer);
     const progress = core.leader.progress.get(peer);
@@ -207,9 +206,9 @@ export class Raft {
     snapshotFailed(this.#core, follower);
   }
 
-  /** A snapshot from the leader is durable and replaces the log. False, without any effect, if the log is further by now. */
-  installSnapshot(snapshot: InstalledSnapshot): boolean {
-    return installSnapshot(this.#core, snapshot);
+  /** Replaces the log with a durable snapshot from the leader of `leaderTerm`. Returns false if the log has passed it. */
+  installSnapshot(snapshot: InstalledSnapshot, leaderTerm = 0): boolean {
+    return installSnapshot(this.#core, snapshot, leaderTerm);
   }
 
   hasReady(): boolean {
@@ -288,9 +287,14 @@ export class Raft {
     return this.#core.backlog.isThere;
   }
 
-  /** The node that leads, or did last, has another history than the one that is committed here. [L12] */
+  /** Whether this node is fenced, because a leader had a different history. [L12] */
   get hasDiverged(): boolean {
-    return this.#core.divergence.leaderId !== 0;
+    return this.#core.divergence.isFenced;
+  }
+
+  /** The last leader that had a different history, or 0 if this node is not fenced. The driver stores it. [L12] */
+  get divergedFrom(): NodeId {
+    return this.#core.divergence.leaderId;
   }
 
   /** The host has found that this leader has applied other commands than this node. [L12] */

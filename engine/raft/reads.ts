@@ -26,7 +26,10 @@ function take(core: Core, origin: ReadOrigin): void {
 /** Returns whether a read round can start. A new leader knows the commit index only after its first commit. [R1] [C4] */
 export function canStartReadRound(core: Core): boolean {
   if (core.reads.waiting.length === 0) return false;
-  return core.role !== 'leader' || core.log.termAt(core.volatile.commitIndex) === core.persistent.currentTerm;
+  const { commitIndex } = core.volatile;
+  if (core.role === 'leader') return core.log.termAt(commitIndex) === core.persistent.currentTerm;
+  // A follower's state may belong to another history until it is compared with the leader's. [L12]
+  return core.leaderId === 0 || core.comparedIndex >= commitIndex;
 }
 
 /** Starts one heartbeat round for all waiting reads. Called once per event-loop iteration, before the Ready is built. */

@@ -39,9 +39,17 @@ export function appendAsLeader(core: Core, entries: readonly Entry[]): void {
   broadcastAppend(core);
 }
 
-/** Appends the no-op entry that lets a new leader commit entries of earlier terms (Raft §5.4.2, §8). [C4] */
+/**
+ * Appends the no-op entry that lets a new leader commit entries of earlier terms (Raft §5.4.2, §8). [C4]
+ * Further no-ops fill the indexes of lost entries, because clients have seen those indexes as revisions. [W18]
+ */
 export function appendNoop(core: Core): void {
-  appendAsLeader(core, [{ index: 0, term: 0, kind: EntryKind.noop, data: new Uint8Array(0) }]);
+  const data = new Uint8Array(0);
+  const length = Math.max(1, core.lostIndex - core.log.lastIndex);
+  appendAsLeader(
+    core,
+    Array.from({ length }, () => ({ index: 0, term: 0, kind: EntryKind.noop, data })),
+  );
 }
 
 export function broadcastAppend(core: Core): void {
@@ -71,7 +79,8 @@ export function handleAppendEntriesResponse(core: Core, message: AppendEntriesRe
   if (message.rpc !== undefined) progress.isAble = message.rpc.isUnable !== true;
   const policy = replicationPolicy(core);
   if (!message.success) {
-    policy.handleRejection(core, progress, message);
+    if (message.matchIndex === 0) policy.handleRejection(core, progress, message);
+    else if (progress.probeAt(message.matchIndex)) policy.sendAppend(core, progress);
     return;
   }
   const hasRisen = progress.acknowledge(message.matchIndex);
@@ -158,6 +167,8 @@ export function advanceCommit(core: Core): void {
     if (entry !== undefined) bytes += entryBytes(entry);
   }
   log.commitTo(reached);
+  // A majority shares this node's history. [L12]
+  core.divergence.leaderId = 0;
   core.leader.uncommittedBytes = Math.max(0, core.leader.uncommittedBytes - bytes);
   for (const progress of core.leader.progress.values()) tellProposer(core, progress);
 }

@@ -21,7 +21,9 @@ export function handleRequestVote(core: Core, message: RequestVote): void {
   if (voteGranted) grantVote(core, message.from);
 
   emitVote(core, message, voteGranted, why);
-  core.sendAfterSync({ type: 'RequestVoteResponse', to: message.from, voteGranted });
+  const { lostIndex } = core;
+  const loss = lostIndex > message.lastLogIndex && { lostIndex };
+  core.sendAfterSync({ type: 'RequestVoteResponse', to: message.from, voteGranted, ...loss });
 }
 
 function grantVote(core: Core, candidate: NodeId): void {

@@ -104,10 +104,7 @@ function changeRole(core: Core, to: Role, leaderId: NodeId, why: TransitionReaso
   const from = core.role;
   core.role = to;
   core.leaderId = leaderId;
-  if (leaderId !== 0) {
-    core.election.votesWithoutLeader = 0;
-    core.divergence.leaderId = 0;
-  }
+  if (leaderId !== 0) core.election.votesWithoutLeader = 0;
   if (from === to) return;
   core.emit({ type: 'roleChanged', term: core.persistent.currentTerm, from, to, leaderId, ...why });
 }

@@ -80,5 +80,7 @@ function sendRequest(
   if (!pipelining || !heartbeatMessages) {
     request.rpc = { readRound: core.reads.round, matchIndex: progress.matchIndex };
   }
+  if (progress.state === 'probe' && core.comparesHistory)
+    request.prevLogChecksum = core.checksumAt(request.prevLogIndex);
   core.send(request);
 }

@@ -3,6 +3,7 @@
 
 import { configurationRestored } from './active-configuration.ts';
 import type { Core } from './core.ts';
+import { divergeFrom, requestProbe } from './divergence.ts';
 import type { Progress } from './progress.ts';
 import { isSilenced, leaderIsAware } from './rejoin.ts';
 import type { Configuration, InstallSnapshot, NodeId } from './types.ts';
@@ -19,15 +20,18 @@ export function wantSnapshot(core: Core, progress: Progress): void {
 export function handleInstallSnapshot(core: Core, message: InstallSnapshot): void {
   const { log } = core;
   const { lastIncludedIndex, lastIncludedTerm } = message;
-  if (lastIncludedIndex > core.volatile.commitIndex && log.termAt(lastIncludedIndex) === lastIncludedTerm) {
-    // The log holds everything that the snapshot covers; only that it is committed was not known. Figure 13, rule 6.
+  const position = Math.max(lastIncludedIndex, log.commitIndex);
+  if (lastIncludedIndex > log.commitIndex && log.termAt(lastIncludedIndex) !== lastIncludedTerm) {
+    // A fenced node may hold the only copy of acknowledged writes, which the snapshot would replace. [L12]
+    if (core.divergence.isFenced) divergeFrom(core, message.from);
+    else core.outbox.snapshotChunks.push(message);
+  } else if (position > core.comparedIndex) {
+    requestProbe(core, position);
+  } else {
+    // The log holds everything that the snapshot covers. Figure 13, rule 6.
     log.commitTo(lastIncludedIndex);
-  }
-  if (lastIncludedIndex <= core.volatile.commitIndex) {
     acknowledgeSnapshot(core, message.from);
-    return;
   }
-  core.outbox.snapshotChunks.push(message);
 }
 
 /** Follower: acknowledges all entries up to its commit index, whether in the log or in a snapshot. */
@@ -53,7 +57,7 @@ export interface InstalledSnapshot {
 }
 
 /** Replaces the log with a durable snapshot. Returns false and changes nothing if the log has advanced past it. [S8] */
-export function installSnapshot(core: Core, snapshot: InstalledSnapshot): boolean {
+export function installSnapshot(core: Core, snapshot: InstalledSnapshot, leaderTerm: number): boolean {
   const { log } = core;
   // A log with the snapshot's last entry has all before it too, and what follows must be kept. Figure 13, rule 6.
   if (log.termAt(snapshot.index) === snapshot.term) log.commitTo(snapshot.index);
@@ -61,6 +65,8 @@ export function installSnapshot(core: Core, snapshot: InstalledSnapshot): boolea
   log.restore(snapshot);
   configurationRestored(core, snapshot.index, snapshot.configuration);
   core.repair.endIfComplete(log);
+  if (leaderTerm === core.persistent.currentTerm)
+    core.divergence.noteMatch(core.leaderId, leaderTerm, snapshot.index);
   if (core.leaderId !== 0 && core.role !== 'leader') acknowledgeSnapshot(core, core.leaderId);
   return true;
 }

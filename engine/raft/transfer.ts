@@ -94,6 +94,6 @@ export function tickTransfer(core: Core): void {
 
 /** Follower: starts an election without a pre-vote, at the leader's request. [E10] */
 export function handleTimeoutNow(core: Core): void {
-  if (core.role !== 'follower') return;
+  if (core.role !== 'follower' || core.divergence.isFenced) return;
   startElection(core, true, { cause: { code: 'leadershipTransferred' }, rule: 'E10' });
 }

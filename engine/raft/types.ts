@@ -81,6 +81,8 @@ export interface PreVote extends Addressed {
   lastLogTerm: number;
   /** Set if the sender lost its data directory. It requests the receiver's term and members instead of a vote. [E14] */
   hasLostMemory?: boolean;
+  /** Set if the sender is fenced. Only another fenced node responds. [L12] */
+  isFenced?: true;
 }
 
 export interface PreVoteResponse extends Addressed {
@@ -115,6 +117,8 @@ export interface Clocks {
 export interface RequestVoteResponse extends Addressed {
   type: 'RequestVoteResponse';
   voteGranted: boolean;
+  /** The sender has discarded acknowledged entries up to this index, beyond the candidate's log. [W18] */
+  lostIndex?: number;
   clocks?: Clocks;
 }
 
@@ -133,6 +137,8 @@ export interface AppendEntries extends Addressed {
   type: 'AppendEntries';
   prevLogIndex: number;
   prevLogTerm: number;
+  /** In a probe, the checksum of the leader's commands up to `prevLogIndex`; null if the leader has none. [L12] */
+  prevLogChecksum?: number | null;
   entries: readonly Entry[];
   leaderCommit: number;
   /** The position of the receiver's last `Propose` in the leader's log. Sent until the receiver has those entries. [L11] */
@@ -143,7 +149,7 @@ export interface AppendEntries extends Addressed {
 /**
  * If `success` is true, the follower's log is durable and matches the leader's up to `matchIndex`. Otherwise it differs
  * at `prevLogIndex`, and the leader may continue at or before `conflictIndex`, where the follower's entry has
- * `conflictTerm` (paper §5.3).
+ * `conflictTerm` (paper §5.3). A rejection with a `matchIndex` above 0 instead requests a probe at that index. [L12]
  */
 export interface AppendEntriesResponse extends Addressed {
   type: 'AppendEntriesResponse';

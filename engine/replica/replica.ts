@@ -14,7 +14,7 @@ import type { NodeConfig } from '../protocol/control/node-config.ts';
 import type { HostEvent, NodeEvent, NodeStatus } from '../protocol/control/node-status.ts';
 import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
 import type { Raft } from '../raft/raft.ts';
-import type { RaftEvent } from '../raft/types.ts';
+import type { NodeId, RaftEvent } from '../raft/types.ts';
 import { listRecoverySteps } from '../storage/recovery-steps.ts';
 import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
 import type { LogStore, Recovered } from '../storage/types.ts';
@@ -68,6 +68,8 @@ export interface ReplicaParts {
   origin?: { readonly value: number; readonly status: OriginStatus };
   /** This member lost its folder and has caught up: the next start is an ordinary one. [E14] */
   forgetLoss(): void;
+  /** See WatchdogOptions. */
+  saveFence?(leaderId: NodeId): void;
   dial: Dial;
   /** See ClientPortOptions. */
   serveHttp(stream: ByteStream): void;
@@ -149,6 +151,7 @@ export class Replica {
     this.#watchdog = new Watchdog({
       ...{ config, raft, store, keyspace, alarms: this.#alarms },
       log: parts.log,
+      saveFence: parts.saveFence,
       onMemoryRestored: recovered.hasLostMemory ? parts.forgetLoss : null,
     });
     this.members = new NodeMembers({ clock, dial, config, raft, wake });
@@ -386,6 +389,7 @@ export class Replica {
       clientAddress: this.#addresses.client,
       peerAddress: this.#addresses.peer,
     });
+    if (raft.hasDiverged) status.divergedFrom = raft.divergedFrom;
     return recovery === undefined ? status : { ...status, recovery };
   }
 

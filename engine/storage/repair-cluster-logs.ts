@@ -21,7 +21,7 @@ interface Directory {
 }
 
 /** The files of the log and its snapshots. None of them identifies a node. */
-const LOG_FILES = /^(segment-|snapshot-|legacy-log-|closing-mark$|term-and-vote$)/;
+const LOG_FILES = /^(segment-|snapshot-|legacy-log-|diverged-from-|closing-mark$|term-and-vote$)/;
 const COPY_BYTES = 1024 * 1024;
 /** An empty file that keeps the lost range until the repair is complete, so that a repeated repair still reports it. */
 const LOSS_MARKER = /^repair-lost-(\d+)-(\d+)$/;

@@ -245,6 +245,8 @@ export interface NodeStatus {
   /** Present if an injected fault has flipped a bit in this process's files, or has left acknowledged data unsynced. */
   injectedDamage?: 'bitFlip' | 'unsynced';
   injectedPlaces?: InjectedPlaces;
+  /** Present while the node is fenced: the last leader whose history differed from its own. [L12] */
+  divergedFrom?: NodeId;
   /** As in `NodeEvent`. */
   isClockMeasured?: true;
   /** The recovery at this process's start. Absent after a first start, for etcd and in older recordings. */

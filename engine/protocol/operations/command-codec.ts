@@ -96,6 +96,12 @@ function versionOf({ session, client, isLegacy }: Proposal): number {
   return isLegacy ? Version.legacy : Version.plain;
 }
 
+/** Returns true if the header of an encoded proposal rules out both a client ID and the legacy rules. */
+export function hasPlainOrSessionVersion(data: Uint8Array): boolean {
+  const [version = 0, code = 0] = [data[0], data[1]];
+  return version < Version.session ? (code & SESSION_FLAG) === 0 : version < Version.client;
+}
+
 function writeString(bytes: Uint8Array, offset: number, value: ByteString): number {
   return writeByteString(bytes, writeVarint(bytes, offset, value.length), value);
 }

@@ -22,6 +22,7 @@ import {
   APPEND_HEAD_BYTES,
   BACKLOG_FLAG,
   CLOCKS_FLAG,
+  FENCED_FLAG,
   MessageCode,
   PEER_FRAME_BYTES_MAX,
   PEER_PREFIX_BYTES,
@@ -182,6 +183,12 @@ const HEAD_BYTES_BEFORE_ENTRIES: ReadonlyMap<number, number> = new Map([
   [MessageCode.Propose, PROPOSE_HEAD_BYTES],
 ]);
 
+/** The flags that report the sender's condition, by message code. */
+const CONDITION_FLAGS: ReadonlyMap<number, number> = new Map([
+  [MessageCode.HeartbeatResponse, UNABLE_FLAG | BACKLOG_FLAG],
+  [MessageCode.PreVote, FENCED_FLAG],
+]);
+
 /** Messages that may carry the sender's clocks. */
 const CLOCKED: ReadonlySet<number> = new Set([
   MessageCode.Heartbeat,
@@ -211,8 +218,7 @@ function decodeFrame(
   if (crc32(bytes, start + 4, summed) !== readU32(bytes, start)) {
     throw new PeerFrameError('corrupt', 'CRC mismatch in a peer frame');
   }
-  const condition =
-    code === MessageCode.HeartbeatResponse ? (bytes[start + 9] as number) & (UNABLE_FLAG | BACKLOG_FLAG) : 0;
+  const condition = (bytes[start + 9] as number) & (CONDITION_FLAGS.get(code) ?? 0);
   const flags = (bytes[start + 9] as number) - condition;
   const hasClocks = flags >= CLOCKS_FLAG && CLOCKED.has(code);
   if (flags > (hasClocks ? 3 : 1)) throw new DecodeError(`unknown flags ${flags}`, start + 9);
@@ -224,10 +230,8 @@ function decodeFrame(
   if (prefix.from === 0 || prefix.to === 0)
     throw new DecodeError('message has no sender or recipient', start + 10);
   const reader = new ByteReader(bytes, start + PEER_PREFIX_BYTES, end);
-  if (code === MessageCode.AppendEntries) {
-    if (flags !== 0) throw new DecodeError('unexpected flag on AppendEntries', start + 9);
-    return decodeAppendEntries(prefix, reader, shared, checksTermOrder);
-  }
+  if (code === MessageCode.AppendEntries)
+    return decodeAppendEntries(prefix, flags === 1, reader, shared, checksTermOrder);
   if (code === MessageCode.Propose) {
     if (flags !== 0) throw new DecodeError('unexpected flag on Propose', start + 9);
     return decodePropose(prefix, reader, shared);
@@ -242,6 +246,7 @@ function decodeFrame(
     clocks,
     condition & UNABLE_FLAG ? { isUnable: true } : null,
     condition & BACKLOG_FLAG ? { hasBacklog: true } : null,
+    condition & FENCED_FLAG ? { isFenced: true } : null,
   );
 }
 
@@ -266,8 +271,10 @@ function decodePlain({ from, to, term }: Prefix, code: number, flag: boolean, re
       const lastLogTerm = reader.u48();
       return { type: 'RequestVote', from, to, term, lastLogIndex, lastLogTerm, leadershipTransfer: flag };
     }
-    case MessageCode.RequestVoteResponse:
-      return { type: 'RequestVoteResponse', from, to, term, voteGranted: flag };
+    case MessageCode.RequestVoteResponse: {
+      const loss = reader.left > 0 && { lostIndex: reader.u48() };
+      return { type: 'RequestVoteResponse', from, to, term, voteGranted: flag, ...loss };
+    }
     case MessageCode.AppendEntriesResponse: {
       return {
         type: 'AppendEntriesResponse',
@@ -324,6 +331,7 @@ function readRest(reader: ByteReader): Uint8Array {
 
 function decodeAppendEntries(
   { from, to, term }: Prefix,
+  isProbe: boolean,
   reader: ByteReader,
   shared: boolean,
   checksTermOrder: boolean,
@@ -332,6 +340,8 @@ function decodeAppendEntries(
   const prevLogTerm = reader.u48();
   const leaderCommit = reader.u48();
   const place = { requestId: reader.u48(), firstIndex: reader.u48() };
+  const checksumField = reader.u48();
+  if (!isProbe && checksumField !== 0) reader.fail('a checksum in an AppendEntries that is not a probe');
   const entries = decodeEntries(reader, prevLogIndex, shared);
   let lastTerm = prevLogTerm;
   for (const { index, term: termThere } of entries) {
@@ -344,7 +354,19 @@ function decodeAppendEntries(
     lastTerm = termThere;
   }
   const placed = place.requestId === 0 ? null : place;
-  return { type: 'AppendEntries', from, to, term, prevLogIndex, prevLogTerm, entries, leaderCommit, placed };
+  const message: AppendEntries = {
+    type: 'AppendEntries',
+    from,
+    to,
+    term,
+    prevLogIndex,
+    prevLogTerm,
+    entries,
+    leaderCommit,
+    placed,
+  };
+  if (isProbe) message.prevLogChecksum = checksumField === 0 ? null : checksumField - 1;
+  return message;
 }
 
 /** All entries up to the end of the frame. The first one has the index after `indexBefore`. */

@@ -5,7 +5,7 @@
 //   4  u32  length of the whole frame in bytes
 //   8  u8   message code
 //   9  u8   flags: 1 as below; 2: the sender's clocks (u48 time, u48 wall) stand before the message's numbers;
-//           only in a HeartbeatResponse, 4: isUnable, and 8: hasBacklog
+//           only in a HeartbeatResponse, 4: isUnable, and 8: hasBacklog; only in a PreVote, 16: isFenced
 //  10  u32  from
 //  14  u32  to
 //  18  u48  term
@@ -16,9 +16,10 @@
 //    2    PreVoteResponse          voteGranted       none; then nothing, or a committed index (u48) and the
 //                                                    configuration as of there (configuration-codec.ts)
 //    3    RequestVote              transfer          lastLogIndex, lastLogTerm
-//    4    RequestVoteResponse      voteGranted
-//    5    AppendEntries                              prevLogIndex, prevLogTerm, leaderCommit, requestId and
-//                                                    firstIndex of `placed` (0, 0: null), u32 count; then
+//    4    RequestVoteResponse      voteGranted       nothing, or lostIndex
+//    5    AppendEntries            is a probe        prevLogIndex, prevLogTerm, leaderCommit, requestId and
+//                                                    firstIndex of `placed` (0, 0: null), prevLogChecksum + 1
+//                                                    (0: none), u32 count; then
 //                                                    `count` entry frames (operations/entry-frame.ts)
 //    6    AppendEntriesResponse    success           matchIndex, prevLogIndex, conflictIndex, conflictTerm
 //    7    Heartbeat                applied           leaderCommit, readRound; index and checksum with the flag
@@ -52,9 +53,10 @@ export const PEER_PREFIX_BYTES = 24;
 export const CLOCKS_FLAG = 2;
 export const UNABLE_FLAG = 4;
 export const BACKLOG_FLAG = 8;
+export const FENCED_FLAG = 16;
 /** Largest frame, entries included: a batch of entries, and one of the largest size at its end. */
 export const PEER_FRAME_BYTES_MAX = FRAME_BYTES_MAX + 32 * 1024 * 1024;
-export const APPEND_HEAD_BYTES = PEER_PREFIX_BYTES + 34;
+export const APPEND_HEAD_BYTES = PEER_PREFIX_BYTES + 40;
 export const PROPOSE_HEAD_BYTES = PEER_PREFIX_BYTES + 10;
 export const SNAPSHOT_HEAD_BYTES = PEER_PREFIX_BYTES + 34;
 
@@ -103,6 +105,7 @@ function plain(message: Message, flag: boolean, numbers: readonly number[], cloc
   if (message.type === 'HeartbeatResponse')
     frame[9] =
       (frame[9] as number) | (message.isUnable ? UNABLE_FLAG : 0) | (message.hasBacklog ? BACKLOG_FLAG : 0);
+  if (message.type === 'PreVote' && message.isFenced) frame[9] = (frame[9] as number) | FENCED_FLAG;
   let at = PEER_PREFIX_BYTES;
   for (const number of all) {
     writeU48(frame, at, number);
@@ -124,13 +127,14 @@ function preVoteResponse(message: PreVoteResponse): Uint8Array {
 }
 
 function encodeAppendEntries(message: AppendEntries, chunks: Uint8Array[]): number {
-  const frame = head(message, false, APPEND_HEAD_BYTES);
+  const frame = head(message, message.prevLogChecksum !== undefined, APPEND_HEAD_BYTES);
   writeU48(frame, 24, message.prevLogIndex);
   writeU48(frame, 30, message.prevLogTerm);
   writeU48(frame, 36, message.leaderCommit);
   writeU48(frame, 42, message.placed?.requestId ?? 0);
   writeU48(frame, 48, message.placed?.firstIndex ?? 0);
-  writeU32(frame, 54, message.entries.length);
+  writeU48(frame, 54, (message.prevLogChecksum ?? -1) + 1);
+  writeU32(frame, 60, message.entries.length);
   chunks.push(frame);
   const length = APPEND_HEAD_BYTES + appendFrames(message.entries, chunks);
   seal(frame, length);
@@ -184,8 +188,10 @@ function encodePlain(message: Exclude<Message, AppendEntries | InstallSnapshot |
       return preVoteResponse(message);
     case 'RequestVote':
       return plain(message, message.leadershipTransfer, [message.lastLogIndex, message.lastLogTerm]);
-    case 'RequestVoteResponse':
-      return plain(message, message.voteGranted, [], message.clocks);
+    case 'RequestVoteResponse': {
+      const { voteGranted, lostIndex, clocks } = message;
+      return plain(message, voteGranted, lostIndex === undefined ? [] : [lostIndex], clocks);
+    }
     case 'AppendEntriesResponse': {
       const { matchIndex, prevLogIndex, conflictIndex, conflictTerm } = message;
       return plain(message, message.success, [matchIndex, prevLogIndex, conflictIndex, conflictTerm]);

@@ -4,11 +4,13 @@ import type { ChangeHistory } from '../../kv/change-history.ts';
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
+import type { RaftStart } from '../../raft/core.ts';
 import { entryBytes } from '../../raft/log.ts';
 import type { RaftOptions } from '../../raft/options.ts';
 import { Raft } from '../../raft/raft.ts';
 import type { Configuration, Entry } from '../../raft/types.ts';
 import type { Recovered } from '../../storage/types.ts';
+import { LogChecksums } from './log-checksums.ts';
 import { raftOptionsOf } from './raft-options.ts';
 
 export interface CoreParts {
@@ -16,14 +18,22 @@ export interface CoreParts {
   clock: Clock;
   recovered: Recovered;
   keyspace: Keyspace;
+  /** The values of the directory's number markers. */
+  marked?: Pick<RaftStart, 'divergedFrom' | 'lostIndex'>;
   /** Options that differ from the usual ones. */
   bounds?: Partial<RaftOptions>;
 }
 
-export function createCore({ config, clock, recovered, keyspace, bounds }: CoreParts): Raft {
-  const options = { ...raftOptionsOf(config, clock, recovered.hasLostMemory), ...bounds };
+export function createCore({ config, clock, recovered, keyspace, marked, bounds }: CoreParts): Raft {
+  const checksums = new LogChecksums(keyspace);
+  const options: RaftOptions = {
+    ...raftOptionsOf(config, clock, recovered.hasLostMemory),
+    checksumAt: (log, index) => checksums.at(log, index),
+    ...bounds,
+  };
   const raft = new Raft(options, {
     ...recovered,
+    ...marked,
     configuration: withOwnAddress(recovered.configuration, config),
     refetchIndex: recovered.lastDurableIndexKnown,
   });

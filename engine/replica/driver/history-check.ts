@@ -1,5 +1,5 @@
-// Compares what a follower has applied with what its leader has. Raft takes entries with the same index and term for the same; after
-// somebody has put back an old folder, or left another cluster's snapshot in one, they are not. [L12]
+// Compares what a follower has applied with what its leader has. The core compares the logs before a follower accepts
+// entries (raft/divergence.ts). This check covers a sandbox, which omits that, and a probe without a checksum. [L12]
 
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { Raft } from '../../raft/raft.ts';
@@ -35,6 +35,7 @@ export class HistoryCheck {
 
   /** To be called whenever this node may have applied more. */
   compare(): void {
+    this.#keyspace.checksums.compact(this.#raft.log.firstIndex - 1);
     const told = this.#told;
     if (told === null || told.index > this.#raft.log.lastApplied) return;
     this.#told = null;

@@ -143,7 +143,7 @@ export class SnapshotReceiver {
     }
     const point = { index: snapshot.lastIncludedIndex, term: snapshot.lastIncludedTerm };
     // No `await` from here to the call of restartAt: core, state and log must change together.
-    if (!raft.installSnapshot({ ...point, configuration: snapshot.configuration })) return;
+    if (!raft.installSnapshot({ ...point, configuration: snapshot.configuration }, chunk.term)) return;
     restore(state);
     const restarted = store.restartAt(point);
     onInstalled({ index: point.index, sizeBytes: snapshot.sizeBytes, from: chunk.from });

@@ -2,8 +2,10 @@
 
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { DiskFault } from '../../protocol/control/faults.ts';
+import type { NodeId } from '../../raft/types.ts';
 import { createFaultyFileSystem, type FaultyFileSystem } from '../../storage/files/faulty-file-system.ts';
 import { forgetLoss } from '../../storage/log/memory-mark.ts';
+import { writeMarker } from '../../storage/number-marker.ts';
 import { openStorage } from '../../storage/open-storage.ts';
 import type { SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
 import type { LogStore, LogStoreError, Recovered } from '../../storage/types.ts';
@@ -17,6 +19,8 @@ export interface NodeDisk extends Pick<FaultyFileSystem, 'injectedDamage' | 'inj
   recovered: Recovered;
   /** To be called when a node that had lost its data has caught up. */
   forgetLoss(): void;
+  /** Stores the leader against which the node is fenced; 0 for none. Rejects with a FileSystemError. [L12] */
+  saveFence(leaderId: NodeId): Promise<void>;
   /** Replaces all disk faults. */
   setFaults(faults: readonly DiskFault[]): void;
   /** Removes or damages what was not synced, and tells what it did. The process must end right after. */
@@ -60,11 +64,17 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     reset: () => keyspace.reset(),
   });
   const stopWatch = directory.watchOpenFiles(options.onFileLost);
+  let fenceSaved: Promise<unknown> = Promise.resolve();
   return {
     store: log,
     snapshots,
     recovered,
     forgetLoss: () => void forgetLoss(fs, folder),
+    saveFence: (leaderId) => {
+      const saved = fenceSaved.then(() => writeMarker(fs, folder, 'diverged-from', leaderId));
+      fenceSaved = Promise.allSettled([saved]);
+      return saved;
+    },
     setFaults: (faults) => fs.setFaults(faults),
     injectedDamage: () => fs.injectedDamage(),
     injectedPlaces: () => fs.injectedPlaces(),
@@ -73,9 +83,9 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
       stopWatch();
       return JSON.stringify(await fs.powerCut(seed));
     },
-    close: () => {
+    close: async () => {
       stopWatch();
-      return log.close();
+      await Promise.all([fenceSaved, log.close()]);
     },
   };
 }

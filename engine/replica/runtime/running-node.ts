@@ -12,7 +12,8 @@ import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import { members } from '../../raft/quorum.ts';
 import type { Raft } from '../../raft/raft.ts';
-import { EntryKind } from '../../raft/types.ts';
+import { EntryKind, type NodeId } from '../../raft/types.ts';
+import { readMarker } from '../../storage/number-marker.ts';
 import type { LogStoreError } from '../../storage/types.ts';
 import { createCore } from '../driver/core.ts';
 import { configurationOf } from '../driver/raft-options.ts';
@@ -132,7 +133,7 @@ export class RunningNode {
         (decision) => this.#replica?.steps.observeDecision(decision),
       ),
     };
-    const raft = createCore({ config, clock, recovered, keyspace, bounds });
+    const raft = createCore({ config, clock, recovered, keyspace, marked: this.#readMarkers(), bounds });
     this.#raft = raft;
     claimFolder(markers, config, isTold ? raft.configuration : null);
     this.#origin = new ClusterOrigin({
@@ -154,6 +155,7 @@ export class RunningNode {
       log: host.log,
       raft,
       forgetLoss: () => disk.forgetLoss(),
+      saveFence: (leaderId) => this.#saveFence(leaderId),
       dial: platform.dial,
       serveHttp: platform.serveHttp({
         status: () => this.status(),
@@ -173,6 +175,18 @@ export class RunningNode {
     });
     raiseDiverged = (message) => this.#replica.record({ type: 'alarmRaised', alarm: 'diverged', message });
     if (host.hold !== undefined) this.steps.enter(host.hold);
+  }
+
+  #readMarkers(): { divergedFrom: NodeId; lostIndex: number } {
+    const names = this.#platform.markers.fileNames();
+    return { divergedFrom: readMarker(names, 'diverged-from'), lostIndex: readMarker(names, 'lost-through') };
+  }
+
+  /** A failure is safe, because a restarted node compares its history again before it serves a default read. [L12] */
+  #saveFence(leaderId: NodeId): void {
+    this.#disk.saveFence(leaderId).catch((error: unknown) => {
+      this.#host.log.warn({ error: String(error) }, 'failed to save the fence in the data directory');
+    });
   }
 
   #drawOrigin(raft: Raft): void {

@@ -8,8 +8,8 @@ const commands = fc.array(
   fc.tuple(fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 1500 })), fc.uint8Array({ minLength: 1 })),
 );
 
-it('[L12] tells the checksum of all commands up to an index, since the snapshot and for the last 1,024 indexes', () =>
-  property(fc.tuple(fc.nat(3000), commands), ([snapshotIndex, added]) => {
+it('[L12] returns the checksum of all commands up to any index since the snapshot or the compaction', () =>
+  property(fc.tuple(fc.nat(3000), commands, fc.nat(5000)), ([snapshotIndex, added, compacted]) => {
     const checksums = new CommandChecksums();
     checksums.restore(snapshotIndex, 7);
     const known = [{ index: snapshotIndex, checksum: 7 }];
@@ -19,10 +19,10 @@ it('[L12] tells the checksum of all commands up to an index, since the snapshot 
       checksums.add(last.index, data, 0, data.length);
       known.push(last);
     }
-    const indexes = Array.from({ length: 1100 }, (_, back) => last.index + 3 - back);
+    checksums.compact(compacted);
+    const indexes = known.flatMap(({ index }) => [index - 1, index, index + 1]);
+    const first = known.findLast(({ index }) => index <= compacted)?.index ?? snapshotIndex;
     expect(indexes.map((index) => checksums.at(index))).toEqual(
-      indexes.map((index) =>
-        index <= last.index - 1024 ? null : (known.findLast((each) => each.index <= index)?.checksum ?? null),
-      ),
+      indexes.map((index) => (index < first ? null : known.findLast((each) => each.index <= index).checksum)),
     );
   }));

@@ -1,10 +1,28 @@
 // A node whose committed history is not its leader's.
 import { describe, expect, test } from 'vitest';
+import { ALL_EXTENSIONS } from '../../../engine/raft/extensions.ts';
 import { entry, ofType, SingleNode } from './single-node.ts';
 
 const leader = { from: 2, term: 2 } as const;
 const append = { type: 'AppendEntries', ...leader, leaderCommit: 0 } as const;
 const heartbeat = { type: 'Heartbeat', ...leader, leaderCommit: 0, readRound: 0 } as const;
+
+const probe = {
+  ...append,
+  prevLogIndex: 4,
+  prevLogTerm: 1,
+  prevLogChecksum: 104,
+  entries: [entry(5, 2)],
+  leaderCommit: 5,
+};
+const response = { type: 'AppendEntriesResponse', prevLogIndex: 0, conflictIndex: 0, conflictTerm: 0 };
+const checksumAt = (_log, index) => 100 + index;
+
+/** A node with four entries, of which three are committed, that compares checksums. */
+function comparing(start = {}): SingleNode {
+  const hardState = { currentTerm: 1, commitIndex: 3 };
+  return new SingleNode({ hardState, logTerms: [1, 1, 1, 1], ...start, raft: { checksumAt, ...start.raft } });
+}
 
 function committedUpTo3(): SingleNode {
   return new SingleNode({ hardState: { currentTerm: 1, commitIndex: 3 }, logTerms: [1, 1, 1, 1] });
@@ -54,24 +72,116 @@ describe('[L12] a node that has diverged', () => {
     expect(node.history.flatMap(({ reads }) => reads)).toEqual([{ token: 7, index: 0 }]);
   });
 
-  test('campaigns only when that leader has fallen silent', () => {
+  test('requests no pre-vote while that leader sends heartbeats', () => {
     const node = diverged();
     for (let ticks = 0; ticks < 1000; ticks++) {
       node.raft.tick();
       expect(node.say(heartbeat)).toEqual([]);
     }
-    for (let ticks = 0; ticks < 1000; ticks++) node.raft.tick();
-    expect(node.raft.role).toBe('preCandidate');
   });
 
-  test('follows another leader, and the same one when it may have other files', () => {
-    const [first, second] = [diverged(), diverged()];
-    first.say({ ...heartbeat, from: 3, term: 3 });
-    second.raft.peerConnected(2);
-    second.say(heartbeat);
-    expect([first, second].map(({ raft }) => [raft.hasDiverged, raft.leaderId])).toEqual([
-      [false, 3],
-      [false, 2],
+  test.each([true, false])('is elected only by other fenced nodes (pre-vote: %s)', (preVote) => {
+    const raft = { extensions: { ...ALL_EXTENSIONS, preVote } };
+    const node = comparing({ divergedFrom: 2, raft });
+    const [request] = node.tick(100).filter(({ to }) => to === 3);
+    expect([request.type, node.raft.currentTerm]).toEqual(['PreVote', 1]);
+    expect(comparing({ nodeId: 3 }).say(request)).toEqual([]);
+    expect(comparing({ nodeId: 3, divergedFrom: 2 }).say(request)).toMatchObject([{ voteGranted: true }]);
+  });
+
+  test('lifts its fence as a leader when a majority has acknowledged its history', () => {
+    const node = comparing({ divergedFrom: 2 });
+    node.raft.campaign();
+    node.say({ type: 'PreVoteResponse', from: 3, term: 2, voteGranted: true });
+    node.say({ type: 'RequestVoteResponse', from: 3, term: 2, voteGranted: true });
+    expect([node.raft.role, node.raft.hasDiverged]).toEqual(['leader', true]);
+    node.say({ ...response, from: 3, term: 2, success: true, matchIndex: 5 });
+    expect(node.raft.hasDiverged).toBe(false);
+  });
+
+  test('votes for another node, and lifts its fence only when a checksum matches', () => {
+    const node = comparing({ divergedFrom: 2 });
+    const request = { type: 'RequestVote', lastLogIndex: 9, lastLogTerm: 1, leadershipTransfer: false };
+    expect(node.say({ ...request, from: 3, term: 2 })).toMatchObject([{ voteGranted: true }]);
+    node.say({ ...heartbeat, from: 3 });
+    expect([node.raft.divergedFrom, node.raft.hasLeader]).toEqual([2, false]);
+    node.say({ ...probe, from: 3, prevLogChecksum: 1 });
+    expect(node.raft.divergedFrom).toBe(3);
+    node.raft.peerConnected(3);
+    expect(node.raft.divergedFrom).toBe(3);
+    node.say({ ...probe, from: 3 });
+    expect([node.raft.divergedFrom, node.raft.hasLeader]).toEqual([0, true]);
+  });
+
+  test('does not let a snapshot replace its history', () => {
+    const node = comparing({ divergedFrom: 3 });
+    node.say({ type: 'InstallSnapshot', ...leader, lastIncludedIndex: 9, lastIncludedTerm: 2 });
+    expect([node.raft.divergedFrom, node.history.flatMap((each) => each.snapshotChunks)]).toEqual([2, []]);
+  });
+});
+
+describe('[L12] the comparison with a leader', () => {
+  test.each([
+    ['another checksum', { prevLogChecksum: 1 }],
+    [
+      'other data under the same index and term',
+      { prevLogIndex: 3, prevLogChecksum: 103, entries: [entry(4, 1, '1.x'), entry(5, 2)] },
+    ],
+  ])('fences a follower before it appends, commits or acknowledges: %s', (_, sent) => {
+    const node = comparing();
+    expect(node.say({ ...probe, ...sent })).toEqual([]);
+    expect(node.raft.status()).toMatchObject({ lastIndex: 4, commitIndex: 3 });
+    expect(node.raft.divergedFrom).toBe(2);
+  });
+
+  test.each([
+    ['equal checksums', 104, checksumAt],
+    ['no checksum on the leader', null, checksumAt],
+    ['no checksum on the follower', 1, () => null],
+  ])('accepts the first probe with %s', (_, prevLogChecksum, own) => {
+    const node = comparing({ raft: { checksumAt: own } });
+    expect(node.say({ ...probe, prevLogChecksum })).toMatchObject([{ success: true, matchIndex: 5 }]);
+    expect(node.applied).toHaveLength(5);
+  });
+
+  test.each([
+    ['entries without a checksum', { ...probe, prevLogChecksum: undefined }, 4],
+    ['a probe below its commit index', { ...probe, prevLogIndex: 1, prevLogChecksum: 101, entries: [] }, 3],
+    ['a heartbeat that relies on earlier acknowledgements', { ...heartbeat, leaderCommit: 4 }, 4],
+    [
+      'a snapshot that its log covers',
+      { type: 'InstallSnapshot', ...leader, lastIncludedIndex: 4, lastIncludedTerm: 1 },
+      4,
+    ],
+  ])('requests a probe at its own position after %s', (_, sent, index) => {
+    const node = comparing();
+    const [request] = node.say(sent);
+    expect(node.raft.status()).toMatchObject({ lastIndex: 4, commitIndex: 3 });
+    const other = comparing({ nodeId: 3 });
+    other.becomeLeader();
+    other.say({ ...response, from: 1, term: 2, success: true, matchIndex: 2 });
+    expect(other.say({ ...request, to: 3 })).toMatchObject([
+      { type: 'AppendEntries', to: 1, prevLogIndex: index, prevLogChecksum: 100 + index },
     ]);
+  });
+
+  test('precedes the first read of a follower', () => {
+    const node = comparing();
+    node.raft.readIndex(7);
+    expect(ofType(node.say(heartbeat), 'ReadIndex')).toEqual([]);
+    node.raft.readIndex(8);
+    expect(node.settle()).toEqual([]);
+    expect(ofType(node.say(probe), 'ReadIndex')).toHaveLength(1);
+  });
+});
+
+describe('[W18] after an accepted loss of entries', () => {
+  test('the candidate that the node elects fills the lost indexes with no-ops', () => {
+    const [candidate, voter] = [comparing(), comparing({ nodeId: 2, lostIndex: 9 })];
+    candidate.raft.campaign();
+    candidate.settle();
+    const [request] = candidate.say({ type: 'PreVoteResponse', from: 2, term: 2, voteGranted: true });
+    candidate.say(voter.say(request)[0]);
+    expect(candidate.raft.propose([entry(0, 0)])).toMatchObject({ firstIndex: 10 });
   });
 });

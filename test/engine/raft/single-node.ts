@@ -20,6 +20,8 @@ export interface SingleStart {
   logTerms?: readonly number[];
   refetchIndex?: number;
   hasLostMemory?: boolean;
+  divergedFrom?: number;
+  lostIndex?: number;
   raft?: Partial<RaftOptions>;
 }
 
@@ -60,6 +62,8 @@ export class SingleNode {
         entries: (start.logTerms ?? []).map((term, position) => entry(position + 1, term)),
         refetchIndex: start.refetchIndex ?? 0,
         hasLostMemory: start.hasLostMemory ?? false,
+        divergedFrom: start.divergedFrom ?? 0,
+        lostIndex: start.lostIndex ?? 0,
       },
     );
   }

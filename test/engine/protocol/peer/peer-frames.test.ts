@@ -112,7 +112,15 @@ function append(prevLogIndex: number, terms: readonly number[], term = 9): Appen
 }
 
 describe('peer frames', () => {
-  it('golden: version 6 on the wire', () => {
+  it.each([
+    { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 4, lastLogTerm: 2, isFenced: true },
+    { type: 'RequestVoteResponse', from: 1, to: 2, term: 3, voteGranted: true, lostIndex: 9 },
+    ...[null, 0, 0xffff_ffff].map((prevLogChecksum) => ({ ...append(4, []), prevLogChecksum })),
+  ])('the optional fields of $type are decoded', (message) => {
+    expect(greeted().push(encode(message))).toMatchObject([message]);
+  });
+
+  it('golden: version 7 on the wire', () => {
     const head = '01000000' + '02000000' + '030000000000';
     const asked = { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 0, lastLogTerm: 0 } as const;
     const committed = {
@@ -147,8 +155,8 @@ describe('peer frames', () => {
       ],
       [
         { ...append(0x10, []), term: 3, prevLogTerm: 2, leaderCommit: 0x0f },
-        `${'3a000000' + '05' + '00'}${head}${'100000000000' + '020000000000' + '0f0000000000'}` +
-          `${'000000000000' + '000000000000' + '00000000'}`,
+        `${'40000000' + '05' + '00'}${head}${'100000000000' + '020000000000' + '0f0000000000'}` +
+          `${'000000000000' + '000000000000' + '000000000000' + '00000000'}`,
       ],
       [
         { type: 'Propose', from: 1, to: 2, term: 3, requestId: 4, entries: [] },
@@ -280,8 +288,8 @@ describe('peer frames', () => {
     ['a message to nobody', resealed(encode(heartbeat), (bytes) => bytes.fill(0, 14, 18))],
     ['a message that is too short', resealed(encode(heartbeat).subarray(0, 30), () => {})],
     ['a message that is too long', resealed(Uint8Array.from([...encode(heartbeat), 0]), () => {})],
-    ['more entries than bytes', resealed(encode(append(0, [1])), (bytes) => bytes.fill(0xff, 54, 58))],
-    ['fewer entries than bytes', resealed(encode(append(0, [1])), poke(54, 0))],
+    ['more entries than bytes', resealed(encode(append(0, [1])), (bytes) => bytes.fill(0xff, 60, 64))],
+    ['fewer entries than bytes', resealed(encode(append(0, [1])), poke(60, 0))],
     ['entries with a hole before them', resealed(encode(append(0, [1])), poke(24, 1))],
     ['entries of falling terms', encode(append(0, [3, 2]))],
     ['an entry older than the one before it', encode({ ...append(0, [1]), prevLogTerm: 2 })],
@@ -322,9 +330,9 @@ describe('peer frames', () => {
 });
 
 describe('the handshake', () => {
-  it('golden: version 6', () => {
+  it('golden: version 7', () => {
     const bytes = encodeHandshake(HELLO);
-    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a06002600');
+    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a07002600');
     expect(Buffer.from(bytes.subarray(16)).toString('hex')).toBe(
       '01000000' + '02000000' + '04' + '00' + '0000' + '060504030201' + '64656d6f',
     );
@@ -345,7 +353,7 @@ describe('the handshake', () => {
       const bytes = encodeHandshake(fields);
       expect(bytes.length).toBeLessThanOrEqual(HANDSHAKE_BYTES_MAX);
       const reading = readHandshake(Uint8Array.from([...bytes, 1, 2, 3]));
-      expect(reading).toEqual({ status: 'whole', bytes: bytes.length, handshake: { ...fields, version: 6 } });
+      expect(reading).toEqual({ status: 'whole', bytes: bytes.length, handshake: { ...fields, version: 7 } });
       for (let length = 0; length < bytes.length; length++) {
         expect(readHandshake(bytes.subarray(0, length)).status).toBe('incomplete');
       }

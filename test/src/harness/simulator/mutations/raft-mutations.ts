@@ -62,7 +62,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: 'raft/request-vote.ts',
-        from: "core.sendAfterSync({ type: 'RequestVoteResponse', to: message.from, voteGranted });",
+        from: "core.sendAfterSync({ type: 'RequestVoteResponse', to: message.from, voteGranted, ...loss });",
         to: "core.outbox.messages.push({ type: 'RequestVoteResponse', from: core.id, to: message.from, term: core.persistent.currentTerm, voteGranted });",
       },
     ],
@@ -164,7 +164,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: 'raft/reads.ts',
-        from: "return core.role !== 'leader' || core.log.termAt(core.volatile.commitIndex) === core.persistent.currentTerm;",
+        from: 'return core.log.termAt(commitIndex) === core.persistent.currentTerm;',
         to: 'return true;',
       },
     ],
@@ -277,8 +277,8 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
       {
         file: 'raft/snapshots.ts',
-        from: 'if (lastIncludedIndex <= core.volatile.commitIndex) {',
-        to: 'if (false) {',
+        from: 'if (lastIncludedIndex > log.commitIndex && log.termAt(lastIncludedIndex) !== lastIncludedTerm) {',
+        to: 'if (true) {',
       },
       {
         file: 'replica/driver/snapshot-receiver.ts',
