@@ -6,6 +6,7 @@ import { readLegacyEntries } from './log/legacy-log.ts';
 import { findMemoryLoss } from './log/memory-mark.ts';
 import { recoverLog } from './log/recovery.ts';
 import { TORN_WRITE_CAVEAT } from './log/recovery-verdicts.ts';
+import { readMarker } from './number-marker.ts';
 import {
   isSnapshotName,
   pointOfName,
@@ -72,7 +73,12 @@ export async function readSurvivingLog(fs: FileSystem, folder: string): Promise<
     committedIndex: isTrusted ? hinted.index : point.index,
     lastIndex,
     lastTerm,
-    highestIndex: Math.max(lastIndex, lastDurableIndexKnown, hardState.commitIndex),
+    highestIndex: Math.max(
+      lastIndex,
+      lastDurableIndexKnown,
+      hardState.commitIndex,
+      readMarker(names, 'lost-through'),
+    ),
     damage,
   };
 }

@@ -1,9 +1,13 @@
 // wal repair: removes an interrupted write from the end of a log. Removes acknowledged entries only when the user names them.
 import type { Command } from 'commander';
+import { readSurvivor } from '../../../engine/node/disk/survivor.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
+import { members } from '../../../engine/raft/quorum.ts';
+import type { Configuration } from '../../../engine/raft/types.ts';
 import { joinPath } from '../../../engine/storage/files/file-system.ts';
 import { type Repair, repairLog } from '../../../engine/storage/log/log-repair.ts';
+import { repairClusterLogs } from '../../../engine/storage/repair-cluster-logs.ts';
 import type { RecoveryVerdict } from '../../../engine/storage/types.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode } from '../common/exit-code.ts';
@@ -42,7 +46,7 @@ Most damage needs no repair: when you start a damaged node, it fetches the lost 
 again. Accept a loss only if no other node has the entries. Without --accept-loss-of, this command only truncates a torn
 tail; if acknowledged entries are missing, it prints their range and changes nothing.
 Copy the data directory before you accept a loss. Do not put that copy back after the node has run again.
-Restart the clients after a loss, because revisions are reused.
+New revisions start above the lost ones. Restart the clients after a loss, because they may have seen the lost writes.
 
 Examples:
   quorumlab wal repair data/n1
@@ -79,12 +83,31 @@ async function carryOut(folder: NodeFolder, accepted: HalfOpenRange | undefined)
   if (careful.outcome === 'sound' && damaged.length > 0) return { outcome: 'harmless', verdicts: damaged };
   if (careful.outcome !== 'refused' || accepted === undefined) return careful;
   if (accepted.from !== careful.lost.from || accepted.to !== careful.lost.to) return careful;
+  const alone = await soleMemberConfiguration(folder);
+  if (alone !== null) {
+    await repairClusterLogs([{ fs, folder: path }], PROCESS_CLOCK, alone);
+    return { ...careful, outcome: 'repaired' };
+  }
+  // A new history would outvote a member that still has the entries, so the node only truncates its log.
   const repaired = await repairLog({ ...of, loseAcknowledged: true });
   // The next start would go by the damaged snapshots as well, and fetch what they held before it votes. [W8]
   for (const name of damagedNames(names, snapshots))
     await fs.rename(joinPath(path, name), joinPath(path, `${name}.given-up`));
   await fs.syncFolder(path);
   return repaired;
+}
+
+/** Returns the configuration if the directory proves that its node is the only member, and otherwise null. */
+async function soleMemberConfiguration({ fs, path }: NodeFolder): Promise<Configuration | null> {
+  const { owner, configuration } = await readSurvivor(fs, path);
+  if (owner === null) return null;
+  const alone = { voters: [owner.nodeId], votersOutgoing: [], learners: [] };
+  // The lost entries may have added members, which `grownTo` records.
+  const ids = [
+    ...(owner.grownTo ?? owner.founders),
+    ...(configuration === null ? [] : members(configuration)),
+  ];
+  return owner.founders.length === 1 && ids.every((id) => id === owner.nodeId) ? alone : null;
 }
 
 function asJson(folder: string, repair: Repair): object {
@@ -151,7 +174,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
   if (lost.to > lost.from) {
     lines.push(
       pc.yellow(
-        `Entries ${indexRange(lost)} were discarded. The log ends at ${lost.from - 1}, and this node will vote without them.`,
+        `Entries ${indexRange(lost)} were discarded. This node will vote without them, and new revisions start above ${lost.to - 1}.`,
       ),
       pc.yellow(NO_MORE_THAN_NEEDED),
     );

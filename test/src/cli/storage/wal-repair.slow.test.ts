@@ -1,0 +1,53 @@
+// The revisions that follow `wal repair --accept-loss-of`, on nodes in this process. [W18]
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { startCluster, stopWithoutTransfer } from '../../../engine/node/in-process-cluster.ts';
+import { ask } from '../../../integration/cluster/raw-connection.ts';
+import { runHere } from '../../../integration/cluster/run-here.ts';
+import { waitUntil } from '../../../support/wait-until.ts';
+
+async function damageAndRepair(dataDir: string): Promise<void> {
+  const [segment] = (await readdir(dataDir)).filter((name) => name.startsWith('segment-')).sort();
+  const bytes = await readFile(join(dataDir, segment));
+  bytes[bytes.indexOf('damaged')] ^= 1;
+  await writeFile(join(dataDir, segment), bytes);
+  const [, range] = /--accept-loss-of (\S+)/.exec((await runHere(['wal', 'repair', dataDir])).stdout);
+  expect(await runHere(['wal', 'repair', dataDir, '--accept-loss-of', range])).toMatchObject({ code: 0 });
+}
+
+/** Loses all but the first write on the `repaired` nodes, and restarts the `started` ones. */
+async function loseWrites(size: number, repaired: number[], started: number[]) {
+  const cluster = await startCluster(size);
+  onTestFinished(() => cluster.close());
+  const { node: leader } = await cluster.elected();
+  let revision = 0;
+  for (const value of ['kept', 'damaged', 'a', 'b', 'c', 'd', 'last'])
+    ({ revision } = await ask(leader.config.client, { command: 'set', key: 'page', value }));
+  await waitUntil('replication', () =>
+    cluster.nodes.every(({ node }) => node.status().disk.syncedIndex >= revision),
+  );
+  for (const { node } of cluster.nodes) await stopWithoutTransfer(node);
+  for (const id of repaired) await damageAndRepair(cluster.nodes[id - 1].node.config.dataDir);
+  const nodes = [];
+  for (const id of started) nodes.push((await cluster.restart(id)).node);
+  const findLeader = () => nodes.find((node) => node.status().raft.role === 'leader');
+  await waitUntil('a leader', () => findLeader() !== undefined);
+  return { revision, send: (request: object) => ask(findLeader().config.client, request) };
+}
+
+test.each([
+  ['a single node', 1, [1], [1], 'kept'],
+  ['a repaired majority', 3, [1, 2], [1, 2], 'kept'],
+  ['a repaired node and one that has the entries', 3, [1], [1, 2], 'last'],
+])('no revision is reused by %s', async (_, size, repaired, started, value) => {
+  const { revision, send } = await loseWrites(size, repaired, started);
+  expect(await send({ command: 'get', key: 'page' })).toMatchObject({ value });
+  expect((await send({ command: 'set', key: 'page', value: 'new' })).revision).toBeGreaterThan(revision);
+});
+
+test('a watch that resumes after the lost writes of a single node fails with COMPACTED', async () => {
+  const { revision, send } = await loseWrites(1, [1], [1]);
+  const reply = await send({ command: 'watch', key: 'page', from_revision: revision + 1 });
+  expect(JSON.stringify(reply)).toContain('COMPACTED');
+});
