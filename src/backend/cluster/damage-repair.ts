@@ -11,6 +11,10 @@ import type { FaultListener } from './fault-injection.ts';
 import { pacedDeadlineMs, type Timing, withoutPace } from './timing.ts';
 
 const CATCH_UP_MS_MAX = 60_000;
+/** Long enough for a diverged leader to step down and for the others to elect another. */
+const AGREEMENT_MS_MAX = 10_000;
+const NO_AGREEMENT =
+  'The histories of the nodes differ, and no majority has agreed on one, so no node was emptied. Run "repair" to merge their logs, or "reset --keep" to start over.';
 const NO_MAJORITY =
   'The damaged nodes cannot recover from a leader, because no majority can vote. Run "repair" to merge their logs, or "reset --keep" to start over.';
 
@@ -28,6 +32,8 @@ interface RepairParts {
 }
 
 export class DamageRepair {
+  /** One report for each diverged node that the last `fromLeader` has emptied. It names the copy of the old files. */
+  discardedLogs: readonly string[] = [];
   readonly #parts: RepairParts;
   #rollingRestart: Promise<void> | null = null;
 
@@ -92,6 +98,7 @@ export class DamageRepair {
 
   async #restartDamaged(): Promise<void> {
     const { damage, supervisor } = this.#parts;
+    this.discardedLogs = [];
     if (supervisor.stepper.isOn) {
       // In a sandbox, a node catches up only by the user's moves, so each call restarts at most one node.
       const next = this.#nextDamaged();
@@ -101,6 +108,7 @@ export class DamageRepair {
     }
     const hasReported = ({ status }: ManagedNode): boolean => status?.faults.disk.length === 0;
     if (!(await this.#until('the status of every node', () => this.#members.every(hasReported)))) return;
+    await this.#compareHistories();
     if (this.#members.every(({ nodeId }) => damage.of(nodeId) === undefined)) return;
     while (await this.#catchUp()) {
       const next = this.#nextDamaged();
@@ -131,11 +139,41 @@ export class DamageRepair {
       cluster.folder.wipe(nodeId);
       damage.wiped(nodeId);
       node.noteWiped();
-      listener.onRemark(
-        `Discarded the diverged log of ${name}${link ? `; ${link}` : ''}${copy === null ? '' : `; a copy is in ${copy}`}`,
-        nodeId,
-      );
+      const report = `Discarded the diverged log of ${name}${link ? `; ${link}` : ''}${copy === null ? '' : `; a copy is in ${copy}`}`;
+      this.discardedLogs = [...this.discardedLogs, report];
+      listener.onRemark(report, nodeId);
     });
+  }
+
+  /** Waits until a leader has compared its history with every member's, because only that reveals a divergence. [L12] */
+  async #compareHistories(): Promise<void> {
+    const { cluster, damage, supervisor } = this.#parts;
+    // A majority of fenced nodes can elect one of them.
+    const canVote = (id: NodeId): boolean =>
+      !damage.of(id)?.isDetected || damage.of(id)?.cause === 'diverged';
+    const isOver = (): boolean =>
+      this.#isInterrupted || this.#isHistoryAgreed || !damage.hasMajority(supervisor.nodeIds, canVote);
+    const deadlineMs = pacedDeadlineMs(AGREEMENT_MS_MAX, supervisor.timing);
+    await cluster.until('the comparison of the logs', isOver, deadlineMs).catch(() => {
+      if (this.#members.some((node) => this.#hasDiverged(node))) throw new Error(NO_AGREEMENT);
+    });
+  }
+
+  /** Whether a majority shares the leader's history, and every other member is fenced against this leader. */
+  get #isHistoryAgreed(): boolean {
+    const { cluster, damage, supervisor } = this.#parts;
+    const { leader, leaderId } = cluster;
+    if (leader === null) return false;
+    // A follower leaves the `probe` state only by acknowledging entries that it has compared, or for a snapshot.
+    const stateOf = (nodeId: NodeId): string =>
+      leader.raft.progress.find(({ id }) => id === nodeId)?.state ?? 'replicate';
+    const fenced = this.#members.filter((node) => this.#hasDiverged(node));
+    const isFenced = (id: NodeId): boolean => fenced.some(({ nodeId }) => nodeId === id);
+    return (
+      fenced.every(({ status }) => status?.divergedFrom === leaderId) &&
+      this.#members.every(({ nodeId }) => isFenced(nodeId) || stateOf(nodeId) !== 'probe') &&
+      damage.hasMajority(supervisor.nodeIds, (id) => !isFenced(id) && stateOf(id) === 'replicate')
+    );
   }
 
   /** Waits until every member has diverged or has applied the leader's commit index. See `#until` for the result. */
@@ -159,7 +197,7 @@ export class DamageRepair {
       }
       goalIndex ??= cluster.leader?.raft.commitIndex;
       return (
-        cluster.leaderId !== 0 && this.#members.every((node) => this.#hasDiverged(node) || hasCaughtUp(node))
+        this.#isHistoryAgreed && this.#members.every((node) => this.#hasDiverged(node) || hasCaughtUp(node))
       );
     });
   }
@@ -167,14 +205,17 @@ export class DamageRepair {
   /** Resolves to false if a new fault or step mode interrupts the wait. */
   async #until(what: string, holds: () => boolean): Promise<boolean> {
     const { cluster, supervisor, listener } = this.#parts;
-    const hasFault = ({ view, ending, faults }: ManagedNode): boolean =>
-      view.state !== 'running' || ending || faults.disk.length + withoutPace(faults).links.length > 0;
-    const isInterrupted = (): boolean => supervisor.stepper.isOn || this.#members.some(hasFault);
     const deadlineMs = pacedDeadlineMs(CATCH_UP_MS_MAX, supervisor.timing);
-    await cluster.until(what, () => isInterrupted() || holds(), deadlineMs);
-    if (!isInterrupted()) return true;
+    await cluster.until(what, () => this.#isInterrupted || holds(), deadlineMs);
+    if (!this.#isInterrupted) return true;
     listener.onRemark('Heal all was interrupted before it had checked every node for damage', null);
     return false;
+  }
+
+  get #isInterrupted(): boolean {
+    const hasFault = ({ view, ending, faults }: ManagedNode): boolean =>
+      view.state !== 'running' || ending || faults.disk.length + withoutPace(faults).links.length > 0;
+    return this.#parts.supervisor.stepper.isOn || this.#members.some(hasFault);
   }
 
   get #members(): ManagedNode[] {

@@ -298,6 +298,11 @@ export class Supervisor {
     if (repair) await this.#repair.fromLeader();
   }
 
+  /** See DamageRepair.discardedLogs. */
+  get discardedLogs(): readonly string[] {
+    return this.#repair.discardedLogs;
+  }
+
   /** Restarts all nodes with the merge of their logs, which can lose acknowledged writes. Resolves to a report. */
   async repair(): Promise<string> {
     this.mustNotReset();

@@ -190,7 +190,11 @@ export class ClusterCommands {
             .view()
             .nodes.some(({ process }) => process.damage?.isDetected === false && !process.damage.isLost);
         const rest = isDamaged ? '. Damage on disk remains; run "heal --repair"' : '';
-        return healReply(this.#options.view, `All faults removed, all ${this.#nodesWord()} up`, rest);
+        const reports = command.repair ? supervisor.discardedLogs : [];
+        return [
+          ...reports.map((text): ConsoleLine => ({ tone: 'note', text })),
+          ...(await healReply(this.#options.view, `All faults removed, all ${this.#nodesWord()} up`, rest)),
+        ];
       }
       case 'pace':
         supervisor.mustNotReset();

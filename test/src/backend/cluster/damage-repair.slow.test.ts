@@ -52,21 +52,48 @@ test('a discarding power cut loses every unsynced write, also on a paused node',
   expect(await present(...KEYS, 'e', 'f')).toEqual(KEYS);
 });
 
-test('healing replaces the log of a diverged node, and names a link that it removes', async () => {
-  const { supervisor, write, causes, present, folder, remarks } = await start();
-  folder.describeUnlink = (nodeId) => `the data of n${nodeId} remains in /disk`;
+/** Leaves n3 paused with the writes e and f, which n1 and n2 have lost and replaced with g and h. */
+async function forkHistory({ lostTerms = 0 } = {}) {
+  const cluster = await start();
+  const { supervisor, write } = cluster;
   for (const id of [1, 2]) await supervisor.faults.applyDisk(id, namedDiskFault('sync-lies'));
+  for (let term = 0; term < lostTerms; term++) {
+    await Promise.allSettled(supervisor.nodeIds.map((id) => supervisor.act(id, { kind: 'stepDown' })));
+    await write('e');
+  }
   await write('e', 'f');
   await supervisor.pause(3);
   await Promise.all([1, 2].map((id) => supervisor.powerCut(id, undefined, { discard: true })));
   for (const id of [1, 2]) await supervisor.restart(id);
   await write('g', 'h');
-  supervisor.resume(3);
-  await waitUntil('n3 diverges', () => causes().includes('diverged'));
+  return cluster;
+}
+
+test('one Heal all finds and empties a diverged node, and reports where its files are', async () => {
+  const { supervisor, causes, present, folder } = await forkHistory();
+  folder.describeUnlink = (nodeId) => `the data of n${nodeId} remains in /disk`;
+  folder.keepCopy = async () => '/old-files';
   await supervisor.heal({ repair: true });
   expect(causes()).toEqual([]);
-  expect(remarks).toContain('Discarded the diverged log of n3; the data of n3 remains in /disk');
+  expect(supervisor.discardedLogs).toEqual([
+    'Discarded the diverged log of n3; the data of n3 remains in /disk; a copy is in /old-files',
+  ]);
   await supervisor.kill(1);
+  expect(await present('e', 'g')).toEqual(['g']);
+});
+
+test('Heal all empties a diverged leader, and not the majority that it has fenced', async () => {
+  const { supervisor, causes, present, killAll } = await forkHistory({ lostTerms: 4 });
+  for (const id of [1, 2]) await supervisor.stop(id);
+  await killAll();
+  await supervisor.restart(3);
+  for (const id of [1, 2]) {
+    await supervisor.restart(id);
+    await waitUntil(`n${id} is fenced`, () => supervisor.processes()[id - 1].damage?.cause === 'diverged');
+    await supervisor.stop(id);
+  }
+  await supervisor.heal({ repair: true });
+  expect([causes(), supervisor.discardedLogs]).toEqual([[], ['Discarded the diverged log of n3']]);
   expect(await present('e', 'g')).toEqual(['g']);
 });
 
