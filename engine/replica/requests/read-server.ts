@@ -3,6 +3,7 @@
 // never sees that write.
 import type { Keyspace } from '../../kv/keyspace.ts';
 import { textBytes } from '../../protocol/bytes/byte-string.ts';
+import type { Raft } from '../../raft/raft.ts';
 import type { ClientCounters } from './client-counters.ts';
 import type { AnyServe, Requester } from './requester.ts';
 
@@ -14,6 +15,7 @@ interface PostponedRead {
 
 export interface ReadServerOptions {
   keyspace: Keyspace;
+  raft: Pick<Raft, 'hasDiverged'>;
   counters: ClientCounters;
   replyBytesPerTurnMax: number;
   /** Milliseconds, monotonic. */
@@ -54,6 +56,11 @@ export class ReadServer {
   }
 
   #answer(client: Requester, { slot, serve, context }: PostponedRead): void {
+    // A fenced node serves no read, not even a stale one. [L12]
+    if (this.#options.raft.hasDiverged) {
+      client.fail(slot, 'notLeader', context);
+      return;
+    }
     const { counters, keyspace, now } = this.#options;
     counters.readsTotal++;
     const startedAt = now();

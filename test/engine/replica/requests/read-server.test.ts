@@ -8,6 +8,7 @@ const MIB = 1024 * 1024;
 
 function openReads(now = () => 0): ReadServer {
   return new ReadServer({
+    raft: { hasDiverged: false },
     ...{ keyspace: new Keyspace(), counters: new ClientCounters(), wake: () => {}, now },
     replyBytesPerTurnMax: 5 * MIB,
   });
