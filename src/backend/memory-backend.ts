@@ -1,6 +1,6 @@
 // The backend of a cluster in memory. Nothing that this file imports uses a Node.js API.
 
-import { initialRules } from '../../engine/protocol/control/stepping.ts';
+import { initialRules, legacyKind } from '../../engine/protocol/control/stepping.ts';
 import { openMemoryCluster } from '../cluster/local/memory-cluster.ts';
 import { SANDBOX_NODES } from '../shared/console/step-commands.ts';
 import { createClusterBackend, type PanelHost } from './cluster-backend.ts';
@@ -22,7 +22,8 @@ export async function createMemoryBackend(options: MemoryBackendOptions): Promis
   const { min, max } = SANDBOX_NODES;
   if (sandbox && !(Number.isInteger(nodes) && nodes >= min && nodes <= max))
     throw new Error(`A sandbox has ${min} to ${max} nodes.`);
-  const cluster = openMemoryCluster({ nodes, isSandbox: sandbox !== undefined, seed });
+  const isLegacy = sandbox !== undefined && legacyKind(sandbox) === sandbox;
+  const cluster = openMemoryCluster({ nodes, isSandbox: sandbox !== undefined, isLegacy, seed });
   if (sandbox) cluster.setRules?.(initialRules(sandbox));
   return createClusterBackend(options, {
     cluster,

@@ -9,7 +9,8 @@ import { type BypassListener, sandboxRaftOptions, savedParts } from './rules.ts'
 import { isTakenBack, type PageCache, restartState, sandboxDisk } from './sandbox-disk.ts';
 import { previewState } from './state-preview.ts';
 
-interface SandboxHostOptions extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime'> {
+interface SandboxHostOptions
+  extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime' | 'tearsAnyBytes'> {
   onBypass?: BypassListener;
   edits?: () => CompiledEdits;
 }

@@ -12,7 +12,7 @@ const requestSchema = z.strictObject({
 /** Without `index`, `seed` selects the entry. */
 export type CorruptionRequest = z.infer<typeof requestSchema>;
 
-/** `covered`: a snapshot replaces the damaged batch. `torn`: it is the last batch, so it looks like a torn write. */
+/** `covered`: a snapshot replaces the damaged batch. `torn`: a legacy sandbox will discard it as a torn write. */
 export type DamageOutlook = 'covered' | 'torn';
 
 export const NO_LOG_TO_CORRUPT = 'the node has no log until it is restarted';

@@ -23,8 +23,8 @@ export interface DiskPageRequest {
 }
 
 /**
- * `corrupt`: a later write proves that the bytes were durable. `torn`: no later write does. `writing`: the incomplete end of
- * a live log, which is not damage.
+ * `torn`: an interrupted last write explains the damage. `corrupt`: it does not. `writing`: the incomplete end of a live
+ * log, which is not damage.
  */
 export type DiskDamage = 'torn' | 'corrupt' | 'writing';
 

@@ -16,7 +16,7 @@ export async function corruptLog(
   const batches = await readBatches(fs, folder);
   const names = await fs.readdir(folder);
   const snapshotIndex = Math.max(0, ...names.map((name) => pointOfName(name)?.index ?? 0));
-  // Damage in the last batch looks like an interrupted write, which the node just drops. [W7] [W8]
+  // Without an index, an earlier batch is preferred. Stored links depend on that choice.
   const settled = batches.slice(0, -1).flat();
   const last = batches.at(-1) ?? [];
   // A later record replaces all entries from its index on.
@@ -29,7 +29,7 @@ export async function corruptLog(
   const batch = batches.findLast((each) => each.includes(chosen)) ?? last;
   const batchEnd = Math.max(chosen, batch.at(-1) ?? 0);
   if (batchEnd <= snapshotIndex) return { ...done, batchEnd, outlook: 'covered' };
-  return { ...done, batchEnd, outlook: batch === last ? 'torn' : undefined };
+  return { ...done, batchEnd, outlook: batch === last && fs.tearsAnyBytes ? 'torn' : undefined };
 }
 
 /** Returns the entry indexes of each batch, oldest first. */

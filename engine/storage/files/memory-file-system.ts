@@ -147,17 +147,21 @@ export interface MemoryFileSystem extends FileSystem {
 
 export type AfterStep = (operation: FileSystemOperation, path: string) => void | Promise<void>;
 
-export function createMemoryFileSystem(): MemoryFileSystem {
-  return new InMemory(new Map());
+export function createMemoryFileSystem({
+  tearsAnyBytes,
+}: Pick<FileSystem, 'tearsAnyBytes'> = {}): MemoryFileSystem {
+  return new InMemory(new Map(), tearsAnyBytes);
 }
 
 class InMemory implements MemoryFileSystem {
+  readonly tearsAnyBytes: boolean | undefined;
   #afterStep: AfterStep | null = null;
   readonly #folders: Map<string, Folder>;
   readonly #locked = new Set<string>();
 
-  constructor(folders: Map<string, Folder>) {
+  constructor(folders: Map<string, Folder>, tearsAnyBytes: boolean | undefined) {
     this.#folders = folders;
+    this.tearsAnyBytes = tearsAnyBytes;
   }
 
   async open(path: string, mode: OpenMode): Promise<FileHandle> {
@@ -306,7 +310,7 @@ class InMemory implements MemoryFileSystem {
       survivor.durable = new Map(survivor.volatile);
       folders.set(path, survivor);
     }
-    return new InMemory(folders);
+    return new InMemory(folders, this.tearsAnyBytes);
   }
 
   #folder(path: string, operation: FileSystemOperation): Folder {

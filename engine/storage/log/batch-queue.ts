@@ -161,7 +161,7 @@ export class WriteLayout {
 }
 
 /**
- * The group is an empty batch. One with a vote does not count: if it were the last, damage to it would look like a torn
+ * The group is an empty batch. One with a vote does not count: if it were the last, its loss would look like a torn
  * write, and the vote would be forgotten.
  */
 export function saysNothing({ chunks, hardState, lastIndex }: Group): boolean {

@@ -1,4 +1,4 @@
-// Locates a single flipped bit in a frame from its CRC.
+// Determines from a frame's CRC which changes would make the frame valid.
 import { crc32 } from '../../protocol/bytes/crc32.ts';
 import { readU32 } from '../../protocol/bytes/little-endian.ts';
 import { FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
@@ -8,10 +8,10 @@ const POLYNOMIAL = 0xedb88320;
 const SEARCHED_BYTES_MAX = 64 * 1024;
 
 /** Returns the position, in bits, of the only bit whose inversion makes the frame at the start of `bytes` valid. */
-export function findFlippedBit(bytes: Uint8Array): number | null {
+export function findFlippedBit(bytes: Uint8Array, searchedBytesMax = SEARCHED_BYTES_MAX): number | null {
   if (bytes.length < FRAME_HEADER_BYTES) return null;
   const syndromeOf = (end: number): number | null =>
-    end < FRAME_HEADER_BYTES || end > Math.min(bytes.length, SEARCHED_BYTES_MAX)
+    end < FRAME_HEADER_BYTES || end > Math.min(bytes.length, searchedBytesMax)
       ? null
       : crc32(bytes, 8, end) ^ readU32(bytes, 4);
   const length = readU32(bytes, 0);
@@ -27,4 +27,14 @@ export function findFlippedBit(bytes: Uint8Array): number | null {
     if (effect === syndrome) matches.push(bit);
   }
   return matches.length === 1 ? (matches[0] ?? null) : null;
+}
+
+/** Returns true if other values of the bytes in `[start, end)` can make the frame valid. Four bytes always can. */
+export function canRestoreCrc(frame: Uint8Array, start: number, end: number): boolean {
+  if (end - start >= 4 || start < 8) return true;
+  // Runs the CRC backward to `start`, which yields the only change of four bytes there that explains the mismatch.
+  let change = crc32(frame, 8) ^ readU32(frame, 4);
+  for (let bits = (frame.length - start) * 8; bits > 0; bits--)
+    change = change < 0 ? ((change ^ POLYNOMIAL) << 1) | 1 : change << 1;
+  return change >>> ((end - start) * 8) === 0;
 }

@@ -1,13 +1,14 @@
 // The second step of the decision: determines from everything after the kept prefix how far the log once reached. [W8]
 import type { HardState } from '../../raft/types.ts';
 import type { RecoveryVerdict } from '../types.ts';
+import { emptyHeadOf } from './damaged-write.ts';
 import type { FoundLog } from './found-log.ts';
 import type { LogPrefix } from './log-prefix.ts';
 import type { LogReplay } from './log-replay.ts';
 import { findMarkAfter, isOutdated, laterMark } from './mark-evidence.ts';
 import { MARK_CASES, type MarkFacts, matchCase, SUSPECT_CASES, type SuspectFacts } from './recovery-cases.ts';
 import { corruptionVerdict, destroyedVerdict, tornVerdict } from './recovery-verdicts.ts';
-import { segmentName } from './segment-format.ts';
+import { type BatchHead, segmentName } from './segment-format.ts';
 import type { Survey, SurveyedFile } from './survey.ts';
 import { isNewer } from './vote-file.ts';
 
@@ -21,6 +22,8 @@ export interface Loss {
   readonly refetchIndex: number;
   /** The log ID of that batch. */
   readonly logId: Uint8Array | null;
+  /** A segment that ends in a corrupt batch whose term and vote are unknown. [E14] */
+  readonly overwritten: string | null;
 }
 
 /** See FoundLog for the other fields. */
@@ -36,10 +39,20 @@ export function findLogEnd(survey: Survey, prefix: LogPrefix): LogEnd {
   const { corrupt, ...files } = classifySuspects(survey, prefix);
   const abandoned = [...survey.chain.slice(prefix.kept.length), ...corrupt];
   const { lastIndex, hardState, refetchIndex } = replay;
-  let loss: Loss = { lastSequence: 0, lastBatch, lastIndex, hardState, refetchIndex, logId: null };
+  let loss: Loss = {
+    lastSequence: 0,
+    lastBatch,
+    lastIndex,
+    hardState,
+    refetchIndex,
+    logId: null,
+    overwritten: null,
+  };
   const damaged = corruption?.segment;
-  if (damaged?.newest && damaged.newest.offsetBytes >= (corruption?.offsetBytes ?? 0))
-    loss = extendLoss(loss, damaged, lastBatch + 1);
+  if (corruption !== null && damaged) {
+    const isAfterHole = (damaged.newest?.offsetBytes ?? 0) >= corruption.offsetBytes;
+    loss = extendLoss(loss, isAfterHole ? damaged : { ...damaged, newest: null }, lastBatch + 1);
+  }
   // A segment that follows a torn batch reuses that batch's number, and supersedes it.
   for (const file of abandoned) loss = extendLoss(loss, file, loss.lastBatch);
   const isCorrupt = corruption !== null || corrupt.length > 0;
@@ -61,9 +74,11 @@ function classifySuspects(
   if (corruption !== null) return { discard, setAside, verdicts, corrupt: survey.suspects };
   const isMarked = findMarkAfter(survey, replay, lastBatch + 1) !== null;
   for (const [at, file] of survey.suspects.entries()) {
+    const vote = emptyHeadOf(file.damagedWrite)?.hardState ?? replay.hardState;
     const name = matchCase(SUSPECT_CASES, {
       hasLaterWrite: isMarked || (file.newest?.head.batchSequence ?? 0) > lastBatch + 1,
       isNoted: file.name === survey.notedSuspect,
+      isTorn: file.damagedWrite?.isTorn === true && !isNewer(vote, replay.hardState),
     } satisfies SuspectFacts);
     switch (name) {
       case 'tornWrite':
@@ -75,8 +90,9 @@ function classifySuspects(
         verdicts.push(destroyedVerdict(file, file.usedBytes));
         break;
       case 'corruption':
+      case 'corruptLastBatch':
         verdicts.push(
-          corruptionVerdict(file, { offsetBytes: 0, reason: 'invalid segment header' }, file.usedBytes),
+          corruptionVerdict(file, { offsetBytes: 0, reason: 'invalid segment header' }, file.usedBytes, name),
         );
         return { discard, setAside, verdicts, corrupt: survey.suspects.slice(at) };
     }
@@ -84,11 +100,31 @@ function classifySuspects(
   return { discard, setAside, verdicts, corrupt: [] };
 }
 
-/** Returns the state after the file's newest batch if that has a number of at least `batchMin`, and otherwise `loss`. */
-function extendLoss(loss: Loss, { sequence, newest }: SurveyedFile, batchMin: number): Loss {
-  if (newest === null || newest.head.batchSequence < batchMin) return loss;
-  const { batchSequence: lastBatch, hardState, refetchIndex, logId } = newest.head;
-  return { lastSequence: sequence, lastBatch, lastIndex: newest.lastIndex, hardState, refetchIndex, logId };
+/** Returns the state after the file's last batch, unless that has a number below `batchMin`. */
+function extendLoss(
+  loss: Loss,
+  { name, sequence, newest, damagedWrite }: SurveyedFile,
+  batchMin: number,
+): Loss {
+  const after = (before: Loss, head: BatchHead, lastIndex: number): Loss => {
+    const { batchSequence: lastBatch, hardState, refetchIndex, logId } = head;
+    if (lastBatch < batchMin) return before;
+    return {
+      lastSequence: sequence,
+      lastBatch,
+      lastIndex,
+      hardState,
+      refetchIndex,
+      logId,
+      overwritten: null,
+    };
+  };
+  const valid = newest === null ? loss : after(loss, newest.head, newest.lastIndex);
+  // A torn write was never acknowledged, so only its valid head and entries count.
+  if (damagedWrite === null || (damagedWrite.isTorn && emptyHeadOf(damagedWrite) === null)) return valid;
+  const { head, maxIndex } = damagedWrite;
+  if (head !== null) return after(valid, head, maxIndex);
+  return { ...valid, lastIndex: Math.max(valid.lastIndex, maxIndex), overwritten: name };
 }
 
 /** Takes the last index, term and vote from `closing-mark` if the segments, which end at `reached`, do not reach it. */
@@ -108,7 +144,7 @@ function applyMark(
     hasNewerVote: mark !== null && isNewer(mark.hardState, reached.hardState),
   } satisfies MarkFacts);
   if (mark === null || name === 'outdatedMark' || name === 'redundantMark')
-    return { loss: isLogCorrupt ? reached : null, lostSegment: null, markedVote: null };
+    return { loss: isLogCorrupt ? reached : null, lostSegment: reached.overwritten, markedVote: null };
   if (name === 'voteInMark') return { loss: null, lostSegment: null, markedVote: mark.hardState };
   const loss: Loss = {
     lastSequence: mark.segmentSequence,
@@ -117,7 +153,8 @@ function applyMark(
     hardState: isNewer(reached.hardState, mark.hardState) ? reached.hardState : mark.hardState,
     refetchIndex: mark.refetchIndex,
     logId: reached.logId,
+    overwritten: reached.overwritten,
   };
-  const lostSegment = name === 'lostSegment' ? segmentName(mark.segmentSequence) : null;
+  const lostSegment = name === 'lostSegment' ? segmentName(mark.segmentSequence) : reached.overwritten;
   return { loss, lostSegment, markedVote: null };
 }

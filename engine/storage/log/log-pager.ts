@@ -148,7 +148,7 @@ export class LogPager {
     const lostSegment =
       isLive || directory.suspects.length === 0 ? null : await findMissingSegment(fs, folder);
     this.#readers = new Map(readers.map((reader) => [reader.file.name, reader]));
-    this.#previous = { directory, segments, isLive, lostSegment };
+    this.#previous = { fs, directory, segments, isLive, lostSegment };
     return this.#previous;
   }
 

@@ -3,6 +3,7 @@
 import { assert } from '../../raft/assert.ts';
 import type { RecoveryVerdict } from '../types.ts';
 import { closesSegment } from './closing-mark.ts';
+import { emptyHeadOf } from './damaged-write.ts';
 import type { FoundLog, KeptSegment } from './found-log.ts';
 import { LogReplay } from './log-replay.ts';
 import { findMarkAfter } from './mark-evidence.ts';
@@ -17,6 +18,7 @@ import {
 import { SEGMENT_HEADER_BYTES } from './segment-format.ts';
 import type { Hole, Records, Run } from './segment-scan.ts';
 import type { Survey, SurveyedSegment } from './survey.ts';
+import { isNewer } from './vote-file.ts';
 
 /** The part of the log that is kept. See FoundLog for the other fields. */
 export interface LogPrefix
@@ -63,7 +65,8 @@ export function replayPrefix(survey: Survey): LogPrefix {
     const { name, hole, next } = classifyEnd(survey, replay, place, places.slice(places.indexOf(place) + 1));
     if (next === undefined) {
       const replayed = { replay, verdicts, last: place, hole, maxIndexes, isStateLoose };
-      return name === 'corruption' ? endAtCorruption(survey, replayed) : endAtTail(survey, replayed);
+      const isCorrupt = name === 'corruption' || name === 'corruptLastBatch';
+      return isCorrupt ? endAtCorruption(survey, replayed, name) : endAtTail(survey, replayed, name);
     }
     if (hole !== null) {
       const endBytes = next.segment === segment ? next.run.start.offsetBytes : segment.endBytes;
@@ -111,12 +114,18 @@ function classifyEnd(
       later.length > 0 ||
       mark !== null ||
       survey.suspects.some(({ newest }) => newest !== null && newest.head.batchSequence > damagedBatch),
+    isTorn: segment.damagedWrite?.isTorn === true,
+    isEmpty: emptyHeadOf(segment.damagedWrite) !== null,
   } satisfies RunFacts);
   return { name, hole, next: hole === null ? nextSegment : covered };
 }
 
 /** Keeps the valid records before the corruption, including those of the damaged batch. [W8] */
-function endAtCorruption({ closingMark, logId }: Survey, replayed: Replayed): LogPrefix {
+function endAtCorruption(
+  { closingMark, logId }: Survey,
+  replayed: Replayed,
+  name: 'corruption' | 'corruptLastBatch',
+): LogPrefix {
   const { replay, verdicts, hole, maxIndexes } = replayed;
   const { segment, run } = replayed.last;
   assert(hole !== null, 'corruption has no hole');
@@ -130,14 +139,18 @@ function endAtCorruption({ closingMark, logId }: Survey, replayed: Replayed): Lo
     tail: null,
     lastWrite: null,
     previous: { sequence: segment.sequence, endBytes: hole.offsetBytes },
-    verdicts: [...verdicts, corruptionVerdict(segment, hole, endBytes)],
+    verdicts: [...verdicts, corruptionVerdict(segment, hole, endBytes, name)],
     lastBatch: run.lastBatch,
     corruption: { segment, offsetBytes: hole.offsetBytes },
   };
 }
 
-/** Ends the log after the newest segment's last complete batch. A torn batch is discarded entirely. [W7] */
-function endAtTail({ snapshot, newestBytes }: Survey, replayed: Replayed): LogPrefix {
+/** Ends the log after the newest segment's last complete batch. A torn or empty batch after it is discarded entirely. [W7] */
+function endAtTail(
+  { snapshot, newestBytes }: Survey,
+  replayed: Replayed,
+  found: keyof typeof RUN_CASES,
+): LogPrefix {
   const { replay, verdicts, hole, maxIndexes } = replayed;
   const { segment, run } = replayed.last;
   const { header, name, sequence } = segment;
@@ -153,8 +166,19 @@ function endAtTail({ snapshot, newestBytes }: Survey, replayed: Replayed): LogPr
     header.baseIndex === snapshot.index &&
     header.baseTerm !== 0 &&
     header.baseTerm !== snapshot.term;
+  // An empty batch may have been durable, so its vote counts. Its bytes stay, because a closing mark may refer to them.
+  const empty = emptyHeadOf(segment.damagedWrite);
+  const isCorrupt = found === 'corruptEmptyBatch';
+  const keepsHead = empty !== null && (isCorrupt || isNewer(empty.hardState, replay.hardState));
+  if (keepsHead) replay.adoptState(empty);
+  const verdict =
+    hole &&
+    (isCorrupt
+      ? coveredVerdict(segment, hole, zeroToBytes, false)
+      : tornVerdict(segment, hole, endBytes, zeroToBytes));
   // A segment whose first batch was erased would be classified as destroyed. [E14]
-  const needsSegment = replayed.isStateLoose || hasOutdatedBase || endBytes <= SEGMENT_HEADER_BYTES;
+  const needsSegment =
+    keepsHead || replayed.isStateLoose || hasOutdatedBase || endBytes <= SEGMENT_HEADER_BYTES;
   return {
     replay,
     kept: keptSegments(maxIndexes),
@@ -163,7 +187,7 @@ function endAtTail({ snapshot, newestBytes }: Survey, replayed: Replayed): LogPr
       : { header, positionBytes: endBytes, sizeBytes: newestBytes.length, zeroToBytes },
     lastWrite: { name, offsetBytes, bytes },
     previous: { sequence, endBytes },
-    verdicts: hole === null ? verdicts : [...verdicts, tornVerdict(segment, hole, endBytes, zeroToBytes)],
+    verdicts: verdict === null ? verdicts : [...verdicts, verdict],
     lastBatch: run.lastBatch,
     corruption: null,
   };

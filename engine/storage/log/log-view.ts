@@ -2,7 +2,9 @@
 
 import { readU48 } from '../../protocol/bytes/little-endian.ts';
 import type { DiskDamage, DiskPlace } from '../../protocol/control/disk-page.ts';
+import type { FileSystem } from '../files/file-system.ts';
 import { closesSegment } from './closing-mark.ts';
+import { examineWrite } from './damaged-write.ts';
 import type { LogFolder } from './log-folder.ts';
 import {
   BATCH_HEAD_BYTES,
@@ -19,6 +21,7 @@ import {
 } from './segment-reader.ts';
 
 export interface LogView {
+  fs: FileSystem;
   directory: LogFolder;
   /** The segments that are not blank, oldest first. */
   segments: SegmentReader[];
@@ -57,7 +60,7 @@ export async function* batchesBefore(view: LogView, place: DiskPlace | null): As
   }
 }
 
-/** Classifies an incomplete batch by whether a later write proves that it was durable. [W7] [W8] */
+/** Classifies an incomplete batch. A later write proves that it was durable. [W7] [W8] */
 export async function damageOf(view: LogView, batch: StoredBatch): Promise<DiskDamage | null> {
   if (isIntact(batch)) return null;
   if (batch.file === view.lostSegment || precedesClosingMark(view.directory, batch)) return 'corrupt';
@@ -72,11 +75,23 @@ export async function damageOf(view: LogView, batch: StoredBatch): Promise<DiskD
     // After a torn write, recovery may continue in a new segment with the same batch number.
     const wasDurable =
       batch.head === null ? !isDiscarded : later.head.batchSequence > batch.head.batchSequence;
-    return wasDurable ? 'corrupt' : 'torn';
+    return wasDurable ? 'corrupt' : damageOfLastWrite(view, batch);
   }
-  if (!view.isLive) return 'torn';
+  if (!view.isLive) return damageOfLastWrite(view, batch);
   const { bitFlip } = view;
   return bitFlip?.file === batch.file && !isBefore(bitFlip, batch) ? 'corrupt' : 'writing';
+}
+
+/** Classifies a write that no later one proves durable, as recovery does. */
+async function damageOfLastWrite(view: LogView, batch: StoredBatch): Promise<DiskDamage> {
+  const segment = view.segments.find(({ file }) => file.name === batch.file);
+  if (segment === undefined) return 'torn';
+  const { sequence, sizeBytes } = segment.file;
+  const { logId, closingMark } = view.directory;
+  const { value: before } = await batchesBefore(view, batch).next();
+  const preceding = { head: before?.file === batch.file ? before.head : null, maxIndex: 0 };
+  const written = { bytes: await segment.read(0, sizeBytes), sequence, logId, closingMark };
+  return examineWrite(view.fs, written, batch.offsetBytes, preceding).isTorn ? 'torn' : 'corrupt';
 }
 
 function precedesClosingMark({ closingMark, logId }: LogFolder, batch: StoredBatch): boolean {

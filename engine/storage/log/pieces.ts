@@ -2,7 +2,7 @@
 // After a crash in between, the batch is torn like any other. [W7] [W11]
 
 /** Takes an ordinary disk some ten milliseconds. Smaller pieces would not be faster on a busy disk. */
-const PIECE_BYTES = 1024 * 1024;
+export const PIECE_BYTES = 1024 * 1024;
 
 /** The buffers in the same order, cut where a piece is full. */
 export function piecesOf(buffers: readonly Uint8Array[]): (readonly Uint8Array[])[] {

@@ -14,14 +14,22 @@ export interface RunFacts {
   isCovered: boolean;
   /** A later batch, segment or closing mark proves that the damaged batch was durable. [W4] */
   hasLaterWrite: boolean;
+  /** An interrupted write can have left the damage. [W7] */
+  isTorn: boolean;
+  /** The damaged batch had no entries, and its term and vote are known. */
+  isEmpty: boolean;
 }
+
+const LAST_BATCH = { isDamaged: true, isCovered: false, hasLaterWrite: false } as const;
 
 export const RUN_CASES = {
   intact: { isDamaged: false, isContinuedFromSnapshot: false },
   continuedFromSnapshot: { isDamaged: false, isContinuedFromSnapshot: true },
   coveredDamage: { isDamaged: true, isCovered: true },
   corruption: { isDamaged: true, isCovered: false, hasLaterWrite: true },
-  tornWrite: { isDamaged: true, isCovered: false, hasLaterWrite: false },
+  tornWrite: { ...LAST_BATCH, isTorn: true },
+  corruptEmptyBatch: { ...LAST_BATCH, isTorn: false, isEmpty: true },
+  corruptLastBatch: { ...LAST_BATCH, isTorn: false, isEmpty: false },
 } as const satisfies CaseTable<RunFacts>;
 
 /** A segment after the chain that has no valid header and first batch head. */
@@ -30,12 +38,15 @@ export interface SuspectFacts {
   hasLaterWrite: boolean;
   /** `newest-segments` lists it as written. */
   isNoted: boolean;
+  /** An interrupted write can have left the damage, and discarding it loses no vote. [W7] */
+  isTorn: boolean;
 }
 
 export const SUSPECT_CASES = {
   corruption: { hasLaterWrite: true },
   destroyedSegment: { hasLaterWrite: false, isNoted: true },
-  tornWrite: { hasLaterWrite: false, isNoted: false },
+  tornWrite: { hasLaterWrite: false, isNoted: false, isTorn: true },
+  corruptLastBatch: { hasLaterWrite: false, isNoted: false, isTorn: false },
 } as const satisfies CaseTable<SuspectFacts>;
 
 /** The file `closing-mark`. */

@@ -1,6 +1,7 @@
 // Reads the files of a log into immutable facts. It changes no file and classifies no damage; decide.ts does the latter.
 import { assert } from '../../raft/assert.ts';
 import { type FileSystem, joinPath, readInto } from '../files/file-system.ts';
+import { type DamagedWrite, examineWrite, type Preceding } from './damaged-write.ts';
 import { type ChainedSegment, type LogFolder, readLogFolder, type SegmentFile } from './log-folder.ts';
 import type { SnapshotPoint } from './log-replay.ts';
 import { findMissingSegment } from './newest-segments.ts';
@@ -13,6 +14,8 @@ export interface SurveyedFile extends Readonly<SegmentFile> {
   readonly usedBytes: number;
   /** The last valid batch head, with the last index of the log after that batch's valid records. */
   readonly newest: (LaterBatch & { readonly lastIndex: number }) | null;
+  /** The segment's last write if it is damaged and no segment of the chain follows. */
+  readonly damagedWrite: DamagedWrite | null;
 }
 
 export interface SurveyedSegment extends SurveyedFile, Readonly<ChainedSegment> {
@@ -45,6 +48,18 @@ export async function surveyLog(
     file === undefined
       ? new Uint8Array(0)
       : readInto(fs, joinPath(folder, file.name), new Uint8Array(file.sizeBytes));
+  const examine = (
+    { sequence }: SegmentFile,
+    bytes: Uint8Array,
+    offsetBytes: number,
+    preceding: Preceding,
+  ): DamagedWrite =>
+    examineWrite(
+      fs,
+      { bytes, sequence, logId: files.logId, closingMark: files.closingMark },
+      offsetBytes,
+      preceding,
+    );
   const chain: SurveyedSegment[] = [];
   let bytes: Uint8Array = new Uint8Array(0);
   let reading = read(files.chain[0]);
@@ -55,10 +70,26 @@ export async function surveyLog(
     reading = read(next);
     // The kernel may have evicted a page that it failed to write since the header was validated. [W17]
     if (next === undefined) bytes.set(segment.start.subarray(0, bytes.length));
-    chain.push(surveySegment(segment, bytes, next, snapshot.index));
+    const surveyed = surveySegment(segment, bytes, next, snapshot.index);
+    const run = next === undefined ? surveyed.runs.at(-1) : undefined;
+    const damagedWrite = run?.hole
+      ? examine(segment, bytes, run.endBytes, { head: run.head, maxIndex: run.lastIndex })
+      : null;
+    chain.push({ ...surveyed, damagedWrite });
   }
   const suspects: SurveyedFile[] = [];
-  for (const file of files.suspects) suspects.push(surveyFile(file, await read(file), files.logId, 0));
+  const preceding: Preceding = {
+    head: null,
+    maxIndex: chain.at(-1)?.runs.at(-1)?.lastIndex ?? snapshot.index,
+  };
+  for (const file of files.suspects) {
+    const content = await read(file);
+    const surveyed = surveyFile(file, content, files.logId, 0);
+    suspects.push({
+      ...surveyed,
+      damagedWrite: examine(file, content, surveyed.newest?.offsetBytes ?? 0, preceding),
+    });
+  }
   const notedSuspect = suspects.length === 0 ? null : await findMissingSegment(fs, folder);
   return { ...files, snapshot, lostSnapshot, chain, suspects, newestBytes: bytes, notedSuspect };
 }
@@ -68,7 +99,7 @@ function surveySegment(
   bytes: Uint8Array,
   next: ChainedSegment | undefined,
   snapshotIndex: number,
-): SurveyedSegment {
+): Omit<SurveyedSegment, 'damagedWrite'> {
   const { header } = segment;
   const isNewest = next === undefined;
   const endBytes =
@@ -107,7 +138,7 @@ function surveyFile(
   bytes: Uint8Array,
   logId: Uint8Array | null,
   start: number,
-): SurveyedFile {
+): Omit<SurveyedFile, 'damagedWrite'> {
   const findAfter = (offset: number, afterBatch: number): LaterBatch | null =>
     findLaterBatch(bytes, offset, { logId, segmentSequence: file.sequence, afterBatch });
   let last: LaterBatch | null = null;

@@ -37,6 +37,8 @@ interface MemoryClusterOptions {
   nodes: number;
   /** Runs sandbox nodes on a virtual clock. Otherwise, production nodes run in real time. */
   isSandbox: boolean;
+  /** Whether the sandbox has a legacy kind, whose nodes discard any damaged last batch. */
+  isLegacy?: boolean;
   /** Seeds the random numbers of production nodes. A sandbox always uses the same seed. */
   seed?: number | undefined;
 }
@@ -47,13 +49,19 @@ interface MemoryCluster extends ClusterHost {
   readonly fileSystemOf: MemoryHost['fileSystemOf'];
 }
 
-export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptions): MemoryCluster {
+export function openMemoryCluster({
+  nodes,
+  isSandbox,
+  isLegacy = false,
+  seed,
+}: MemoryClusterOptions): MemoryCluster {
   let rules = DEFAULT_RULES;
   let edits: CompiledEdits = {};
   const bypassedRules = new Map<SafetyRule, 'off' | 'edited'>();
   const create = (): MemoryHost =>
     isSandbox
       ? createSandboxHost(() => rules, {
+          tearsAnyBytes: isLegacy,
           edits: () => edits,
           onBypass: (rule) => bypassedRules.set(rule, rule in edits ? 'edited' : 'off'),
         })

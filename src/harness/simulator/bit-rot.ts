@@ -1,40 +1,48 @@
-// Flips bits on a simulated disk. Not in the last batch of a log file, because there damage looks like a torn write.
+// Flips bits on a simulated disk.
 
 import type { Random } from '../../../engine/platform/random.ts';
 import type { MemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
 import {
+  BATCH_HEAD_BYTES,
   readBatchHead,
   SEGMENT_HEADER_BYTES,
   sequenceOfSegmentName,
 } from '../../../engine/storage/log/segment-format.ts';
 
-/** For each file of the log, where its last batch begins. The newest file comes last. */
-function checkedRanges(files: MemoryFileSystem): { path: string; end: number }[] {
-  const ranges: { path: string; end: number }[] = [];
+interface BatchRange {
+  path: string;
+  start: number;
+  end: number;
+}
+
+/** For each file of the log, the range of its batches. The newest file comes last. */
+function batchRanges(files: MemoryFileSystem): BatchRange[] {
+  const ranges: BatchRange[] = [];
   for (const path of files.paths()) {
     if (sequenceOfSegmentName(path.slice(path.lastIndexOf('/') + 1)) === null) continue;
     const bytes = files.contentOf(path) ?? new Uint8Array(0);
-    let last = 0;
-    for (let at = SEGMENT_HEADER_BYTES; at < bytes.length; ) {
-      const head = readBatchHead(bytes, at);
-      if (head === null) break;
-      last = at;
-      at += head.batchBytes;
+    let end = SEGMENT_HEADER_BYTES;
+    let batches = 0;
+    for (let head = readBatchHead(bytes, end); head !== null; head = readBatchHead(bytes, end)) {
+      end += head.batchBytes;
+      batches++;
     }
-    if (last > SEGMENT_HEADER_BYTES) ranges.push({ path, end: last });
+    // A segment without any valid head is a loss of all state [E14], which only a wipe may cause here.
+    const start = SEGMENT_HEADER_BYTES + (batches > 1 ? 0 : BATCH_HEAD_BYTES);
+    if (end > start) ranges.push({ path, start, end: Math.min(end, bytes.length) });
   }
   return ranges;
 }
 
 /** False when there is nothing to damage. */
 export function flipLogBit(files: MemoryFileSystem, random: Random): boolean {
-  const ranges = checkedRanges(files);
+  const ranges = batchRanges(files);
   const newest = ranges.at(-1);
   if (newest === undefined) return false;
   // Mostly in the newest file, where entries were replaced or are not committed yet.
-  const { path, end } = random.chance(0.7) ? newest : random.pick(ranges);
-  const start = random.chance(0.5) ? Math.max(SEGMENT_HEADER_BYTES, end - 500) : SEGMENT_HEADER_BYTES;
-  flip(files, path, random.within([start, end]), random);
+  const { path, start, end } = random.chance(0.7) ? newest : random.pick(ranges);
+  const from = random.chance(0.5) ? Math.max(start, end - 500) : start;
+  flip(files, path, random.within([from, end]), random);
   return true;
 }
 

@@ -1,12 +1,19 @@
 // The data directory of a node in memory. It outlives the node's processes.
 import type { DirectoryMarkers, NodeOwner } from '../../../engine/replica/runtime/directory-markers.ts';
 import type { FileHandle, FileSystem } from '../../../engine/storage/files/file-system.ts';
-import { createMemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
+import {
+  createMemoryFileSystem,
+  type MemoryFileSystem,
+} from '../../../engine/storage/files/memory-file-system.ts';
 import type { MemoryProcess } from './memory-process.ts';
 
 export class MemoryDirectory implements DirectoryMarkers {
-  readonly fs = createMemoryFileSystem();
+  readonly fs: MemoryFileSystem;
   #owner: NodeOwner | null = null;
+
+  constructor(disk: Pick<FileSystem, 'tearsAnyBytes'> = {}) {
+    this.fs = createMemoryFileSystem(disk);
+  }
 
   readOwner(): NodeOwner | null {
     return this.#owner;
@@ -37,6 +44,7 @@ export class MemoryDirectory implements DirectoryMarkers {
       close: () => call(() => file.close()),
     });
     return {
+      tearsAnyBytes: fs.tearsAnyBytes,
       open: (path, mode, options) => call(() => fs.open(path, mode, options).then(guarded)),
       rename: (from, to) => call(() => fs.rename(from, to)),
       unlink: (path) => call(() => fs.unlink(path)),

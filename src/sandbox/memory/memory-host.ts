@@ -29,6 +29,8 @@ export interface MemoryHostOptions {
   epochMs?: number;
   /** If present, time follows this clock. Otherwise it is virtual. */
   realTime?: RealTime;
+  /** See FileSystem.tearsAnyBytes. */
+  tearsAnyBytes?: boolean;
   /** Returns the variant for a process that starts in `directory`. Default: the production node. */
   variantOf?(directory: MemoryDirectory): NodeVariant;
   /** Called before a repair replaces the log in `directory`. */
@@ -83,7 +85,7 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
 
   const clock = clockOf(hostProcess, 'host');
   const openDirectory = (dataDir: string): MemoryDirectory => {
-    const directory = directories.get(dataDir) ?? new MemoryDirectory();
+    const directory = directories.get(dataDir) ?? new MemoryDirectory(options);
     directories.set(dataDir, directory);
     return directory;
   };

@@ -9,12 +9,14 @@ import { isNewer } from '../../../engine/storage/log/vote-file.ts';
 import { FOLDER, type Image } from './lifetime.ts';
 
 const NOTE = `${FOLDER}/newest-segments`;
+const FLIPPED_BIT = 4;
 
 /** Each function returns the new contents of a file, or null to delete it. `at` is an offset in its used part. */
 const CHANGES: Record<string, (bytes: Uint8Array, at: number) => Uint8Array | null> = {
-  flipped: (bytes, at) => bytes.fill(bytes[at] ^ 4, at, at + 1),
+  flipped: (bytes, at) => bytes.fill(bytes[at] ^ FLIPPED_BIT, at, at + 1),
   'partly zeroed': (bytes, at) => bytes.fill(0, at, at + 200),
   'zeroed to its end': (bytes, at) => bytes.fill(0, at),
+  garbled: (bytes, at) => bytes.fill(0xa5, at, at + 8),
   truncated: (bytes, at) => bytes.slice(0, at),
   zeroed: (bytes) => bytes.fill(0),
   overwritten: (bytes) => bytes.fill(0xff),
@@ -87,9 +89,12 @@ async function isUndetectable(fs: MemoryFileSystem, image: Image, lastBatch): Pr
   if (image.isClosed && isIntact('closing-mark')) return false;
   if (isNewer(image.model.votes[0], hardState) && !isIntact('term-and-vote')) return true;
   // A segment's header is written with its first batch.
-  if (isIntact(file, offsetBytes === SEGMENT_HEADER_BYTES ? 0 : offsetBytes, offsetBytes + batchBytes))
-    return false;
+  const start = offsetBytes === SEGMENT_HEADER_BYTES ? 0 : offsetBytes;
+  const written = image.fs.contentOf(`${FOLDER}/${file}`).subarray(start, offsetBytes + batchBytes);
   const bytes = fs.contentOf(`${FOLDER}/${file}`) ?? new Uint8Array(0);
+  // Only zeros in the place of the last batch can pass for a torn write, and not if a flip has produced them.
+  if (!written.some((byte, at) => (bytes[start + at] ?? 0) === 0 && (byte & ~FLIPPED_BIT) !== 0))
+    return false;
   const { sizeBytes } = await image.fs.stat(`${FOLDER}/${file}`);
   const isSegmentLost = bytes.length < sizeBytes || bytes.every((byte) => byte === bytes[0]);
   return !(

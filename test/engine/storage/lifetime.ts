@@ -70,6 +70,15 @@ function submit<Value>(list: Value[], value: Value): () => void {
   return () => void list.splice(0, list.indexOf(value));
 }
 
+function lacksOneBit(torn: MemoryFileSystem, written: MemoryFileSystem): boolean {
+  return torn.paths().some((path) => {
+    const [bytes, whole] = [torn.contentOf(path), written.contentOf(path)];
+    if (!path.endsWith('.log') || whole === null) return false;
+    const changes = bytes.map((byte, at) => byte ^ whole[at]).filter((change) => change !== 0);
+    return changes.length === 1 && (changes[0] & (changes[0] - 1)) === 0;
+  });
+}
+
 export class Lifetime {
   /** The last image is that of the clean stop. */
   readonly images: Image[] = [];
@@ -270,6 +279,8 @@ export class Lifetime {
     const isKill = this.#random.chance(0.4);
     const fs = isKill ? this.#fs.afterKill() : this.#fs.afterPowerCut(this.#random.next);
     this.#keep(fs, `${isKill ? 'kill' : 'power cut'} after ${after}`);
+    // A tear that lacks exactly one bit leaves the same bytes as a flipped bit.
+    if (!isKill && lacksOneBit(fs, this.#fs)) this.images.at(-1).model.damage = 'new';
   }
 
   #keep(fs: MemoryFileSystem, step: string, isClosed = false): void {

@@ -396,7 +396,7 @@ describe('corruption in the middle', () => {
     fs = fs.afterKill();
     const { recovered } = await open(
       changed(1, (damaged) => {
-        damaged[end - 1] = (damaged[end - 1] as number) ^ 1;
+        damaged.fill(0, end - 8);
       }),
     );
     expect(recovered.verdicts).toMatchObject([{ kind: 'tornTail' }]);
