@@ -145,12 +145,12 @@ const LOGS = {
   },
   W7: {
     name: 'Torn writes',
-    says: 'The last write before a crash may be only partly on disk, so the node discards a damaged last write entirely. If that write was fsynced and damaged later, or if fsync reported a false success, acknowledged writes can be lost silently.',
+    says: 'A crash can interrupt the last write, whose missing parts then read as zeros. That write was not acknowledged, so the node discards it entirely. If fsync reported a false success, the same zeros hide the loss of acknowledged writes. In a sandbox from an older link or lesson, any damage to the last write counts as torn.',
     source: null,
   },
   W8: {
     name: 'Log corruption',
-    says: 'A damaged record that is followed by intact records is not a torn write: data that was already on disk has changed. The node keeps the entries before the damage. It recovers every entry that it may have acknowledged from the other nodes before it votes again.',
+    says: 'A flipped bit, overwritten bytes, or damage that is followed by a later write cannot be a torn write: data that was already on disk has changed. The node keeps the entries before the damage. It recovers every entry that it may have acknowledged from the other nodes before it votes again.',
     source: of('recovery', '', 'Protocol-aware recovery'),
   },
   W9: {
