@@ -16,6 +16,7 @@ import {
   readBatchHead,
   SEGMENT_HEADER_BYTES,
   sameBytes,
+  writeBatchHead,
 } from './segment-format.ts';
 import { entryDefect, frameLength } from './segment-scan.ts';
 
@@ -60,6 +61,12 @@ type RecordState = 'valid' | 'flipped' | 'missing' | 'garbled';
 /** The offsets in a batch head after the low 32 bits of the commit index, and after the refetch index. */
 const COMMIT_INDEX_END = 58;
 const REFETCH_INDEX_END = 66;
+const BATCH_BYTES_OFFSET = 44;
+/** The ranges of a batch head that follow from the batch before it: the index, and the kind up to the batch number. */
+const PREDICTABLE_RANGES = [
+  [8, 14],
+  [20, BATCH_BYTES_OFFSET],
+] as const;
 
 /** Examines the batch at `offsetBytes` and everything after it, which contains no later valid head. */
 export function examineWrite(
@@ -100,7 +107,8 @@ function examineBatch(write: Write, { head: previous, maxIndex: indexBefore }: P
   // Erasing a torn write can itself be interrupted, which leaves zeros at its start.
   const isErased = bytes[start] === 0;
   if (head === null) {
-    states.push(record.state === 'missing' ? 'missing' : 'garbled');
+    const isPartial = record.state === 'missing' && canBeHead(write, headAt, previous, indexBefore);
+    states.push(isPartial ? 'missing' : 'garbled');
     const isTorn = isErased || isExplainedByZeros(states);
     // The closing mark is a copy of a head.
     if (mark !== null && closesSegment(mark, write.logId, write.sequence) && mark.offsetBytes >= headAt) {
@@ -133,6 +141,33 @@ function examineBatch(write: Write, { head: previous, maxIndex: indexBefore }: P
 /** A flipped bit alone is corruption, but a write that also lacks data was never complete. */
 function isExplainedByZeros(states: readonly RecordState[]): boolean {
   return states.find((state) => state === 'missing' || state === 'garbled') === 'missing';
+}
+
+/**
+ * Returns true if the bytes of an invalid head are zeros or have their predictable values. A head ends in zeros even if it is
+ * complete, so its CRC often cannot distinguish a tear from other damage.
+ */
+function canBeHead(
+  { bytes, logId, sequence }: Write,
+  at: number,
+  previous: BatchHead | null,
+  indexBefore: number,
+): boolean {
+  if (previous === null || logId === null) return true;
+  const expected = new Uint8Array(BATCH_HEAD_BYTES);
+  const batchSequence = previous.batchSequence + 1;
+  writeBatchHead(expected, 0, {
+    ...previous,
+    logId,
+    segmentSequence: sequence,
+    batchSequence,
+    lastIndexBefore: indexBefore,
+  });
+  const found = restore(bytes, at, BATCH_HEAD_BYTES, null);
+  const isExpected = ([start, end]: readonly [number, number]): boolean =>
+    found.subarray(start, end).every((byte, offset) => byte === 0 || byte === expected[start + offset]);
+  const batchBytes = found.length < BATCH_HEAD_BYTES ? 0 : readU32(found, BATCH_BYTES_OFFSET);
+  return PREDICTABLE_RANGES.every(isExpected) && batchBytes <= bytes.length;
 }
 
 /** Returns the head in `record` if it continues this segment. */

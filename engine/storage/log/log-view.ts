@@ -89,7 +89,10 @@ async function damageOfLastWrite(view: LogView, batch: StoredBatch): Promise<Dis
   const { sequence, sizeBytes } = segment.file;
   const { logId, closingMark } = view.directory;
   const { value: before } = await batchesBefore(view, batch).next();
-  const preceding = { head: before?.file === batch.file ? before.head : null, maxIndex: 0 };
+  const preceding = {
+    head: before?.file === batch.file ? before.head : null,
+    maxIndex: before ? lastIndexOf(before) : 0,
+  };
   const written = { bytes: await segment.read(0, sizeBytes), sequence, logId, closingMark };
   return examineWrite(view.fs, written, batch.offsetBytes, preceding).isTorn ? 'torn' : 'corrupt';
 }

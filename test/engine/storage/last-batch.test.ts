@@ -150,6 +150,14 @@ describe('[W8] overwritten bytes are corruption', () => {
   });
 });
 
+it('[E14] an overwritten head is not taken for a torn one although it ends in many zeros', async () => {
+  const damaged = await logEndingIn([], { hardState: { currentTerm: 2, votedFor: 0, commitIndex: 0 } });
+  for (const at of [8, 24, 35]) {
+    const { recovered } = await open(damaged(fill(0xa5, START + at, START + at + 8)));
+    expect(recovered.hasLostMemory, `byte ${at}`).toBe(true);
+  }
+});
+
 describe('[W7] a tear needs no repair', () => {
   async function expectTorn(fs, label = '') {
     const found = await verifyLog(fs, FOLDER);

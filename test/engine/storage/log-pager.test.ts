@@ -201,8 +201,13 @@ describe('log pages', () => {
     });
     const { fs, pager } = await write([[bulk]]);
     const start = (await read(pager, FIRST_ENTRY)).target as DiskPlace;
-    // "@" has one bit set, so its absence must not be reported as a flipped bit.
-    for (const missing of [1, 4]) {
+    // "@" has one bit set, so its absence alone cannot be distinguished from a flipped bit. [W8]
+    await overwrite(fs, shifted(start, bulk.frameBytes - 1), new Uint8Array(1));
+    expect(await pager.record(start, false)).toMatchObject({
+      record: { damage: 'corrupt' },
+      flippedBit: { bit: 6 },
+    });
+    for (const missing of [2, 4]) {
       await overwrite(fs, shifted(start, bulk.frameBytes - missing), new Uint8Array(missing));
       expect((await pager.record(start, true))?.record).toMatchObject({ damage: 'writing' });
       const detail = await pager.record(start, false);
