@@ -5,7 +5,6 @@ import { type FileSystem, joinPath } from './files/file-system.ts';
 import { readLegacyEntries } from './log/legacy-log.ts';
 import { findMemoryLoss } from './log/memory-mark.ts';
 import { recoverLog } from './log/recovery.ts';
-import { TORN_WRITE_CAVEAT } from './log/recovery-verdicts.ts';
 import { readMarker } from './number-marker.ts';
 import {
   isSnapshotName,
@@ -85,7 +84,7 @@ export async function readSurvivingLog(fs: FileSystem, folder: string): Promise<
 
 /** A verdict about a torn write describes the truncation that a start would perform. */
 function describeVerdict({ kind, file, message }: RecoveryVerdict): Damage {
-  const torn = `${file} ends in a torn or damaged write, which is ignored; ${TORN_WRITE_CAVEAT}`;
+  const torn = `${file} ends in a torn write, which is ignored; this is normal after a crash`;
   return { kind, file, message: kind === 'tornTail' ? torn : message };
 }
 

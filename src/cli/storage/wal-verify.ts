@@ -35,7 +35,7 @@ interface Verification {
   log: LogVerification;
   findings: Finding[];
   snapshots: InspectedSnapshot[];
-  /** `tornTail`: only the last write is invalid, and it is treated as a torn write. [W7] */
+  /** `tornTail`: the only damage is an interrupted last write. [W7] */
   verdict: 'sound' | 'tornTail' | 'damaged';
   /** Entries that are missing although they may have been acknowledged. `to` is the first index after them. */
   missing: { from: number; to: number } | null;
@@ -50,10 +50,10 @@ export function addWalVerify(wal: Command): void {
     .addHelpText(
       'after',
       `
-This command runs the checks that a node runs at startup. A torn tail is an invalid last write, which the node
-truncates at its next start. Normally a crash interrupted that write. If it was fsynced and damaged later, acknowledged
-writes can be lost. Any other invalid record is damage: unless a snapshot covers it, the node keeps the entries before
-it, and does not vote until it has fetched the rest from the leader.
+This command runs the checks that a node runs at startup. A torn tail is a last write that lacks its end or some
+sectors, as after a crash. The node truncates it at its next start. Any other invalid record is damage, even a flipped
+bit in the last write: unless a snapshot covers it, the node keeps the entries before it, and does not vote until it has
+fetched the rest from the leader.
 
 Examples:
   quorumlab wal verify data/n1

@@ -110,7 +110,7 @@ const LOGS = {
   },
   L12: {
     name: 'Divergence detection',
-    says: 'Raft assumes that entries with the same index and term are identical, which holds unless a disk loses data or old files are restored. A follower therefore also compares a checksum of its applied entries with the leader’s. If the checksums differ, it stops following that leader and stops serving clients. The majority that agrees continues.',
+    says: 'Raft assumes that entries with the same index and term are identical, which holds unless a disk loses data or old files are restored. A follower therefore compares a checksum of its commands with the leader’s before it accepts entries. If they differ, it ignores that leader and serves no clients until a leader’s checksum matches. The majority that agrees continues.',
     source: null,
   },
   S1: {
