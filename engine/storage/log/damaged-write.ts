@@ -25,7 +25,7 @@ export interface DamagedWrite {
   readonly isTorn: boolean;
   /** The head of the last batch, also if one of its bits is flipped. Null if its term and vote are unknown. */
   readonly head: BatchHead | null;
-  /** The highest index that the damaged bytes can have held. */
+  /** The highest index that the batch can have held. If `head` is null, the last index that is still readable. */
   readonly maxIndex: number;
   /** The damage is confined to the batch of `head`. */
   readonly isOneBatch: boolean;
@@ -80,13 +80,18 @@ export function examineWrite(
   const start = offsetBytes <= SEGMENT_HEADER_BYTES ? 0 : offsetBytes;
   let batch = examineBatch({ ...segment, usedBytes, start }, preceding);
   // Bytes after a batch belong to a later write, which began only when that batch was durable. [W4]
-  while (batch.head !== null && usedBytes > batch.endBytes) {
+  while (batch.head !== null && hasWriteAfter(segment.bytes, batch.endBytes, usedBytes)) {
     const next = examineBatch({ ...segment, usedBytes, start: batch.endBytes }, batch);
     // Any damage but a flipped bit can extend over the next head, and then only resembles a torn write there.
     if (next.isTorn && batch.hasOnlyFlips && emptyHeadOf(next) === null) break;
     batch = { ...next, isTorn: false, isOneBatch: false };
   }
   return batch;
+}
+
+/** A single byte among the zeros after `offset` is a flipped bit in unused space, not a write. */
+function hasWriteAfter(bytes: Uint8Array, offset: number, usedBytes: number): boolean {
+  return !isZero(bytes, offset, usedBytes - 1);
 }
 
 /** Returns the head of a damaged write that is known to have had no entries. */
@@ -122,11 +127,13 @@ function examineBatch(write: Write, { head: previous, maxIndex: indexBefore }: P
         hasOnlyFlips: false,
       };
     }
-    const { maxIndex } = examineEntries(write, entriesAt, usedBytes, indexBefore);
+    // The batch's length is unknown. The node rejoins as one that lost its state, which needs no estimate. [E14]
+    const maxIndex = examineEntries(write, entriesAt, usedBytes, indexBefore).readIndex;
     return { isTorn, head, maxIndex, isOneBatch: false, endBytes: usedBytes, hasOnlyFlips: false };
   }
   const endBytes = headAt + Math.max(head.batchBytes, BATCH_HEAD_BYTES);
-  const entries = examineEntries(write, entriesAt, endBytes, head.lastIndexBefore);
+  const own = { ...write, usedBytes: lastNonZero(bytes.subarray(0, Math.min(usedBytes, endBytes))) + 1 };
+  const entries = examineEntries(own, entriesAt, endBytes, head.lastIndexBefore);
   // An empty batch whose only wrong bit may be unwritten fits both explanations. Its head is known, so nothing is lost.
   const flippedAt = headAt + ((record.bit ?? 0) >> 3);
   const isUnwritten =
@@ -178,23 +185,24 @@ function readOwnHead(write: Write, record: Uint8Array, previous: BatchHead | nul
   return isOwn && head.batchSequence > (previous?.batchSequence ?? 0) ? head : null;
 }
 
-/** Examines the entries in `[start, end)`, which follow the index `indexBefore`. */
+/** Examines the entries in `[start, end)`, which follow `indexBefore`. `readIndex` is the last readable one's. */
 function examineEntries(
   write: Write,
   start: number,
   end: number,
   indexBefore: number,
-): { states: RecordState[]; maxIndex: number } {
+): { states: RecordState[]; maxIndex: number; readIndex: number } {
   const { bytes } = write;
   const states: RecordState[] = [];
   let index = indexBefore;
+  let readIndex = indexBefore;
   let maxIndex = start < end ? 0 : indexBefore;
   for (let at = start; at < end; maxIndex = Math.max(maxIndex, index)) {
     const { state, bit } = examineRecord(write, at, end, null);
     states.push(state);
     if (state === 'valid' || state === 'flipped') {
       const header = restore(bytes, at, FRAME_HEADER_BYTES, bit);
-      index = readU48(header, 8);
+      index = readIndex = readU48(header, 8);
       at += readU32(header, 0);
       continue;
     }
@@ -204,7 +212,7 @@ function examineEntries(
       index += at + (frameLength(bytes, at) ?? 0) === end ? 1 : Math.ceil((end - at) / FRAME_HEADER_BYTES);
     at = next;
   }
-  return { states, maxIndex };
+  return { states, maxIndex, readIndex };
 }
 
 /** Returns the offset of a valid entry that can follow `index` and the damaged records from `start` on, or `end`. */

@@ -179,6 +179,11 @@ describe('[W7] a tear needs no repair', () => {
     }
   });
 
+  it('if a bit has also flipped in the unused space after it', async () => {
+    const damaged = await logEndingIn(entries({ from: 4, to: 6 }, 5));
+    await expectTorn(damaged((bytes) => flip(3000)(bytes.fill(0, START + 100))));
+  });
+
   it('if its erasure was interrupted, and the Disk tab agrees', async () => {
     const fs = (await logEndingIn(entries({ from: 4, to: 6 }, 5)))(fill(0, START, START + 90));
     await expectTorn(fs);
