@@ -336,6 +336,26 @@ describe('bulk-set and scan', () => {
     expect(await quorumlab(['restore'], gzipSync('{}'))).toMatchObject(refused);
   });
 
+  test('scan --lines prints all keys unless --limit is given', async () => {
+    await quorumlab(['bulk-set'], Array.from({ length: 1500 }, (_, at) => `["whole:${at}",0]`).join('\n'));
+    const countLines = async (...flags: string[]) =>
+      (await quorumlab(['scan', 'whole:', '--lines', ...flags])).stdout.split('\n').length - 1;
+    expect([await countLines(), await countLines('--limit', '7')]).toEqual([1500, 7]);
+    expect((await json(['scan', 'whole:', '--all'])).items).toHaveLength(1500);
+    expect(await json(['scan', 'whole:none'])).toEqual({ items: [], cursor: null });
+  });
+
+  test('scan --json prints a page before it reads the next, and an error on a line of its own', async () => {
+    const page = { status: 'ok', items: [{ key: 'a', value: '1', revision: 1 }], cursor: 'next', index: 1 };
+    const error = { status: 'error', code: 'INVALID_ARGUMENT', message: 'second page' };
+    const node = new ScriptedNode(leads(1, ({ cursor }) => (cursor ? error : page)));
+    await node.start();
+    onTestFinished(() => node.kill());
+    const { code, stdout } = await quorumlab(['scan', '--all', '--json', '-e', node.address]);
+    expect(code).toBe(2);
+    expect(stdout).toMatch(/^\{"items":\[\{"key":"a".*\}\n\{"error":.*second page.*\n$/);
+  });
+
   test('scan keeps an item on its line, whatever it holds', async () => {
     await quorumlab(['set', 'lines:\x1b[2J', 'two\nlines']);
     expect((await quorumlab(['scan', 'lines:'])).stdout).toBe('"lines:\\u001b[2J"\t"two\\nlines"\n');
