@@ -6,9 +6,7 @@ import { openDesktop } from './lib/open-desktop.mjs';
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { runInForeground } from './lib/processes.mjs';
-import { confirm, runMain, say, yellow } from './lib/terminal.mjs';
-
-const DOWNLOAD_ADVICE = '"npm run serve" opens the window in a browser without this download.';
+import { runMain, say, yellow } from './lib/terminal.mjs';
 
 /** @param {string[]} args */
 function serveToBrowser(args) {
@@ -23,8 +21,7 @@ runMain(async () => {
   const forwarded = args.filter((arg) => arg !== '--browser');
   await prepare();
   if (wantsBrowser) return await serveToBrowser(forwarded);
-  const isInteractive = process.stdin.isTTY && process.stderr.isTTY;
-  const desktop = await findDesktop({ downloadAdvice: DOWNLOAD_ADVICE, ...(isInteractive && { confirm }) });
+  const desktop = await findDesktop();
   const outcome = 'executable' in desktop ? await openDesktop(desktop, forwarded) : desktop;
   if ('code' in outcome) return outcome.code;
   say(yellow(`Cannot open the desktop app: ${outcome.reason}`));

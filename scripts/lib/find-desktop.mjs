@@ -8,16 +8,13 @@ import {
 import { DESKTOP_PACKAGES, installCommand } from './debian-packages.mjs';
 import { PlainError } from './terminal.mjs';
 
-/**
- * @param {import('../electron-runtime.mjs').ResolveOptions} [options]
- * @returns {Promise<import('../electron-runtime.mjs').ElectronRuntime | { reason: string }>}
- */
-export async function findDesktop(options) {
+/** @returns {Promise<import('../electron-runtime.mjs').ElectronRuntime | { reason: string }>} */
+export async function findDesktop() {
   if (process.platform === 'linux' && !process.env.DISPLAY && !process.env.WAYLAND_DISPLAY) {
     return { reason: 'there is no display (neither DISPLAY nor WAYLAND_DISPLAY is set)' };
   }
   try {
-    const runtime = await resolveElectronRuntime(options);
+    const runtime = await resolveElectronRuntime();
     const missing = await missingLibraries(runtime);
     if (missing.includes('libffmpeg.so'))
       return { reason: `Electron cannot load its own libffmpeg.so. ${damageRemedy(runtime)}` };

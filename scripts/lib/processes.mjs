@@ -27,13 +27,12 @@ function exitCodeOf(code, signal) {
  * Runs a program to its end. It gets a process group of its own, which is killed when time is up or this process ends.
  * @param {string} command
  * @param {string[]} args
- * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, timeLimitMs?: number, show?: boolean, isStuck?: () => boolean }} [options]
+ * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, timeLimitMs?: number, show?: boolean }} [options]
  *   `timeLimitMs` may be Infinity.
- *   `isStuck` is asked every second; once it says yes, the program is ended as if its time were up
  * @returns {Promise<RunResult>}
  */
 export function run(command, args, options = {}) {
-  const { cwd, env, timeLimitMs = 600_000, show = false, isStuck } = options;
+  const { cwd, env, timeLimitMs = 600_000, show = false } = options;
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       cwd,
@@ -60,10 +59,8 @@ export function run(command, args, options = {}) {
       endGroup();
     };
     const timer = Number.isFinite(timeLimitMs) ? setTimeout(timeIsUp, timeLimitMs) : undefined;
-    const watch = isStuck && setInterval(() => isStuck() && timeIsUp(), 1_000);
     const finish = (/** @type {number} */ code) => {
       clearTimeout(timer);
-      clearInterval(watch);
       process.off('exit', endGroup).off('SIGINT', stopOnSignal).off('SIGTERM', stopOnSignal);
       resolve({ code, output, timedOut });
     };

@@ -1,5 +1,4 @@
 // What scripts say to a person: one line per step, with the time it took; plain text when piped.
-import { createInterface } from 'node:readline';
 
 const colour = process.stderr.isTTY && !process.env.NO_COLOR;
 
@@ -20,15 +19,6 @@ export const dim = (text) => paint(2, text);
 /** Progress goes to stderr, so that the output of the program itself stays clean. @param {string} text */
 export function say(text) {
   process.stderr.write(`${text}\n`);
-}
-
-/** Asks a question whose default answer is no. Ctrl-C ends the process. @param {string} question */
-export async function confirm(question) {
-  process.stderr.write(`${question} [y/N] `);
-  const lines = createInterface({ input: process.stdin });
-  const { value = '' } = await lines[Symbol.asyncIterator]().next();
-  lines.close();
-  return /^y(es)?$/i.test(value.trim());
 }
 
 /** Joins commands into a line that runs each of them as root when it is pasted. @param {...string} commands */

@@ -4,11 +4,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSyn
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { DESKTOP_PACKAGES, installCommand } from '../../scripts/lib/debian-packages.mjs';
-import {
-  downloadOfficialRuntime,
-  proxyEnvironment,
-  watchForStall,
-} from '../../scripts/lib/electron-download.mjs';
+import { proxyEnvironment } from '../../scripts/lib/electron-download.mjs';
 import { signAdHoc } from '../../scripts/lib/mac-signature.mjs';
 import { PORTABLE_TESTS } from '../../scripts/lib/portable-tests.mjs';
 import { findProgram, npmCommand } from '../../scripts/lib/processes.mjs';
@@ -22,35 +18,6 @@ function write(path: string, content = '') {
   writeFileSync(path, content, { mode: 0o755 });
   return path;
 }
-
-test("Electron's installer downloads into the watched directory on Windows too, and its error is reported", async () => {
-  const [electronPackage, cache] = [temporaryDirectory(), temporaryDirectory()];
-  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  write(
-    join(electronPackage, 'install.js'),
-    `const { TEMP, TMP, TMPDIR } = process.env;
-    require('node:fs').writeFileSync(__dirname + '/seen.json', JSON.stringify([TEMP, TMP, TMPDIR]));
-    console.error('TypeError: fetch failed');
-    process.exitCode = 1;`,
-  );
-  await expect(downloadOfficialRuntime({ electronPackage, cache })).rejects.toThrow(
-    'failed (TypeError: fetch failed)',
-  );
-  const seen: string[] = JSON.parse(readFileSync(join(electronPackage, 'seen.json'), 'utf8'));
-  expect(seen.map((path) => dirname(path))).toEqual([cache, cache, cache]);
-});
-
-test('a download stalls after 10 s without any data, or after a pause of 60 s', () => {
-  const now = vi.spyOn(Date, 'now').mockReturnValue(0);
-  const directory = temporaryDirectory();
-  const [silent, growing] = [watchForStall([temporaryDirectory()]), watchForStall([directory])];
-  const at = (ms: number) => now.mockReturnValue(ms) && [silent(), growing()];
-  write(join(directory, 'electron.zip'), 'data');
-  expect(at(9000)).toEqual([false, false]);
-  expect(at(11_000)).toEqual([true, false]);
-  expect(at(68_000)).toEqual([true, false]);
-  expect(at(70_000)).toEqual([true, true]);
-});
 
 test('on Windows, npm runs without its batch file, and programs are found without `which`', async () => {
   const directory = temporaryDirectory();

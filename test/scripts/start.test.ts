@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { splitBrowserArguments } from '../../scripts/lib/browser-arguments.mjs';
-import { CONDA_FALLBACK } from '../../scripts/lib/electron-from-conda.mjs';
+import { EXECUTABLE_SHA256 } from '../../scripts/lib/electron-fallback.mjs';
 import { addPanel } from '../../src/cli/panel/panel-command.ts';
 import { checkout, RESOLVER, runScript } from '../support/script-checkout.ts';
 
@@ -62,31 +62,15 @@ describe.runIf(process.platform === 'linux')('with a fake Electron', () => {
     });
   });
 
-  test.each([
-    [START, 1],
-    [RESOLVER, 0],
-  ])(
-    '%s completes a download of 25 minutes, reports its size, and gives %i advice',
-    (script, adviceCount) => {
-      const cwd = checkout({
-        ...BUILT,
-        // Timers of 30 s or more run 1,000 times faster.
-        'preload.cjs': `for (const name of ['setTimeout', 'setInterval']) {
-        const start = globalThis[name];
-        globalThis[name] = (run, ms) => start(run, ms >= 30_000 ? ms / 1000 : ms);
-      }`,
-        [ELECTRON]: `#!/bin/sh\n[ "$1" = --version ] && exit\n${SIGNAL}; exit 2`,
-        'node_modules/electron/install.js': `const fs = require('node:fs');
-        fs.writeFileSync(process.env.TMPDIR + '/electron.zip', Buffer.alloc(2_500_000));
-        setTimeout(() => fs.writeFileSync(__dirname + '/path.txt', 'electron'), 1500);`,
-      });
-      const { stderr } = runScript(cwd, script, ENV);
-      expect(stderr).toContain("✓ trying Electron's official download");
-      expect(stderr.split('2.5 MB received').length).toBeGreaterThan(2);
-      const [, ...afterAdvice] = stderr.split(/MB received\n.*"npm run serve" opens the window in a browser/);
-      expect(afterAdvice).toHaveLength(adviceCount);
-    },
-  );
+  test("Electron's installer provides the runtime at the first start", () => {
+    const cwd = checkout({
+      ...BUILT,
+      [ELECTRON]: '',
+      'node_modules/electron/install.js':
+        "require('node:fs').writeFileSync(__dirname + '/path.txt', 'electron');",
+    });
+    expect(runScript(cwd, RESOLVER, ENV)).toMatchObject({ status: 0, stdout: `${join(cwd, ELECTRON)}\n` });
+  });
 
   test('an overriding runtime that cannot be spawned leads to the browser, and is never replaced', () => {
     const cwd = withElectron('');
@@ -153,11 +137,11 @@ test('an unzip library that fails to load is not reported as a failed download',
   expect(runScript(cwd, RESOLVER).stderr).toMatch(/Electron was downloaded, but .*VCRUNTIME140\.dll/);
 });
 
-describe.runIf(process.platform === 'linux' && process.arch === 'x64')('the fallback runtimes', () => {
+describe.runIf(process.platform === 'linux' && process.arch === 'x64')('the fallback runtime', () => {
   test('--retry-download keeps a cached runtime if its replacement has another hash', () => {
     const cwd = checkout({
       'quorumlab/electron-41.1.0/electron': 'damaged',
-      'quorumlab/electron-41.1.0/quorumlab-runtime.txt': CONDA_FALLBACK.executableSha256,
+      'quorumlab/electron-41.1.0/quorumlab-runtime.txt': EXECUTABLE_SHA256,
       'bin/micromamba': `#!/bin/sh\necho '"url": "unused"'`,
     });
     expect(runScript(cwd, RESOLVER, { PATH: join(cwd, 'bin') }, ['--retry-download'])).toMatchObject({
@@ -165,22 +149,5 @@ describe.runIf(process.platform === 'linux' && process.arch === 'x64')('the fall
       stderr: expect.stringMatching(/41\.1\.0 was not replaced: .* is not the expected file/),
     });
     expect(readFileSync(join(cwd, 'quorumlab/electron-41.1.0/electron'), 'utf8')).toBe('damaged');
-  });
-
-  test.each([
-    { script: START, isTerminal: true, input: 'y\n', asks: true, downloads: true },
-    { script: START, isTerminal: true, input: '\n', asks: true, downloads: false },
-    { script: START, isTerminal: true, input: '', asks: true, downloads: false },
-    { script: START, isTerminal: false, input: '', asks: false, downloads: true },
-    { script: RESOLVER, isTerminal: true, input: '', asks: false, downloads: true },
-  ])('consent to the npm copy: %j', ({ script, isTerminal, input, asks, downloads }) => {
-    const cwd = checkout({
-      ...BUILT,
-      'preload.cjs': `process.stdin.isTTY = process.stderr.isTTY = ${isTerminal};`,
-    });
-    const { stdout, stderr } = runScript(cwd, script, { DISPLAY: 'unused' }, [], input);
-    expect(stderr.includes('[y/N]')).toBe(asks);
-    expect(stderr.includes('npm ran')).toBe(downloads);
-    expect(stdout).toBe(script === START ? 'panel\n' : '');
   });
 });
