@@ -41,6 +41,8 @@ export interface SearchControl {
   search: SearchRequest | null;
 }
 
+export const PLAYGROUND_DATA_TAG = '<script type="application/json" id="playground">';
+
 interface PlaygroundOptions {
   lessons: readonly PlaygroundLesson[];
   start?: string | undefined;
@@ -75,7 +77,7 @@ export async function playgroundPage(
     page.slice(0, head),
     `\n<meta http-equiv="Content-Security-Policy" content="${policy}">`,
     page.slice(head, root),
-    `<script type="application/json" id="playground">${json}</script>\n`,
+    `${PLAYGROUND_DATA_TAG}${json}</script>\n`,
     page.slice(root),
   ].join('');
 }

@@ -7,12 +7,17 @@ export const PAGE_TAPE_BYTES_MAX = 256 * 1024 * 1024;
 /** The window's script and all of its chunks in one file, which the build writes next to index.html. */
 const PAGE_SCRIPT = 'page.js';
 
+/** Returns the text that identifies a page of the recording with this name. */
+export function tapeLinkStart(title: string): string {
+  return `<link id="tape" title="${title.replaceAll(/["&<>]/g, '')}"`;
+}
+
 /** `read`: a text file of the built window. `title`: the name of the tape; `href`: the address of the tape, compressed. */
 export async function tapePage(
   read: (name: string) => Promise<string>,
   { title, href }: { title: string; href: string },
 ): Promise<string> {
-  const link = `<link id="tape" title="${title.replaceAll(/["&<>]/g, '')}" href="${href}">`;
+  const link = `${tapeLinkStart(title)} href="${href}">`;
   const page = (await read('index.html'))
     // On a telephone the whole window is shown, to be zoomed into.
     .replace('width=device-width, initial-scale=1', 'width=1100')

@@ -1,9 +1,17 @@
 // playground: writes the app as one HTML file. The code for it is loaded only when the command is used.
 import type { Command } from 'commander';
 import { programFiles } from '../../backend/app-paths.ts';
+import { PLAYGROUND_DATA_TAG } from '../../shared/playground-page.ts';
+import { requireOwnOutput } from '../recordings/write-output.ts';
 
 // The build puts files that are loaded later into another directory, so the paths are resolved here.
 const { lessonsDir, rendererDir } = programFiles(import.meta.dirname);
+
+interface PlaygroundFlags {
+  out: string;
+  lesson?: string[];
+  solutions: boolean;
+}
 
 export function addPlayground(program: Command): void {
   program
@@ -29,10 +37,9 @@ Exit codes:
   0  the page was written
   2  a lesson is invalid, or the page could not be written`,
     )
-    .action(
-      async ({ out, lesson = [], solutions }: { out: string; lesson?: string[]; solutions: boolean }) => {
-        const { writePlayground } = await import('./playground.ts');
-        await writePlayground({ out, lessonFiles: lesson, solutions, lessonsDir, rendererDir });
-      },
-    );
+    .action(async ({ out, lesson = [], solutions }: PlaygroundFlags, command: Command) => {
+      if (command.getOptionValueSource('out') === 'default') await requireOwnOutput(out, PLAYGROUND_DATA_TAG);
+      const { writePlayground } = await import('./playground.ts');
+      await writePlayground({ out, lessonFiles: lesson, solutions, lessonsDir, rendererDir });
+    });
 }

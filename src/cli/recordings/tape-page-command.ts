@@ -43,11 +43,7 @@ Exit codes:
     )
     .action(async (file: string, { output }: { output?: string }) => {
       const { writePage } = await import('./tape-page.ts');
-      await writePage({
-        file,
-        rendererDir,
-        output: output ?? `${file.replace(/(\.tape)?\.\w+(\.gz)?$/, '')}.html`,
-      });
+      await writePage({ file, rendererDir, output });
     });
   tape
     ?.command('svg')

@@ -9,18 +9,23 @@ import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createGzip } from 'node:zlib';
 import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
-import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
+import { PAGE_TAPE_BYTES_MAX, tapeLinkStart, tapePage } from '../../shared/tape-page.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { stopSignals, whenNpmEnds } from '../common/stop-signals.ts';
 import { printLine, remark } from '../common/terminal.ts';
 import { findTape, type TapeName } from './find-tape.ts';
-import { writeOutput } from './write-output.ts';
+import { requireOwnOutput, writeOutput } from './write-output.ts';
 
 const LOOPBACK = '127.0.0.1';
 
 /** Throws a UsageError for what is no tape, and where the page cannot be written. */
-export async function writePage({ output, ...options }: TapeName & { output: string }): Promise<void> {
+export async function writePage({
+  output: wanted,
+  ...options
+}: TapeName & { output?: string | undefined }): Promise<void> {
   const path = await findTape(options);
+  const output = wanted ?? `${options.file.replace(/(\.tape)?\.\w+(\.gz)?$/, '')}.html`;
+  if (wanted === undefined) await requireOwnOutput(output, tapeLinkStart(basename(options.file, '.gz')));
   await writePacked(readPacked(path, await isPacked(path)), { path, output, ...options });
 }
 

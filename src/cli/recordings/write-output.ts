@@ -1,5 +1,5 @@
 // Writes a file that was made from a tape.
-import { stat, writeFile } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { UsageError } from '../../shared/usage-error.ts';
 
 /** Throws a UsageError when the file cannot be written, or is the tape itself. */
@@ -10,6 +10,17 @@ export async function writeOutput(tape: string, output: string, text: string): P
   await writeFile(output, text).catch((error: Error) => {
     throw new UsageError(`cannot write ${output}: ${error.message}`);
   });
+}
+
+/** Throws a UsageError if a file with a default name exists and lacks `marker`, the text that the command writes into it. */
+export async function requireOwnOutput(output: string, marker: string): Promise<void> {
+  const content = await readFile(output).catch(({ code }: NodeJS.ErrnoException) =>
+    code === 'ENOENT' ? null : '',
+  );
+  if (content === null || content.includes(marker)) return;
+  throw new UsageError(
+    `${output} exists, and is not an earlier output of this command. Choose another file with -o, or pass -o ${output} to replace it.`,
+  );
 }
 
 /** Also through a link. False when one of them is not there. */

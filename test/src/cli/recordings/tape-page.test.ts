@@ -44,6 +44,18 @@ test('a page is never written over its tape, by whatever name', async () => {
   expect(await readFile(file, 'utf8')).toBe(TAPE);
 });
 
+test("the default name replaces an earlier page of the recording, but not the user's file", async () => {
+  const output = join(rendererDir, 'my.html');
+  await writeFile(output, 'mine');
+  await expect(writePage({ file, rendererDir })).rejects.toThrow(`pass -o ${output} to replace it`);
+  expect(await readFile(output, 'utf8')).toBe('mine');
+  await writePage({ file, rendererDir, output });
+  const first = await readFile(output, 'utf8');
+  await writeFile(file, `${TAPE}{"t":2,"n":"1","commit":0}\n`);
+  await writePage({ file, rendererDir });
+  expect(await readFile(output, 'utf8')).not.toBe(first);
+});
+
 test.each([
   ['one tape', '{"tape":1}\n{"t":0,"n":"1","role":"leader","term":1}\n'],
   ['two in a file', `${TAPE}{"tape":1,"nodes":["2"]}\n{"t":0,"n":"b","role":"follower"}\n`],
