@@ -64,7 +64,7 @@ export class ClusterClient implements Client {
     const link = {
       connectTimeoutMs: options.connectTimeoutMs ?? 1_000,
       replyCharsMax: REPLY_CHARS_MAX,
-      password: options.password ?? null,
+      password: options.password ?? dial.password ?? null,
       route: options.route ?? ((address: string) => address),
       dial,
     };

@@ -30,7 +30,11 @@ export interface ConnectionListener {
  * Opens a connection to a node. A failure to connect is reported to the listener's `closed`. `nodeAddress` is the address
  * before routing, for which TLS verifies the certificate.
  */
-export type Dial = (address: string, listener: ConnectionListener, nodeAddress?: string) => Connection;
+export interface Dial {
+  (address: string, listener: ConnectionListener, nodeAddress?: string): Connection;
+  /** The client password of the nodes that it reaches, for every client that is given none of its own. */
+  readonly password?: string | undefined;
+}
 
 /** Opens a connection to the place where `route` locates the node. */
 export function dialRouted(

@@ -18,7 +18,7 @@ const QUIT_REPLY = '\r\n+OK\r\n';
 export function sendRedis(
   address: string,
   argv: readonly string[],
-  { dial, deadlineMs, route = (same) => same, password }: RedisOptions,
+  { dial, deadlineMs, route = (same) => same, password = dial.password }: RedisOptions,
 ): Promise<string> {
   return new Promise((resolve, reject) => {
     let reply = '';

@@ -2,6 +2,7 @@
 // With one of TASK_FLAGS, it runs that task on data directories and exits.
 import { ExitCode } from '../protocol/control/control.ts';
 import type { NodeConfig } from '../protocol/control/node-config.ts';
+import { secretsOf } from '../protocol/control/secrets.ts';
 import { openControlChannel } from './control/control-channel.ts';
 import { fail, protocolOn, readConfig, say, serveNode } from './control/serve-parent.ts';
 import { startNode } from './node.ts';
@@ -42,7 +43,7 @@ async function main(): Promise<void> {
   // that was acknowledged is on disk.
   channel?.onGone(() => process.kill(process.pid, 'SIGKILL'));
   const { settings, isStepping } = splitStepping(readConfig());
-  const config = await configFrom(settings);
+  const config = { ...(await configFrom(settings)), ...secretsOf(process.env) };
   installHostCodecs(config);
   const protocol = protocolOn(channel);
   const node = await startNode(config, {

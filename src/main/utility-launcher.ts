@@ -2,15 +2,15 @@
 // src/cluster/local/child-process-launcher.ts.
 import { type UtilityProcess, utilityProcess } from 'electron';
 import type { NodeLauncher, ProcessEnd } from '../cluster/local/node-launcher.ts';
-import { argumentsOf, isNodeMessage, programOf } from '../cluster/local/node-program.ts';
+import { argumentsOf, environmentOf, isNodeMessage, programOf } from '../cluster/local/node-program.ts';
 import { finishTask } from '../cluster/local/node-task.ts';
 import { controlProcess } from '../cluster/local/process-control.ts';
 import { logProcess } from '../cluster/local/process-log.ts';
 
 const EXIT_EVENT_MS_MAX = 2000;
 
-function fork(path: string, args: string[], serviceName: string): UtilityProcess {
-  const child = utilityProcess.fork(path, args, { serviceName, stdio: ['ignore', 'pipe', 'pipe'] });
+function fork(path: string, args: string[], serviceName: string, env = process.env): UtilityProcess {
+  const child = utilityProcess.fork(path, args, { serviceName, env, stdio: ['ignore', 'pipe', 'pipe'] });
   // After a fatal V8 error, `exit` follows and reports the failure. Without a listener, Electron would open a dialog.
   return child.on('error', () => {});
 }
@@ -35,6 +35,7 @@ export function createUtilityLauncher({ entryPath }: { entryPath: string }): Nod
         programOf(entryPath, launch),
         argumentsOf(settings),
         `quorumlab n${settings.nodeId}`,
+        environmentOf(launch),
       );
       const log = logProcess(logPath, { out: child.stdout, error: child.stderr }, listener.onLine);
       const control = controlProcess(launch);
@@ -68,7 +69,7 @@ export function createUtilityLauncher({ entryPath }: { entryPath: string }): Nod
   };
 }
 
-/** Except on Windows, Electron gives the number of a signal as the exit code. Our own exit codes have other numbers. */
+/** Except on Windows, Electron reports the number of a signal as the exit code, plus 128 after a core dump. A node's own exit codes differ. */
 const SIGNALS: ReadonlyMap<number, string> = new Map([
   [6, 'SIGABRT'],
   [9, 'SIGKILL'],
@@ -77,6 +78,6 @@ const SIGNALS: ReadonlyMap<number, string> = new Map([
 ]);
 
 function endOf(code: number): Pick<ProcessEnd, 'code' | 'signal'> {
-  const signal = process.platform === 'win32' ? undefined : SIGNALS.get(code);
+  const signal = process.platform === 'win32' ? undefined : SIGNALS.get(code % 128);
   return signal === undefined ? { code, signal: null } : { code: null, signal };
 }

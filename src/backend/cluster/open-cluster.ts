@@ -1,10 +1,12 @@
 // The process host: opens the directory of the backend's cluster, and chooses the ports of its nodes.
 
 import type { ClusterEngine, EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
+import type { Secrets } from '../../../engine/protocol/control/secrets.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { CLUSTER_ENGINES, ENGINES } from '../../cluster/engines.ts';
 import { FolderInUse, openClusterFolder, panelFolder } from '../../cluster/local/cluster-folder.ts';
 import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
+import { withSecrets } from '../../cluster/local/cluster-secrets.ts';
 import { openDirectoryReader } from '../../cluster/local/directory-reader.ts';
 import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
 import { chooseNodePorts, choosePorts, type NodePorts } from '../../cluster/local/node-ports.ts';
@@ -12,6 +14,8 @@ import { ANOTHER_FOLDER } from '../app-paths.ts';
 
 export interface WantedCluster {
   launcher: NodeLauncher;
+  /** The secrets that the nodes require. */
+  secrets?: Secrets;
   /** Null: a temporary folder, which is deleted at the end. */
   dataDir: string | null;
   /** When another program has that folder: a temporary one. */
@@ -27,6 +31,7 @@ export interface WantedCluster {
 /** Rejects when the folder is in use or unusable, and when it is one of etcd that cannot run here. */
 export async function openCluster({
   launcher,
+  secrets = {},
   dataDir,
   orTemporary = false,
   nodes,
@@ -63,7 +68,7 @@ export async function openCluster({
   try {
     return {
       isInMemory: false,
-      launcher,
+      launcher: withSecrets(launcher, secrets, folder.engine),
       folder,
       ports: await choose(),
       choosePorts: choose,

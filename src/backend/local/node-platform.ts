@@ -2,6 +2,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { Dial } from '../../../engine/client/dial.ts';
 import { tcpDial } from '../../../engine/client/tcp-dial.ts';
 import { renameDurably, syncDirectory } from '../../../engine/node/disk/durable-rename.ts';
 import { removeFile } from '../../../engine/node/disk/remove-path.ts';
@@ -10,9 +11,10 @@ import { recordingDirectory } from '../recorder/recording-directory.ts';
 import type { StateMarker } from '../state-marker.ts';
 import type { BackendPlatform } from './platform.ts';
 
-export function nodePlatform(clusterDir: string, lessonsDir: string): BackendPlatform {
+export function nodePlatform(clusterDir: string, lessonsDir: string, password?: string): BackendPlatform {
+  const connect: Dial = (address, listener) => tcpDial(address, listener);
   return {
-    dial: tcpDial,
+    dial: Object.assign(connect, { password }),
     recordings: recordingDirectory(join(clusterDir, 'tape')),
     demoMarker: markerFile(join(clusterDir, 'demo-load')),
     lossMarker: markerFile(join(clusterDir, 'loss-check.json')),

@@ -22,7 +22,6 @@ import type { KeyClient } from '../console/console-keys.ts';
 const LINK_OPTIONS = {
   connectTimeoutMs: 10_000,
   replyCharsMax: 256 * 1024 * 1024,
-  password: null,
   route: (address: string) => address,
 };
 
@@ -49,7 +48,7 @@ export class StepConnection implements KeyClient {
     this.#link = new NodeLink(
       address,
       { linkOpened: resolve, linkClosed: resolve },
-      { ...LINK_OPTIONS, dial },
+      { ...LINK_OPTIONS, dial, password: dial.password ?? null },
     );
     this.#link.connect();
   }

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { type Command, Option } from 'commander';
 import type { NodeConfigInput, PartialSettings } from '../../../engine/protocol/control/node-config.ts';
+import { SECRETS, secretsOf } from '../../../engine/protocol/control/secrets.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { directoryPath, integer } from '../common/client-options.ts';
 import { remark } from '../common/terminal.ts';
@@ -30,15 +31,6 @@ interface ServeFlags {
   tlsClientAuth?: NodeConfigInput['tlsClientAuth'];
   allowPlaintext?: true;
 }
-
-const SECRET_VARIABLES = {
-  password: 'QUORUMLAB_PASSWORD',
-  peerSecret: 'QUORUMLAB_PEER_SECRET',
-  alternatePassword: 'QUORUMLAB_ALTERNATE_PASSWORD',
-  alternatePeerSecret: 'QUORUMLAB_ALTERNATE_PEER_SECRET',
-} as const;
-type Secret = keyof typeof SECRET_VARIABLES;
-const SECRETS = Object.keys(SECRET_VARIABLES) as Secret[];
 
 const HOST_DEFAULT = '127.0.0.1';
 const CLIENT_PORT_BASE = 7000;
@@ -165,7 +157,6 @@ async function configOf(flags: ServeFlags): Promise<{ config: NodeConfigInput; h
   const { id, clusterId, dataDir, local, wasMember, join, leaseReads } = flags;
   const peers = local === undefined ? flags.peers : localPeers(local);
   const { tlsCert, tlsKey, tlsCa, tlsMode, tlsClientAuth, allowPlaintext } = flags;
-  // Secrets are not options, because everybody on this machine can see the arguments of a process.
   const overrides = {
     nodeId: id,
     clusterId,
@@ -232,11 +223,6 @@ function withoutTilde(dataDir: string): string {
 function defaultFolder(nodeId: number): string {
   const former = `quorumlab-data/n${nodeId}`;
   return existsSync(former) && !existsSync('quorumlab-data/cluster.json') ? former : `quorumlab-n${nodeId}`;
-}
-
-function secretsOf(env: NodeJS.ProcessEnv): Pick<NodeConfigInput, Secret> {
-  const values = SECRETS.map((secret) => [secret, env[SECRET_VARIABLES[secret]]]);
-  return Object.fromEntries(values.filter(([, value]) => value));
 }
 
 /** The schema checks this too, but its message does not name the flags. */

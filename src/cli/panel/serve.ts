@@ -3,6 +3,7 @@
 
 import { resolve } from 'node:path';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
+import { secretsOf } from '../../../engine/protocol/control/secrets.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
 import { clusterDirIn, defaultDataDir, type programFiles, wantedPorts } from '../../backend/app-paths.ts';
 import { createAttachedHost } from '../../backend/attached-backend.ts';
@@ -71,6 +72,7 @@ export async function servePanel(flags: PanelFlags, files: ProgramFiles): Promis
   const program = programInfo();
   const starting = createPanelHost({
     launcher: createChildProcessLauncher({ entryPath: files.nodeEntry }),
+    secrets: secretsOf(process.env),
     dataDir: flags.ephemeral ? null : clusterDirIn(resolve(flags.dataDir ?? defaultDataDir()), flags.engine),
     ...program,
     engine: flags.engine,

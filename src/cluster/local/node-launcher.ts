@@ -3,6 +3,7 @@
 
 import type { NodeMessage, ParentMessage } from '../../../engine/protocol/control/control.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
+import type { Secrets } from '../../../engine/protocol/control/secrets.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 export interface SocketAddress {
@@ -78,6 +79,8 @@ export interface NodeLaunch {
   /** Our own when absent. */
   engine?: ClusterEngine | undefined;
   settings: NodeSettings;
+  /** Passed in the node's environment. Absent: none, whatever the environment of this process holds. */
+  secrets?: Secrets;
   /** Standard output and error are appended here. */
   logPath: string;
   listener: NodeProcessListener;

@@ -3,6 +3,7 @@
 import { dirname, join } from 'node:path';
 import type { NodeMessage } from '../../../engine/protocol/control/control.ts';
 import { nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
+import { SECRET_VARIABLES, SECRETS } from '../../../engine/protocol/control/secrets.ts';
 import { ENGINES } from '../engines.ts';
 import type { NodeLaunch, NodeSettings } from './node-launcher.ts';
 
@@ -21,6 +22,12 @@ export function argumentsOf(settings: NodeSettings): string[] {
   const { data } = nodeConfigSchema.safeParse(config);
   const validated = data === undefined ? [] : ['--validated-config', JSON.stringify(data)];
   return ['--config', JSON.stringify(settings), ...validated];
+}
+
+/** Returns the environment of a node's program. */
+export function environmentOf({ secrets = {} }: NodeLaunch): NodeJS.ProcessEnv {
+  const variables = SECRETS.map((secret) => [SECRET_VARIABLES[secret], secrets[secret] ?? '']);
+  return { ...process.env, ...Object.fromEntries(variables) };
 }
 
 /** Only checks that there is a `type`: the node is trusted with the rest. */

@@ -16,5 +16,5 @@ test('a fatal V8 error in a node is reported by its exit, and throws nothing in 
   });
   child.emit('error', 'FatalError', 'location', 'report');
   child.emit('exit', 134);
-  await expect.poll(() => onExit.mock.calls).toMatchObject([[{ code: 134 }]]);
+  await expect.poll(() => onExit.mock.calls).toMatchObject([[{ code: null, signal: 'SIGABRT' }]]);
 });
