@@ -1,5 +1,5 @@
 // How the desktop app displays a failover and the faults of nodes and links. The backend's tests cover the scenarios.
-import { readFile } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, type Locator, type Page } from '@playwright/test';
 import { type Desktop, test } from './fixtures.ts';
@@ -7,26 +7,27 @@ import { PanelPage } from './panel-page.ts';
 
 /** Saves what there is through the window's menu, and returns it. */
 async function savedRecording({ app, window }: Desktop, path: string): Promise<string> {
-  // In place of a person who answers the dialog.
-  const saved = app.evaluate(
-    ({ session }, savePath) =>
-      new Promise((done) => {
-        session.defaultSession.once('will-download', (_event, item) => {
-          const { title, defaultPath } = item.getSaveDialogOptions();
-          const name = item.getFilename();
-          item.setSavePath(savePath);
-          item.once('done', (_ended, state) => done({ state, title, defaultPath, name }));
-        });
-      }),
-    path,
-  );
+  await writeFile(path, 'earlier');
+  // In place of a person who declines to replace the file, chooses it again, and then agrees.
+  await app.evaluate(({ dialog }, filePath) => {
+    globalThis.asked = [];
+    dialog.showSaveDialog = async (_window, { defaultPath }) => {
+      globalThis.asked.push(defaultPath);
+      return { canceled: false, filePath };
+    };
+    dialog.showMessageBox = async (_window, { message }) => ({
+      response: globalThis.asked.push(message) === 2 ? 0 : 1,
+    });
+  }, path);
   await new PanelPage(window).recordings('Save as a recording', 'Entire history');
-  expect(await saved).toEqual({
-    state: 'completed',
-    title: 'Save file',
-    defaultPath: '',
-    name: expect.stringMatching(/^quorumlab-\d{4}(-\d\d){5}\.tape\.jsonl$/),
-  });
+  await expect.poll(() => readFile(path, 'utf8')).not.toBe('earlier');
+  const round = [
+    expect.stringMatching(/quorumlab-\d{4}(-\d\d){5}\.tape\.jsonl$/),
+    'Replace failover.tape.jsonl?',
+  ];
+  if (process.platform === 'linux')
+    expect(await app.evaluate(() => globalThis.asked)).toEqual([...round, ...round]);
+  if (process.platform !== 'win32') expect((await stat(path)).mode & 0o777).toBe(0o600);
   return await readFile(path, 'utf8');
 }
 

@@ -1,12 +1,13 @@
 // How the desktop app starts with an unusual TMPDIR, in which Chromium creates the socket of the single-instance lock.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { expect } from '@playwright/test';
 import { launchPlainApp } from '../../scripts/lib/plain-app.mjs';
 import { test as base } from './fixtures.ts';
 
-/** A real error box would block the app until it is dismissed. */
-const PRINT_ERROR_BOX = "electron.dialog.showErrorBox = (_, text) => console.error('Error box:', text)";
+/** A real error box would stay open until it is dismissed. */
+const PRINT_ERROR_BOX =
+  "electron.dialog.showMessageBox = async ({ detail }) => console.error('Error box:', detail)";
 
 /** The `start` fixture launches the app with the given TMPDIR, and stops it when the test ends. */
 const test = base.extend({
@@ -77,4 +78,23 @@ test('a TMPDIR that is a file ends the launch with exit code 1 and an error that
   } finally {
     rmSync(parent, { recursive: true });
   }
+});
+
+test('--ephemeral leaves no directory after a normal exit', async ({ dataDir, start }) => {
+  const app = await start(dataDir, '--ephemeral');
+  await app.awaitLeader();
+  const own = () => readdirSync(dataDir).filter((name) => name.startsWith('quorumlab-'));
+  expect(own()).not.toEqual([]);
+  app.child.kill();
+  expect(await app.exited).toBe(0);
+  await expect.poll(own).toEqual([]);
+});
+
+test('SIGTERM ends the app while the box of a failed start is open', async ({ dataDir }) => {
+  writeFileSync(join(dataDir, 'file'), '');
+  const app = await launchPlainApp('.', { QUORUMLAB_DATA_DIR: join(dataDir, 'file') });
+  await expect.poll(app.errors).toContain('Quorumlab cannot start');
+  expect(await app.inMain('1 + 1')).toBe(2);
+  app.child.kill();
+  expect(await app.exited).toBe(1);
 });

@@ -68,6 +68,11 @@ export function guardGroup(leader: ChildProcess, marker: string): GroupGuard {
   return { kill };
 }
 
+/** Removes a directory after this process has ended, on POSIX systems. The second removal covers children that end later. */
+export function removeAfterExit(directory: string): void {
+  startWatchdog('rm -rf -- "$0"; sleep 1; rm -rf -- "$0"', [directory]);
+}
+
 /** Returns false if the signal could not be sent, usually because the process has exited. */
 export function trySignal(pid: number, signal: NodeJS.Signals): boolean {
   try {
