@@ -27,7 +27,9 @@ test('the nodes require the password, the window works with it, and no secret is
   const reply = async (line: string) =>
     (await host.call('console:execute', { line, confirmed: true })).lines.map(({ text }) => text).join();
   expect(await reply('set k v')).toBe('OK');
-  expect(await reply('redis GET k')).toBe('"v"');
+  // This command uses the node's Redis API.
+  await reply('COPY k copy');
+  expect(await reply('get copy')).toBe('"v"');
 
   const get = ['get', 'k', '-e', view.nodes.map(({ process }) => process.clientAddress).join()];
   expect((await runHere(get)).stderr).toContain('the nodes require a password');
