@@ -10,7 +10,7 @@ export const REMOVED_FOLDER = 'removed';
 
 /** The remaining files of a data directory in docs/internals/storage-format.md, and their temporary forms. */
 const AUXILIARY_FILES =
-  /^(segment-\d+\.log|snapshot-[\d-]+\.snap|node\.json|newest-segments|term-and-vote|closing-mark|lock)(\.|$)|^(recovered|repair-lost)-|^repair\.tmp$/;
+  /^(segment-\d+\.log|snapshot-[\d-]+\.snap|node\.json|newest-segments|term-and-vote|closing-mark|lock)(\.|$)|^(recovered|repair-lost|diverged-from|lost-through)-|^repair\.tmp$/;
 const REMOVED_NODE = /^n\d+-\d{4}-\d\d-\d\dT/;
 
 export const isData = (name: string): boolean => !FILE_MANAGER_FILES.has(name) && name !== 'lost+found';

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { writeNodeOwner } from '../../../../engine/node/disk/node-owner.ts';
 import type { ClusterEngine } from '../../../../engine/protocol/control/engine-profile.ts';
 import { findClusterIn, openClusterFolder } from '../../../../src/cluster/local/cluster-folder.ts';
+import { findForeignFile } from '../../../../src/cluster/local/foreign-files.ts';
 import { LocalCluster } from '../../../../src/cluster/local/local-cluster.ts';
 
 let path: string;
@@ -263,4 +264,15 @@ test("a new cluster accepts empty node directories, and the user's files beside 
   folder.reset();
   await folder.close();
   expect(readFileSync(join(path, 'notes.txt'), 'utf8')).toBe('mine');
+});
+
+test('no documented file of a data directory counts as foreign', () => {
+  const [, section] = readFileSync('docs/internals/storage-format.md', 'utf8').split('\n## ');
+  const names = Array.from(section.matchAll(/^\| `(.+?)` \|/gm), ([, name]) =>
+    name.replace(/^\*(\.snap)?/, 'snapshot-1-1.snap').replace(/[A-Z]+|\*/g, '1'),
+  );
+  expect(names).toContain('term-and-vote');
+  mkdirSync(join(path, 'n1'));
+  for (const name of names) writeFileSync(join(path, 'n1', name), '');
+  expect(findForeignFile(path, 'quorumlab')).toBeNull();
 });
