@@ -1,5 +1,6 @@
 // Removes what the user only read from the parts of the view that are recorded, because recordings are shared.
 import type { StepView } from '../../../engine/protocol/control/stepping.ts';
+import type { LessonLine, LessonView } from '../model/lesson-view.ts';
 
 /** Replaces a reply. The window shows it as in "reply from n1". */
 const OMITTED = 'reply';
@@ -16,4 +17,24 @@ export function withoutReplies(step: StepView): StepView {
     result: 'text' in result ? { ...result, text: withoutValue(result.text) } : result,
   }));
   return { ...step, ...(finished && { finished }), ...(requests && { requests }) };
+}
+
+/** Returns a lesson on the user's cluster without its replies, and without the texts that can quote them. */
+export function withoutLessonReplies(lesson: LessonView): LessonView {
+  if (!lesson.onOwnCluster) return lesson;
+  const { stop, stall: _, ended, lines, ...rest } = lesson;
+  return {
+    ...rest,
+    lines: lines.map(withoutLineReply),
+    ended: ended && {
+      ...ended,
+      why: ended.why && 'The reason is not recorded, because it can quote a value.',
+    },
+    ...(stop && { stop: { ...stop, happened: null, details: stop.details.map(withoutLineReply) } }),
+  };
+}
+
+function withoutLineReply<Line extends LessonLine>(line: Line): Line {
+  if (line.kind === 'did') return { ...line, reply: line.reply === 'OK' ? line.reply : '(not recorded)' };
+  return line.kind === 'expected' ? { ...line, instead: null } : line;
 }

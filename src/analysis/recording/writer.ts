@@ -18,7 +18,7 @@ import {
 } from '../model/recording-line.ts';
 import { withoutValue } from '../model/typed-write.ts';
 import { sameJson } from '../reducer/reduce.ts';
-import { withoutReplies } from './private-replies.ts';
+import { withoutLessonReplies, withoutReplies } from './private-replies.ts';
 
 const LIVES: Record<ProcessState, Life> = {
   starting: 'starting',
@@ -53,6 +53,7 @@ export class TapeWriter {
     this.#statuses.clear();
     const frame = { ...view };
     if (view.writes) frame.writes = view.writes.map(withoutValue);
+    if (view.lesson) frame.lesson = withoutLessonReplies(view.lesson);
     if (view.step) frame.step = withoutReplies(view.step);
     return { t: this.#time(view.at), frame };
   }
@@ -96,6 +97,10 @@ export class TapeWriter {
         return { ...this.#about(item.nodeId, at), action: item.text };
       case 'typedWrite':
         return Object.assign(this.#about(null, at), { typedWrite: { write: withoutValue(item.write) } });
+      case 'lesson':
+        return Object.assign(this.#about(null, at), {
+          lesson: { lesson: item.lesson && withoutLessonReplies(item.lesson) },
+        });
       case 'step':
         return Object.assign(this.#about(null, at), {
           step: { step: item.step && withoutReplies(item.step) },

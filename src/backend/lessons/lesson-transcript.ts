@@ -39,7 +39,7 @@ export class LessonTranscript {
   constructor(
     lesson: Lesson,
     onChange: (lesson: LessonView) => void,
-    reader?: { name: string | null; work?: ReaderWork },
+    reader?: { name: string | null; work?: ReaderWork; onOwnCluster?: boolean },
   ) {
     const { title, about, steps } = lesson;
     this.#lesson = lesson;
@@ -48,6 +48,7 @@ export class LessonTranscript {
     this.#record = reader?.work?.record;
     const nothing = { lines: [], waitsFor: null, ended: null };
     this.#view = { at: wallClockMs(), title, about, step: 1, steps: steps.length, ...nothing };
+    if (reader?.onOwnCluster) this.#view.onOwnCluster = true;
     const script = scriptOf(lesson);
     const stop: LessonStop = { ...BEFORE_FIRST_STOP, count: countStops(script), ...hiddenAt(script, -1) };
     this.show({ ...(reader && { stop }), ...(reader?.name && { name: reader.name }) });
