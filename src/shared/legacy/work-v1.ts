@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import type { SavedMove } from '../lessons/draft-sandbox-lesson.ts';
-import type { Lesson } from '../lessons/lesson.ts';
+import type { Lesson, Step } from '../lessons/lesson.ts';
 import { matchChoice } from '../lessons/match-tasks.ts';
 import { outdated, UNKNOWN_OPTION } from '../lessons/place-work.ts';
 import {
@@ -53,6 +53,11 @@ export function readWorkV1(link: string, lesson: Lesson): LessonWork & { warning
     );
   }
   const work = upgradeWork(old, lesson);
+  if (work.changedSteps.length > 0)
+    return {
+      ...work,
+      warning: 'an answer is not graded, because its options were both reordered and changed.',
+    };
   if (hasTitle(old, lesson)) return work;
   return { ...work, warning: 'the link was made for a lesson with the same steps, but another title.' };
 }
@@ -63,13 +68,28 @@ export function readRecordV1(text: string, lesson: Lesson): RecordV1 | null {
   const isSameScript = hasStructure(old, lesson);
   const hasSameOptions = Object.values(old.answers).some(({ options }) => options) && hasOptions(old, lesson);
   if (!isSameScript && !hasSameOptions && !old.version.endsWith(`.${checksumOf(lesson.title)}`)) return null;
-  const work = upgradeWork(old, lesson);
+  const work = upgradeWork(
+    isSameScript || hasOptions(old, lesson) ? old : withMovedAnswers(old, lesson),
+    lesson,
+  );
   return {
     source: `${old.version} ${old.id}`,
     work: isSameScript ? work : outdated(work),
     matches: (each) =>
       isListed(old, each) || (hasStructure(old, each) && hasTitle(old, each) && hasOptions(old, each)),
   };
+}
+
+/** Moves each answer to the only question that has its options, and omits the others. */
+function withMovedAnswers(old: WorkV1, { steps }: Lesson): WorkV1 {
+  const recorded = Object.values(old.answers);
+  const answers = recorded.flatMap((answer) => {
+    const [step, ...others] = steps.filter((each) => offersOptions(each, answer.options));
+    if (step === undefined || others.length > 0) return [];
+    const isUnique = recorded.filter(({ options }) => offersOptions(step, options)).length === 1;
+    return isUnique ? [[steps.indexOf(step) + 1, answer]] : [];
+  });
+  return { ...old, answers: Object.fromEntries(answers) };
 }
 
 function upgradeWork(old: WorkV1, { steps }: Lesson): LessonWork {
@@ -123,12 +143,15 @@ function hasTitle({ version }: WorkV1, { title }: Lesson): boolean {
   return !version.includes('.') || version.endsWith(`.${checksumOf(title)}`);
 }
 
-/** Returns whether each answered question has the recorded options, in any order. */
 function hasOptions({ answers }: WorkV1, { steps }: Lesson): boolean {
-  return Object.entries(answers).every(([step, { options }]) => {
-    const current = steps[Number(step) - 1]?.question?.options.map(checksumOf) ?? [];
-    return options === undefined || options.split('.').sort().join() === current.sort().join();
-  });
+  return Object.entries(answers).every(
+    ([step, { options }]) => options === undefined || offersOptions(steps[Number(step) - 1], options),
+  );
+}
+
+/** Returns whether the step's question has the recorded options, in any order. */
+function offersOptions(step: Step | undefined, options = ''): boolean {
+  return step?.question?.options.map(checksumOf).sort().join() === options.split('.').sort().join();
 }
 
 /** Covers the commands, checks and answers as the file has them, before their conversion. */

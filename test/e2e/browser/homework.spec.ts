@@ -108,7 +108,6 @@ test('answers survive each edit of a published lesson', async ({ page }, info) =
     expect(grade('week-3', first)).toEqual(['Not answered', 'Not answered', grades[0]]);
     await visit('lesson=week-3');
     await expect(column).toContainText('The lesson has changed since you answered');
-    await page.screenshot({ path: info.outputPath('asked-again.png') });
     expect(grade('week-3', await handIn('Yes', 'It is', 'Continue'))).toEqual([
       'Correct: Yes',
       'Correct: It is',
@@ -140,7 +139,6 @@ test("a classmate's link opens beside the student's work, and a reload keeps cha
   await expect.poll(() => page.evaluate("localStorage['quorumlab:lesson-work']")).toContain(' link ');
   await page.reload();
   await expect(column).toContainText('Opened from a link');
-  await page.screenshot({ path: info.outputPath('from-link.png') });
   expect(grade('quiz', await handIn())).toEqual(['Wrong: Term']);
   await visit('lesson=quiz');
   expect(grade('quiz', await handIn('Continue'))).toEqual(['Correct: Term; Vote']);
@@ -175,7 +173,6 @@ test('work that 0.10.12 stored is adopted, or offered if its lesson has changed'
   await visit('lesson=exam');
   await expect(page.getByTestId('earlier-work')).toContainText('"currentTerm; votedFor"');
   await expect(column).not.toContainText('Recorded');
-  await page.screenshot({ path: info.outputPath('offer.png') });
   await button('Use this work').click();
   await expect(column).toContainText('Recorded: currentTerm; votedFor');
   await expect(page.getByTestId('earlier-work')).toBeHidden();

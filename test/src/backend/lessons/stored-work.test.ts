@@ -117,6 +117,16 @@ test('a record of 0.10.12 is adopted once, by the only lesson that matches it', 
   expect([await recorded(open('copy')), await recorded(open('exam'))]).toEqual([null, [1, 3]]);
 });
 
+test('an offered record of 0.10.12 follows its questions past an inserted one', async () => {
+  const inserted = 'steps:\n  - {ask: New, options: [A, B, C], answer: 1, because: A.}\n';
+  const lessons = { exam: EXAM.replace('steps:\n', inserted) };
+  const { open, call } = await student(lessons, new Map([['old', oldWork('complete')]]));
+  await open('exam');
+  expect(await recorded(call('lesson:adopt', { offer: 0 }))).toBeNull();
+  await call('lesson:next', { choice: 1 });
+  expect(await recorded(call('lesson:next', {}))).toEqual([1, 3]);
+});
+
 test.each([
   ['two lessons match', { exam: EXAM, copy: EXAM }, ['complete']],
   ['the title has changed', { exam: EXAM.replace('title: Exam', 'title: Final') }, ['complete']],
