@@ -155,7 +155,7 @@ function withPersistence(expression: string): LinkScenario {
   );
 }
 
-/** The links with the rules that have no switch, and with `exact` lines. */
+/** The links with the rules that have no switch, and with escapes and atomic commands. */
 export const EDIT_ONLY_LINK_SCENARIOS: Record<string, LinkScenario> = {
   'edited-quorum': paper(
     4,
@@ -196,8 +196,8 @@ export const EDIT_ONLY_LINK_SCENARIOS: Record<string, LinkScenario> = {
   ),
   'exact-lines': paper(
     3,
-    String.raw`${ELECT_N1}, exact set a "\x41\u00e9", settle, get a, settle, set b 2, settle`,
-    'exact mget a b, settle, exact del a b, deliver n1 n2, deliver n2 n1, get b, settle',
+    String.raw`${ELECT_N1}, set a "\x41\u00e9", settle, get a, settle, set b 2, settle`,
+    'mget a b, settle, del a b, deliver n1 n2, deliver n2 n1, get b, settle',
   ),
 };
 

@@ -44,7 +44,7 @@ export type MemberCommand =
   | { command: 'member_replace'; node_id: NodeId; by: NodeId };
 
 /** `forward` is left out, so that a request is forwarded at most once. */
-const FORWARDED_FIELDS = ['id', 'command', 'type', 'node_id', 'by', 'client_address', 'peer_address'];
+const FORWARDED_FIELDS = ['id', 'command', 'node_id', 'by', 'client_address', 'peer_address'];
 const NODE_ID_MAX = 65_535;
 /** `host:port`, as in a node's settings. An IPv6 host stands in brackets. */
 const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[!-9;-Z^-~]+):(\d{1,5})$/;

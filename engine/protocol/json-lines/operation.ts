@@ -181,11 +181,11 @@ function plainOperationOf(name: unknown, body: Body, context: ParseContext): Ope
 function transactionOperationOf(item: unknown, what: string, context: ParseContext): Operation {
   if (typeof item !== 'object' || item === null || Array.isArray(item)) invalid(`${what} must be an object`);
   const body = item as Body;
-  const name = body.command ?? body.type;
   if ((body.session ?? body.seq ?? null) !== null)
     invalid(`${what}: "session" and "seq" belong on the txn, not on its operations`);
   return (
-    operationOf(name, body, context) ?? invalid(`${what}: "command" must be a key operation, such as set`)
+    operationOf(body.command, body, context) ??
+    invalid(`${what}: "command" must be a key operation, such as set`)
   );
 }
 

@@ -259,7 +259,7 @@ export function parseRequest(line: string, limits: JsonLimits = DEFAULT_JSON_LIM
     );
   }
   try {
-    return requestOf(id as RequestId, body.command ?? body.type, body, new ParseContext(line, limits));
+    return requestOf(id as RequestId, body.command, body, new ParseContext(line, limits));
   } catch (error) {
     if (error instanceof Refusal) return refused(id as RequestId, error.code, error.message);
     throw error;

@@ -4,17 +4,7 @@ import { type Body, invalid } from './body.ts';
 import { type FieldOwner, findNearMiss, intendedField } from './near-miss.ts';
 
 /** The fields that any request may have. */
-const ENVELOPE = [
-  'command',
-  'id',
-  'session',
-  'client',
-  'seq',
-  'pending_from',
-  'forward',
-  'type',
-  'consistency',
-];
+const ENVELOPE = ['command', 'id', 'session', 'client', 'seq', 'pending_from', 'forward', 'consistency'];
 const EXPIRY = ['ttl_ms', 'expires_at', 'keep_ttl'];
 const SET_OPTIONS = [...EXPIRY, 'only_if', 'return_previous'];
 

@@ -70,10 +70,8 @@ export async function answerKeyCommand(client: KeyClient, command: Formatted<Key
 
 async function answerOperations(client: KeyClient, command: Operations): Promise<Answer> {
   const { operations, format } = command;
-  const { results, receipt, note } = await (command.isAtomic ? runAtomically : runSeparately)(
-    client,
-    command,
-  );
+  const isAtomic = operations.length > 1 && !command.isSeparate;
+  const { results, receipt, note } = await (isAtomic ? runAtomically : runSeparately)(client, command);
   const failure = results.find((result) => result instanceof ClientError);
   const values = results.filter((result): result is TransactionResult => !(result instanceof ClientError));
   if (failure !== undefined && values.length === 0) throw failure;

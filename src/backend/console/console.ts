@@ -27,7 +27,7 @@ import { isKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts
 import { answerRedisCommand } from './console-redis.ts';
 import { memberLines, statusLines } from './console-status.ts';
 import type { ConsoleWatches } from './console-watches.ts';
-import { performLine, replyTo, succeeded } from './replies.ts';
+import { needlessStart, performLine, replyTo, succeeded } from './replies.ts';
 import { trackKeyCommand, trackRedisCommand } from './tracked-commands.ts';
 import type { WriteTracker } from './write-tracker.ts';
 
@@ -66,7 +66,9 @@ export class PanelConsole {
 
   /** Parses and performs a line of a lesson. */
   execute(line: string): Promise<ConsoleReply> {
-    return performLine(line, 'stored', (command) => {
+    return performLine(line, async (command) => {
+      const needless = needlessStart(command, this.#options.view());
+      if (needless !== null) return needless;
       const isLinkFault = command.type === 'partition' || command.type === 'link';
       return this.perform(isLinkFault ? { ...command, isStored: true } : command, line);
     });

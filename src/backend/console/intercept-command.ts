@@ -10,8 +10,7 @@ import { refusalOf } from '../../shared/console/refusal.ts';
 import { NOTHING_HELD } from '../../shared/console/state-obstacle.ts';
 import type { AppInfo, Confirmed, ConsoleReply } from '../../shared/contract.ts';
 import { modeOf } from '../../shared/mode.ts';
-import { done } from './console.ts';
-import { failed, succeeded } from './replies.ts';
+import { failed, needlessStart } from './replies.ts';
 
 /** The time in which even a busy node reports the effect of a command. */
 const REPORT_MS = 250;
@@ -72,13 +71,4 @@ function withResolvedTarget(command: ConsoleCommand, view: ClusterView): Console
   if (!('target' in command) || !command.target) return command;
   const nodeId = findTarget(view, command.target)?.process.nodeId;
   return nodeId === undefined ? command : { ...command, target: { kind: 'node', nodeId } };
-}
-
-/** Returns the reply to a user's `start` of a node that is not down, and null for any other command. */
-function needlessStart(command: ConsoleCommand, view: ClusterView): ConsoleReply | null {
-  if (command.type !== 'restart' || !command.ifDown) return null;
-  const { nodeId, state } = findTarget(view, command.target)?.process ?? {};
-  if (state !== 'running' && state !== 'paused' && state !== 'starting') return null;
-  const verb = state === 'paused' ? 'resume' : 'restart';
-  return succeeded(done(`n${nodeId} is already ${state}. Run "${verb} n${nodeId}" to ${verb} it`));
 }

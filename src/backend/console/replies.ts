@@ -1,17 +1,17 @@
 // Builds the replies to commands, and routes both command channels to a backend's `perform`.
 
 import { ClientError } from '../../../engine/client/client-error.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
-import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { keywordAsKeyHint, punctuationHint } from '../../shared/console/dialects.ts';
-import { storedLineOf } from '../../shared/console/exact-lines.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { modeRefusalOf } from '../../shared/console/refusal.ts';
 import type { Confirmed, ConsoleReply, Permitted } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
 import type { CallHandlers } from '../backend.ts';
 
-/** `line` is the command as a lesson or link would store it. It is absent if the command came from a control. */
+/** `line` is absent if the command came from a control. */
 export type Perform = (
   command: ConsoleCommand,
   source: Permitted & Confirmed & { line?: string },
@@ -21,8 +21,8 @@ export function commandHandlers(perform: Perform): CallHandlers<'command' | 'con
   return {
     command: ({ command, ...source }) => perform(command, source),
     'console:execute': (source) =>
-      performLine(source.line, 'typed', async (command) => {
-        const reply = await perform(command, { ...source, line: storedLineOf(source.line, command) });
+      performLine(source.line, async (command) => {
+        const reply = await perform(command, source);
         const text = keywordAsKeyHint(command) ?? punctuationHint(source.line, command);
         if (text === null) return reply;
         // Only the first line is shown beside the prompt. An unknown outcome matters more than the hint.
@@ -36,10 +36,9 @@ export function commandHandlers(perform: Perform): CallHandlers<'command' | 'con
 
 export async function performLine(
   line: string,
-  origin: 'stored' | 'typed',
   perform: (command: ConsoleCommand) => Promise<ConsoleReply>,
 ): Promise<ConsoleReply> {
-  const parsed = parseConsoleLine(line, origin);
+  const parsed = parseConsoleLine(line);
   if (!parsed.ok) return failed('SYNTAX', parsed.message);
   return parsed.command === null ? succeeded([]) : perform(parsed.command);
 }
@@ -64,4 +63,15 @@ export function failed(code: string, text: string): ConsoleReply {
 
 export function errorReply(error: Error): ConsoleReply {
   return failed(error instanceof ClientError ? error.code : 'FAILED', error.message);
+}
+
+/** Returns the reply to `start` of a node that is not down, and null for any other command. */
+export function needlessStart(command: ConsoleCommand, view: ClusterView): ConsoleReply | null {
+  if (command.type !== 'restart' || !command.ifDown) return null;
+  const { nodeId, state } = findTarget(view, command.target)?.process ?? {};
+  if (state !== 'running' && state !== 'paused' && state !== 'starting') return null;
+  const verb = state === 'paused' ? 'resume' : 'restart';
+  return succeeded([
+    { tone: 'ok', text: `n${nodeId} is already ${state}. Run "${verb} n${nodeId}" to ${verb} it` },
+  ]);
 }

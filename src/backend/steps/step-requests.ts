@@ -5,6 +5,7 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import type { NodeTarget } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
+import { withoutPrefixes } from '../../shared/console/line.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { keyReply, nodeOf } from '../console/console.ts';
 import type { KeyClient, KeyCommand } from '../console/console-keys.ts';
@@ -64,7 +65,7 @@ export class StepRequests {
     const write = this.#lastWrite;
     if (write === null) throw new Error('There is no write to retry. Send one first, for example "incr x".');
     const nodeId = target === null ? leaderIdOf(view()) : nodeOf(view(), target);
-    const line = `retry n${nodeId} (${write.line.replace(/^(exact )?(at\s+\S+\s+)?/i, '')})`;
+    const line = `retry n${nodeId} (${withoutPrefixes(write.line)})`;
     const identity = steps.rules().sessions ? write.identity : null;
     return this.#attempt({ ...write, line, identity, isRetry: true }, { kind: 'node', nodeId }, requestId);
   }

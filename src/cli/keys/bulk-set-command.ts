@@ -5,7 +5,10 @@ import { withoutExpired } from '../../../engine/client/backup-file.ts';
 import type { BulkItem } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { DEFAULT_JSON_LIMITS } from '../../../engine/protocol/json-lines/line.ts';
+import { Refusal } from '../../shared/console/arguments.ts';
+import { Brackets, isOpeningBracket, startsLikeJson } from '../../shared/console/brackets.ts';
 import { counted } from '../../shared/console/counted.ts';
+import { parseJsonBatch } from '../../shared/console/json-request.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type WriteFlags, withClient, withWriteOptions, writeOptions } from '../common/client-options.ts';
 import { EXIT_CODES_HELP } from '../common/exit-code.ts';
@@ -24,7 +27,7 @@ export function addBulkSet(program: Command): void {
         .command('bulk-set')
         .aliases(['bulk_set', 'mset'])
         .description('set several keys atomically')
-        .argument('[items...]', 'key=value pairs, or alternating keys and values'),
+        .argument('[items...]', 'key=value pairs, alternating keys and values, or one JSON object or array'),
     ),
   )
     .option('-f, --file <file>', 'read items from a JSON, CSV or .env file; - for standard input')
@@ -104,10 +107,12 @@ async function itemsFromFile(file: string, flags: BulkFlags): Promise<BulkItem[]
   return list.items;
 }
 
-/** Reads `a=1 b=2`, or `a 1 b 2` if there is no --file and no key contains `=`. */
+/** Reads one JSON batch, `a=1 b=2`, or `a 1 b 2` if there is no --file and no key contains `=`. */
 function itemsFromArguments(args: readonly string[], flags: BulkFlags): BulkItem[] {
+  const [first = ''] = args;
+  if (args.length === 1 && isOpeningBracket(first[0]) && equalsIn(first) < 0) return itemsFromJson(first);
   const keys = args.filter((_, at) => at % 2 === 0);
-  if (flags.file !== undefined || keys.some((key) => key === '' || key.includes('=')))
+  if (flags.file !== undefined || keys.some((key) => key === '' || equalsIn(key) >= 0))
     return args.map((argument) => itemFromArgument(argument, flags));
   const file = keys.find((key) => existsSync(key) && !statSync(key).isDirectory());
   if (file !== undefined)
@@ -117,8 +122,30 @@ function itemsFromArguments(args: readonly string[], flags: BulkFlags): BulkItem
   return keys.map((key, at) => [key, parseValue(args[2 * at + 1] ?? '', flags)]);
 }
 
+/** Returns the position of the first `=` after the brackets with which the argument may start, or -1. */
+function equalsIn(argument: string): number {
+  if (!isOpeningBracket(argument[0])) return argument.indexOf('=');
+  const end = new Brackets(argument).endOf(0);
+  return end === null && startsLikeJson(argument, 0) ? -1 : argument.indexOf('=', end ?? 0);
+}
+
+function itemsFromJson(json: string): BulkItem[] {
+  if (!new Brackets(json).isJson(json))
+    throw new UsageError(
+      `invalid item "${json}": expected key=value or valid JSON. In a shell, put JSON in single quotes`,
+    );
+  try {
+    const command = parseJsonBatch(json);
+    const [batch] = command.type === 'operations' ? command.operations : [];
+    const items = batch?.command === 'bulk_set' ? batch.items : [];
+    return items.map(({ key, value, ...expiry }) => [key, value, expiry]);
+  } catch (error) {
+    throw error instanceof Refusal ? new UsageError(error.message) : error;
+  }
+}
+
 function itemFromArgument(argument: string, flags: ValueFlags): BulkItem {
-  const equals = argument.indexOf('=');
+  const equals = equalsIn(argument);
   if (equals < 1)
     throw new UsageError(
       `invalid item "${argument}": expected key=value, as in "quorumlab bulk-set a=1 b=2"`,

@@ -20,7 +20,7 @@ const MESSAGE_CHARACTERS_MAX = 1000;
 export function parseTransaction(text: string): JsonText | TransactionRequest {
   if (text.trimStart().startsWith('{')) return parseJson(text);
   const source = `txn\n${text.replace(LEADING_TXN, '')}`;
-  const parsed = parseConsoleLine(source, 'file');
+  const parsed = parseConsoleLine(source);
   if (parsed.ok) {
     if (parsed.command?.type === 'txn') return parsed.command.request;
     throw new UsageError('invalid transaction: expected "if … then … else …" or a JSON object');
@@ -55,7 +55,7 @@ function commentThatFails(source: string, position: number): string | null {
   const candidates = words.filter(({ text, quoted }) => !quoted && COMMENT.test(text));
   for (const word of candidates.slice(0, 2)) {
     const cut = start + word.start;
-    const without = parseConsoleLine(source.slice(0, cut) + source.slice(end), 'file');
+    const without = parseConsoleLine(source.slice(0, cut) + source.slice(end));
     if (without.ok || (without.position ?? 0) > cut) return source.slice(cut, end).trimEnd();
   }
   return null;

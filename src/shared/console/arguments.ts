@@ -12,7 +12,7 @@ export class Refusal extends Error {
 }
 
 /** Runs `parse`, and gives a Refusal that it throws the position of `word`. */
-export function locatedAt<Result>(word: Word | undefined, parse: () => Result): Result {
+export function locatedAt<Result>(word: Pick<Word, 'start'> | undefined, parse: () => Result): Result {
   try {
     return parse();
   } catch (error) {
@@ -44,12 +44,13 @@ export function splitOptions<Table extends OptionTable>(
       plain.push(word);
       continue;
     }
-    const written = word.equals < 0 ? word.text : word.text.slice(0, word.equals);
+    const equals = word.text.indexOf('=');
+    const written = equals < 0 ? word.text : word.text.slice(0, equals);
     const [name, option] =
       Object.entries(table).find(([each]) => flagOf(each) === written.toLowerCase()) ??
       wrongArguments(help, `Unknown option ${written}.`);
-    let given = word.equals < 0 ? '' : word.text.slice(word.equals + 1);
-    if (word.equals < 0 && option.takes !== undefined) {
+    let given = equals < 0 ? '' : word.text.slice(equals + 1);
+    if (equals < 0 && option.takes !== undefined) {
       position += 1;
       given = words[position]?.text ?? '';
     }

@@ -48,8 +48,8 @@ export type SteppingCommand =
 
 export type ConsoleCommand =
   | SteppingCommand
-  /** With `isAtomic` they are one transaction, and otherwise separate requests. */
-  | { type: 'operations'; operations: readonly TransactionOperation[]; isAtomic?: true }
+  /** Several operations are one transaction, or with `isSeparate` one request each. */
+  | { type: 'operations'; operations: readonly TransactionOperation[]; isSeparate?: true }
   /** Runs on a node's Redis API. `argv` starts with the name in lower case. */
   | { type: 'redis'; argv: readonly [string, ...string[]]; target?: NodeTarget }
   | { type: 'txn'; request: TransactionRequest }
@@ -69,7 +69,7 @@ export type ConsoleCommand =
   /** Replaces the voter `target` with the learner `by`. */
   | { type: 'memberReplace'; target: NodeTarget; by: NodeId }
   | { type: 'kill' | 'pause' | 'resume' | 'stop' | 'campaign' | 'snapshot' | 'wipe'; target: NodeTarget }
-  /** `ifDown` leaves a running node alone. Lessons and links ignore it. */
+  /** `ifDown` leaves a running node alone. */
   | { type: 'restart'; target: NodeTarget; ifDown?: Flag }
   /** `target` null: all nodes. `seed` null: any. `discard` loses all unsynced data instead of tearing it. */
   | { type: 'powerCut'; target: NodeTarget | null; seed: number | null; discard?: Flag }

@@ -163,7 +163,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'nodes',
     arguments: [target],
-    summary: 'Start a node that is down. In a lesson, it also restarts a running node.',
+    summary: 'Start a node that is down.',
     examples: ['start n2'],
   },
   {

@@ -61,7 +61,7 @@ function wordAt(
   line: string,
   cursor: number,
 ): { word: Pick<Word, 'start' | 'end'>; index: number; words: Word[] } {
-  const words = splitWords(line, Infinity, { json: true });
+  const words = splitWords(line);
   const index = words.findIndex((word) => cursor >= word.start && cursor <= word.end);
   const word = words[index];
   if (word) return { word, index, words };

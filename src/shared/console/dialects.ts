@@ -1,13 +1,13 @@
-// Parses the forms of redis-cli and etcdctl. They apply only to lines that the console's own grammar rejects.
+// Parses the forms of redis-cli and etcdctl. The name of a command and the shape of its arguments select them.
 import { refuse } from './arguments.ts';
+import { isOpeningBracket } from './brackets.ts';
 import type { CommandHelp, ConsoleCommand } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { findCommand } from './commands.ts';
 import { NO_OPEN_TRANSACTION, NO_TABLES } from './equivalents.ts';
-import { EXACT_PREFIX } from './exact-lines.ts';
 import { parseJsonBatch } from './json-request.ts';
-import { parseOperationCommand } from './key-grammar.ts';
-import { splitWords, type Word } from './line.ts';
+import { parseOperationCommand, rejectBulkOptions } from './key-grammar.ts';
+import { malformedJson, splitWords, type Word, withoutPrefixes } from './line.ts';
 import { optionArguments, SET_OPTIONS } from './options.ts';
 import { parseRedisCommand, REDIS_HELP } from './redis-grammar.ts';
 
@@ -48,11 +48,10 @@ export function keywordAsKeyHint(command: ConsoleCommand): string | null {
 /** Returns a hint if a key or value of the typed line ends with an unquoted semicolon or comma, and null otherwise. */
 export function punctuationHint(source: string, command: ConsoleCommand): string | null {
   if (!COMMAND_TABLE[command.type].isClient) return null;
-  const line = source.replace(EXACT_PREFIX, '');
-  const words = splitWords(line, Infinity, { json: true });
-  const name = findCommand(words[0]?.text ?? '')?.name === 'at' ? words[2] : words[0];
+  const line = withoutPrefixes(source);
+  const words = splitWords(line);
   // In a transaction, semicolons separate the operations.
-  const ending = findCommand(name?.text ?? '')?.name === 'txn' ? /,$/ : /[;,]$/;
+  const ending = findCommand(words[0]?.text ?? '')?.name === 'txn' ? /,$/ : /[;,]$/;
   const word = words.find(({ text, quoted }) => !quoted && ending.test(text));
   if (word === undefined) return null;
   const excerpt = line.slice(0, word.end).slice(-EXCERPT_CHARS_MAX).split(/\s/).at(-1);
@@ -70,16 +69,26 @@ export function findAnyCommand(name: string): CommandHelp | null {
 export function parseDialect([first, ...words]: readonly Word[]): ConsoleCommand | null {
   const name = first?.text.toLowerCase() ?? '';
   if (name === 'put') return parseOperationCommand(PUT, words, 'set');
-  const ownName = findCommand(name)?.name ?? '';
-  const advice = PREFIX_ADVICE[ownName];
-  if (advice !== undefined && words.some(({ text, quoted }) => !quoted && text === '--prefix'))
-    refuse(`${name} has no --prefix option. ${advice}`);
-  if (ownName === 'bulk-set' && words.length === 1 && words[0]?.json === 'valid')
-    return parseJsonBatch(words[0].text);
-  // Malformed JSON such as {a: 1} must not be stored as a key and a value.
-  if (ownName === 'bulk-set' && words[0]?.json === undefined && words.every(({ json }) => json !== 'invalid'))
-    return parseRedisCommand('mset', words);
+  const help = findCommand(name);
+  if (help?.name === 'bulk-set') return parseBulkDialect(help, name, words);
+  const advice = PREFIX_ADVICE[help?.name ?? ''];
+  const prefixAt = words.findLastIndex(({ text, quoted }) => !quoted && text === '--prefix');
+  const isKey = prefixAt === 0 && (name === 'get' || (words.length === 1 && name !== 'watch'));
+  if (advice !== undefined && prefixAt >= 0 && !isKey) refuse(`${name} has no --prefix option. ${advice}`);
   if (name === 'start' && /^transaction;?$/i.test(words[0]?.text ?? '')) refuse(NO_OPEN_TRANSACTION);
   if (name === 'drop' && /^table$/i.test(words[0]?.text ?? '')) refuse(NO_TABLES);
   return parseRedisCommand(name, words);
+}
+
+/** Parses one JSON batch, or keys and values in turn. Returns null if the first word is a pair, which all words must then be. */
+function parseBulkDialect(help: CommandHelp, name: string, words: readonly Word[]): ConsoleCommand | null {
+  const [first] = words;
+  if (first === undefined || first.equals >= 0) return null;
+  rejectBulkOptions(help, words);
+  if (words.length === 1 && first.isJson) return parseJsonBatch(first.text);
+  if (words.length === 1 && !first.quoted && isOpeningBracket(first.text[0]))
+    refuse(malformedJson(first.text));
+  // As in Redis, the first of several arguments of MSET is a key.
+  if (first.isJson && name !== 'mset') return null;
+  return parseRedisCommand('mset', words);
 }

@@ -1,6 +1,7 @@
 // Parses a console line into a ConsoleCommand, or into an error message that shows how to write it. Whether a node exists is
 // checked later, when the command is carried out.
 
+import { findInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import {
   figureOfFault,
   isNamedDiskFault,
@@ -25,13 +26,14 @@ import {
 import type { CommandHelp, ConsoleCommand, NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { FAULT_CHOICES, findCommand, LOAD_DEFAULTS } from './commands.ts';
-import { curlyQuoteIn } from './copy-damage.ts';
+import { withLegacyComparisons } from './comparisons.ts';
+import { curlyQuoteIn, longDashRefusal } from './copy-damage.ts';
 import { findAnyCommand, parseDialect } from './dialects.ts';
-import { EXACT_PREFIX, exactCommand, protectJson, refuseCopyDamage } from './exact-lines.ts';
+import { hasBytes, withBytes } from './escapes.ts';
 import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
-import { type LineOrigin, splitWords, WORDS_MAX, type Word } from './line.ts';
+import { MODIFIERS, splitWords, WORDS_MAX, type Word } from './line.ts';
 import { LOAD_OPTIONS } from './options.ts';
 import { parseStepCommand } from './step-grammar.ts';
 import { parseTiming } from './timing-grammar.ts';
@@ -39,8 +41,6 @@ import { unknownCommand } from './unknown-command.ts';
 
 const SEED_MAX = 2 ** 32 - 1;
 const AT_NEEDS_KEY_COMMAND = 'Expected a key command after the node, other than watch or unwatch.';
-const MALFORMED_JSON =
-  'An argument that starts with { or [ is not valid JSON. Correct it, or put it in single quotes to use it as text.';
 
 /** The option of a command that sets the field of the same name. */
 const FLAGS: Readonly<Record<string, string>> = {
@@ -55,34 +55,19 @@ export type ParsedLine =
   | { ok: true; command: ConsoleCommand | null }
   | { ok: false; message: string; position?: number };
 
-/**
- * The console's own grammar has priority. A line that it rejects may be in the form of Redis, etcdctl or JSON.
- * `del --prefix job` is rejected if it is typed, but deletes two keys in a stored lesson or link. See also exact-lines.ts.
- */
-export function parseConsoleLine(input: string, origin: LineOrigin = 'stored'): ParsedLine {
-  const source = origin === 'typed' ? protectJson(input) : input;
-  if (source === null) return { ok: false, message: MALFORMED_JSON };
-  const line = source.replace(EXACT_PREFIX, (prefix) => ' '.repeat(prefix.length));
-  const escapes = origin === 'typed' || line !== source;
-  const words = splitWords(line, WORDS_MAX + 1, { escapes }).map((word) => ({ ...word, origin }));
+/** Parses a line of the prompt, a lesson or a link, or the input of `quorumlab txn`. */
+export function parseConsoleLine(line: string): ParsedLine {
+  // The semicolons of a transaction do not count against the limit.
+  const words = splitWords(line, 2 * WORDS_MAX + 1);
   if (words[0] === undefined || words[0].text.startsWith('#')) return { ok: true, command: null };
-  const parse = (given: readonly Word[], read: () => ConsoleCommand): ParsedLine =>
-    attempt(line, () => {
-      if (origin === 'typed') refuseCopyDamage(line, given);
-      return escapes ? exactCommand(read(), given) : read();
-    });
-  const own = parse(words, () => parseWords(checkWords(line, words)));
-  if (own.ok) return own;
-  const jsonWords = splitWords(line, WORDS_MAX + 1, { json: true, escapes });
-  if (origin !== 'stored') for (const word of jsonWords) word.origin = origin;
-  const other = parse(jsonWords, () => parseOtherForms(line, jsonWords));
-  if (other.ok || jsonWords.findIndex(({ json }) => json === 'invalid') < 1) return other;
-  return { ...other, message: `A value that starts with { or [ is not valid JSON. ${other.message}` };
-}
-
-function attempt(line: string, parse: () => ConsoleCommand): ParsedLine {
   try {
-    return { ok: true, command: parse() };
+    if (words.length > 2 * WORDS_MAX || words.filter(({ text }) => text !== ';').length > WORDS_MAX)
+      refuse(`The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`);
+    rejectInvisible(line);
+    const modifier = MODIFIERS.find((name) => name === words[0]?.text.toLowerCase() && words.length > 1);
+    const command = parseAt(line, words.slice(modifier === undefined ? 0 : 1));
+    if (modifier === 'legacy') return { ok: true, command: withLegacyComparisons(command) };
+    return { ok: true, command: modifier === 'separately' ? asSeparateRequests(command) : command };
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     const { message, position } = error;
@@ -90,48 +75,68 @@ function attempt(line: string, parse: () => ConsoleCommand): ParsedLine {
   }
 }
 
-function parseOtherForms(line: string, words: readonly Word[]): ConsoleCommand {
+function asSeparateRequests(command: ConsoleCommand): ConsoleCommand {
+  if (command.type === 'at') return { ...command, command: asSeparateRequests(command.command) };
+  if (command.type !== 'operations')
+    refuse('"separately" needs a command on keys, as in: separately get a b');
+  return { ...command, isSeparate: true };
+}
+
+/** Parses a command with its optional `at NODE`. */
+function parseAt(line: string, words: readonly Word[]): ConsoleCommand {
   const help = findCommand(words[0]?.text ?? '');
-  const inner = help?.name === 'at' ? words.slice(2) : words;
-  const start = inner[0]?.start ?? line.length;
-  const name = inner[0]?.text ?? '';
-  // An unknown command is reported before its quotes, which in SQL follow other rules.
-  if (/^[a-z]+$/i.test(name) && findAnyCommand(name) === null) refuse(unknownCommand(name));
-  const command =
-    line[start] === '{' ? parseJsonRequest(line.slice(start)) : parseDialect(checkWords(line, inner));
-  if (command === null) return parseWords(checkWords(line, words));
-  if (help?.name !== 'at') return command;
-  if (command.type === 'redis') return { ...command, target: targetOf(help, words[1]?.text) };
+  if (help?.name !== 'at') return parseWords(line, words);
+  const name = words[2]?.text ?? wrongArguments(help, AT_NEEDS_KEY_COMMAND);
+  if ((findCommand(name)?.group ?? 'keys') !== 'keys') wrongArguments(help, AT_NEEDS_KEY_COMMAND);
+  const target = targetOf(help, words[1]?.text);
+  const command = parseWords(line, words.slice(2));
+  if (command.type === 'redis') return { ...command, target };
   const { isClient, isMove } = COMMAND_TABLE[command.type];
   if (!isClient || !isMove) wrongArguments(help, AT_NEEDS_KEY_COMMAND);
-  return { type: 'at', target: targetOf(help, words[1]?.text), command };
+  return { type: 'at', target, command };
 }
 
-/** Rejects too many words and misplaced quotes. */
-function checkWords(line: string, words: readonly Word[]): readonly Word[] {
-  if (words.length > WORDS_MAX)
-    refuse(`The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`);
-  for (const word of words) {
-    const curly = curlyQuoteIn(line.slice(word.start, word.end));
-    if (curly !== null)
-      locatedAt(word, () =>
-        refuse(
-          `The command contains a curly quote (${curly}). Replace it with a straight quote ("), or put straight quotes around text that contains it.`,
-        ),
-      );
-  }
-  const open = words.find((word) => word.open);
-  if (open) locatedAt(open, () => refuse('Unterminated quote. Close it, or escape it as \\".'));
-  const glued = words.find(
-    (word, position) =>
-      position > 0 && word.start === words[position - 1]?.end && !/^;/.test(word.quoted ? '' : word.text),
+/** The name and the shape of the arguments select one form: a JSON request, that of Redis or etcdctl, or the console's own. */
+function parseWords(line: string, words: readonly Word[]): ConsoleCommand {
+  const { start = 0, text: name = '' } = words[0] ?? {};
+  if (line[start] === '{') return parseJsonRequest(line.slice(start));
+  // An unknown command is reported before its quotes, which in SQL follow other rules.
+  if (/^[a-z]+$/i.test(name) && findAnyCommand(name) === null) refuse(unknownCommand(name));
+  for (const word of words) locatedAt(word, () => checkWord(word, line.slice(word.start, word.end)));
+  const command = parseDialect(words) ?? parseOwnForm(words);
+  if (!words.some(({ text }) => hasBytes(text))) return command;
+  if (command.type !== 'operations' && command.type !== 'txn')
+    refuse('This command accepts only UTF-8 text, but the escapes \\x are not valid UTF-8.');
+  return withBytes(command);
+}
+
+function rejectInvisible(line: string): void {
+  const hidden = findInvisible(line);
+  if (hidden === null) return;
+  const { name, position } = hidden;
+  const before = line.slice(Math.max(0, position - 12), position);
+  const alternative = name.length === 6 ? `, or write it as \\u${name.slice(2)} in double quotes` : '';
+  locatedAt({ start: position }, () =>
+    refuse(
+      `The line contains the invisible character ${name} ${before === '' ? 'at its start' : `after "${before}"`}. Remove it${alternative}.`,
+    ),
   );
-  if (glued)
-    locatedAt(glued, () => refuse(`Expected a space between the closing quote and "${glued.text}".`));
-  return words;
 }
 
-function parseWords([first, ...rest]: readonly Word[]): ConsoleCommand {
+/** Rejects a word that is malformed, or that copying has damaged. */
+function checkWord({ text, quoted, error }: Word, typed: string): void {
+  const curly = curlyQuoteIn(typed);
+  if (curly !== null)
+    refuse(
+      `The command contains a curly quote (${curly}). Replace it with a straight quote ("), or put straight quotes around text that contains it.`,
+    );
+  if (error !== undefined) refuse(error);
+  const dash = quoted ? null : longDashRefusal(text);
+  if (dash !== null) refuse(`${dash} Put a key or a value with this dash in quotes.`);
+}
+
+/** Parses the words of a command that is in the console's own form. Throws a Refusal. */
+export function parseOwnForm([first, ...rest]: readonly Word[]): ConsoleCommand {
   const name = first?.text ?? '';
   return parseCommand(findCommand(name) ?? refuse(unknownCommand(name)), rest);
 }
@@ -226,8 +231,6 @@ function parseClusterCommand(help: CommandHelp, words: readonly Word[]): Console
       return parseMember(help, words);
     case 'load':
       return parseLoad(help, words);
-    case 'at':
-      return parseAt(help, words);
     case 'timing':
       return parseTiming(help, words);
     case 'pace': {
@@ -251,14 +254,6 @@ function parseClusterCommand(help: CommandHelp, words: readonly Word[]): Console
     default:
       return refuse(`${help.name} is not implemented in the console.`);
   }
-}
-
-function parseAt(help: CommandHelp, [node, name, ...words]: readonly Word[]): ConsoleCommand {
-  const inner = findCommand(name?.text ?? '');
-  if (inner === null || inner.group !== 'keys' || inner.name.endsWith('watch')) {
-    return wrongArguments(help, AT_NEEDS_KEY_COMMAND);
-  }
-  return { type: 'at', target: targetOf(help, node?.text), command: parseCommand(inner, words) };
 }
 
 function parseCorrupt(help: CommandHelp, words: readonly Word[]): ConsoleCommand {

@@ -18,6 +18,7 @@ import {
 import { checkCount, locatedAt, Refusal, refuse, splitOptions, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, ConsoleCommand } from './command.ts';
 import { findCommand } from './commands.ts';
+import { matchingJson } from './comparisons.ts';
 import { longDashRefusal } from './copy-damage.ts';
 import { parseDuration } from './durations.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
@@ -31,10 +32,8 @@ import {
   type ValuesOf,
   WATCH_OPTIONS,
 } from './options.ts';
-import { CONDITION, isSyntax, shownKey } from './quoting.ts';
+import { CLI_SYNTAX, CONDITION, isSyntax, shownKey } from './quoting.ts';
 
-/** Of a transaction, between semicolons. */
-const PARTS_MAX = 25_000;
 const INT64_CHARS_MAX = String(-(2n ** 63n)).length;
 /** The operations of a line are sent concurrently. */
 const OPERATIONS_MAX = 1000;
@@ -62,6 +61,7 @@ function parseOperations(
       return [parseSet(help, words)];
     case 'bulk-set':
       checkCount(help, words, 1, Infinity);
+      rejectBulkOptions(help, words);
       if (words.slice(0, -1).some(({ text, quoted }) => !quoted && text.endsWith(';')))
         wrongArguments(help, 'Separate pairs with spaces. Quote a value that ends with a semicolon.');
       return [{ command: 'bulk_set', items: words.map((word) => pairOf(help, word)) }];
@@ -112,11 +112,9 @@ function parseKeyOperation(
   return [{ command: name, key: textOf(help, words[0]), ...Object.fromEntries(given) }];
 }
 
-/** Rejects a typed `DELETE [* or alias] FROM users`, which would delete each word as a key. */
+/** Rejects `DELETE [* or alias] FROM users`, which would delete each word as a key. */
 function rejectSqlDelete(words: readonly Word[]): void {
-  const at = words.findIndex(
-    ({ origin, quoted, text }) => origin === 'typed' && !quoted && /^\*?from$/i.test(text),
-  );
+  const at = words.findIndex(({ quoted, text }) => !quoted && /^\*?from$/i.test(text));
   const from = words[at];
   if (from === undefined || at === words.length - 1) return;
   const keys = words.slice(0, at + 2).map((word) => (word === from ? `"${word.text}"` : shownKey(word.text)));
@@ -127,13 +125,10 @@ function rejectSqlDelete(words: readonly Word[]): void {
 
 /** Behind a first key: what begins a comment, an option, a condition or another command. `delete` would take all of it for keys. */
 function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
-  for (const [at, { text, quoted, origin }] of words.entries()) {
+  for (const [at, { text, quoted }] of words.entries()) {
     const goesOn = at < words.length - 1 && /[;,]$/.test(text);
     const beginsOther = at > 0 && isSyntax(text);
-    const mayBeOption = origin !== 'stored' && words.length > 1 && !isRead(help.name);
-    const isOption = mayBeOption && text.startsWith('--');
-    const dash = mayBeOption && origin === 'file' && !quoted ? longDashRefusal(text) : null;
-    if (dash !== null) wrongArguments(help, `${dash} If it is a key, put it in quotes.`);
+    const isOption = words.length > 1 && !isRead(help.name) && text.startsWith('--');
     if (!quoted && (isOption || goesOn || beginsOther))
       wrongArguments(help, `${help.name} accepts only keys. If "${text}" is a key, put it in quotes.`);
   }
@@ -141,7 +136,7 @@ function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
 
 /** Operations, of words that a shell has cut. A string says what is wrong with them. */
 export function parseArguments(help: CommandHelp, words: readonly string[]): TransactionOperation[] | string {
-  const quoted = { start: 0, end: 0, quoted: true, open: false, equals: -1 };
+  const quoted = { start: 0, end: 0, quoted: true, equals: -1 };
   // The shell has taken the quotes away that would tell a key from a condition.
   const condition =
     !isRead(help.name) && help.arguments[0]?.repeated && words.slice(1).find((word) => CONDITION.test(word));
@@ -202,17 +197,26 @@ export function casOperation(
       : 'Specify the expected value and the new value.';
   }
   const [expected = null] = absent ? [] : values;
-  return { command: 'cas', key, expected, value: values.at(-1) ?? null };
+  return { command: 'cas', key, expected, value: values.at(-1) ?? null, ...matchingJson(expected) };
 }
 
 function durationOf(help: CommandHelp, given: string): number {
   return parseDuration(given) ?? wrongArguments(help, `"${given}" is not ${DURATION}.`);
 }
 
+/** Rejects what only the CLI's bulk-set can do, because it would be stored as a key or a value. */
+export function rejectBulkOptions(help: CommandHelp, words: readonly Word[]): void {
+  const option = words.find(
+    ({ text, quoted }, at) => !quoted && (at % 2 === 0 ? CLI_SYNTAX : /^--/).test(text),
+  );
+  if (option !== undefined)
+    refuse(
+      `In the console, ${help.name} has no options and reads no files. To load a file, run "quorumlab bulk-set --file FILE" in a terminal. If "${option.text}" is data, put it in quotes.`,
+    );
+}
+
 function pairOf(help: CommandHelp, word: Word): { key: string; value: string } {
   if (word.equals < 1) wrongArguments(help, `Invalid pair "${word.text}": expected key=value.`);
-  if (!word.quoted && word.text.startsWith('--'))
-    wrongArguments(help, `${help.name} has no options. Quote a key that starts with --.`);
   return { key: word.text.slice(0, word.equals), value: word.text.slice(word.equals + 1) };
 }
 
@@ -232,17 +236,10 @@ export function parseWatch(help: CommandHelp, words: readonly Word[]): ConsoleCo
 
 /** Parses `[if CONDITION and CONDITION …] then OPERATION; OPERATION … [else OPERATION; …]`. Without `if`, `then` is optional. */
 export function parseTransaction(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  const parts = words.reduce(
-    (sum, { text, quoted }) => sum + (quoted ? 0 : text.split(';', PARTS_MAX).length - 1),
-    1,
-  );
-  if (parts >= PARTS_MAX)
-    wrongArguments(help, `The transaction is too long: it must have fewer than ${PARTS_MAX} operations.`);
-  const tokens = words.flatMap(splitSemicolons);
   const clauses = new Map<string, Word[]>();
-  let clause: Word[] | null = findCommand(tokens[0]?.text ?? '') === null ? null : [];
+  let clause: Word[] | null = findCommand(words[0]?.text ?? '') === null ? null : [];
   if (clause !== null) clauses.set('then', clause);
-  for (const word of tokens) {
+  for (const word of words) {
     const name = word.quoted ? '' : word.text.toLowerCase();
     if (beginsClause(name, clauses)) {
       clause = [];
@@ -279,14 +276,6 @@ function beginsClause(name: string, clauses: ReadonlyMap<string, unknown>): bool
   return name === 'else' && clauses.has('then') && !clauses.has('else');
 }
 
-/** Makes each semicolon outside of quotes a word of its own. */
-function splitSemicolons(word: Word): Word[] {
-  if (word.quoted) return [word];
-  const { beginsLine: _first, ...inLine } = word;
-  const parts = word.text.split(/(;)/).filter((text) => text !== '');
-  return parts.map((text, at) => ({ ...(at === 0 ? word : inLine), text, equals: text.indexOf('=') }));
-}
-
 /** Splits the words at those for which `isBreak` is true. Empty parts are left out. */
 function splitAt(words: readonly Word[] = [], isBreak: (word: Word) => boolean): Word[][] {
   const parts: Word[][] = [[]];
@@ -302,7 +291,7 @@ function operationsOf(help: CommandHelp, words: readonly Word[] = []): Transacti
   const ended = words.flatMap((word) =>
     word.beginsLine ? [{ ...word, text: ';', quoted: false }, word] : word,
   );
-  return splitAt(ended, (word) => /^;+$/.test(word.text)).flatMap((operation) =>
+  return splitAt(ended, (word) => word.text === ';').flatMap((operation) =>
     locatedAt(operation[0], () => operationOf(help, operation)),
   );
 }
@@ -340,14 +329,20 @@ function conditionOf(help: CommandHelp, words: readonly Word[]): TransactionCond
         help,
         `${last.text} is ambiguous. Write nil for a missing key, or "${last.text}" in quotes for the text.`,
       );
-    const isNumber = !last.quoted && JSON_NUMBER.test(last.text);
-    return { key, op, value: isNumber ? new JsonText(last.text) : last.text };
+    return { key, op, ...operandOf(last, op) };
   }
   const written = words.map((part) => part.text).join(' ');
   return wrongArguments(
     help,
     `Invalid condition "${written}": expected k = v, k exists, k missing or k revision = 12.`,
   );
+}
+
+function operandOf({ text, quoted }: Word, op: string): { value: ClientValue; orJson?: boolean } {
+  if (!quoted && JSON_NUMBER.test(text)) return { value: new JsonText(text) };
+  if (op === '=' || op === '!=') return { value: text, ...matchingJson(text) };
+  // Only a word in quotes is ordered as text against a stored number, so that `balance > 1,000` fails.
+  return { value: text, ...(!quoted && { orJson: true }) };
 }
 
 function relationOf(text: string | undefined): '=' | '!=' | '<' | '>' | null {

@@ -40,6 +40,11 @@ function bytesText(bytes: Uint8Array): string {
 export const CONDITION = /^((only-)?if(-.*)?|unless|when|where|[!=<>]?=)$/i;
 const NO_FURTHER_KEY = /^(#|\/\/|--|;|[<>!&|]|(and|or|then|else)$)|=/i;
 
+/** Matches an option or a redirection of the CLI's bulk-set. */
+export const CLI_SYNTAX = /^(--|-[a-z]$|<$)/i;
+/** Matches a key whose leading bracket, if it has one, closes within it, as in `{user}:1`. */
+const PLAIN_KEY = /^([^\s"'[{]|[[{][\w.:-]*[\]}])[^\s"]*$/;
+
 /** Returns whether a word without quotes begins a comment, an option, a condition or another command. */
 export function isSyntax(word: string): boolean {
   return (
@@ -53,6 +58,10 @@ export function isSyntax(word: string): boolean {
 export function shownKey(key: string | Uint8Array): string {
   if (key instanceof Uint8Array) return bytesText(key);
   const isPlain =
-    /^[^\s"'][^\s"]*$/.test(key) && !/;|,$/.test(key) && !isSyntax(key) && escapeInvisible(key) === key;
+    PLAIN_KEY.test(key) &&
+    !/;|,$|\('/.test(key) &&
+    !CLI_SYNTAX.test(key) &&
+    !isSyntax(key) &&
+    escapeInvisible(key) === key;
   return isPlain && (curlyQuoteIn(key) ?? longDashRefusal(key)) === null ? key : shownValue(key);
 }

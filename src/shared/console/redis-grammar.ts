@@ -105,12 +105,12 @@ export function parseRedisCommand(name: string, words: readonly Word[]): Console
       ? translate(args, help, words)
       : wrongArguments(help, `Wrong number of arguments for ${name}.`);
   if (!fits) return null;
-  if (name === 'set') return set(args, help);
+  if (name === 'set') return args.length > 2 ? set(args, help) : null;
   if (name === 'scan') return scan(args);
   if (name === 'expire' && INTEGER.test(args[1] ?? '')) return expire('seconds')(args, help, words);
-  // A key=value pair, an option or a semicolon indicates a mistake in the console's own form.
+  // A key=value pair or a semicolon indicates a mistake in the console's own form.
   const isOwnForm = words.some(
-    ({ text, quoted, equals }, at) => (at % 2 === 0 && equals >= 0) || (!quoted && /^--|;$/.test(text)),
+    ({ text, quoted }, at) => !quoted && (text.endsWith(';') || (at % 2 === 0 && text.includes('='))),
   );
   return name === 'mset' && !isOwnForm ? single({ command: 'bulk_set', items: pairsOf(args, help) }) : null;
 }

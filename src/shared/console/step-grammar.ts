@@ -13,6 +13,7 @@ import { checkCount, nodeOf, refuse, targetOf, textOf, wrongArguments } from './
 import type { CommandHelp, SteppingCommand } from './command.ts';
 import type { Word } from './line.ts';
 import { parseLogs } from './logs-grammar.ts';
+import { shownValue } from './quoting.ts';
 import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './step-commands.ts';
 
 export function parseStepCommand(help: CommandHelp, words: readonly Word[]): SteppingCommand {
@@ -148,5 +149,5 @@ export function ruleLine({
   expression,
 }: Omit<Extract<SteppingCommand, { type: 'rule' }>, 'type'>): string {
   if (expression === undefined) return `rule ${rule} ${isOn ? 'on' : 'off'}`;
-  return `rule ${rule} = "${expression.replace(/["\\\n\r\t]/g, (character) => JSON.stringify(character).slice(1, -1))}"`;
+  return `rule ${rule} = ${shownValue(expression)}`;
 }

@@ -1,15 +1,52 @@
 // Converts a lesson in format 1 to the current syntax and initial rules, and back.
 import { legacyKind, type SandboxKind } from '../../../engine/protocol/control/stepping.ts';
+import { withBytes } from '../console/escapes.ts';
+import { splitWords } from '../console/line.ts';
+import { shownValue } from '../console/quoting.ts';
 import type { Lesson, Step } from '../lessons/lesson.ts';
-import { upgradeLine } from './console-v1.ts';
+import { requote, upgradeLine } from './console-v1.ts';
+import { splitOldWords } from './words-v1.ts';
 
 export function upgradeLesson(lesson: Lesson): Lesson {
   const steps = lesson.steps.map((step) => {
-    const written = { do: step.do, solution: step.challenge?.solution ?? [] };
-    const lines = { do: written.do.map(upgradeLine), solution: written.solution.map(upgradeLine) };
+    const written = { do: step.do, solution: step.challenge?.solution ?? [], expect: step.expect };
+    const lines = {
+      do: written.do.map(upgradeLine),
+      solution: written.solution.map(upgradeLine),
+      expect: written.expect.map(upgradeExpectation),
+    };
     return { ...withLines(step, lines), written };
   });
   return { ...lesson, sandbox: lesson.sandbox && legacyKind(lesson.sandbox), steps };
+}
+
+/** Matches the text before the key or the value of an expectation. */
+const BEFORE_OPERAND = /^(answer|\S+ stores( no| .+ =)?) $/i;
+/** Matches the text after it. */
+const AFTER_OPERAND = /^( = .*| (within|for) [\d.]+ ?[a-z]*)?$/i;
+
+/** Returns the expectation whose keys and values have the same meaning with the current quotes. */
+function upgradeExpectation(written: string): string {
+  const words = splitOldWords(written);
+  const texts = words.map(
+    ({ start, end }, at) => (at === 0 || start === words[at - 1]?.end ? '' : ' ') + written.slice(start, end),
+  );
+  return words
+    .map((word, at) => {
+      const [before, after] = [`${texts.slice(0, at).join('')} `, texts.slice(at + 1).join('')];
+      const source = written.slice(word.start, word.end);
+      const isOperand =
+        word.quoted &&
+        !word.open &&
+        source.includes('\\') &&
+        BEFORE_OPERAND.test(before) &&
+        AFTER_OPERAND.test(after);
+      // `answer` also matches a reply as the console prints it.
+      const isPrinted =
+        /^answer/i.test(before) && shownValue(withBytes(splitWords(source)[0]?.text ?? '')) === source;
+      return isOperand && !isPrinted ? ` ${requote(source, word.text)}` : texts[at];
+    })
+    .join('');
 }
 
 /** Returns the lesson with the lines of its file, on which the checksums of work depend. */
@@ -26,5 +63,5 @@ export function sandboxInFormat1(kind: SandboxKind): SandboxKind {
 
 function withLines(step: Step, lines: NonNullable<Step['written']>): Step {
   const challenge = step.challenge && { ...step.challenge, solution: lines.solution };
-  return { ...step, do: lines.do, ...(challenge && { challenge }) };
+  return { ...step, do: lines.do, expect: lines.expect, ...(challenge && { challenge }) };
 }

@@ -1,7 +1,7 @@
 // Reads the keys and values of expectations, which are quoted as in console commands.
 import { splitWords } from '../console/line.ts';
 
-const KEY = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\S+`;
+const KEY = String.raw`"(?:[^"\\]|\\.)*"|'[^']*'|\S+`;
 
 /** Captures the node, then the key and the value, or the key that must be absent. */
 export const STORES_PATTERN = new RegExp(`^(n\\d+) stores (?:(${KEY}) = (.+)|[Nn][Oo] (${KEY}))$`);
@@ -9,16 +9,17 @@ export const STORES_PATTERN = new RegExp(`^(n\\d+) stores (?:(${KEY}) = (.+)|[Nn
 /** Returns the content of a text that is one quoted word. Any other text is returned unchanged. */
 export function unquote(text: string): string {
   const [word] = splitWords(text, 1);
-  return word?.quoted && !word.open && word.end === text.length ? word.text : text;
+  const isOneWord = word?.quoted && word.end === text.length && text.length > 1 && text.at(-1) === text[0];
+  return isOneWord ? word.text : text;
 }
 
 /** Trims the text and replaces white space outside quotes with single spaces. */
 export function normalizeSpaces(text: string): string {
   return splitWords(text)
-    .map(({ start, end, open }, position, words) => {
+    .map(({ start, end, error }, position, words) => {
       const space = start === words[position - 1]?.end ? '' : ' ';
       const written = text.slice(start, end);
-      return space + (open ? written.replace(/\s+/g, ' ') : written);
+      return space + (error === undefined ? written : written.replace(/\s+/g, ' '));
     })
     .join('')
     .trim();

@@ -58,8 +58,8 @@ export interface Step {
   question: Question | null;
   /** Console lines, one after the other. */
   do: readonly string[];
-  /** In format 1, the lines of `do` and `solution` before their conversion. */
-  written?: Record<'do' | 'solution', readonly string[]>;
+  /** In format 1, the lines of the step before their conversion. */
+  written?: Record<'do' | 'solution' | 'expect', readonly string[]>;
   /** As they are written: parseExpectation. */
   expect: readonly string[];
   /** Describes the state after the commands. May hold `$names`. */

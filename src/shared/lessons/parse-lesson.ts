@@ -9,7 +9,8 @@ import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import { LESSON_PARTS } from '../../analysis/model/lesson-view.ts';
 import { forbiddenMove, MOVE_KINDS } from '../console/allowed-moves.ts';
 import { COMMAND_TABLE } from '../console/command-table.ts';
-import { parseConsoleLine } from '../console/grammar.ts';
+import { type ParsedLine, parseConsoleLine } from '../console/grammar.ts';
+import { upgradeLine } from '../legacy/console-v1.ts';
 import { upgradeLesson } from '../legacy/lesson-v1.ts';
 import { parseExpectation } from './expectation.ts';
 import { type Challenge, LESSON_FORMAT, type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
@@ -57,6 +58,7 @@ class Reader {
   readonly #lineCounter: LineCounter;
   readonly #source: string;
   readonly #warn: Warn;
+  #format = 1;
   #isSandbox = false;
   #isIsolated = false;
   #hasSolutions = true;
@@ -74,7 +76,7 @@ class Reader {
     const steps = map.get('steps', true);
     if (!isSeq(steps) || steps.items.length === 0)
       this.#refuse(steps ?? map, '"steps" must list at least one step');
-    const format = this.#whole(map, 'format', [1, LESSON_FORMAT]) ?? 1;
+    this.#format = this.#whole(map, 'format', [1, LESSON_FORMAT]) ?? 1;
     const sandbox = [false as const, ...SANDBOX_KINDS].find((kind) => kind === (map.get('sandbox') ?? false));
     if (sandbox === undefined)
       this.#refuse(map.get('sandbox', true), '"sandbox" must be paper, true or false');
@@ -89,7 +91,7 @@ class Reader {
       );
     const nodes = this.#whole(map, 'nodes', [this.#isSandbox ? SANDBOX_NODES_MIN : 1, NODES_MAX]) ?? 3;
     return {
-      format,
+      format: this.#format,
       title: this.#text(map, 'title') ?? this.#refuse(map, 'a lesson needs a "title"'),
       about: this.#text(map, 'about') ?? '',
       nodes,
@@ -177,7 +179,7 @@ class Reader {
     if (rule === null) refuseKey(['rule'], `must be one of ${SAFETY_RULES.join(', ')}`);
     const allow = map.has('allow') ? this.#allowedMoves(map) : undefined;
     const solution = this.#lines(map, 'solution').map(({ text, place }) => {
-      const parsed = parseConsoleLine(sampleText(text));
+      const parsed = this.#parse(text);
       const traits = parsed.ok && parsed.command ? COMMAND_TABLE[parsed.command.type] : null;
       if (traits?.isLockedInChallenge || traits?.seeks)
         this.#refuse(
@@ -258,8 +260,12 @@ class Reader {
     return isSeq(value) ? optionsOf(numbers) : answer;
   }
 
+  #parse(line: string): ParsedLine {
+    return parseConsoleLine(sampleText(this.#format === 1 ? upgradeLine(line) : line));
+  }
+
   #command(text: string, place: Place): string {
-    const parsed = parseConsoleLine(sampleText(text));
+    const parsed = this.#parse(text);
     if (!parsed.ok) {
       this.#mustKnowNames(text, place);
       this.#refuse(place, parsed.message);
@@ -267,9 +273,9 @@ class Reader {
     const target = parsed.command && 'target' in parsed.command ? JSON.stringify(parsed.command.target) : '';
     const wasStopped = parsed.command?.type === 'restart' && this.#stopped.delete(target);
     if (['kill', 'stop', 'powerCut'].includes(parsed.command?.type ?? '')) this.#stopped.add(target);
-    if (parsed.command?.type === 'restart' && parsed.command.ifDown && !wasStopped && !text.includes('$dead'))
+    if (this.#format === 1 && /^start\s/i.test(text) && !wasStopped && !text.includes('$dead'))
       this.#warn(
-        `line ${this.#at(place).line}: in a lesson, "start" also restarts a running node. Write "restart"`,
+        `line ${this.#at(place).line}: without "format: 2", "start" also restarts a running node. Write "restart"`,
       );
     if (parsed.command?.type === 'watch')
       this.#refuse(place, 'a lesson cannot use watch; use get after the change');

@@ -5,6 +5,7 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { findAnyCommand } from '../console/dialects.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
+import { MODIFIERS } from '../console/line.ts';
 import { NodeHistory } from './node-history.ts';
 import { idsInState, sampleText } from './texts.ts';
 
@@ -84,8 +85,8 @@ function shortened(line: string, { nodes }: ClusterView): string {
 
 /** The part of a line that may name nodes ends here. After it, n1 is a key or a value. */
 function nodesEndIn(line: string): number {
-  const [at] = /^\s*(exact\s+)?at\s+\S+/i.exec(line) ?? [];
+  const [at] = /^\s*((separately|legacy)\s+)?at\s+\S+/i.exec(line) ?? [];
   if (at !== undefined) return at.length;
   const [verb = ''] = line.trim().split(/\s/);
-  return verb === 'exact' || findAnyCommand(verb)?.group === 'keys' ? 0 : line.length;
+  return MODIFIERS.includes(verb.toLowerCase()) || findAnyCommand(verb)?.group === 'keys' ? 0 : line.length;
 }

@@ -9,7 +9,7 @@ const LINES_READ_MAX = 200;
 export function recentKeys(lines: readonly string[]): string[] {
   const keys = new Set<string>();
   for (const line of lines.slice(-LINES_READ_MAX).reverse()) {
-    const [first, second] = splitWords(line, 2, { escapes: true });
+    const [first, second] = splitWords(line, 2);
     const command = findCommand(first?.text ?? '');
     if (second === undefined || command?.arguments[0]?.name !== 'key' || hasBytes(second.text)) continue;
     keys.add(second.text);

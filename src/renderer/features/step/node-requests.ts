@@ -7,6 +7,7 @@ import { APP_PREFIX } from '../../../shared/app-prefix.ts';
 import { forbiddenKind } from '../../../shared/console/allowed-moves.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { parseConsoleLine } from '../../../shared/console/grammar.ts';
+import { withoutPrefixes } from '../../../shared/console/line.ts';
 import { refusalOf } from '../../../shared/console/refusal.ts';
 import { allowedMoves } from '../../../shared/console/state-obstacle.ts';
 import type { Mode } from '../../../shared/mode.ts';
@@ -77,7 +78,7 @@ export function requestLabel(line: string): string {
   if (operation?.command === 'incr') return `${inlineCommand(String(operation.key))}+=${operation.by ?? 1}`;
   return operation?.command === 'get'
     ? `Read ${inlineCommand(String(operation.key))}`
-    : line.replace(/^(exact )?(at\s+\S+\s+)?/i, '');
+    : withoutPrefixes(line);
 }
 
 /** A longer reply is shown only as a tooltip. */

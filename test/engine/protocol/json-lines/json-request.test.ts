@@ -36,7 +36,7 @@ function refusal(line: string, limits?: JsonLimits): { code: string; message: st
 describe('requests', () => {
   it.each<[string, ParsedRequest]>([
     ['{"command":"ping"}', { type: 'ping', id: null }],
-    ['{"type":"ping","id":"a\\"b"}', { type: 'ping', id: 'a"b' }],
+    ['{"command":"ping","id":"a\\"b"}', { type: 'ping', id: 'a"b' }],
     ['{"command":"status","id":7}', { type: 'status', id: 7 }],
     [
       '{"command":"get","key":"k"}',
@@ -74,7 +74,7 @@ describe('requests', () => {
 
   it.each<[string, Command]>([
     ['{"command":"set","key":"k","value":"v"}', { type: 'set', key: 'k', value: 'v', kind: 0 }],
-    ['{"type":"set","key":"","value":""}', { type: 'set', key: '', value: '', kind: 0 }],
+    ['{"command":"set","key":"","value":""}', { type: 'set', key: '', value: '', kind: 0 }],
     [
       '{"command":"set","key":"k","value":"\\u20ac\\n"}',
       { type: 'set', key: 'k', value: '\xe2\x82\xac\n', kind: 0 },
@@ -493,7 +493,7 @@ describe('ends, transactions, watches', () => {
     const line = `{"command":"txn","compare":[{"key":"n","value":12345678901234567890},{"key":"m","revision":7,"op":">"},
       {"key":"o","exists":false}],"then":[{"command":"set","key":"k","value":[1.0000000000000000001]},
       {"command":"bulk_set","items":[["p",98765432109876543210]]}, {"command":"ttl","key":"k"}],
-      "else":[{"type":"get","key":"k"},{"command":"cas","key":"k","expected":null,"value":"v"}]}`;
+      "else":[{"command":"get","key":"k"},{"command":"cas","key":"k","expected":null,"value":"v"}]}`;
     expect(commandOf(line.replaceAll('\n', ' '))).toEqual({
       type: 'txn',
       compare: [

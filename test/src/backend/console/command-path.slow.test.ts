@@ -8,6 +8,7 @@ import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
 import { confirmationOf } from '../../../../src/shared/console/confirmation.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { modeRefusalOf, refusalOf } from '../../../../src/shared/console/refusal.ts';
+import { upgradeLine } from '../../../../src/shared/legacy/console-v1.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { encodeSandbox } from '../../../../src/shared/link-format.ts';
 import { type Mode, modeOf } from '../../../../src/shared/mode.ts';
@@ -87,30 +88,30 @@ test('link faults are replaced and removed in single moves', async () => {
   expect(await after('heal links, kill n1, cut n1 n2 --one-way')).toBe('2:cut-from-n1');
 });
 
-test.each(['del --prefix job', 'at n1 txn then del --prefix job'])(
-  '"%s" is rejected at the prompt, but deletes two keys in a lesson or link',
-  async (line) => {
-    const { host, run } = await openSandbox();
-    expect(commandOf(line)).toEqual(commandOf(line.replace('--prefix', '"--prefix"')));
-    const lines = ['timeout n1', 'settle', line, 'settle'];
-    expect(() =>
-      parseLesson(JSON.stringify({ title: 'x', sandbox: 'paper', steps: [{ do: lines }] })),
-    ).not.toThrow();
-    await host.call('sandbox:load', {
-      link: encodeSandbox({ kind: 'paper', nodes: 3, moves: lines.map((line) => ({ line, ok: true })) }),
-    });
-    expect(await host.call('console:execute', { line })).toMatchObject({ code: 'SYNTAX' });
-    expect(await run('get --prefix job')).toContain('scan <prefix>');
-  },
-);
+test('a typed cas or condition matches text and JSON, but a line of an old lesson matches only text', async () => {
+  const { run, view } = await openSandbox();
+  const result = async (line: string) => {
+    await run(`${line}, settle`);
+    return (await view()).step?.requests.at(-1)?.result?.text;
+  };
+  await run('timeout n1, settle, incr visits, settle, bulk-set {"open":true}, settle');
+  await run(`${upgradeLine('cas visits 1 9')}, settle, cas visits 1 2, settle`);
+  expect(await result('get visits')).toBe('"2"');
+  const txn = 'txn if open = true then set branch then else set branch other';
+  await result(upgradeLine(txn));
+  expect(await result('get branch')).toBe('"other"');
+  await result(txn);
+  expect(await result('get branch')).toBe('"then"');
+});
 
-test('start leaves a running node alone, but restarts it in a lesson with a warning', async () => {
+test('start leaves a running node alone, but restarts it in a lesson of format 1 with a warning', async () => {
   const { host, run, view } = await openSandbox();
   expect(await run('start n1')).toContain('already running');
   const warnings: string[] = [];
   const lesson = parseLesson('title: x\nsandbox: paper\nsteps:\n  - do: start n1', (text) =>
     warnings.push(text),
   );
+  await host.rehearse(parseLesson('title: x\nformat: 2\nsandbox: paper\nsteps:\n  - do: start n1'), () => {});
   await host.rehearse(lesson, () => {});
   expect(warnings).toEqual([expect.stringMatching(/^line 4: .*restarts a running node/)]);
   expect((await view()).nodes[0].process.restarts).toBe(1);

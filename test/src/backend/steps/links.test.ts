@@ -101,7 +101,7 @@ test('a link and a lesson made from a typed bulk-set of compact JSON keep its ke
   const { host, view } = await openWindow();
   for (const line of ['sandbox', 'timeout n1', 'settle', 'bulk-set {"next":"/list?page=2"}', 'settle'])
     await host.call('console:execute', { line });
-  expect(await host.call('lesson:draft', undefined)).toContain('bulk-set { "next":"/list?page=2"}');
+  expect(await host.call('lesson:draft', undefined)).toContain('bulk-set {"next":"/list?page=2"}');
   const [, link] = (await host.call('link:create', undefined)).split('sandbox=');
   await host.call('sandbox:load', { link });
   for (const line of ['get next', 'settle']) await host.call('console:execute', { line });

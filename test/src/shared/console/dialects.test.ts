@@ -95,12 +95,10 @@ test.each([
   ['DELETE u FROM users', 'delete u "FROM" users', ['u', 'FROM', 'users']],
   ['delete * from users;', 'delete * "from" "users;"', ['*', 'from', 'users;']],
   ['at n1 del from users', 'delete "from" users', ['from', 'users']],
-])('%s is rejected only if it is typed', (line, quoted, keys) => {
+])('%s is rejected unless FROM is in quotes', (line, quoted, keys) => {
   const operations = keys.map((key) => ({ command: 'delete', key }));
-  expect(parseConsoleLine(line, 'typed')).toEqual({ ok: false, message: expect.stringContaining(quoted) });
-  expect(parseConsoleLine(quoted, 'typed')).toMatchObject({ command: { operations } });
-  const stored = commandOf(line);
-  expect(stored.type === 'at' ? stored.command : stored).toMatchObject({ operations });
+  expect(parseConsoleLine(line)).toEqual({ ok: false, message: expect.stringContaining(quoted) });
+  expect(parseConsoleLine(quoted)).toMatchObject({ command: { operations } });
 });
 
 test.each([
@@ -111,7 +109,7 @@ test.each([
   ['txn set a 1; set b 2,', 'comma in "2,"'],
   ['at n1 txn set a 1; set b 2;', null],
   ['get "name;"', null],
-  ['exact bulk-set a="x, y"', null],
+  ['bulk-set a="x, y"', null],
   ['set u {"a": 1, "b": 2}', null],
   ['partition n1, n2 | n3', null],
 ])('the punctuation hint for %s is %s', (line, hint) => {

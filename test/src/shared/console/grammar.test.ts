@@ -381,7 +381,7 @@ it('too many words, and too many keys at once, are refused with the limit', () =
   expect(refusal(1001)).toEqual({ ok: false, message: expect.stringContaining('1000 keys') });
   expect(refusal(500_000)).toEqual({ ok: false, message: expect.stringContaining('25000 words') });
   expect(parseConsoleLine(`txn then ${';'.repeat(1e6)}`)).toMatchObject({
-    message: expect.stringContaining('25000 operations'),
+    message: expect.stringContaining('25000 words'),
   });
   expect(parseConsoleLine(`incr n ${'9'.repeat(1e6)}`)).toMatchObject({
     message: expect.stringContaining('64-bit'),

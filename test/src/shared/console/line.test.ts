@@ -2,31 +2,30 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { JsonText } from '../../../../engine/protocol/bytes/json-text.ts';
 import { findCommand } from '../../../../src/shared/console/commands.ts';
-import { storedLineOf } from '../../../../src/shared/console/exact-lines.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { parseArguments } from '../../../../src/shared/console/key-grammar.ts';
 import { shownKey, shownValue } from '../../../../src/shared/console/quoting.ts';
 import { property } from '../../../support/property.ts';
 
-const typed = (line) => parseConsoleLine(line, 'typed');
+const typed = parseConsoleLine;
 const hex = (data) => Buffer.from(data).toString('hex');
 const awkward = fc.constantFrom(
-  ...'\\"\'=;#-—“’ \n\r\b\f\0xubfn{[ä\u00a0\u200b\u200d\u2028\ufeff😀🏴\u3164\u{e0041}',
+  ...'\\"\'=;#-—“’(]}< \n\r\b\f\0xubfn{[ä\u00a0\u200b\u200d\u2028\ufeff😀🏴\u3164\u{e0041}',
 );
 const data = fc.oneof(fc.string({ unit: awkward }), fc.string({ unit: 'binary' }), fc.uint8Array());
 
-test('any key and value survive printing and typing, also in their stored line', () => {
+test('any key and value survive printing and typing', () => {
   property(
     fc.tuple(data, data),
     ([key, value]) => {
       for (const line of [
         `set ${shownKey(key)} ${shownValue(value)}`,
+        `txn set ${shownKey(key)} ${shownValue(value)}; set z ']'`,
         `getset ${shownKey(key)} ${shownValue(value)}`,
       ]) {
         const { command } = typed(line);
-        const [operation] = command.operations;
+        const [operation] = command.operations ?? command.request.success;
         expect([hex(operation.key), hex(operation.value)]).toEqual([hex(key), hex(value)]);
-        expect(parseConsoleLine(storedLineOf(line, command)).command).toEqual(command);
       }
     },
     { runs: 1000 },
@@ -60,16 +59,19 @@ test('a JSON value survives printing and typing', () => {
 });
 
 test.each([
-  ['stored', String.raw`set k "\xff\u0041"`, String.raw`\xff\u0041`],
-  ['file', String.raw`set k "\xff\u0041"`, String.raw`\xff\u0041`],
-  ['stored', String.raw`exact set k "\xff\u0041"`, Uint8Array.of(255, 65)],
-  ['typed', String.raw`set k "\xc3\xa4"`, 'ä'],
-  ['typed', String.raw`set k "C:\users\bob\xyz"`, String.raw`C:\users\bob\xyz`],
-  ['typed', String.raw`set k '\xff'`, String.raw`\xff`],
-  ['typed', 'set k 👩‍💻', '👩‍💻'],
-  ['typed', 'set k "—dash"', '—dash'],
-])('the %s line %s has its value', (origin, line, value) => {
-  expect(parseConsoleLine(line, origin).command.operations[0].value).toEqual(value);
+  [String.raw`set k "\xff\u0041"`, Uint8Array.of(255, 65)],
+  [String.raw`set k "\xc3\xa4"`, 'ä'],
+  [String.raw`set k '\xff'`, String.raw`\xff`],
+  [String.raw`set k '\\server\my share\'`, '\\\\server\\my share\\'],
+  [String.raw`set k '{"path":"C:\\Users"}'`, String.raw`{"path":"C:\\Users"}`],
+  ['set k 👩‍💻', '👩‍💻'],
+  ['set k "—dash"', '—dash'],
+  ['txn set job {"steps":"build; delete cache now"}', '{"steps":"build; delete cache now"}'],
+  ['txn set a [x;y]', '[x;y]'],
+  ['txn set a {"x":"p;get q"};', '{"x":"p;get q"}'],
+])('%s has one operation with its value', (line, value) => {
+  const { command } = typed(line);
+  expect((command.operations ?? command.request.success).map((each) => each.value)).toEqual([value]);
 });
 
 test.each([
@@ -79,32 +81,47 @@ test.each([
   ['\ufeffget job', 'U+FEFF at its start'],
   ['{"command":"delete","key":"a\u00ad"}', 'U+00AD'],
   [String.raw`scan "\xff"`, 'only UTF-8'],
-])('the typed line %s is refused', (line, message) => {
+  [String.raw`set k "C:\Program Files\nodejs"`, String.raw`\P in double quotes. Use single quotes`],
+  [String.raw`delete 'it\'s'`, 'Single quotes have no escapes'],
+  [String.raw`delete 'dogs\' bowl'`, 'Single quotes have no escapes'],
+  ['delete "a"b', 'Expected a space'],
+  ['set "a";', 'Expected a space'],
+  ['txn set job {"steps":"build; delete cache now"', 'not valid JSON'],
+  ['txn set q name="a; delete b"', 'does not group text'],
+  ["mset a {'x': 1} b {'x': 2}", 'put it in single quotes'],
+  ['mset a=[1, b=2]', 'put it in single quotes'],
+  ['mset b={c:"d e=f"}', 'put it in single quotes'],
+  ['bulk-set -f prices.csv', 'quorumlab bulk-set --file'],
+  ['mset --file="prices.csv"', 'quorumlab bulk-set --file'],
+])('%s is rejected', (line, message) => {
   expect(typed(line).message).toContain(message);
 });
 
-test('a long dash among the keys of a delete is refused on the command line, and kept in a stored line', () => {
+test('a long dash among the keys of a delete is rejected on the command line and in a transaction', () => {
   expect(parseArguments(findCommand('delete'), ['—prefix', 'job'])).toContain('long dash');
-  expect(parseConsoleLine('txn then del —prefix job', 'file').message).toContain('long dash');
-  expect(parseConsoleLine('del —prefix job').command.operations).toHaveLength(2);
+  expect(parseConsoleLine('txn then del —prefix job').message).toContain('long dash');
 });
 
 test('replies show invisible characters', () => {
   expect([shownKey('job\u200b'), shownValue('a\u00a0b')]).toEqual(['"job\\u200b"', '"a\\u00a0b"']);
 });
 
-test.each(['MGET a b', 'at n2 del a b', 'exists a b'])(
-  '%s is atomic if it is typed or marked as exact',
-  (line) => {
-    const isAtomic = ({ command }) => (command.command ?? command).isAtomic;
-    const stored = storedLineOf(line, typed(line).command);
-    expect([typed(line), parseConsoleLine(stored), parseConsoleLine(line)].map(isAtomic)).toEqual([
-      true,
-      true,
-      undefined,
-    ]);
-  },
-);
+test.each([
+  ['txn if open = true then get a', { value: 'true', orJson: true }],
+  ['txn if user != {"a": 1} then get a', { value: '{"a": 1}', orJson: true }],
+  ['txn if n = 5 then get a', { value: new JsonText('5') }],
+  ['txn if n > 1,000 then get a', { value: '1,000', orJson: true }],
+  ['txn if n > "5" then get a', { value: '5' }],
+  ['legacy txn if open = true then get a', { value: 'true' }],
+  ['legacy txn if n > 5 then get a', { value: new JsonText('5'), bytesFallback: true }],
+])('the condition of %s has its comparison', (line, operand) => {
+  const { key: _key, op: _op, ...rest } = typed(line).command.request.compare[0];
+  expect(rest).toEqual(operand);
+});
+
+test('a long line can have many unclosed brackets', () => {
+  expect(typed(`get ${'[0 '.repeat(900)}${'x'.repeat(5_000_000)}`).command.operations).toHaveLength(901);
+});
 
 const itemsOf = ({ command }) =>
   (command.command ?? command).operations[0].items.map(({ key, value }) => [key, value?.text ?? value]);
@@ -118,7 +135,7 @@ test.each([
     ],
   ],
   ['at n2 MSET [["a=b",1]]', [['a=b', '1']]],
-  ['exact bulk_set [{"key":"a","value":"x=1 y=2"}]', [['a', 'x=1 y=2']]],
+  ['bulk_set [{"key":"a","value":"x=1 y=2"}]', [['a', 'x=1 y=2']]],
   [`bulk-set {"a":"x='y' z=1"}`, [['a', `x='y' z=1`]]],
   [String.raw`bulk-set {"a=\u0041":1}`, [['a=A', '1']]],
   [
@@ -153,6 +170,22 @@ test.each([
       ['name', 'Ann Lee'],
     ],
   ],
+  ["mset k a='b'", [['k', "a='b'"]]],
+  [
+    'mset a [0,10) b [1, 2, 3] c "x y"',
+    [
+      ['a', '[0,10)'],
+      ['b', '[1, 2, 3]'],
+      ['c', 'x y'],
+    ],
+  ],
+  [
+    'mset a=[0,10) b={"k":"x y=z"}',
+    [
+      ['a', '[0,10)'],
+      ['b', '{"k":"x y=z"}'],
+    ],
+  ],
   ['MSET {"a":"b=c"} 1', [['{"a":"b=c"}', '1']]],
   [
     'mset {user}:1=ann {"user"}:2=bob [1]=[2]',
@@ -162,10 +195,9 @@ test.each([
       ['[1]', '[2]'],
     ],
   ],
-])('the typed line %s sets its keys, also as a stored line', (line, items) => {
+])('%s sets its keys', (line, items) => {
   const { command } = typed(line);
   expect(itemsOf({ command })).toEqual(items);
-  expect(parseConsoleLine(storedLineOf(line, command)).command).toEqual(command);
 });
 
 const FRAGMENTS = [...`="'\\{}[],:; \n#a`, '="', "='", ' k=v', ';get k', '{"u":"a=1"}', '\\x41', '--ttl'];
@@ -179,13 +211,12 @@ const { object: jsonObject, container: jsonContainer } = fc.letrec((tie) => ({
 }));
 const printed = (values) =>
   fc.tuple(values, fc.constantFrom(0, 1)).map(([value, indent]) => JSON.stringify(value, null, indent));
-const bulkSet = fc.constantFrom('bulk-set', 'MSET', 'at n2 mset', 'exact bulk_set');
+const bulkSet = fc.constantFrom('bulk-set', 'MSET', 'at n2 mset', 'bulk_set');
 
-/** Returns the keys and values of a typed line, which must be accepted and have the same meaning in a lesson. */
+/** Returns the keys and values of a typed line, which must be accepted. */
 function itemsOfTyped(line) {
   const parsed = typed(line);
   expect(parsed.message, line).toBeUndefined();
-  expect(parseConsoleLine(storedLineOf(line, parsed.command)), line).toEqual(parsed);
   const { command } = parsed;
   return itemsOf(command.type === 'txn' ? { command: { operations: command.request.success } } : parsed);
 }
@@ -229,8 +260,6 @@ test.each([
   ['bulk-set {"a":"b=c"', 'not valid JSON'],
   ['bulk-set {"a":"b=c"},', 'not valid JSON'],
   ['mset {a:"b=c"}', 'not valid JSON'],
-  ['mset a=[x b={"c":"d e=f"}', 'not valid JSON'],
-  ['mset a=[x b=["c d=e"] name="Ann Lee"', 'not valid JSON'],
   ['bulk-set {"a":"b=c"} x=1', 'expected key=value'],
   ['bulk-set {"a":"b=c"} {"d":1}', 'expected key=value'],
   ['bulk-set a=1 {"b":"c=d"}', 'expected key=value'],
@@ -239,9 +268,35 @@ test.each([
   expect(typed(line).message).toContain(message);
 });
 
-test.each(['', 'exact '])(
-  'a stored line with the prefix "%s" still reads compact JSON as a pair',
-  (prefix) => {
-    expect(itemsOf(parseConsoleLine(`${prefix}bulk-set {"a":"b=c"}`))).toEqual([['{"a":"b', 'c"}']]);
-  },
-);
+test('each stored key and value is a span of the line, apart from escapes in double quotes', () => {
+  const pieces = fc.constantFrom(...FRAGMENTS, ...'ab1 ()', '[1, 2]', '"x y"', "'x y'", '; set a ', ' b=');
+  const text = fc.array(pieces, { minLength: 1, maxLength: 5 }).map((parts) => parts.join(''));
+  const name = fc.constantFrom(
+    'set k ',
+    'set ',
+    'txn set k ',
+    'mset k ',
+    'mset k=',
+    'txn mset k=',
+    'append k ',
+  );
+  let accepted = 0;
+  property(
+    fc.tuple(name, text),
+    (parts) => {
+      const line = parts.join('');
+      const { ok, command } = typed(line);
+      if (!ok) return;
+      accepted++;
+      const operations = command.operations ?? command.request.success;
+      const spans = operations
+        .flatMap((each) => each.items ?? each)
+        .flatMap(({ key, value }) => [key, value ?? '']);
+      const unescaped = line.replace(/\\(x41|["\\])/g, (_, found) => (found === 'x41' ? 'A' : found));
+      for (const span of spans)
+        expect(line.includes(span) || unescaped.includes(`"${span}"`), line).toBe(true);
+    },
+    { runs: 3000 },
+  );
+  expect(accepted).toBeGreaterThan(0);
+});

@@ -1,0 +1,60 @@
+// Finds the extent of JSON in a console line.
+import { ParseBudget } from '../../../engine/protocol/bytes/json-source.ts';
+
+/** Bounds the memory for a line that consists of opening brackets. */
+const REMEMBERED_DEPTH_MAX = 100_000;
+
+const JSON_START = /[[{][[{\s]*["']/y;
+
+/** Returns whether brackets at `start` lead to a quote, as in `{"a"` or `[['a'`, but not in `[0,10)`. */
+export function startsLikeJson(line: string, start: number): boolean {
+  JSON_START.lastIndex = start;
+  return JSON_START.test(line);
+}
+
+export function isOpeningBracket(character: string | undefined): boolean {
+  return character === '{' || character === '[';
+}
+
+export class Brackets {
+  readonly #line: string;
+  readonly #budget = new ParseBudget();
+  /** Searching again from each unclosed bracket would take quadratic time. */
+  readonly #unclosed = new Set<number>();
+
+  constructor(line: string) {
+    this.#line = line;
+  }
+
+  /** Returns the position after the bracket that closes the one at `start`, or null. Brackets in strings do not count. */
+  endOf(start: number): number | null {
+    if (this.#unclosed.has(start)) return null;
+    const line = this.#line;
+    const open: number[] = [];
+    let depth = 0;
+    let isInString = false;
+    for (let at = start; at < line.length; at++) {
+      const character = line[at];
+      if (character === '\\') at++;
+      else if (character === '"') isInString = !isInString;
+      else if (isInString) continue;
+      else if (isOpeningBracket(character)) {
+        if (depth < REMEMBERED_DEPTH_MAX) open[depth] = at;
+        depth++;
+      } else if ((character === '}' || character === ']') && --depth === 0) return at + 1;
+    }
+    for (const position of open.slice(0, depth)) this.#unclosed.add(position);
+    return null;
+  }
+
+  /** Returns false also if the JSON of the line is too expensive to parse. */
+  isJson(text: string): boolean {
+    if (this.#budget.refusal(text) !== null) return false;
+    try {
+      JSON.parse(text);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,61 @@
+// Decides how `cas` and the conditions of a transaction compare a typed value, which has no type, with the stored one.
+import { refusalToParse } from '../../../engine/protocol/bytes/json-source.ts';
+import type {
+  TransactionCondition,
+  TransactionOperation,
+} from '../../../engine/protocol/json-lines/client-operation.ts';
+import type { ClientValue } from '../../../engine/protocol/json-lines/client-value.ts';
+import type { ConsoleCommand } from './command.ts';
+import { hasBytes } from './escapes.ts';
+
+/** Returns the option with which typed text also matches the JSON value that it spells, if it spells one. */
+export function matchingJson(typed: ClientValue): { orJson?: true } {
+  if (typeof typed !== 'string' || hasBytes(typed) || refusalToParse(typed) !== null) return {};
+  try {
+    return typeof JSON.parse(typed) === 'string' ? {} : { orJson: true };
+  } catch {
+    return {};
+  }
+}
+
+/** Returns the command with the comparisons of 0.10: text matches only text, and a number can be ordered against any bytes. */
+export function withLegacyComparisons(command: ConsoleCommand): ConsoleCommand {
+  if (command.type === 'at') return { ...command, command: withLegacyComparisons(command.command) };
+  if (command.type === 'operations')
+    return { ...command, operations: command.operations.map(legacyOperation) };
+  if (command.type !== 'txn') return command;
+  const { compare = [], success = [], failure = [] } = command.request;
+  const request = {
+    ...command.request,
+    compare: compare.map(legacyCondition),
+    success: success.map(legacyOperation),
+    failure: failure.map(legacyOperation),
+  };
+  return { ...command, request };
+}
+
+/** Returns whether `withLegacyComparisons` changes what the command does. */
+export function dependsOnComparisons(command: ConsoleCommand): boolean {
+  if (command.type === 'at') return dependsOnComparisons(command.command);
+  if (command.type === 'operations') return command.operations.some(matchesJson);
+  if (command.type !== 'txn') return false;
+  const { compare = [], success = [], failure = [] } = command.request;
+  return compare.some(isOrdering) || [...compare, ...success, ...failure].some(matchesJson);
+}
+
+function matchesJson(part: TransactionOperation | TransactionCondition): boolean {
+  return 'orJson' in part && part.orJson === true;
+}
+
+function isOrdering(condition: TransactionCondition): boolean {
+  return 'value' in condition && (condition.op === '<' || condition.op === '>');
+}
+
+function legacyOperation(operation: TransactionOperation): TransactionOperation {
+  return operation.command === 'cas' ? { ...operation, orJson: undefined } : operation;
+}
+
+function legacyCondition(condition: TransactionCondition): TransactionCondition {
+  if (!('value' in condition)) return condition;
+  return { ...condition, orJson: undefined, bytesFallback: isOrdering(condition) || undefined };
+}
