@@ -34,7 +34,7 @@ const LESSON_MS_MAX = 6000;
 const REFUSAL_CODES = ['UNSUPPORTED', 'REPLAY', 'STEP_MODE', 'WRONG_STATE'];
 
 export function commandOf(line: string): ConsoleCommand {
-  const parsed = parseConsoleLine(line, 'typed');
+  const parsed = parseConsoleLine(line);
   if (!parsed.ok || parsed.command === null) throw new Error(`"${line}" is not a command.`);
   return parsed.command;
 }

@@ -36,7 +36,11 @@ test('of many long values only so many are read as fit an answer', async () => {
     return { error: null, success: null, length: null, revision: 1, value, receipt: null };
   };
   const operations = Array.from({ length: 200 }, () => ({ command: 'get', key: 'k' }) as const);
-  const { lines } = await answerKeyCommand({ run } as unknown as Client, { type: 'operations', operations });
+  const { lines } = await answerKeyCommand({ run } as unknown as Client, {
+    type: 'operations',
+    isSeparate: true,
+    operations,
+  });
   expect(reads).toBe(4);
   expect(lines[0]?.text.slice(0, 16)).toBe('get k: "\\xab\\xab');
   expect(lines.at(-1)?.text).toBe('2 of 200 keys: the console cannot show more');
@@ -48,7 +52,10 @@ test('a partial failure of separate requests lists the result of each key', asyn
     return { error: null, success: true, count: null, value: null, receipt: null };
   };
   const operations = ['a', 'b', 'c'].map((key) => ({ command: 'delete', key }));
-  const { ok, code, lines } = await answerKeyCommand({ run }, { type: 'operations', operations });
+  const { ok, code, lines } = await answerKeyCommand(
+    { run },
+    { type: 'operations', isSeparate: true, operations },
+  );
   expect([ok, code]).toEqual([false, 'TIMEOUT']);
   expect(lines.map(({ text }) => text)).toEqual([
     'delete a: OK',
