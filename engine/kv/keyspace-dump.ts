@@ -2,7 +2,8 @@
 //
 // The stream is a sequence of blocks, each `u32 length of the content, u8 type, content`; little endian:
 //   1 header    8 bytes magic, u8 version, u48 last applied, u48 revision, u53 keys, u53 bytes, u53 sessions,
-//               u48 time, u53 keys with an end, u32 checksum of the commands, u48 origin of the cluster
+//               u48 time, u53 keys with a TTL, u53 clients, u8 flag, and if the flag is 1: u32 checksum of the
+//               commands, u48 origin of the cluster
 //   2 keys      records (record-bytes.ts) up to the end of the block, by rising key
 //   3 sessions  up to the end of the block, either a session: u8 1, u48 index and u48 time of its opening, u48 pending
 //               from; or a reply in the session before it: u8 2, u48 sequence, result (result-codec.ts)
@@ -10,11 +11,11 @@
 //   5 clients   up to the end of the block: 16 bytes client ID, u53 sequence, u48 time of last use, result
 //   6 removed   up to the end of the block, by rising bucket: u32 bucket, u48 revision (removed-revisions.ts); before
 //               the end, and only if a key has been removed
-// The writer uses the lowest version that holds the state:
-//   5  has clients. Its header has u53 clients and a u8 before the checksum; 0 means that checksum and origin are absent.
-//   4  is the layout above, without clients.
-//   3  has neither checksum nor origin.
-// Versions 1 and 2 are only read. They store clients in block 3. Version 1 has no times and no TTLs.
+// The writer uses version 6. Earlier versions are only read:
+//   5  has no block 6.
+//   4  has no clients, and its header has neither the clients nor the u8.
+//   3  is version 4 without checksum and origin.
+// Versions 1 and 2 store clients in block 3. Version 1 has no times and no TTLs.
 // Equal states give equal bytes, but perhaps in other blocks.
 import { ByteReader } from '../protocol/bytes/byte-reader.ts';
 import { ByteWriter } from '../protocol/bytes/byte-writer.ts';
@@ -37,7 +38,7 @@ const MAGIC = 'QLKEYS\r\n';
 const VERSION_WITHOUT_TIME = 1;
 const VERSION_WITHOUT_CHECKSUM = 3;
 const VERSION_WITHOUT_CLIENTS = 4;
-const VERSION = 5;
+const VERSION = 6;
 const SessionPart = { session: 1, reply: 2 } as const;
 const PREFIX_BYTES = 5;
 const NOTHING = new Uint8Array(0);
@@ -68,10 +69,8 @@ class BlockWriter extends ByteWriter {
 
 function writeHeader(block: BlockWriter, view: KeyspaceView): void {
   const { counts } = view.records;
-  const hasClients = view.clients.length > 0;
   block.byteString(MAGIC);
-  if (hasClients) block.u8(VERSION);
-  else block.u8(view.checksum === null ? VERSION_WITHOUT_CHECKSUM : VERSION_WITHOUT_CLIENTS);
+  block.u8(VERSION);
   block.u48(view.lastApplied);
   block.u48(view.revision);
   block.u53(counts.size);
@@ -79,10 +78,8 @@ function writeHeader(block: BlockWriter, view: KeyspaceView): void {
   block.u53(view.sessions.length);
   block.u48(view.time);
   block.u53(counts.expiring);
-  if (hasClients) {
-    block.u53(view.clients.length);
-    block.u8(view.checksum === null ? 0 : 1);
-  }
+  block.u53(view.clients.length);
+  block.u8(view.checksum === null ? 0 : 1);
   if (view.checksum !== null) {
     block.u32(view.checksum);
     block.u48(view.origin ?? 0);
@@ -289,7 +286,7 @@ export class KeyspaceRestorer {
       sessions: reader.u53(),
       time: hasTime ? reader.u48() : 0,
       expiring: hasTime ? reader.u53() : 0,
-      clients: version === VERSION ? reader.u53() : 0,
+      clients: version > VERSION_WITHOUT_CLIENTS ? reader.u53() : 0,
       checksum: null,
       origin: 0,
     };
@@ -297,7 +294,7 @@ export class KeyspaceRestorer {
       header.clients = header.sessions;
       header.sessions = 0;
     }
-    if (version === VERSION ? flag.read(reader) : version === VERSION_WITHOUT_CLIENTS) {
+    if (version > VERSION_WITHOUT_CLIENTS ? flag.read(reader) : version === VERSION_WITHOUT_CLIENTS) {
       header.checksum = reader.u32();
       header.origin = reader.u48();
     }

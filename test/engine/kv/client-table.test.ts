@@ -65,12 +65,3 @@ it('[L12] the checksum differs from that of release 1de9600c from the first entr
   });
   expect(agrees).toEqual([true, false]);
 });
-
-it('a snapshot uses version 5 only while it holds clients, so that release 1de9600c can read the others', () => {
-  const machine = new Machine().at(NOW);
-  const version = () => machine.bytes()[13];
-  increment(machine, 'a', 1);
-  expect(version()).toBe(5);
-  machine.at(NOW + HOUR).set('k', 'v');
-  expect(version()).toBe(4);
-});

@@ -38,7 +38,7 @@ describe('dump and restore', () => {
   const block = (type: string, content: string) =>
     `${Buffer.from([content.length / 2, 0, 0, 0]).toString('hex')}${type}${content}`;
 
-  it('golden: version 4 as it stands in snapshots, and version 3, which stays without a checksum', () => {
+  it('golden: version 6 is written, version 4 is read, and version 3 stays without a checksum', () => {
     const expiry = { type: 'after', ms: 5 } as const;
     const key = { key: 'a', value: '1', kind: 1 } as const;
     const time = 0x0102_0304_0506;
@@ -61,13 +61,19 @@ describe('dump and restore', () => {
     const reply =
       '02' + '090000000000' + '08' + '020000000000' + '010000000000' + '01' + '00' + '020000000000';
     const rest = block('02', keys) + block('03', session + reply) + block('04', '');
-    const golden = block('01', `514c4b4559530d0a04${counts}675870dc000000000000`) + rest;
+    const noClients = '0000000000000000';
+    const golden = block('01', `514c4b4559530d0a06${counts}${noClients}01675870dc000000000000`) + rest;
     const bytes = bytesOf(keyspaceOf([opening, ending, set('b', '2')]));
     expect(Buffer.from(bytes).toString('hex')).toBe(golden);
     expect(restored(bytes).get('a')).toMatchObject({ expiresAt: 0x0102_0304_050b });
+    const previous = Buffer.from(
+      block('01', `514c4b4559530d0a04${counts}675870dc000000000000`) + rest,
+      'hex',
+    );
+    expect(Buffer.from(bytesOf(restored(previous))).toString('hex')).toBe(golden);
     const older = Buffer.from(block('01', `514c4b4559530d0a03${counts}`) + rest, 'hex');
     expect(restored(older).checksums.latest).toBeNull();
-    expect(Buffer.from(bytesOf(restored(older)))).toEqual(older);
+    expect(restored(bytesOf(restored(older))).checksums.latest).toBeNull();
   });
 
   it('golden: versions 1 and 2 are read, but for their sessions, which nobody had opened', () => {
