@@ -1,11 +1,12 @@
 // `npm run package:try`: builds the Debian package, installs it in a bare Debian, and uses it there as a person would: kills a
 // leader, opens a recording, and removes it again. As root on Debian; the bare one lives in a folder and is fetched by apt.
+
 import { spawn } from 'node:child_process';
 import { cp, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { chromium } from '@playwright/test';
+import getPort from 'get-port';
 import { installDebianPackages } from './lib/debian-packages.mjs';
 import { inProject } from './lib/paths.mjs';
 import { run } from './lib/processes.mjs';
@@ -55,17 +56,6 @@ async function makeBareDebian(root) {
   await inside(root, ['useradd', '--create-home', '--shell', '/bin/bash', USER]);
 }
 
-/** @returns {Promise<number>} */
-function freePort() {
-  return new Promise((resolve, reject) => {
-    const server = createServer().once('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === 'object' && address !== null ? address.port : 0));
-    });
-  });
-}
-
 /** As the desktop starts it, with a display that nobody sees. @param {string} program @param {string} args */
 function asUser(program, args) {
   return ['su', '-', USER, '-c', `QUORUMLAB_PORTS=any xvfb-run -a ${program} ${args}`];
@@ -93,7 +83,7 @@ async function findCounterexample(page) {
 
 /** @param {string} root @param {string} program */
 async function tryOut(root, program) {
-  const port = await freePort();
+  const port = await getPort({ host: '127.0.0.1' });
   const app = spawn('unshare', entering(root, asUser(program, `--remote-debugging-port=${port}`)), {
     ...{ stdio: ['ignore', 'pipe', 'pipe'], detached: true },
   });

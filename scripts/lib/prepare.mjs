@@ -47,26 +47,9 @@ function lockedPackages() {
   return JSON.parse(readFileSync(inProject('package-lock.json'), 'utf8')).packages;
 }
 
-function linuxLibc() {
-  // The report would otherwise look up the host name of each open socket.
-  Object.assign(process.report, { excludeNetwork: true });
-  const { header } = /** @type {{ header: { glibcVersionRuntime?: string } }} */ (process.report.getReport());
-  return header.glibcVersionRuntime ? 'glibc' : 'musl';
-}
-
-/** Returns the paths of this system's native packages that are not installed. They are optional only to npm. */
-function missingNativePackages() {
-  const systemLibc = process.platform === 'linux' ? linuxLibc() : '';
-  return Object.entries(lockedPackages())
-    .filter(([, { os, cpu }]) => os?.includes(process.platform) && cpu?.includes(process.arch))
-    .filter(([, { libc }]) => libc === undefined || libc.includes(systemLibc))
-    .map(([path]) => path)
-    .filter((path) => !existsSync(inProject(path, 'package.json')));
-}
-
-/** True when node_modules holds exactly the versions of package-lock.json, including this system's native packages. */
+/** True when node_modules holds exactly the versions of package-lock.json. */
 function dependenciesAreCurrent() {
-  if (!existsSync(INSTALLED_LOCK) || missingNativePackages().length > 0) return false;
+  if (!existsSync(INSTALLED_LOCK)) return false;
   const installed = JSON.parse(readFileSync(INSTALLED_LOCK, 'utf8')).packages;
   return Object.entries(lockedPackages()).every(([path, entry]) => {
     if (path === '') return true;
@@ -92,11 +75,6 @@ export async function ensureDependencies() {
       if (!existsSync(INSTALLED_LOCK))
         throw new PlainError(
           `${output.trim()}\n\nnpm ci exited with 0, but did not finish the installation. Check your network connection, then try again.`,
-        );
-      const missing = missingNativePackages();
-      if (missing.length > 0)
-        throw new PlainError(
-          `${output.trim()}\n\nnpm ci did not install these native packages for ${process.platform}-${process.arch}: ${missing.join(', ')}. Check that your registry serves them and that npm's os, cpu and libc settings are unset, then try again.`,
         );
     });
   });

@@ -1,5 +1,5 @@
 // The setup scripts in a temporary checkout. npm and Electron's installer are stubs, so nothing is downloaded.
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { EXECUTABLE_SHA256 } from '../../scripts/lib/electron-fallback.mjs';
@@ -24,25 +24,6 @@ test.each([
   );
 });
 
-test("the dependencies are installed again only if this system's native package is missing", () => {
-  const cwd = checkout({
-    'node_modules/native/package.json': '{}',
-    'npm-cli.js': "require('node:fs').writeFileSync('node_modules/native/package.json', '{}');",
-  });
-  expect(runScript(cwd, 'scripts/install.mjs')).toMatchObject({ status: 0, stderr: '' });
-  rmSync(join(cwd, 'node_modules/native/package.json'));
-  expect(runScript(cwd, 'scripts/install.mjs')).toMatchObject({
-    status: 0,
-    stderr: expect.stringContaining('npm ci'),
-  });
-});
-
-test('a native package that npm silently omits is named in the error', () => {
-  const { status, stderr } = runScript(checkout({ 'npm-cli.js': '' }), 'scripts/install.mjs');
-  expect(status).toBe(1);
-  expect(stderr).toMatch(/did not install .*: node_modules\/native\. /);
-});
-
 test("npm's output is shown if it exits with 0 without finishing", () => {
   const cwd = checkout({
     'npm-cli.js': `require('node:fs').rmSync('node_modules', { recursive: true });
@@ -51,7 +32,6 @@ test("npm's output is shown if it exits with 0 without finishing", () => {
   const { status, stderr } = runScript(cwd, 'scripts/install.mjs');
   expect(status).toBe(1);
   expect(stderr).toMatch(/Exit handler never called!\s+npm ci exited with 0, but did not finish/);
-  expect(stderr).not.toContain('native');
 });
 
 test('the nested npm includes optional packages and inherits every setting except allow-scripts', () => {

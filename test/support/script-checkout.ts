@@ -4,23 +4,15 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { temporaryDirectory } from './temporary-directory.ts';
 
-const NATIVE = { version: '1.0.0', optional: true, os: [process.platform], cpu: [process.arch] };
-const LOCK = JSON.stringify({
-  packages: {
-    'node_modules/native': NATIVE,
-    'node_modules/other-os': { ...NATIVE, os: ['other'] },
-    'node_modules/other-cpu': { ...NATIVE, cpu: ['other'] },
-    'node_modules/other-libc': { ...NATIVE, libc: ['other'] },
-  },
-});
+const lockWith = (version: string) => JSON.stringify({ packages: { 'node_modules/tool': { version } } });
 export const RESOLVER = 'scripts/electron-runtime.mjs';
 
 export function checkout(files: Record<string, string> = {}) {
   const cwd = temporaryDirectory();
   cpSync('scripts', join(cwd, 'scripts'), { recursive: true });
   const defaults = {
-    'package-lock.json': LOCK,
-    'node_modules/.package-lock.json': LOCK,
+    'package-lock.json': lockWith('2.0.0'),
+    'node_modules/.package-lock.json': lockWith('1.0.0'),
     'node_modules/electron/install.js': "console.error('TypeError: fetch failed'); process.exitCode = 1;",
     'npm-cli.js': "console.log('npm ran with', process.argv, process.env); process.exitCode = 1;",
     'preload.cjs': '',

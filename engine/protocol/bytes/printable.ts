@@ -52,3 +52,8 @@ export function printable(text: string): string {
 export function printableLines(text: string): string {
   return text.replaceAll(UNPRINTABLE_IN_LINES, escaped);
 }
+
+/** Cuts the text after `lengthMax` UTF-16 units, and marks the cut with an ellipsis. It never splits a surrogate pair. */
+export function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')}…` : text;
+}

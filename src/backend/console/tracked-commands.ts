@@ -1,6 +1,7 @@
 // Executes the console's commands on keys, and describes their writes to the WriteTracker.
 
 import { TRACE, type TracedOptions } from '../../../engine/client/write-trace.ts';
+import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
 import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
@@ -61,7 +62,7 @@ export async function trackRedisCommand(
 ): Promise<Answer> {
   const spec = RESP_COMMANDS.get(command);
   if (writes === undefined || !spec?.flags.includes('write')) return send();
-  const label = { command, key: shorten(shownKey(key)), keyCount: spec.lastKey };
+  const label = { command, key: shortened(shownKey(key), SHOWN_CHARS_MAX), keyCount: spec.lastKey };
   const write = writes.begin({ ...label, isUntraced: true }, spec.lastKey === 0 ? undefined : key);
   const answer = await send().catch(write.rethrow);
   const [code = ''] = answer.lines[0]?.text.split(' ') ?? [];
@@ -90,14 +91,8 @@ function labelOf(name: string, operations: readonly TransactionOperation[]): Wri
   const value = hasValue ? first.value : null;
   return {
     command: name.replace('_', '-'),
-    key: shorten(keys[0] ?? ''),
+    key: shortened(keys[0] ?? '', SHOWN_CHARS_MAX),
     keyCount: new Set(keys).size,
-    ...(typeof value === 'string' && { value: shorten(shownKey(value)) }),
+    ...(typeof value === 'string' && { value: shortened(shownKey(value), SHOWN_CHARS_MAX) }),
   };
-}
-
-function shorten(text: string): string {
-  if (text.length <= SHOWN_CHARS_MAX) return text;
-  // The cut must not leave half of a surrogate pair.
-  return `${text.slice(0, SHOWN_CHARS_MAX).replace(/[\ud800-\udbff]$/, '')}…`;
 }

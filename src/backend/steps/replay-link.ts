@@ -1,5 +1,6 @@
 // Makes the moves of a link in a sandbox. The link is untrusted.
 
+import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
@@ -59,8 +60,4 @@ async function replayMove(
   );
   if (failure !== null && (ok || moves.position === position)) throw new Error(failure);
   if (failure === null && !ok) throw new Error('It succeeded, but the link says that it failed.');
-}
-
-function shortened(text: string, length: number): string {
-  return text.length > length ? `${text.slice(0, length)}…` : text;
 }

@@ -1,9 +1,11 @@
 // member: lists and changes the members of a cluster.
+
 import { type Command, InvalidArgumentError } from 'commander';
 import type { Client } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { splitAddress } from '../../../engine/client/dial.ts';
 import type { MemberList } from '../../../engine/client/members.ts';
+import { sleep } from '../../../engine/client/timer.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type CommonFlags, integer, withClient, withClientOptions } from '../common/client-options.ts';
 import { pc } from '../common/colours.ts';
@@ -118,7 +120,7 @@ async function untilCaughtUp(client: Client, id: number, deadlineAt: number): Pr
       .catch(() => null);
     const found = list?.members.find((each) => each.id === id);
     if (found?.caughtUp) return true;
-    await new Promise((resolve) => setTimeout(resolve, LOOK_INTERVAL_MS));
+    await sleep(LOOK_INTERVAL_MS);
   }
   return false;
 }

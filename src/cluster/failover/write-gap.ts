@@ -1,6 +1,8 @@
 // How long clients cannot write while leadership moves: a key is written again and again, and the longest time between two
 // answers counts.
+
 import type { Client } from '../../../engine/client/client.ts';
+import { sleep } from '../../../engine/client/timer.ts';
 
 /** Milliseconds since 1970. */
 export interface WriteGap {
@@ -49,16 +51,16 @@ export async function measureWriteGap(
     const answerAfter = async (time: number, trouble: string) => {
       while ((writes.answered.at(-1) ?? 0) <= time) {
         if (Date.now() > time + GAP_MS_MAX) throw new Error(trouble);
-        await pause(PAUSE_MS);
+        await sleep(PAUSE_MS);
       }
     };
     try {
-      await pause(BEFORE_MS);
+      await sleep(BEFORE_MS);
       await answerAfter(beganAt, 'No write was acknowledged, so leadership was not transferred');
       const movedAt = Date.now();
       await move();
       // Answers from before the move are still on their way.
-      await pause(AFTER_MS + firstMs);
+      await sleep(AFTER_MS + firstMs);
       await answerAfter(
         Date.now(),
         'A leadership transfer was requested, and no write has been acknowledged since',
@@ -105,8 +107,8 @@ function writeOn(
     while (isWanted) {
       const writing = write().finally(() => underWay.delete(writing));
       underWay.add(writing);
-      await Promise.race([writing, pause(PATIENCE_MS)]);
-      await pause(PAUSE_MS);
+      await Promise.race([writing, sleep(PATIENCE_MS)]);
+      await sleep(PAUSE_MS);
     }
   };
   const writingAll = writeAll();
@@ -132,8 +134,4 @@ function longestGap(answered: readonly number[], movedAt: number): WriteGap {
     }
   }
   return gap;
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }

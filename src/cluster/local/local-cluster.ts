@@ -1,6 +1,7 @@
 // Runs the nodes of one cluster on this machine: starts and stops them, and knows which one leads. Whoever needs a cluster uses
 // it: the panel, the command line, chaos runs, benchmarks and tests.
 
+import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
 import { type ClusterFolder, HOST, type NodePorts, type NodeRecord } from './cluster-host.ts';
@@ -199,7 +200,7 @@ export class LocalCluster {
     for (const node of this.#nodes) if (node.alive) node.kill();
     await Promise.all(this.#nodes.map((node) => node.gone()));
     // Two clusters that have taken each other's ports should not choose at the same moment again.
-    await new Promise((resolve) => setTimeout(resolve, Math.random() * RETRY_MS_MAX));
+    await sleep(Math.random() * RETRY_MS_MAX);
     const ports = await this.#options.choosePorts();
     if (this.#isStopping || this.#nodes.some(({ alive }) => alive))
       throw new Error('the cluster was stopped during startup');

@@ -1,6 +1,8 @@
 // Measures how much memory Redis needs for a key, for comparison. It gets the same keys and values, and writes nothing to disk.
+
 import { spawn } from 'node:child_process';
 import getPort from 'get-port';
+import { sleep } from '../../../engine/client/timer.ts';
 import { endWithThisProcess } from '../../cluster/local/process-guard.ts';
 import { askRedis } from './ask-redis.ts';
 
@@ -56,6 +58,6 @@ async function listening(port: number): Promise<void> {
     const answer = await askRedis(port, 'PING\r\n', (reply) => reply.includes('PONG')).catch(() => null);
     if (answer !== null) return;
     if (performance.now() > deadline) throw new Error('redis-server did not start');
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await sleep(50);
   }
 }

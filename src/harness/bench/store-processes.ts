@@ -1,6 +1,8 @@
 // Starts, awaits and stops the processes of the stores that a benchmark measures.
+
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { rm } from 'node:fs/promises';
+import { sleep } from '../../../engine/client/timer.ts';
 import { endWithThisProcess } from '../../cluster/local/process-guard.ts';
 
 const READY_MS = 20_000;
@@ -38,6 +40,6 @@ export async function ready(
   const deadline = performance.now() + timeoutMs;
   while (!(await isReady())) {
     if (performance.now() > deadline) throw new Error(`${what} was not ready within ${timeoutMs} ms`);
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await sleep(POLL_MS);
   }
 }

@@ -1,6 +1,6 @@
 // Maelstrom's wire format: one JSON object per line, with `src`, `dest` and `body`.
 
-import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { printable, shortened } from '../../../engine/protocol/bytes/printable.ts';
 import { isRecord } from '../../analysis/model/message-body.ts';
 
 /** Code that reads a message may recurse into it. */
@@ -48,7 +48,7 @@ export function idText(id: unknown): string | null {
 
 /** Shortens a program's text and makes it safe for a terminal. */
 export function excerpt(text: string, length = EXCERPT_LENGTH): string {
-  return printable(text.length > length ? `${text.slice(0, length)}…` : text);
+  return printable(shortened(text, length));
 }
 
 function isDeeperThan(value: unknown, levels: number): boolean {

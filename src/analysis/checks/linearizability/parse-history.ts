@@ -1,6 +1,7 @@
 // Reads a history from JSON Lines or from objects: checks each line, sorts them by time, and joins each call with its reply.
 // Errors are returned with their line numbers, never thrown.
 
+import { shortened } from '../../../../engine/protocol/bytes/printable.ts';
 import { isRecord } from '../../model/message-body.ts';
 import {
   HISTORY_FUNCTIONS,
@@ -41,7 +42,7 @@ export function parseHistory(text: string): ParsedHistory {
     const trimmed = raw.trim();
     if (trimmed === '') continue;
     const entry = parseJson(trimmed);
-    if (entry === undefined) reader.fail(line, `expected a JSON object, got ${excerpt(trimmed)}`);
+    if (entry === undefined) reader.fail(line, `expected a JSON object, got ${shortened(trimmed, 60)}`);
     else reader.add(entry, line);
   }
   return reader.finish();
@@ -251,9 +252,5 @@ function show(value: unknown): string {
   if (value === undefined) return 'missing';
   if (Array.isArray(value)) return `a list of ${value.length}`;
   if (typeof value === 'object' && value !== null) return 'an object';
-  return excerpt(JSON.stringify(value) ?? String(value));
-}
-
-function excerpt(text: string): string {
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
+  return shortened(JSON.stringify(value) ?? String(value), 60);
 }
