@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { Random } from '../../../engine/platform/random.ts';
 import { createMemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
 import { verifyLog } from '../../../engine/storage/log/log-inspect.ts';
+import { readMarker } from '../../../engine/storage/number-marker.ts';
 import { readSurvivingLog } from '../../../engine/storage/surviving-log.ts';
 import type { Recovered } from '../../../engine/storage/types.ts';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
@@ -51,7 +52,7 @@ async function check({ fs, model }: Image, random: Random): Promise<void> {
   const commitIndex = model.damage === 'none' ? 0 : recovered.hardState.commitIndex;
   expect([surviving.lastIndex, surviving.highestIndex], 'recover').toEqual([
     range[0],
-    Math.max(range[1], commitIndex),
+    Math.max(range[1], commitIndex, readMarker(await fs.readdir(FOLDER), 'lost-through')),
   ]);
   if (range[1] > range[0]) expect(surviving.damage, 'the findings of recover').not.toEqual([]);
 }
