@@ -5,8 +5,8 @@ import { type ConsoleEntry, type InterfaceStore, WATCH_LINES_MAX } from './inter
 
 /** `revision` is that of the last event that arrived. Further events of that revision may be among the missing ones. */
 function missedLine(revision: number | undefined): ConsoleLine {
-  const from = revision ?? 'and its first revision';
-  const text = `… some changes are missing because the window fell behind. To replay them, run the watch again with --from ${from}.`;
+  const from = revision === undefined ? 'from the revision at which it started' : `with --from ${revision}`;
+  const text = `… some changes are missing because the window fell behind. To replay them, run the watch again ${from}.`;
   return { tone: 'error', text };
 }
 

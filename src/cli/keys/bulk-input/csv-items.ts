@@ -10,6 +10,7 @@ import { failAt, type ItemList, quoted } from './item-list.ts';
 /** The two parts of a number that contains a comma, such as $1,250.00 or 1.250,5. */
 const BEFORE_COMMA = /^[-+(\s\p{Sc}]*([A-Z]{3} )?\d+(\.\d{3})*$/u;
 const AFTER_COMMA = /^\d{1,3}(?![\d/:-])/;
+const PADDED_FIELD = /^ *"(.*)" *$/;
 const DELIMITER_ADVICE = 'Quote a value that contains the delimiter';
 
 export interface CsvOptions extends CsvLayout {
@@ -61,7 +62,7 @@ function withoutPadding(
   { delimiter, parse }: CsvOptions,
 ): string[] {
   return fields.map((field, at) => {
-    const inner = areQuoted[at] ? undefined : /^ *"(.*)" *$/.exec(field)?.[1];
+    const inner = areQuoted[at] ? undefined : PADDED_FIELD.exec(field)?.[1];
     if (inner === undefined || inner.replaceAll('""', '').includes('"')) return field;
     const name = columns[at] ?? '';
     // With --parse, the quotes are those of a JSON string, unless the text has the doubled quotes of CSV.
@@ -83,7 +84,7 @@ function rejectCutValue(
   if (!nextColumn || COLUMNS.includes(nextColumn) || next.trim() === '') return;
   if (fields.length > columns.length)
     failAt(line, `the row has more fields than the header. ${DELIMITER_ADVICE}`);
-  if (areQuoted[at] || areQuoted[at + 1]) return;
+  if (areQuoted[at] || areQuoted[at + 1] || PADDED_FIELD.test(value)) return;
   if (next.startsWith(' ') || (delimiter === ',' && BEFORE_COMMA.test(value) && AFTER_COMMA.test(next)))
     failAt(
       line,
@@ -112,6 +113,8 @@ function addRow(row: readonly string[], line: number, columns: readonly string[]
   if (isComment) list.notice(line, 'a row that starts with "#" was stored. Remove it if it is a comment');
   if (/^-?\d+\.0$/.test(value))
     list.notice(line, 'a whole number was stored with its ".0". To omit that in pandas, use the type Int64');
+  if (/^(Grand )?Total$/.test(key))
+    list.notice(line, `${quoted(key)} was stored as a key. Remove the row if it is a spreadsheet's total`);
   if (key === '') failAt(line, 'the key is empty');
   if (key !== key.trim() || value !== value.trim())
     list.notice(line, 'white space around a key or value was kept');

@@ -76,6 +76,7 @@ test.each([
   ['a=Entry #3\nb=x # y', 'line 1 and 1 other line: the text from " #" on was read as a comment'],
   ['key,value\n#a,1', 'line 2: a row that starts with "#"'],
   ['key,value,note\na,1,x', 'the column "note" was ignored'],
+  ['a,1\nTotal,1', 'line 2: "Total" was stored as a key'],
   ['key,value\na,60.0', 'stored with its ".0"'],
   ['Title,\nkey,value\na,1', 'line 1: the text above the header on line 2'],
   ['{"a":1}', 'each of its fields was read as a key'],
@@ -105,6 +106,7 @@ test.each<[string, InputFlags, unknown]>([
   ['key,value\r\r\n\r\r\na,1\r\r\n', {}, '1'],
   ['a,"x,\r\r\ny"\r\r\n', { header: false }, 'x,\r\ny'],
   ['key,value,note\na,"1",250', {}, '1'],
+  ['key, value, note\na, "x", y', {}, 'x'],
   ['key,value,note\na,1,2026-01-31', {}, '1'],
   ['a=$HOME && y;', { format: 'env' }, '$HOME && y;'],
 ])('reads %j with %j', async (input, flags, value) => {

@@ -1,0 +1,66 @@
+// A copy that the CLI makes is exact and complete, or its exit code reports that it is not.
+import { execFileSync } from 'node:child_process';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { leads, ScriptedNode } from '../../engine/client/scripted-node.ts';
+import { DEADLINE_MS, program, TestCluster } from './harness.ts';
+import { runHere } from './run-here.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'quorumlab-copies-'));
+let cluster: TestCluster;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start({ nodes: 1 });
+});
+
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+const connection = () => ['-e', cluster.addresses.join(','), '--deadline', String(DEADLINE_MS)];
+const run = (args: string[], input: string | Uint8Array = '') =>
+  runHere([...args, ...connection()], { input });
+
+test.each([
+  ['\xff\xd8', '\xff\xd8'],
+  ['a\0b', 'a\0b'],
+  ['text', 'text\n'],
+])('get writes %j to a file as %j, and to a pipe with a line feed', async (value, inFile) => {
+  await run(['set', 'copy'], Buffer.from(value, 'latin1'));
+  const args = [await program('cli.js'), 'get', 'copy', ...connection()];
+  const path = join(directory, 'value');
+  const file = openSync(path, 'w');
+  execFileSync(process.execPath, args, { stdio: ['ignore', file, 'inherit'] });
+  closeSync(file);
+  expect(readFileSync(path, 'latin1')).toBe(inFile);
+  expect(execFileSync(process.execPath, args, { encoding: 'latin1' })).toBe(`${value}\n`);
+});
+
+test.each([
+  ['', 0],
+  ['["other",1]', 1],
+])('bulk-set skips an expired item and keeps the live key, beside %j', async (others, count) => {
+  await run(['set', 'ticket', 'new']);
+  const { stdout } = await run(
+    ['bulk-set', '--json'],
+    `{"key":"ticket","value":"old","expires_at":1e12}\n${others}`,
+  );
+  expect(JSON.parse(stdout)).toMatchObject({ count, expired: 1 });
+  expect((await run(['get', 'ticket'])).stdout).toBe('new\n');
+});
+
+test('restore exits with 1 if the cluster rejects a key', async () => {
+  const rejection = { status: 'error', code: 'TOO_LARGE', message: 'etcdserver: request is too large' };
+  const etcd = new ScriptedNode(leads(1, () => rejection));
+  await etcd.start();
+  onTestFinished(() => etcd.kill());
+  const input = '{"format":"quorumlab-backup","version":1}\n["picture","p"]\n{"end":true,"keys":1}\n';
+  expect(await runHere(['restore', '-e', etcd.address], { input })).toMatchObject({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringContaining('error: 1 key could not be restored, starting with picture'),
+  });
+});
