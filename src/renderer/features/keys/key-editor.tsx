@@ -186,5 +186,5 @@ function hintOf(draft: KeyDraft, stored: StoredBytes): string {
     return 'Shown as hex, because a text field would change its carriage returns (0d).';
   if (draft.form === 'json' && !draft.isJson)
     return 'If you edit it as JSON, the text is stored without whitespace between tokens.';
-  return 'Saved only if the key is unchanged (compare-and-swap).';
+  return 'Saved only if the key is unchanged.';
 }

@@ -13,7 +13,7 @@ export function TtlField({ draft, onChange }: { draft: KeyDraft; onChange: (ttl:
       <label className="flex shrink-0 items-center gap-1.5 text-dim">
         TTL
         <input
-          className="field w-24 font-mono"
+          className="field w-28 font-mono"
           title="A duration such as 30s, 5m or 2h, counted from the save"
           placeholder={endWords(expiresAt, now) ?? NO_TTL}
           spellCheck={false}
