@@ -4,7 +4,8 @@ import { ParseBudget } from '../../../engine/protocol/bytes/json-source.ts';
 /** Bounds the memory for a line that consists of opening brackets. */
 const REMEMBERED_DEPTH_MAX = 100_000;
 
-const JSON_START = /[[{][[{\s]*["']/y;
+/** The repetition is bounded, because every word of a long line may be tested. */
+const JSON_START = /[[{][[{\s]{0,256}["']/y;
 
 /** Returns whether brackets at `start` lead to a quote, as in `{"a"` or `[['a'`, but not in `[0,10)`. */
 export function startsLikeJson(line: string, start: number): boolean {

@@ -120,6 +120,7 @@ test.each([
 });
 
 test('a long line can have many unclosed brackets', () => {
+  expect(typed(`get ${'[ '.repeat(1_000_000)}`).message).toContain('25000 words');
   expect(typed(`get ${'[0 '.repeat(900)}${'x'.repeat(5_000_000)}`).command.operations).toHaveLength(901);
 });
 
