@@ -19,7 +19,9 @@ const MESSAGE_CHARACTERS_MAX = 1000;
 /** Throws a UsageError. Of JSON, only the syntax is checked, because the node checks the rest. */
 export function parseTransaction(text: string): JsonText | TransactionRequest {
   if (text.trimStart().startsWith('{')) return parseJson(text);
-  const source = `txn\n${text.replace(LEADING_TXN, '')}`;
+  // A file whose lines end with CR alone has no line feed.
+  const lines = text.includes('\n') ? text : text.replaceAll('\r', '\n');
+  const source = `txn\n${lines.replace(LEADING_TXN, '')}`;
   const parsed = parseConsoleLine(source);
   if (parsed.ok) {
     if (parsed.command?.type === 'txn') return parsed.command.request;
@@ -35,7 +37,7 @@ export function parseTransaction(text: string): JsonText | TransactionRequest {
     comment === null
       ? message
       : `"${comment}" is not read as a comment. Put a comment on a line of its own that starts with #, or quote the text if it is data.`;
-  const place = text.trim().includes('\n') ? `line ${lineAt(source, position) - 1}: ` : '';
+  const place = lines.trim().includes('\n') ? `line ${lineAt(source, position) - 1}: ` : '';
   throw new UsageError(place + shortened(cause));
 }
 

@@ -20,3 +20,7 @@ test('keeps a value that starts with # and a value with many escapes', () => {
     success: [{ value: '#fff' }, { value: 'x\n'.repeat(5000) }],
   });
 });
+
+test('lines can end with CR alone', () => {
+  expect(parseTransaction('# note\rset a 1\rget a\r')).toEqual(parseTransaction('set a 1; get a'));
+});
