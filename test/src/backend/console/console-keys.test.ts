@@ -99,7 +99,6 @@ test('an atomic read falls back to separate reads on a full disk, and never has 
   });
   const command = {
     type: 'operations',
-    isAtomic: true,
     operations: ['a', 'b'].map((key) => ({ command: 'get', key })),
   };
   const { lines } = await answerKeyCommand(failing('NO_SPACE', 'definite'), command);
