@@ -31,7 +31,10 @@ const peers = /^\s*PEERS=(\S+)$/m.exec(texts.join('\n'))?.[1] ?? '';
 
 /** What a shell would hand over: `quorumlab` at the beginning of a line or behind a pipe, up to a remark or a pipe. */
 function commandsIn(text: string): string[] {
-  const plain = text.replaceAll(/\$\([^)]*\)/g, 'printed').replaceAll('$PEERS', peers);
+  const plain = text
+    .replaceAll(/\\\n */g, '')
+    .replaceAll(/\$\([^)]*\)/g, 'printed')
+    .replaceAll('$PEERS', peers);
   const lines = plain.matchAll(/(?:^\s*|\| )(?:npx )?quorumlab (?!<)([^\n`…]+)/gm);
   return Array.from(lines, ([, rest = '']) => rest.split(/ {3,}| +# | [|<>] | &&/)[0]?.trim() ?? '');
 }
