@@ -1,6 +1,7 @@
 // The layout of fixtures/<release>/, and the archive format of its data directories: tar, compressed with Brotli.
+// A release stores only the files that differ from those of the releases before it.
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
@@ -23,21 +24,58 @@ export interface ExpectedData {
   vote?: { nodeId: number; currentTerm: number; votedFor: number } | undefined;
 }
 
-/** Lists the fixtures of all releases whose file names end in `suffix`. */
-export function findFixtures(suffix: string): { release: string; name: string; path: string }[] {
-  return readdirSync(FIXTURES).flatMap((release) =>
-    readdirSync(join(FIXTURES, release))
-      .filter((file) => file.endsWith(suffix))
-      .map((file) => ({ release, name: file.split('.')[0] as string, path: join(FIXTURES, release, file) })),
-  );
+const RELEASES_FILE = new URL('releases.txt', import.meta.url);
+
+/** Returns the directories of fixtures/, oldest first. */
+function listReleases(): string[] {
+  return readFileSync(RELEASES_FILE, 'utf8').trim().split('\n');
 }
 
-export function expectedPath(release: string, name: string): string {
-  return join(FIXTURES, release, `${name}.expected.json`);
+function nameOf(file: string): string {
+  return file.split('.')[0] as string;
+}
+
+/** Returns the newest copy of the file in the given releases. */
+function findCopy(releases: string[], file: string): string | undefined {
+  return releases.map((release) => join(FIXTURES, release, file)).findLast(existsSync);
+}
+
+/** Returns the path of a release's file, which an earlier release holds if the file has not changed since. */
+export function fixturePath(release: string, file: string): string {
+  const releases = listReleases();
+  return findCopy(releases.slice(0, releases.indexOf(release) + 1), file) ?? join(FIXTURES, release, file);
+}
+
+/** Returns whether the release stores a file of the fixture. */
+export function hasFixture(release: string, name: string): boolean {
+  return readdirSync(join(FIXTURES, release)).some((file) => nameOf(file) === name);
+}
+
+/** Lists the fixtures whose file names end in `suffix`, for each release that changed the file or its expectation. */
+export function findFixtures(suffix: string): { release: string; name: string; path: string }[] {
+  const known = new Set<string>();
+  return listReleases().flatMap((release) => {
+    const stored = readdirSync(join(FIXTURES, release));
+    for (const file of stored) if (file.endsWith(suffix)) known.add(file);
+    return [...known]
+      .filter((file) => stored.includes(file) || stored.includes(`${nameOf(file)}.expected.json`))
+      .map((file) => ({ release, name: nameOf(file), path: fixturePath(release, file) }));
+  });
 }
 
 export function readExpected<T>(release: string, name: string): T {
-  return JSON.parse(readFileSync(expectedPath(release, name), 'utf8'));
+  return JSON.parse(readFileSync(fixturePath(release, `${name}.expected.json`), 'utf8'));
+}
+
+/** Adds a new release to the list, and deletes its files that equal those of the release before it. */
+export function storeOnce(release: string): void {
+  if (!listReleases().includes(release)) appendFileSync(RELEASES_FILE, `${release}\n`);
+  const earlier = listReleases().slice(0, listReleases().indexOf(release));
+  for (const file of readdirSync(join(FIXTURES, release))) {
+    const path = join(FIXTURES, release, file);
+    const copy = findCopy(earlier, file);
+    if (copy !== undefined && readFileSync(copy).equals(readFileSync(path))) rmSync(path);
+  }
 }
 
 /** Needs GNU tar. Lock files are sockets, which an archive cannot hold. */

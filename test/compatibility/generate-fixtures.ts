@@ -28,10 +28,11 @@ import {
   ARCHIVE_SUFFIX,
   compress,
   type ExpectedData,
-  expectedPath,
   FIXTURES,
+  hasFixture,
   LINK_SUFFIX,
   pack,
+  storeOnce,
   unpack,
 } from './fixture-files.ts';
 import {
@@ -77,8 +78,8 @@ function descendsFrom(commit: string): boolean {
 
 /** Runs `write` unless the fixture exists, and stores its result as the expected contents. */
 async function generate(name: string, write: (directory: string) => Promise<unknown>): Promise<void> {
-  const path = expectedPath(release, name);
-  if (existsSync(path)) return console.log(`${release}/${name}: kept`);
+  const path = join(target, `${name}.expected.json`);
+  if (hasFixture(release, name)) return console.log(`${release}/${name}: kept`);
   const directory = mkdtempSync(join(tmpdir(), 'quorumlab-fixture-'));
   try {
     writeFileSync(path, `${JSON.stringify(await write(directory), null, 2)}\n`);
@@ -317,3 +318,4 @@ if (descendsFrom('a24712fa')) {
   await generateReplay(TYPED_WRITES_RECORDING, (directory) => recordLesson(lesson, directory));
 }
 if (descendsFrom('ba2382a1')) await generateReplay(OUTSIDE_FAULTS_RECORDING, recordSignals);
+storeOnce(release);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runHere } from '../integration/cluster/run-here.ts';
-import { FIXTURES, findFixtures, readExpected } from './fixture-files.ts';
+import { findFixtures, fixturePath, readExpected } from './fixture-files.ts';
 import { CUSTOM_PREFIX, gradeWorkLink, WORK_SUFFIX } from './lesson-work.ts';
 
 test.each(findFixtures(WORK_SUFFIX))('$name of $release keeps its grade', async ({ release, name, path }) => {
@@ -12,7 +12,7 @@ test.each(findFixtures(WORK_SUFFIX))('$name of $release keeps its grade', async 
   // The name is work-LESSON or work-LESSON--VARIANT.
   const lesson = name.replace(/^work-|--.*/g, '');
   const builtIn = lesson.startsWith(CUSTOM_PREFIX) ? [] : [`lessons/${lesson}.lesson.yaml`];
-  for (const file of [...builtIn, join(FIXTURES, release, `sandbox-${lesson}.yaml`)])
+  for (const file of [...builtIn, fixturePath(release, `sandbox-${lesson}.yaml`)])
     expect(await gradeWorkLink(runHere, file, link), file).toMatchObject(readExpected<object>(release, name));
 });
 
@@ -22,7 +22,7 @@ test.each(findFixtures(`exam--handout${WORK_SUFFIX}`))(
     const directory = mkdtempSync(join(tmpdir(), 'quorumlab-release-work-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const file = join(directory, 'exam.lesson.yaml');
-    const original = readFileSync(join(FIXTURES, release, 'sandbox-custom-exam.yaml'), 'utf8');
+    const original = readFileSync(fixturePath(release, 'sandbox-custom-exam.yaml'), 'utf8');
     writeFileSync(file, original.replace('answer: [3, 1]', 'answer: [1, 2]'));
     const { answers } = await gradeWorkLink(runHere, file, readFileSync(path, 'utf8').trim());
     expect(answers).toContainEqual(
@@ -41,7 +41,7 @@ test.each(handoutsWithChecksums)(
   async ({ release, path }) => {
     const directory = mkdtempSync(join(tmpdir(), 'quorumlab-release-work-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
-    const original = join(FIXTURES, release, 'sandbox-custom-exam.yaml');
+    const original = fixturePath(release, 'sandbox-custom-exam.yaml');
     const reordered = join(directory, 'exam.lesson.yaml');
     writeFileSync(
       reordered,
