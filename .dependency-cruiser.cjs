@@ -172,8 +172,8 @@ const ORDERS = {
     ['keys', 'cluster', 'storage', 'recordings'],
     ['panel', 'command-groups.ts'],
     ['lab'],
+    ['command-loaders.ts'],
     ['program.ts'],
-    ['panel-commands.ts'],
     ['main.ts'],
   ],
   'src/renderer': [

@@ -9,7 +9,7 @@ import { build } from 'esbuild';
 import type { Plugin } from 'vite';
 import { bundleLibrary } from './scripts/lib/library-build.mjs';
 import { LICENSES_FILE, licenseText, styleSheetImports } from './scripts/lib/licenses.mjs';
-import { programBundle } from './scripts/lib/program-bundle.mjs';
+import { FAST_PARSING_OUTPUT, programBundle } from './scripts/lib/program-bundle.mjs';
 
 const root = import.meta.dirname;
 
@@ -126,9 +126,19 @@ const main: UserConfig['main'] = {
       // The optional native helpers of ws: absent here, and ws does without.
       external: ['bufferutil', 'utf-8-validate'],
       output: {
+        ...FAST_PARSING_OUTPUT,
         format: 'es',
         entryFileNames: '[name].js',
-        chunkFileNames: 'chunks/[name]-[hash].js',
+        // Chunks are beside the entries, so that `import.meta.dirname` is the same in every module.
+        chunkFileNames: 'chunk-[name]-[hash].js',
+        codeSplitting: {
+          groups: [
+            // The desktop app's entry imports this module, and must not load the client commands with it.
+            { name: 'printable', test: /bytes[\\/]printable\.ts$/, priority: 1 },
+            // A group includes its dependencies, so `quorumlab get` loads them as one file instead of 40.
+            { name: 'client-commands', test: /cli[\\/]keys[\\/]key-commands\.ts$|commander/ },
+          ],
+        },
         banner: (chunk) => (chunk.isEntry && chunk.name === 'cli' ? '#!/usr/bin/env node' : ''),
       },
     },

@@ -1,6 +1,12 @@
 // Builds a program as one CommonJS file, because Node.js 20 has no code cache for ES modules. See engine/node/disk/code-cache.ts.
 import { build } from 'vite';
 
+/** Output options that omit comments. V8 stores a source that is all ASCII with one byte per character, without decoding it. */
+export const FAST_PARSING_OUTPUT = {
+  minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+  comments: { legal: true, annotation: false, jsdoc: false },
+};
+
 /**
  * Loads the Node.js modules for HTTP and TLS together with their importer. Otherwise, the bundle requires them at its start.
  * @returns {import('vite').Plugin}
@@ -50,13 +56,7 @@ export function programBundle(entry, fileName, sources) {
               codeSplitting: false,
               dynamicImportInCjs: false,
               strict: true,
-              // V8 stores a source that is all ASCII with one byte per character, and does not have to decode it.
-              minify: {
-                compress: false,
-                mangle: false,
-                codegen: { removeWhitespace: false, asciiOnly: true },
-              },
-              comments: { legal: true, annotation: false, jsdoc: false },
+              ...FAST_PARSING_OUTPUT,
             },
           },
         },

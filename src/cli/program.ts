@@ -2,30 +2,13 @@
 import { Command, CommanderError } from 'commander';
 import { VERSION } from '../../engine/protocol/control/version.ts';
 import { UsageError } from '../shared/usage-error.ts';
-import { addBench } from './cluster/bench-command.ts';
-import { addCluster } from './cluster/cluster-command.ts';
-import { addMember } from './cluster/member-command.ts';
-import { addRecover } from './cluster/recover-command.ts';
-import { addServe } from './cluster/serve-command.ts';
-import { addStatus } from './cluster/status-command.ts';
-import { addTestbed } from './cluster/testbed-command.ts';
 import { groupCommands } from './command-groups.ts';
+import { loadCommands } from './command-loaders.ts';
 import { CliExitCode, EXIT_CODES_HELP, reportError } from './common/exit-code.ts';
 import { printError, writeError } from './common/terminal.ts';
-import { addCompletion } from './completion-command.ts';
-import { addBackup, addRestore } from './keys/backup-command.ts';
-import { addBulkSet } from './keys/bulk-set-command.ts';
-import { addKeyCommands } from './keys/key-commands.ts';
-import { addScan } from './keys/scan-command.ts';
-import { addSession } from './keys/session-command.ts';
-import { addTxn } from './keys/txn-command.ts';
-import { addWatch } from './keys/watch-command.ts';
-import { addTape } from './recordings/tape-command.ts';
-import { addSnapshot } from './storage/snapshot-command.ts';
-import { addWal } from './storage/wal-command.ts';
 
-/** `more` adds commands that are not in src/cli. */
-export function createProgram(more: readonly ((program: Command) => void)[] = []): Command {
+/** Creates the program with the commands that `firstArgument` needs, or by default with all commands. */
+export async function createProgram(firstArgument: string = 'help'): Promise<Command> {
   const program = new Command('quorumlab')
     .description('Run a Raft key-value store, watch it work, and inject faults.')
     .version(VERSION, '-V, --version', 'print the version')
@@ -55,26 +38,7 @@ Environment:
   QUORUMLAB_KEY        for tls:// endpoints: the file of its private key, like --key
 ${EXIT_CODES_HELP}`,
     );
-  addCluster(program);
-  addServe(program);
-  addStatus(program);
-  addMember(program);
-  addKeyCommands(program);
-  addTxn(program);
-  addSession(program);
-  addBulkSet(program);
-  addScan(program);
-  addBackup(program);
-  addRestore(program);
-  addWatch(program);
-  addTape(program);
-  addTestbed(program);
-  addBench(program);
-  addRecover(program);
-  addWal(program);
-  addSnapshot(program);
-  for (const add of more) add(program);
-  addCompletion(program);
+  for (const add of await loadCommands(firstArgument)) add(program);
   groupCommands(program);
   return program;
 }

@@ -6,7 +6,6 @@ import { z } from 'zod';
 import * as client from '../../engine/client/public.ts';
 import { nodeConfigSchema } from '../../engine/protocol/control/node-config.ts';
 import { RESP_COMMANDS } from '../../engine/protocol/redis/command-table.ts';
-import { PANEL_COMMANDS } from '../../src/cli/panel-commands.ts';
 import { createProgram } from '../../src/cli/program.ts';
 import * as testing from '../../src/cluster/testing/testing.ts';
 
@@ -30,7 +29,7 @@ function keysOf({ properties = {}, items }: { properties?: object; items?: objec
 }
 
 const current = new Map([
-  ...flagsOf(createProgram(PANEL_COMMANDS)),
+  ...flagsOf(await createProgram()),
   ['settings', keysOf(z.toJSONSchema(nodeConfigSchema, { io: 'input', unrepresentable: 'any' }))],
   ['exports of quorumlab', Object.keys(client)],
   ['exports of quorumlab/testing', Object.keys(testing)],

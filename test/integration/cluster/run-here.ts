@@ -6,7 +6,6 @@ import type { Finished } from './run-cli.ts';
 // Colours are chosen when the program is loaded.
 process.env.NO_COLOR = '1';
 const { createProgram, run } = await import('../../../src/cli/program.ts');
-const { PANEL_COMMANDS } = await import('../../../src/cli/panel-commands.ts');
 
 class Kept extends Writable {
   readonly #chunks: Buffer[] = [];
@@ -50,7 +49,7 @@ export async function runHere(
   Object.assign(process.env, env);
   process.exitCode = 0;
   try {
-    await run(createProgram(PANEL_COMMANDS), args);
+    await run(await createProgram(args[0]), args);
     return { code: process.exitCode, stdout: streams.stdout.text, stderr: streams.stderr.text };
   } finally {
     process.exitCode = undefined;

@@ -2,10 +2,10 @@
 import { type Command, Help, type Option } from 'commander';
 import { expect, test } from 'vitest';
 import { EXIT_CODES_HELP } from '../../../src/cli/common/exit-code.ts';
-import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
 import { createProgram } from '../../../src/cli/program.ts';
 
 const HELP_COLUMNS = 100;
+const program = await createProgram();
 
 /** Groups of options that the page describes once, each with the command that supplies the descriptions. */
 const SHARED_OPTIONS = [
@@ -21,7 +21,6 @@ interface OptionGroup {
 
 /** Returns the page: an index of the commands, followed by the help of each. */
 function cliReference(): string {
-  const program = createProgram(PANEL_COMMANDS);
   const commands = subcommandsOf(program);
   const groups = SHARED_OPTIONS.map(({ name, source, flags }) => ({
     name,

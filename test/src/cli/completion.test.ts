@@ -4,11 +4,10 @@ import { promisify } from 'node:util';
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { completionScript } from '../../../src/cli/completion-command.ts';
-import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
 import { createProgram } from '../../../src/cli/program.ts';
 
 const run = promisify(execFile);
-const program = createProgram(PANEL_COMMANDS);
+const program = await createProgram();
 
 const BASH_SCRIPT = completionScript(program, 'bash');
 

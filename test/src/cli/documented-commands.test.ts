@@ -3,7 +3,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { expect, test } from 'vitest';
-import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
 import { createProgram } from '../../../src/cli/program.ts';
 
 function everyCommand(command: Command): Command[] {
@@ -23,7 +22,7 @@ const documents = ['README.md', 'CHANGELOG.md', ...pages].filter(
 );
 const texts = [
   ...documents.map((name) => readFileSync(name, 'utf8')),
-  ...everyCommand(createProgram(PANEL_COMMANDS)).map(helpOf),
+  ...everyCommand(await createProgram()).map(helpOf),
 ];
 
 /** The value that the deployment page assigns to the shell variable PEERS. */
@@ -44,7 +43,7 @@ function words(command: string): string[] {
 }
 
 test.each([...new Set(texts.flatMap(commandsIn))])('quorumlab %s', async (command) => {
-  const program = createProgram(PANEL_COMMANDS);
+  const program = await createProgram();
   for (const each of everyCommand(program)) {
     each.exitOverride().configureOutput({ writeOut: () => {}, writeErr: () => {} });
     if (each.commands.length === 0) each.action(() => {});

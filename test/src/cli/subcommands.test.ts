@@ -1,11 +1,10 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { withReadOptions } from '../../../src/cli/common/client-options.ts';
-import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
 import { createProgram } from '../../../src/cli/program.ts';
 import { COMMAND_NAMES, findSubcommand, needsCommandLine } from '../../../src/shared/subcommands.ts';
 
-const program = createProgram(PANEL_COMMANDS);
+const program = await createProgram();
 
 test.each([
   ['set color blue', 'set'],
@@ -50,3 +49,14 @@ test('a flag of the panel or a client hides the next argument only if it takes a
       expect(findSubcommand([flag, 'cluster', 'get']), flag).toBe(required ? 'get' : 'cluster');
   }
 });
+
+test.each(COMMAND_NAMES.filter((name) => name !== 'help' && name !== 'completion'))(
+  '%s loads only its own module, and has the same help as in the whole program',
+  async (name) => {
+    const helpIn = ({ commands }: Command) =>
+      commands.find((command) => [command.name(), ...command.aliases()].includes(name))?.helpInformation();
+    const partial = await createProgram(name);
+    expect(helpIn(partial)).toBe(helpIn(program));
+    expect(partial.commands.length).toBeLessThan(program.commands.length);
+  },
+);
