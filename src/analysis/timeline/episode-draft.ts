@@ -51,7 +51,22 @@ export interface FaultDraft extends Draft {
   /** Nodes with disk faults. */
   disks: Set<NodeId>;
   /** The links that it made faulty. One that is not cut is slow, or loses some messages. */
-  links: { ends: readonly [NodeId, NodeId]; isCut: boolean }[];
+  links: { id: string; ends: readonly [NodeId, NodeId]; isCut: boolean; isInherited?: true }[];
+}
+
+/** Ends a partition that `next` has replaced. The cuts that both need stay in place, and now belong to `next`. */
+export function replacePartition(old: FaultDraft, next: FaultDraft, at: number): void {
+  const isPartition = ({ links, disks }: FaultDraft): boolean =>
+    disks.size === 0 && links.every(({ isCut }) => isCut);
+  if (!isPartition(old) || !isPartition(next)) return;
+  for (const link of old.links.filter(({ id }) => old.inForce.has(id))) {
+    // `next` cuts from the nodes of its own side, so a cut at another node is a duplicate.
+    if (next.items.some(({ nodeId }) => nodeId === link.ends[0])) next.own.add(link.id);
+    next.inForce.add(link.id);
+    next.links.push({ ...link, isInherited: true });
+  }
+  old.inForce.clear();
+  old.to = at;
 }
 
 export function draft(kind: EpisodeKind, at: number): Draft {

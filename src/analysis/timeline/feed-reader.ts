@@ -19,9 +19,10 @@ import {
   lateOutage,
   nearestDraft,
   type OutageDraft,
+  replacePartition,
   silenceDuring,
 } from './episode-draft.ts';
-import { isRecordedCut } from './link-faults.ts';
+import { isRecordedCut, RECORDED_CUT_PREFIX } from './link-faults.ts';
 
 /** Starts of nodes that are closer together belong to one episode. */
 const STARTS_APART_MS = 5000;
@@ -220,11 +221,14 @@ export class FeedReader {
     this.#inForce.set(nodeId, now);
     const added = now.filter((id) => !before.includes(id));
     const old = this.#faults.findLast(({ inForce }) => before.some((id) => inForce.has(id)));
-    for (const id of before) if (!now.includes(id)) this.#heal(id, at);
-    if (added.length === 0) return old ?? null;
     const last = this.#faults.at(-1);
     // The links of a partition are cut one after the other.
     const isNext = last !== undefined && (at - last.from < ACTION_MS || at - last.grownAt < ACTION_MS / 5);
+    for (const id of before.filter((each) => !now.includes(each))) {
+      if (isNext && last.to === null && !id.includes(RECORDED_CUT_PREFIX)) this.#yieldTo(last, id, at);
+      this.#heal(id, at);
+    }
+    if (added.length === 0) return old ?? null;
     // A test changes its partitions many times a second, each of them in one step.
     const isPart = isNext && (!links.some(isRecordedCut) || at - last.grownAt < 1);
     const fault = isPart ? last : this.#fault(at);
@@ -236,7 +240,7 @@ export class FeedReader {
     for (const { id, peer, effect } of links) {
       fault.nodes.add(peer);
       if (added.includes(`${nodeId} ${id}`))
-        fault.links.push({ ends: [nodeId, peer], isCut: effect.kind === 'cut' });
+        fault.links.push({ id: `${nodeId} ${id}`, ends: [nodeId, peer], isCut: effect.kind === 'cut' });
     }
     return fault;
   }
@@ -252,6 +256,15 @@ export class FeedReader {
     this.#all.push(fault);
     this.#faults.push(fault);
     return fault;
+  }
+
+  /** A partition replaces another by adding its own cuts, and then removing the others one by one. `id` is such a cut. */
+  #yieldTo(next: FaultDraft, id: string, at: number): void {
+    const old = this.#faults.find((fault) => fault !== next && fault.inForce.has(id));
+    if (old) replacePartition(old, next, at);
+    if (!next.links.some((link) => link.id === id && link.isInherited)) return;
+    next.own.delete(id);
+    next.links = next.links.filter((link) => link.id !== id);
   }
 
   #heal(id: string, at: number): void {
