@@ -79,7 +79,7 @@ export function createActionParts(context: Context): ActionParts {
     view: () => recorder.view(),
     reset: context.reset,
     heal: (repair) => steps.heal(repair),
-    dismiss: () => context.faults.report({ type: 'dismiss' }),
+    dismiss: () => dismiss(context),
     setTiming: (timing) =>
       setTiming(context, { ...timing, scalesGracePeriod: recorder.view().lesson?.ended === null }),
   });
@@ -230,6 +230,11 @@ function createLessons(
     removeNode: async (nodeId) => (options.sandbox ? undefined : changes.remove(nodeId, 'delete')),
     heal: () => steps.heal(),
   });
+}
+
+function dismiss({ recorder, judge, faults }: Context): void {
+  if (recorder.view().dataLoss) judge.dismiss();
+  faults.report({ type: 'dismiss' });
 }
 
 async function setTiming({ stopwatch, supervisor, faults }: Context, timing: Timing): Promise<void> {

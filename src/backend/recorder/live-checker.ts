@@ -5,7 +5,7 @@ import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
-import { NodeJudges } from '../../analysis/checks/recording/check-recording.ts';
+import { NodeJudges } from '../../analysis/checks/recording/node-judges.ts';
 import type { ClusterItem, Judgement } from '../../analysis/model/cluster-view.ts';
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
 import type { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
@@ -91,6 +91,15 @@ export class LiveJudge {
     this.#found({ rule, message, from: wallClockMs(), to: wallClockMs() });
   }
 
+  /** Marks the violation as dismissed, so that the next one is reported. A loss has made the earlier replies obsolete. */
+  dismiss(): void {
+    if (this.#broken === null) return;
+    this.#broken = { ...this.#broken, isDismissed: true };
+    this.#clients.forget();
+    this.#tellSoon();
+    this.flush();
+  }
+
   /** To be called when a new cluster begins. */
   forget(): void {
     this.#clients.forget();
@@ -133,7 +142,7 @@ export class LiveJudge {
 
   /** The judgement keeps only the first violation, because later ones may be its consequences. */
   #found(broken: NonNullable<Judgement['broken']>): void {
-    this.#broken ??= broken;
+    if (this.#broken === null || this.#broken.isDismissed) this.#broken = broken;
     // One report of a node can break several rules.
     for (const { rule, message } of [...this.#nodes.findings, broken]) {
       const isKnown = this.#findings.some((known) => known.message === message);

@@ -112,10 +112,15 @@ function Alarm({ broken }: { broken: Broken }) {
     const room = Math.max(500, (to - from) * ROOM);
     tape.showRange({ spanMs: to - from + 2 * room, to: to + room });
   };
+  const name = finding?.rule === 'noProgress' ? 'Rule violation' : 'Safety violation';
   return (
     <Hint text={`${message}. Click to replay it.`}>
-      <Button kind="danger" onClick={() => void show()} data-testid="promises">
-        <ShieldAlert size={14} /> {finding?.rule === 'noProgress' ? 'Rule violation' : 'Safety violation'}
+      <Button
+        kind={broken.isDismissed ? 'plain' : 'danger'}
+        onClick={() => void show()}
+        data-testid="promises"
+      >
+        <ShieldAlert size={14} /> {broken.isDismissed ? 'Earlier violation' : name}
       </Button>
     </Hint>
   );
