@@ -86,6 +86,39 @@ test('what clients did in it stays, though it is told later', () => {
   expect(part.to).toBe(1025);
 });
 
+test.each([
+  ['nothing else happens', {}, { kind: 'checked', acknowledged: 9, lost: 0 }],
+  [
+    'the node restarts first',
+    { observations: [{ kind: 'restarted', nodeId: 1, at: 1030 }] },
+    { kind: 'pending' },
+  ],
+])('it gets only the count of a later read-back, if %s', (_, changes, loss) => {
+  const result = (t: number, loss: object, fields = {}) => {
+    const faults = [{ kind: 'kill', nodeId: 1, at: 1016, endedAt: null }];
+    const verdict = { availability: { kind: 'noWrites' }, loss };
+    return {
+      t,
+      faultResult: {
+        faultResult: { id: 1, startedAt: 1016, endedAt: null, faults, observations: [], verdict, ...fields },
+      },
+    };
+  };
+  const lines = [
+    { tape: 1, nodes: ['1', '2'], startedAt: 1000 },
+    result(20, { kind: 'pending' }),
+    { t: 40, failover: { failover: { id: 1, lastAcknowledgedAt: 900, firstAcknowledgedAt: 950 } } },
+    result(300, { kind: 'checked', acknowledged: 9, lost: 0 }, changes),
+    { t: 900, failover: { failover: { id: 2, lastAcknowledgedAt: 1024, firstAcknowledgedAt: 1900 } } },
+    result(2300, { kind: 'checked', acknowledged: 99, lost: 0 }, { endedAt: 3300 }),
+  ];
+  const text = trimTape(lines.map((line) => JSON.stringify(line)).join('\n'), { from: 1015, to: 1025 });
+  expect(new Playback(readTape(text)).viewAt(1025)).toMatchObject({
+    faultResult: { endedAt: null, observations: [], verdict: { loss } },
+    failovers: [{ id: 1 }],
+  });
+});
+
 test('also what the next part of the tape tells of it', async () => {
   const operation = { client: 'load 1', words: 'set a 1', outcome: 'ok', isWitness: false, untold: 0 };
   const next = [
