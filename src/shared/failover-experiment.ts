@@ -61,7 +61,7 @@ function stepAgainst(obstacle: Obstacle, { nodes }: Pick<ClusterView, 'nodes'>, 
   return `${state === 'running' ? 'reconnect' : 'restart'} n${nodeId}`;
 }
 
-/** Returns the count of the incident that includes the last Kill leader. Older recordings have no incidents. */
+/** Returns the count of the incident that includes the last Kill leader. Without an incident, as in a lesson, it is the test's own. */
 export function killLeaderCount(view: ClusterView): Pick<FailoverFindings, 'acknowledged' | 'lost'> | null {
   const { experiment, failovers, results } = view;
   if (experiment?.stage !== 'done') return null;

@@ -1,6 +1,7 @@
 // Chooses the commands that trigger a pending fault, or lead from the cluster's current state toward Healthy.
 
 import type { NodeId } from '../../engine/raft/types.ts';
+import { incidentStatus } from '../analysis/incident/status.ts';
 import { assess, lossIn, type Problem } from '../analysis/model/assessment.ts';
 import type { ClusterView } from '../analysis/model/cluster-view.ts';
 import { exitCause, lacksPermission } from '../analysis/model/exit-cause.ts';
@@ -49,8 +50,9 @@ export function repetitionOf({ nodes }: Pick<ClusterView, 'nodes'>): (Remedy & {
 
 /** Returns the command that triggers the pending fault. The restart that reads damage is part of the way out. */
 export function triggerStepOf(view: ClusterView): Remedy | null {
-  if (view.faultResult?.needsWrites) return START_LOAD;
-  const fault = pendingFault(view.faultResult);
+  const incident = incidentStatus(view);
+  if (incident?.needsWrites) return START_LOAD;
+  const fault = pendingFault(incident);
   if (!fault || view.nodes.some(({ process }) => process.state !== 'running' || process.damage)) return null;
   const { nodeId, awaits } = fault;
   const { status, disk } = view.nodes.find(({ process }) => process.nodeId === nodeId) ?? {};

@@ -33,7 +33,9 @@ export async function recordOutsideFaults(backend: PanelHost, excerpt: typeof ex
     await waitFor(
       backend,
       `the election after ${signal}`,
-      ({ faultResult }) => faultResult?.faults.at(-1)?.kind === kind && faultResult.phase === 'active',
+      ({ faultResult }) =>
+        faultResult?.faults.at(-1)?.kind === kind &&
+        faultResult.observations.some((each) => each.kind === 'leaderElected'),
     );
     // The fault stays visible for several samples of the replay.
     await sleep(500);
@@ -41,7 +43,7 @@ export async function recordOutsideFaults(backend: PanelHost, excerpt: typeof ex
     await waitFor(
       backend,
       'the recovery',
-      ({ faultResult }) => faultResult?.phase === 'ended' && faultResult.verdict.loss.kind === 'checked',
+      ({ faultResult }) => faultResult?.endedAt != null && faultResult.verdict.loss.kind === 'checked',
     );
   }
   const texts = await excerpt((at) => backend.call('tape:chunk', { at }), { from, to: Date.now() + 1000 });

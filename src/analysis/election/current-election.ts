@@ -2,6 +2,7 @@
 import { exitedForTiming } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, FeedItem, NodeView } from '../model/cluster-view.ts';
+import { electionsOf } from '../model/fault-result.ts';
 import { latestClaimant } from '../model/leader.ts';
 import { votingSides } from '../model/membership.ts';
 import { isResponsive, isSuspended } from '../model/process-state.ts';
@@ -43,7 +44,7 @@ export function electionContext(view: Pick<ClusterView, 'nodes' | 'faultResult'>
   const candidates = idsOf(
     ({ process, status }) => process.state === 'running' && status?.raft.role === 'candidate',
   );
-  const terms = faultResult?.elections.map(({ term }) => term) ?? [];
+  const terms = faultResult ? electionsOf(faultResult).map(({ term }) => term) : [];
   return {
     leader: leader ? { leaderId: leader.nodeId, term: leader.raft.currentTerm } : null,
     isContested:

@@ -15,15 +15,12 @@ import {
 import { isCovered } from '../model/covered-damage.ts';
 import { exitCause } from '../model/exit-cause.ts';
 import type {
-  DamagedEntry,
   FaultAction,
   FaultObservation,
   FaultResult,
-  IncidentCourse,
   IncidentSetup,
   InjectedFault,
 } from '../model/fault-result.ts';
-import { trimObservations } from '../model/incident-course.ts';
 import { entriesBehind } from '../model/lag.ts';
 import { leaderOf } from '../model/leader.ts';
 import { isDown } from '../model/process-state.ts';
@@ -38,6 +35,7 @@ import {
 } from './active-faults.ts';
 import { findPlace } from './fault-place.ts';
 import { firstTrigger, nextTrigger } from './fault-trigger.ts';
+import { trimObservations } from './observations.ts';
 import type { FaultOutcome } from './reports.ts';
 
 const LAG_MS_MIN = 150;
@@ -49,7 +47,7 @@ const SURVIVAL_MS = 500;
 const TORN_RULE = 'W7';
 const DAMAGE_RULES: readonly string[] = ['W8', 'S3'];
 
-type View = Pick<ClusterView, 'at' | 'nodes' | 'workload'>;
+type View = Pick<ClusterView, 'at' | 'nodes'>;
 type Observed<Kind> = Extract<FaultObservation, { kind: Kind }>;
 
 /** A node that has yet to catch up. */
@@ -195,21 +193,13 @@ export class Incident {
   }
 
   /** Returns a copy that later changes do not affect. */
-  describe(view: View): Omit<FaultResult, 'id' | 'verdict' | keyof IncidentCourse> {
-    const isWriting = view.workload.running && view.workload.writeRatio > 0;
-    const waits = ({ fault }: TrackedFault): boolean => fault.awaits === 'write' && fault.endedAt === null;
+  describe(): Omit<FaultResult, 'id' | 'verdict'> {
     return {
       setup: this.#setup,
       startedAt: this.startedAt,
       endedAt: this.endedAt,
       faults: this.#faults.filter(hasBegun).map(({ fault }) => ({ ...fault })),
       observations: this.#observations.map((each) => ({ ...each })).sort((a, b) => a.at - b.at),
-      needsWrites: !isWriting && this.#faults.some(waits),
-      damage: view.nodes.flatMap(({ process: { nodeId, damage } }): DamagedEntry[] =>
-        damage?.index === undefined
-          ? []
-          : [{ nodeId, index: damage.index, state: damage.isDetected ? 'repairing' : 'undetected' }],
-      ),
     };
   }
 

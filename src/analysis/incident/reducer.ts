@@ -2,7 +2,6 @@
 // clock: each report advances its state, and returns the items to record, the read-backs to perform and the timers to set.
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
 import { type DataLoss, type FaultAction, type FaultResult, withLostKeys } from '../model/fault-result.ts';
-import { withCourse } from '../model/incident-course.ts';
 import { leaderOf } from '../model/leader.ts';
 import { quorumState } from '../model/quorum.ts';
 import { sameJson } from '../reducer/reduce.ts';
@@ -202,7 +201,7 @@ export class IncidentReducer {
     const [view, isReadable] = [this.#view, canRead(this.#view)];
     incident.update(view, this.#now);
     if (!isReadable) check.noteRisk();
-    const described = incident.describe(view);
+    const described = incident.describe();
     if (described.faults.length === 0) return;
     const availability = this.#stalls.measure(view, incident.startedAt);
     if (availability.kind === 'noWrites' && availability.leaderlessMs !== undefined)
@@ -212,7 +211,7 @@ export class IncidentReducer {
       loss: check.verdict(isReadable),
       ...(hasLostEntries && { hasLostEntries }),
     };
-    this.#show(withCourse({ id, ...described, verdict }, view));
+    this.#show({ id, ...described, verdict });
     current.isComplete = incident.endedAt !== null && check.isCurrent && availability.kind !== 'unavailable';
     if (current.isComplete) {
       if (this.#now - (incident.endedAt ?? this.#now) >= LINGER_MS) this.#close();

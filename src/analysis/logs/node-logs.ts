@@ -2,9 +2,8 @@
 // to compare runs of terms, and long logs cost no more than short ones.
 
 import { reports } from '../../../engine/protocol/control/engine-profile.ts';
-import { type NodeDamage, WIPED } from '../../../engine/protocol/control/process-view.ts';
+import { WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { damageOf } from '../model/assessment.ts';
 import type { ClusterView, NodeView } from '../model/cluster-view.ts';
 import { membersOf } from '../model/membership.ts';
 import { isDown } from '../model/process-state.ts';
@@ -56,14 +55,8 @@ export interface Logs {
   voters: readonly NodeId[];
 }
 
-export function logsOf({
-  nodes,
-  step,
-  faultResult,
-}: Pick<ClusterView, 'nodes' | 'step' | 'faultResult'>): Logs {
-  const known = nodes.flatMap(
-    (node) => logOf(node, damageOf({ faultResult }, node), step !== undefined) ?? [],
-  );
+export function logsOf({ nodes, step }: Pick<ClusterView, 'nodes' | 'step'>): Logs {
+  const known = nodes.flatMap((node) => logOf(node, step !== undefined) ?? []);
   const furthest = known.reduce((best, { commitIndex }) => Math.max(best, commitIndex), 0);
   const committed = committedRuns(known);
   const logs = known.map((own) => ({ ...own.log, ...fateOf(own, committed) }));
@@ -132,7 +125,7 @@ function fateOf(
   return { committedUpTo, replacedFrom: Math.min(...conflicts) };
 }
 
-function logOf(node: NodeView, damage: NodeDamage | undefined, isStepping: boolean): KnownLog | null {
+function logOf(node: NodeView, isStepping: boolean): KnownLog | null {
   const { nodeId, exit } = node.process;
   if (node.status === null && exit?.reason === WIPED) {
     return {
@@ -157,7 +150,7 @@ function logOf(node: NodeView, damage: NodeDamage | undefined, isStepping: boole
   });
   const oldest = runs[0]?.first ?? lastIndex + 1;
   if (oldest > firstIndex) runs.unshift({ first: firstIndex, last: oldest - 1, term: 0 });
-  const risks = risksOf(status, damage, isStepping);
+  const risks = risksOf(status, node.process.damage, isStepping);
   return {
     log: { nodeId, isDead: isDown(node) || node.status === null, firstIndex, lastIndex, runs, risks },
     commitIndex: raft.commitIndex,

@@ -14,7 +14,7 @@ import type { ExitCause } from './exit-cause.ts';
  * One incident. It begins with a fault, and further faults join it until it has ended. The backend does not report
  * incidents for lessons, step mode, sandboxes or attached clusters.
  */
-export interface FaultResult extends IncidentCourse {
+export interface FaultResult {
   /** Increases by one with each incident. */
   id: number;
   startedAt: number;
@@ -24,23 +24,32 @@ export interface FaultResult extends IncidentCourse {
   faults: readonly InjectedFault[];
   /** Oldest first. At most OBSERVATIONS_MAX are kept, including the latest elections. */
   observations: readonly FaultObservation[];
-  /** An active fault awaits a write, and the load sends none. */
-  needsWrites: boolean;
-  /** The corrupted entries that have not been repaired. The incident does not end while there is one. */
-  damage: readonly DamagedEntry[];
   verdict: FaultVerdict;
   /** Absent in older recordings. */
   setup?: IncidentSetup;
 }
 
-/** Where an incident stands and what belongs to it. Each list is oldest first. */
-export interface IncidentCourse {
-  /** `electing`: no leader has a majority. `active`: a fault or its effect lasts. `recovering`: nodes are catching up. */
-  phase: 'electing' | 'active' | 'recovering' | 'ended';
-  /** The elections that were won. */
-  elections: readonly { term: number; winner: NodeId; at: number }[];
-  outages: readonly Outage[];
-  failoverIds: readonly number[];
+export interface WonElection {
+  term: number;
+  winner: NodeId;
+  at: number;
+}
+
+export function electionsOf({ observations }: FaultResult): WonElection[] {
+  return observations.flatMap((each) =>
+    each.kind === 'leaderElected' ? { term: each.term, winner: each.nodeId, at: each.at } : [],
+  );
+}
+
+/** Returns the failovers that overlap the incident. */
+export function failoversOf<Gap extends { lastAcknowledgedAt: number; firstAcknowledgedAt: number | null }>(
+  { startedAt, endedAt }: FaultResult,
+  failovers: readonly Gap[],
+): Gap[] {
+  return failovers.filter(
+    (gap) =>
+      (gap.firstAcknowledgedAt ?? startedAt) >= startedAt && gap.lastAcknowledgedAt <= (endedAt ?? Infinity),
+  );
 }
 
 /** The cluster at the first fault of an incident. */
@@ -135,13 +144,6 @@ export function lastDiscard({ faults, observations }: FaultResult): Discard | un
 }
 
 type Discard = Extract<FaultObservation, { kind: 'discarded' }>;
-
-export interface DamagedEntry {
-  nodeId: NodeId;
-  index: number;
-  /** `undetected`: the node reads its log only when it starts. `repairing`: it has found the damage. */
-  state: 'undetected' | 'repairing';
-}
 
 /** Writes have stalled if none is acknowledged for this long. Shorter waits are normal on a busy machine. */
 export const STALL_MS_MIN = 250;

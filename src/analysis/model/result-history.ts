@@ -1,5 +1,6 @@
 // The results of the incidents since the launch, reduced to the values that a comparison needs.
-import type { FaultResult, IncidentSetup } from './fault-result.ts';
+import type { FailoverGap } from './cluster-view.ts';
+import { electionsOf, type FaultResult, failoversOf, type IncidentSetup } from './fault-result.ts';
 
 const RESULTS_MAX = 100;
 
@@ -7,19 +8,20 @@ export interface ResultSummary extends Pick<FaultResult, 'id' | 'faults' | 'verd
   setup: IncidentSetup;
   /** How far the term advanced from the first fault to the last election that was won; null if none was won. */
   terms: number | null;
-  /** Absent in older recordings. */
   failoverIds?: readonly number[];
 }
 
-/** Adds or updates the summary of `result`. A result without a setup, as in older recordings, is omitted. */
+/** Adds or updates the summary of `result`. A result without a setup is omitted. */
 export function withResult(
   history: readonly ResultSummary[] | undefined,
   result: FaultResult | null,
+  failovers: readonly FailoverGap[],
 ): readonly ResultSummary[] | undefined {
   if (result?.setup === undefined) return history;
-  const { id, faults, verdict, setup, elections, failoverIds } = result;
-  const election = elections.at(-1);
+  const { id, faults, verdict, setup } = result;
+  const election = electionsOf(result).at(-1);
   const terms = election === undefined ? null : election.term - setup.term;
+  const failoverIds = failoversOf(result, failovers).map((gap) => gap.id);
   const others = (history ?? []).filter((each) => each.id !== id);
   return [...others, { id, faults, verdict, setup, terms, failoverIds }].slice(-RESULTS_MAX);
 }

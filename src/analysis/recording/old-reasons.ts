@@ -1,4 +1,4 @@
-// Gives a typed cause to the events of recordings that contain only the text of a reason. No other code matches that text.
+// Gives a typed cause to the events of recordings that contain only the text of a reason. It is part of upgrade.ts.
 import { isReasonCode, reasonText, recordedReason } from '../../../engine/protocol/control/reason-text.ts';
 import type { Reason } from '../../../engine/raft/types.ts';
 import type { Fields } from './row-object.ts';
@@ -90,11 +90,4 @@ export function addCause(value: unknown): void {
   const cause = candidatesFor(numbers, event).find((candidate) => hasText(candidate, text));
   if (cause === undefined) delete event.cause;
   else event.cause = cause;
-}
-
-/** Applies `addCause` to the event of a line and to the events in its frame. */
-export function addCauses(line: Fields): void {
-  addCause(line.event);
-  const feed = (line.frame as Fields | null | undefined)?.feed;
-  if (Array.isArray(feed)) for (const item of feed) addCause(item?.event);
 }

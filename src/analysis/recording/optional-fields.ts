@@ -1,7 +1,6 @@
 // Validates the fields that earlier recordings were free to use for their own data. A value of another shape is ignored.
 
 import { isRecord } from '../model/message-body.ts';
-import { addCauses } from './old-reasons.ts';
 import { quoted } from './recording-error.ts';
 import type { Fields } from './row-object.ts';
 import { asName } from './spellings.ts';
@@ -120,7 +119,6 @@ const READERS = Object.entries<(value: unknown) => unknown>({
 
 /** Changes `line` in place, so that each of these fields is absent or has the type that `TapeLine` declares. */
 export function readOptionalFields(line: Fields): void {
-  addCauses(line);
   for (const [name, read] of READERS) {
     if (line[name] === undefined) continue;
     const value = read(line[name]);

@@ -1,9 +1,5 @@
 // One line of text -> one line of the tape, or an error that names the line and the way out.
 import { memberSource } from '../../../engine/protocol/bytes/json-source.ts';
-import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import type { ClusterView } from '../model/cluster-view.ts';
-import { foreignStatus } from '../model/external-nodes.ts';
-import { withCourse } from '../model/incident-course.ts';
 import {
   LIVES,
   OBSERVABLE,
@@ -11,14 +7,12 @@ import {
   type TapeHeader,
   type TapeLine,
   type TapeVerdict,
-  withChanges,
 } from '../model/recording-line.ts';
-import { initialView } from '../reducer/reduce.ts';
 import { readOptionalFields } from './optional-fields.ts';
 import { pastLimit, quoted, RECORDING_LIMITS, TapeError } from './recording-error.ts';
 import { type Fields, parseObject } from './row-object.ts';
 import { asName, headerFieldNamed } from './spellings.ts';
-import { isTypedWrite } from './typed-write-shape.ts';
+import { upgradeLine } from './upgrade.ts';
 
 export { TapeError };
 
@@ -85,8 +79,6 @@ export function isHeader(text: string): boolean {
     return false;
   }
 }
-
-const EMPTY = initialView({ clusterId: '', at: 0, processes: [] });
 
 const TYPES: { readonly [field: string]: 'string' | 'number' | 'object' } = {
   ...{ n: 'string', role: 'string', life: 'string', reason: 'string', action: 'string', fault: 'string' },
@@ -177,7 +169,7 @@ export function parseLine(
   }
   line.t = t;
   try {
-    if (frame !== undefined) line.frame = completed(frame);
+    upgradeLine(line);
   } catch {
     throw new TapeError(number, '"frame" is reserved for Quorumlab nodes; rename the field');
   }
@@ -198,20 +190,6 @@ function missingIn(event: TapeLine['event']): string | undefined {
   const read = (value: unknown, name: string): unknown => (value as Fields | null | undefined)?.[name];
   const path = paths?.find((each) => each.split('.').reduce(read, event) == null);
   return path && `event.${path}`;
-}
-
-/** Older pictures lack what was added since. */
-function completed(frame: ClusterView): ClusterView {
-  const view = { ...EMPTY, ...frame };
-  const nodes = view.nodes.map((node) => {
-    const whole = (status: NodeStatus | null) =>
-      status ? withChanges(foreignStatus(status.nodeId, node.process, []), status) : null;
-    return { ...node, status: whole(node.status), lastWords: whole(node.lastWords) };
-  });
-  if (view.faultResult) view.faultResult = withCourse(view.faultResult, { ...view, nodes });
-  if (view.writes !== undefined)
-    view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
-  return { ...view, nodes };
 }
 
 function isNames(names: unknown): boolean {

@@ -21,6 +21,7 @@ import { ForeignVotes, type ToldEvent } from './external-votes.ts';
 import { MessageLines } from './message-lines.ts';
 import { quoted } from './recording-error.ts';
 import { statusAfter } from './state-lines.ts';
+import { ItemUpgrade } from './upgrade.ts';
 
 // biome-ignore lint/performance/noBarrelFile: callers use the parser and the reader together
 export { type NumberedLine, readTape, startsRecording, type Tape, TapeParser } from './parser.ts';
@@ -44,6 +45,7 @@ export class TapeReader {
   readonly #voters: ForeignVoters;
   readonly #messages = new MessageLines();
   readonly #cuts = new ExternalCuts();
+  readonly #upgrade = new ItemUpgrade();
   readonly #votes = new ForeignVotes((nodeId) =>
     this.#unsure.has(nodeId) ? undefined : this.#statuses.get(nodeId)?.raft,
   );
@@ -77,7 +79,7 @@ export class TapeReader {
     return Number(nodeId);
   }
 
-  /** What the line tells. Empty for a line with a `frame`, which is a whole picture. */
+  /** Returns the line's items. For a `frame`, which is a whole view, these are only the upgrades of that view. */
   items(line: TapeLine): ClusterItem[] {
     const at = this.timeOf(line);
     if (line.frame !== undefined) {
@@ -85,12 +87,12 @@ export class TapeReader {
       this.#messages.continueFrom(line.underWay ?? []);
       this.#votes.continueFrom(line.frame.feed);
       this.#cuts.continueFrom(line.frame);
-      return [];
+      return this.#upgrade.continueFrom(line.frame);
     }
     // What clients did is no part of the picture.
     if (line.process !== undefined) return [];
     const plain = plainItemOf(line);
-    if (plain !== null) return [plain];
+    if (plain !== null) return this.#upgrade.take(plain);
     const nodeId = line.n === undefined ? null : this.nodeId(line.n);
     if (nodeId !== null && line.dropped !== undefined) this.#unsure.add(nodeId);
     if (nodeId !== null && line.last !== undefined) this.#unsure.delete(nodeId);
@@ -134,7 +136,7 @@ export class TapeReader {
   }
 
   #node(nodeId: NodeId, line: TapeLine, at: number): ClusterItem[] {
-    if (line.nodeProcess !== undefined) return [this.#keepProcess(line.nodeProcess)];
+    if (line.nodeProcess !== undefined) return this.#upgrade.take(this.#keepProcess(line.nodeProcess));
     if (line.event !== undefined) {
       const lateMs = typeof line.lateMs === 'number' ? line.lateMs : 0;
       const event: NodeEvent = { nodeId, sequence: line.sequence ?? 0, at: at - lateMs, event: line.event };

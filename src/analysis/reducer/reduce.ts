@@ -17,7 +17,6 @@ import type {
   WorkloadStatus,
 } from '../model/cluster-view.ts';
 import { FAILOVERS_MAX, FEED_MAX, RECOVERY_NOTES_MAX, SAMPLES_MAX } from '../model/cluster-view.ts';
-import { withCourse } from '../model/incident-course.ts';
 import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
 import { isUnresponsive } from '../model/process-state.ts';
 import { withResult } from '../model/result-history.ts';
@@ -210,10 +209,8 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       draft.experiment = item.experiment;
       break;
     case 'faultResult':
-      draft.faultResult = item.faultResult
-        ? withCourse(item.faultResult, { ...draft, nodes: draft.nodes.done() })
-        : undefined;
-      draft.results = withResult(draft.results, draft.faultResult ?? null);
+      draft.faultResult = item.faultResult ?? undefined;
+      draft.results = withResult(draft.results, item.faultResult, draft.failovers);
       break;
     case 'outages':
       draft.outages = item.outages;

@@ -14,6 +14,7 @@ import {
 } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { votingSides } from '../../analysis/model/membership.ts';
+import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { confirmationOf } from '../../shared/console/confirmation.ts';
 import { killedNode, killLeaderRefusal, seriesRefusal } from '../../shared/failover-experiment.ts';
 import type { FaultTracker } from '../faults/fault-tracker.ts';
@@ -48,6 +49,7 @@ interface Run {
   route: RouteTracker;
   stopping: AbortController;
   series: FailoverSeries | undefined;
+  killedAt?: number;
   /** Null while the run only removes keys. */
   progress: { stage: 'writing' | 'electing' | 'checking'; victim: NodeId } | null;
 }
@@ -92,7 +94,9 @@ export class KillLeader {
         run.progress = null;
         return this.start({ ...series, round: series.round + 1 });
       })
-      .catch((error: Error) => end({ stage: 'stopped', why: place + error.message }));
+      .catch((error: Error) =>
+        end({ stage: 'stopped', why: place + error.message, at: wallClockMs(), killedAt: run.killedAt }),
+      );
   }
 
   /** Stops the writer. A node that was killed stays down. */
@@ -159,6 +163,7 @@ export class KillLeader {
     const lastId = view().failovers.at(-1)?.id ?? 0;
     const findGap = () => view().failovers.find(({ id, gapMs }) => id > lastId && gapMs !== null);
     run.progress = { stage: 'electing', victim };
+    run.killedAt = wallClockMs();
     await kill(victim);
     await this.#until(run, findGap);
     await this.#write(run);

@@ -1,5 +1,6 @@
 // Separates changes of state, which are shown immediately, from changes of metrics, which are shown together.
 import { shallow } from 'zustand/shallow';
+import { assess } from '../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { SAMPLE_INTERVAL_MS } from '../../analysis/reducer/rate-sampler.ts';
 import { clientRouteOf } from '../model/cluster/clients-place.ts';
@@ -40,7 +41,8 @@ export function subscribeThrottled(
 
 /** Returns the parts of the view that are not metrics, for a shallow comparison. */
 export function stateOf(view: ClusterView): unknown[] {
-  const { nodes, feed, failovers, changes, experiment, dataLoss, step } = view;
+  const { nodes, feed, failovers, changes, experiment, faultResult, outages, dataLoss, step } = view;
+  const { phase, obstacle, problems } = assess(view);
   const served = clientRouteOf(view)?.nodeId;
   const ofNodes = nodes.flatMap(({ process, status, disk, links }) => [
     process,
@@ -60,6 +62,12 @@ export function stateOf(view: ClusterView): unknown[] {
     failovers,
     changes,
     experiment?.stage,
+    faultResult?.endedAt,
+    faultResult?.faults.map(({ endedAt, awaits }) => `${endedAt} ${awaits}`).join(),
+    `${faultResult?.verdict.availability.kind} ${faultResult?.verdict.loss.kind}`,
+    outages,
+    // The top bar shows these immediately, and the result strip must agree with it.
+    JSON.stringify([phase, obstacle, problems]),
     dataLoss,
     step,
     served,

@@ -31,12 +31,13 @@ export function checkChosenEntry(
 /** Returns the claims of the latest result that the disks contradict. */
 export async function falseClaims({ view }: HeadlessWindow, witness: Witness): Promise<string[]> {
   if (view.faultResult === undefined) return [];
-  const { faults, damage, observations, startedAt } = view.faultResult;
+  const { faults, observations, startedAt } = view.faultResult;
   const disks = await witness.readDisks();
   const starts = await witness.disksAtStarts(startedAt);
-  const harmless = damage.filter(({ nodeId, index, state }) => {
+  const damage = view.nodes.map(({ process }) => ({ nodeId: process.nodeId, ...process.damage }));
+  const harmless = damage.filter(({ nodeId, index, isDetected }) => {
     const disk = diskOf(disks, nodeId);
-    if (state !== 'undetected' || disk === undefined) return false;
+    if (index === undefined || isDetected || disk === undefined) return false;
     // After a lying fsync, a power cut can undo the snapshot that covers the entry.
     const node = view.nodes.find(({ process }) => process.nodeId === nodeId);
     const isUnsynced = (node?.status ?? node?.lastWords)?.injectedPlaces?.unsynced !== undefined;

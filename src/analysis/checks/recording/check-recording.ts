@@ -10,8 +10,6 @@ import { NodeJudges } from './node-judges.ts';
 import { NodeNames } from './node-names.ts';
 import { type Finding, type Hint, MESSAGE_RULES, RULES, type Rule } from './rules.ts';
 
-export { NodeJudges };
-
 export interface TapeVerdict {
   verdict: 'ok' | 'violation' | 'undecided';
   /** One for each broken rule, the earliest first. */

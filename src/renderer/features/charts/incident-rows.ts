@@ -1,9 +1,8 @@
 // Keeps the incident of the result strip in the charts, also after the view has evicted its samples.
+import { latestChange } from '../../../analysis/incident/changes.ts';
 import type { ClusterView, RateSample } from '../../../analysis/model/cluster-view.ts';
 import { SAMPLE_INTERVAL_MS } from '../../../analysis/reducer/rate-sampler.ts';
-import { latestResult } from '../results/latest-result.ts';
 import { type ChartRow, chartRows, ROWS_MAX, thinned } from './chart-data.ts';
-import { chartMarkers } from './chart-markers.ts';
 
 /** The time shown before an incident is the larger of this duration and this share of its age. */
 const LEAD_MS = 5000;
@@ -11,12 +10,8 @@ const LEAD_SHARE = 0.08;
 
 /** Returns when the latest result began, or null if there is none or it has been dismissed. */
 export function incidentStart(view: ClusterView, dismissedKey: string | null): number | null {
-  const result = latestResult(view);
-  if (result === null || result.key === dismissedKey) return null;
-  if (result.kind === 'fault') return view.faultResult?.startedAt ?? null;
-  if (result.kind === 'partition')
-    return chartMarkers(view.feed).findLast(({ kind }) => kind === 'fault')?.at ?? null;
-  return result.gap?.lastAcknowledgedAt ?? null;
+  const change = latestChange(view);
+  return change !== null && 'key' in change && change.key !== dismissedKey ? change.startedAt : null;
 }
 
 export interface IncidentRows {

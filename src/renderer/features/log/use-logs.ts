@@ -1,6 +1,7 @@
 // The logs of the nodes at the moment that is shown.
 
 import { useMemo, useSyncExternalStore } from 'react';
+import { latestChange } from '../../../analysis/incident/changes.ts';
 import { compareLogs, type LogComparison } from '../../../analysis/logs/log-differences.ts';
 import { logsOf } from '../../../analysis/logs/node-logs.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
@@ -8,7 +9,6 @@ import { profilesIn } from '../../../analysis/model/reported.ts';
 import type { ClusterFeed } from '../../store/cluster-store.ts';
 import { useInterface, usePanel, useView } from '../../store/panel-context.tsx';
 import { subscribeThrottled } from '../../store/view-updates.ts';
-import { latestResult } from '../results/latest-result.ts';
 
 /** Whether the nodes report their logs. */
 export function useHasLogs(): boolean {
@@ -28,7 +28,8 @@ export function useLogs(): LogComparison {
 
 function shownLogs(view: ClusterView | null, dismissedKey: string): LogComparison {
   if (view === null) return { ...logsOf({ nodes: [] }), differences: [] };
-  return compareLogs(view, dismissedKey !== '' && latestResult(view)?.key === dismissedKey);
+  const change = dismissedKey === '' ? null : latestChange(view);
+  return compareLogs(view, change !== null && 'key' in change && change.key === dismissedKey);
 }
 
 function logSource(store: ClusterFeed['store'], dismissedKey: string) {

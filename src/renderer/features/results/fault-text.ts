@@ -6,16 +6,12 @@ import {
   linkEffectWords,
 } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { IncidentStatus } from '../../../analysis/incident/status.ts';
 import { assess } from '../../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { describeOutlook } from '../../../analysis/model/covered-damage.ts';
 import { exitCause } from '../../../analysis/model/exit-cause.ts';
-import type {
-  FaultObservation,
-  FaultResult,
-  FaultTrigger,
-  InjectedFault,
-} from '../../../analysis/model/fault-result.ts';
+import type { FaultObservation, FaultTrigger, InjectedFault } from '../../../analysis/model/fault-result.ts';
 import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { alarmSentence } from '../../model/text/alarms.ts';
@@ -134,7 +130,7 @@ export function untriggeredClause(
 }
 
 /** Returns what the nodes did, oldest first, followed by what is true now. */
-export function faultStory(result: FaultResult, view: ClusterView): string[] {
+export function faultStory(result: IncidentStatus, view: ClusterView): string[] {
   const { observations, faults } = result;
   const past = observations.flatMap((observation, position) => {
     const later = observations.slice(position + 1);
@@ -261,9 +257,7 @@ function exitSentence(
         : `${diskOperationName(error.operation)} failed with ${error.code}`;
     return `${name} exited after ${failure}, because a retry is unsafe.`;
   }
-  // Older recordings store this exit as `unusableData`.
-  if (exitCause({ code }) === 'dataLost')
-    return `${name} exited because its data directory or log disappeared.`;
+  if (cause === 'dataLost') return `${name} exited because its data directory or log disappeared.`;
   if (cause === 'assertion') return `${name} exited because an assertion failed.`;
   if (cause === 'unusableData')
     return `${name} could not start because of an unusable data directory or port.`;
@@ -284,7 +278,7 @@ function repairSentence(repair: Observed<'repaired'>): string {
   return `${nodeName(nodeId)} restored ${entryRange(repair)}${bySnapshot ? ' with a snapshot' : ''}${source}.`;
 }
 
-function leadership({ elections, phase }: FaultResult, view: ClusterView): string[] {
+function leadership({ elections, phase }: IncidentStatus, view: ClusterView): string[] {
   if (phase === 'ended') return elections.length > 0 ? [] : ['The leader did not change.'];
   const { leader } = assess(view);
   if (leader === null) return leadershipNow(view);
@@ -324,7 +318,7 @@ export const UNTRIGGERED: Record<FaultTrigger, string> = {
   call: 'No effect has been observed',
 };
 
-function diskEffects({ faults }: FaultResult, view: ClusterView): string[] {
+function diskEffects({ faults }: IncidentStatus, view: ClusterView): string[] {
   const ofDisks = faults.flatMap((fault) => {
     const name = nodeName(fault.nodeId);
     const damage = fault.kind === 'corrupt' ? `entry ${count(fault.index)}` : 'the damage';

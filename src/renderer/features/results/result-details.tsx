@@ -12,12 +12,11 @@ import type { StripContent } from './strip-content.ts';
 interface ResultDetailsProps {
   strip: StripContent;
   feed: readonly FeedItem[];
-  abortReason: string | null;
 }
 
-export function ResultDetails({ strip, feed, abortReason }: ResultDetailsProps) {
+export function ResultDetails({ strip, feed }: ResultDetailsProps) {
   const { ui } = usePanel();
-  const { kind, story, figures, remedies, gap } = strip;
+  const { kind, story, figures, remedies, gap, abortReason } = strip;
   const onDisk = hasDiskFiles(useMode()) ? strip.onDisk : null;
   const episode = episodesIn(feed).findLast(({ after, linkTroubles }) =>
     gap === undefined

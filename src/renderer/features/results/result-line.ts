@@ -1,9 +1,10 @@
 // The result's one line: a fault and its effect while it lasts, and the recovery afterwards.
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { deposalOf } from '../../../analysis/election/election-steps.ts';
+import type { IncidentStatus } from '../../../analysis/incident/status.ts';
 import { assess, stalledSince } from '../../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
-import { type FaultResult, lastDiscard, pendingFault } from '../../../analysis/model/fault-result.ts';
+import { lastDiscard, pendingFault } from '../../../analysis/model/fault-result.ts';
 import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
@@ -24,15 +25,14 @@ import {
 /** A longer line does not fit beside the verdicts. */
 export const LINE_CHARS_MAX = 80;
 
-export function resultLine(result: FaultResult, view: ClusterView): string {
+export function resultLine(result: IncidentStatus, view: ClusterView): string {
   const causes = result.phase === 'ended' ? [] : causesOf(result, view);
   const outcome =
     unavailability(result, view) ??
     (causes.length > 0 ? effectOf(result, view, causes.length === 1) : recoveryOf(result, view));
   // A repair implies that its fault has ended.
   if (result.phase === 'ended' && nodesWith(result, 'repaired').length > 0) return outcome;
-  const active = result.faults.filter(({ endedAt }) => endedAt === null).length;
-  const total = Math.max(active, causes.length);
+  const total = Math.max(result.activeFaults.length, causes.length);
   const summary = total === 1 ? 'A fault is active.' : `${total} faults are active.`;
   const openings = causes.length > 0 ? [causes.join(' '), summary] : [endingOf(result)];
   return (
@@ -42,8 +42,7 @@ export function resultLine(result: FaultResult, view: ClusterView): string {
 }
 
 /** Describes the active faults, and the exits and damage that have outlasted their fault. */
-function causesOf({ faults, observations }: FaultResult, view: ClusterView): string[] {
-  const active = faults.filter(({ endedAt }) => endedAt === null);
+function causesOf({ activeFaults: active, observations }: IncidentStatus, view: ClusterView): string[] {
   const remains = view.nodes.flatMap((node) => {
     const { nodeId, damage } = node.process;
     if (active.some((fault) => fault.nodeId === nodeId && fault.kind !== 'partition')) return [];
@@ -57,7 +56,7 @@ function causesOf({ faults, observations }: FaultResult, view: ClusterView): str
   return [...faultSentences(active, view), ...remains];
 }
 
-function unavailability({ phase }: FaultResult, view: ClusterView): string | null {
+function unavailability({ phase }: IncidentStatus, view: ClusterView): string | null {
   if (assess(view).phase === 'blocked') return 'Writes are unavailable.';
   if (phase !== 'electing') return stalledSince(view) === null ? null : 'Writes are unavailable.';
   const { withoutMajority } = quorumState(view);
@@ -72,12 +71,12 @@ function unavailability({ phase }: FaultResult, view: ClusterView): string | nul
     : `${subject(candidates, 'is', 'are')} asking for votes.`;
 }
 
-function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean): string {
+function effectOf(result: IncidentStatus, view: ClusterView, hasOneCause: boolean): string {
   const { leader } = assess(view);
-  const fault = result.faults.findLast(({ endedAt }) => endedAt === null);
-  const damage = fault?.kind === 'corrupt' && result.damage?.find(({ nodeId }) => nodeId === fault.nodeId);
-  if (damage && hasOneCause)
-    return `${nodeName(damage.nodeId)} ${damage.state === 'undetected' ? 'has not read it yet' : 'is restoring its log'}.`;
+  const fault = result.activeFaults.at(-1);
+  const damage = view.nodes.find(({ process }) => process.nodeId === fault?.nodeId)?.process.damage;
+  if (fault?.kind === 'corrupt' && damage?.index !== undefined && hasOneCause)
+    return `${nodeName(fault.nodeId)} ${damage.isDetected ? 'is restoring its log' : 'has not read it yet'}.`;
   const pending = pendingFault(result);
   if (pending?.awaits && pending === result.faults.at(-1))
     return `${untriggeredClause(pending, pending.awaits, result.faults)} yet.`;
@@ -107,7 +106,7 @@ function effectOf(result: FaultResult, view: ClusterView, hasOneCause: boolean):
   return `${name} is ${election ? '' : 'still '}the leader.`;
 }
 
-function endingOf(result: FaultResult): string {
+function endingOf(result: IncidentStatus): string {
   const { faults, elections, phase } = result;
   const [fault] = faults;
   if (faults.some(({ kind }) => kind !== fault?.kind)) return 'All faults have ended.';
@@ -125,7 +124,7 @@ function endingOf(result: FaultResult): string {
   return `${nodeName(winner)} ${former === undefined ? 'was elected' : `took over from ${nodeName(former)}`}.`;
 }
 
-function recoveryOf(result: FaultResult, view: ClusterView): string {
+function recoveryOf(result: IncidentStatus, view: ClusterView): string {
   const { phase, faults, observations, elections } = result;
   const returned = nodesWith(result, 'restarted', 'resumed');
   const caughtUp = nodesWith(result, 'caughtUp');
@@ -159,7 +158,7 @@ function recoveryOf(result: FaultResult, view: ClusterView): string {
 }
 
 /** Describes the incident's last election if a higher term caused it. */
-function deposalSentence({ elections }: FaultResult, { feed }: ClusterView): string | null {
+function deposalSentence({ elections }: IncidentStatus, { feed }: ClusterView): string | null {
   const last = elections.at(-1);
   const episode = last && episodesIn(feed).findLast(({ after }) => after?.term === last.term);
   const deposal = episode && deposalOf(episode, electionFacts(episode).end);
@@ -168,7 +167,7 @@ function deposalSentence({ elections }: FaultResult, { feed }: ClusterView): str
 }
 
 /** Returns the leader before the last election, unless it is unknown or has won that election. */
-function formerLeader(result: FaultResult): NodeId | undefined {
+function formerLeader(result: IncidentStatus): NodeId | undefined {
   const { elections, faults } = result;
   const former =
     elections.at(-2)?.winner ??
@@ -178,8 +177,8 @@ function formerLeader(result: FaultResult): NodeId | undefined {
 }
 
 function nodesWith(
-  { observations }: FaultResult,
-  ...kinds: FaultResult['observations'][number]['kind'][]
+  { observations }: IncidentStatus,
+  ...kinds: IncidentStatus['observations'][number]['kind'][]
 ): NodeId[] {
   return [...new Set(observations.filter(({ kind }) => kinds.includes(kind)).map(({ nodeId }) => nodeId))];
 }

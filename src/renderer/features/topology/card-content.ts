@@ -7,7 +7,7 @@ import {
   type ProcessView,
   WIPED,
 } from '../../../../engine/protocol/control/process-view.ts';
-import { assess, damageOf } from '../../../analysis/model/assessment.ts';
+import { assess } from '../../../analysis/model/assessment.ts';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { otherLeaderOf } from '../../../analysis/model/disagreement.ts';
 import { type ExitCause, exitCause } from '../../../analysis/model/exit-cause.ts';
@@ -92,7 +92,7 @@ export function cardContent(view: ClusterView, node: NodeView, hasApplies = fals
     stateMetrics: isThirdParty ? stateMetricsOf(status, hasApplies) : null,
     applied: appliedOf(node),
     tally: tallyOf(view, node),
-    damage: damageOf(view, node),
+    damage: node.process.damage,
     isFollowing: leader !== null && node.status?.raft.leaderId === leader.process.nodeId,
     isStaleLeader: isStaleLeader || isSuperseded,
     isSuperseded,

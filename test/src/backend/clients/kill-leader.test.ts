@@ -165,8 +165,12 @@ test('it ends when a person stops it, when the majority goes, and without a word
   expect(stopped.view().experiment).toEqual({
     stage: 'stopped',
     why: 'You stopped the test before it finished.',
+    at: expect.any(Number),
   });
-  expect(short.view().experiment).toMatchObject({ why: 'Only 1 of 3 nodes were up, which is not a quorum.' });
+  expect(short.view().experiment).toMatchObject({
+    why: 'Only 1 of 3 nodes were up, which is not a quorum.',
+    killedAt: expect.any(Number),
+  });
   expect(anew.view().experiment).toMatchObject({ stage: 'writing' });
   await waitUntil('the keys are gone', () => stopped.keys.size + short.keys.size === 0);
 });

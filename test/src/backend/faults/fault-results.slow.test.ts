@@ -1,6 +1,7 @@
 // The results of faults on production nodes in memory.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ClusterClient } from '../../../../engine/client/cluster-client.ts';
+import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
 import { leaderOf } from '../../../../src/analysis/model/leader.ts';
 import { damagesMajority, spareVoters } from '../../../../src/analysis/model/quorum.ts';
 import { faultStory } from '../../../../src/renderer/features/results/fault-text.ts';
@@ -49,16 +50,18 @@ it('reports a corrupted entry until it is detected and repaired from the leader'
   const nodeId = (leader % 3) + 1;
   await run(`corrupt n${nodeId} 5`);
   await until('the damage is reported', () => view.faultResult !== undefined);
-  expect(view.faultResult.damage).toEqual([{ nodeId, index: 5, state: 'undetected' }]);
+  expect(stripOf(view).headline).toBe(
+    `Entry 5 is corrupt on n${nodeId}'s disk. n${nodeId} has not read it yet.`,
+  );
 
   await run(`restart n${nodeId}`);
   await until('the incident has a verdict', hasVerdict);
   expect(observed('damageDetected')).toMatchObject([{ nodeId, index: 5 }]);
   expect(observed('repaired')).toMatchObject([{ nodeId, from: 5, leader }]);
-  expect(view.faultResult).toMatchObject({ damage: [], verdict: { loss: { acknowledged: 10, lost: 0 } } });
+  expect(view.faultResult).toMatchObject({ verdict: { loss: { acknowledged: 10, lost: 0 } } });
 });
 
-const story = () => faultStory(view.faultResult, view).join(' ');
+const story = () => faultStory(incidentStatus(view), view).join(' ');
 
 it('corrupts an entry between the snapshot and the last batch', async () => {
   await allHave((await write(40))[39]);
@@ -96,15 +99,14 @@ it.each([
   expect(story()).not.toMatch(/damage|restored|covers/);
 });
 
-it('predicts that damage to the last batch looks torn', async () => {
+it('reports a flipped bit in the last batch as corruption', async () => {
   const [, index] = await write(2);
   await allHave(index);
   await run('kill n1');
-  expect(await run(`corrupt n1 ${index}`)).toContain('torn write');
-  await until('the result has the prediction', () => view.faultResult && story().includes('torn write'));
+  expect(await run(`corrupt n1 ${index}`)).not.toContain('torn write');
   await run('restart n1');
   await until('the incident has a verdict', hasVerdict);
-  expect(view.nodes[0].recovery.map(({ rule }) => rule)).toEqual(['W7']);
+  expect(view.nodes[0].recovery.map(({ rule }) => rule)).toEqual(['W8']);
   expect(story()).not.toContain('will look');
 });
 
@@ -136,6 +138,17 @@ it('counts the writes that a power cut loses when fsync lies on every node', asy
   expect(view.dataLoss.writes).toEqual({ acknowledged: 15, lost: 5 });
   expect(view.dataLoss.keys).toEqual(['key']);
   expect(Math.max(...observed('discarded').map(({ entries }) => entries))).toBe(5);
+});
+
+it('dismisses the safety violation together with the loss', async () => {
+  await lose(() => write(5));
+  await until('the violation is reported', () => view.judgement?.broken);
+  await run('dismiss');
+  await until('the violation is dismissed', () => view.judgement.broken.isDismissed);
+  const { operations } = view.judgement;
+  await write(2);
+  await until('the writes are checked', () => view.judgement.operations === operations + 2);
+  expect(view.judgement.broken.isDismissed).toBe(true);
 });
 
 it('lists the keys of every kind of lost write, and not those that were only read', async () => {
@@ -213,7 +226,7 @@ it('reports a snapshot fault when a snapshot fails, and does not wait for writes
   const nodeId = leaderId();
   await run(`fault n${nodeId} snapshot-fails`);
   await until('the fault is reported', () => view.faultResult?.faults.length === 1);
-  expect(view.faultResult.needsWrites).toBe(false);
+  expect(incidentStatus(view).needsWrites).toBe(false);
   await host.call('console:execute', { line: `snapshot n${nodeId}` });
   await until('the failure is reported', () => observed('snapshotFailed').length === 1);
   await write(1);

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { sleep } from '../../../../engine/client/timer.ts';
 import { currentElection, electionContext } from '../../../../src/analysis/election/current-election.ts';
-import type { FaultResult } from '../../../../src/analysis/model/fault-result.ts';
+import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
 import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { excerptOf } from '../../../../src/analysis/playback/trim-recording.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
@@ -161,7 +161,7 @@ it('includes the election that preceded the detection of a frozen leader', () =>
     await freeze(processes.get(leader));
     await sleep(SETTLE_MS);
     expect(stripOf(view).headline).toBe(`Leader n${leader} became unresponsive. n${leaderId()} took over.`);
-    const { startedAt, elections, verdict } = view.faultResult as FaultResult;
+    const { startedAt, elections, verdict } = incidentStatus(view);
     expect(verdict.loss).toMatchObject({ kind: 'checked', acknowledged: 1, lost: 0 });
     // The bound includes the election timeout, during which no node had noticed anything.
     const { leaderlessMs = 0 } = verdict.availability.kind === 'noWrites' ? verdict.availability : {};

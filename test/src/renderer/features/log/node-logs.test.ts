@@ -241,7 +241,8 @@ test('an entry is described as damaged, awaiting repair or only in memory on the
     statusItem(2, { disk: { syncedIndex: 119, syncInFlightMs: 900 } }),
     statusItem(3, { raft: { lastIndex: 99, commitIndex: 99, refetching: { from: 100, to: 120 } } }),
   );
-  const logs = logsOf({ ...view, faultResult: { damage: [{ nodeId: 1, index: 100, state: 'undetected' }] } });
+  view.nodes[0].process.damage = { cause: 'corruption', index: 100, isDetected: false };
+  const logs = logsOf(view);
   const wordsAt = (index: number) => [1, 2, 3].map((nodeId) => entryWords(logs, { nodeId, index }));
   expect(wordsAt(100)).toEqual([
     '100 on n1: term 4, committed, damaged on disk',

@@ -1,5 +1,7 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
+import { namedDiskFault } from '../../../../../engine/protocol/control/faults.ts';
+import { incidentStatus } from '../../../../../src/analysis/incident/status.ts';
 import { faultStory } from '../../../../../src/renderer/features/results/fault-text.ts';
 import { replayStripOf, stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../../../src/renderer/features/topology/card-content.ts';
@@ -28,8 +30,6 @@ const incident = (changes = {}) => ({
     endedAt: START,
     faults: [{ kind: 'kill', nodeId: 2, at: START, wasLeader: true, endedAt: START }],
     observations: [],
-    needsWrites: false,
-    damage: [],
     verdict: verdict(0),
     ...changes,
   },
@@ -74,7 +74,25 @@ test.each([
   ['a majority that cannot start', [unusable(2), unusable(3)], ['Heal all', 'Start over']],
   ['a lossy link', [lossyLink], ['Heal']],
   ['a loss', [dataLoss], ['Dismiss']],
-  ['a fault that needs writes', [incident({ endedAt: null, needsWrites: true })], ['Start the load']],
+  [
+    'a fault that needs writes',
+    [
+      incident({
+        endedAt: null,
+        faults: [
+          {
+            kind: 'disk',
+            nodeId: 2,
+            at: START,
+            endedAt: null,
+            awaits: 'write',
+            fault: namedDiskFault('sync-delay'),
+          },
+        ],
+      }),
+    ],
+    ['Start the load'],
+  ],
 ])('the next step for %s', (_, items, labels) => {
   expect(stripOf(viewAfter(...items)).remedies.map(({ label }) => label)).toEqual(labels);
 });
@@ -122,6 +140,38 @@ test('a later election keeps the result of a kill', () => {
     kind: 'fault',
     tone: 'good',
   });
+});
+
+test('a later shutdown without a reported transfer, as of etcd, ends the result of a kill', () => {
+  const at = START + 9000;
+  const stopped = node(1, { state: 'stopped', at, exit: { code: 0, signal: null, reason: '', at } });
+  const failover = failoverOf({
+    fromLeader: 1,
+    toLeader: 2,
+    lastAcknowledgedAt: at,
+    firstAcknowledgedAt: at + 184,
+  });
+  expect(stripOf(viewAfter(incident(), stopped, { type: 'failover', failover })).headline).toBe(
+    'n2 took over from n1.',
+  );
+});
+
+const stoppedTest = (killedAt?: number) => ({
+  type: 'experiment',
+  experiment: { stage: 'stopped', why: 'You stopped it.', at: START + 50, killedAt },
+});
+
+test.each([
+  ['an earlier finished fault', incident(), undefined, []],
+  ['an earlier active fault', incident({ endedAt: null }), undefined, []],
+  ['the kill of its previous round', incident(), START + 10, []],
+  ['its own kill', incident({ endedAt: null }), START, ['184 ms', '0 of 90']],
+  ['its own kill and the recovery', incident(), START, ['184 ms', '0 of 90']],
+])('a test that is aborted after %s shows only its own figures', (_, item, killedAt, values) => {
+  const view = viewAfter(item, stoppedTest(killedAt));
+  const { abortReason, figures } = stripOf(view);
+  expect([abortReason, figures.map(({ value }) => value)]).toEqual(['You stopped it.', values]);
+  expect(stripOf(view, null, START + 10_050)).toMatchObject({ abortReason: null, figures: [{}, {}] });
 });
 
 test('the story lists a repeated fault in its order', () => {
@@ -174,7 +224,7 @@ test.each([
   [
     "Entry 4,242 is corrupt on n2's disk. n2 has not read it yet.",
     true,
-    [lasting([CORRUPT], { damage: [{ nodeId: 2, index: 4242, state: 'undetected' }] })],
+    [lasting([CORRUPT]), node(2, { damage: { cause: 'corruption', index: 4242, isDetected: false } })],
   ],
   [
     'n2 detected the damage and restored entries 4,242–4,612.',
@@ -202,16 +252,15 @@ test.each([
   expect(story.filter((sentence) => line.includes(sentence))).toEqual([]);
 });
 
-test('an incident names only the failovers and outages that overlap it', () => {
-  const failovers = [-500, 0].map((ms, id) => ({
+test('an incident names only the failovers that overlap it', () => {
+  const failovers = [-500, 0, 500].map((ms, id) => ({
     type: 'failover',
     failover: failoverOf({ id, lastAcknowledgedAt: START + ms, firstAcknowledgedAt: START + ms + 184 }),
   }));
-  expect(viewAfter(...failovers, ended([KILL], WON)).faultResult).toMatchObject({
+  expect(incidentStatus(viewAfter(...failovers, ended([KILL], WON)))).toMatchObject({
     phase: 'ended',
     elections: [{ term: 4, winner: 1 }],
-    outages: [{ from: START, to: START + 184 }],
-    failoverIds: [1],
+    failovers: [{ id: 1 }],
   });
 });
 
@@ -235,7 +284,7 @@ test('a replay reports time without a leader only once the leader is lost', () =
 });
 
 test('exit code 66 is reported as a lost directory', () => {
-  const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'unusableData', code: 66 }];
+  const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'dataLost', code: 66 }];
   expect(stripOf(viewAfter(incident({ observations }))).story[1]).toMatch(/directory or log disappeared/);
 });
 
@@ -348,7 +397,7 @@ test('a failover does not return as the result after its incident is closed', ()
 test('a power cut does not report discarded entries before they are counted', () => {
   const observations = [{ kind: 'discarded', nodeId: 3, at: START, entries: null, bytes: 0 }];
   const view = viewAfter(node(3, killed(3)), incident({ observations }));
-  expect(view.faultResult && faultStory(view.faultResult, view)).toContain(
+  expect(faultStory(incidentStatus(view), view)).toContain(
     'n3 may have discarded unsynced entries, which are counted at restart.',
   );
 });

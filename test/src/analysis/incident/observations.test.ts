@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { trimObservations } from '../../../../src/analysis/incident/observations.ts';
 import { type FaultObservation, OBSERVATIONS_MAX } from '../../../../src/analysis/model/fault-result.ts';
-import { trimObservations } from '../../../../src/analysis/model/incident-course.ts';
 
 test('an incident keeps its elections and their cause however many events follow', () => {
   const first: FaultObservation[] = [

@@ -1,0 +1,134 @@
+// The one result that the window shows: its cause, its final verdicts and how serious it is. It is derived from the view
+// alone, so a live cluster, a lesson, a replay and a file all get it from the same rules.
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { assess, isRealDiskFull, stalledSince } from '../model/assessment.ts';
+import { type ClusterView, outagesOf } from '../model/cluster-view.ts';
+import type { WriteAvailability, WriteLoss } from '../model/fault-result.ts';
+import { type Change, latestChange } from './changes.ts';
+import { awaitsFailover, type IncidentStatus, isPendingCut } from './status.ts';
+
+/** The time for which the reason of an aborted failover test is shown. */
+export const ABORT_NOTICE_MS = 10_000;
+
+export type Cause =
+  | Change
+  | { kind: 'pendingCut'; nodeIds: readonly NodeId[] }
+  | { kind: 'failedDeletion'; line: string }
+  /** `none`: there is no result, and the window describes the cluster's state. */
+  | { kind: 'realDiskFull' | 'none' };
+
+export interface Verdicts {
+  /** `pending`: an outage may have begun that has yet to be measured. `notTested`: no fault was triggered. */
+  availability?: WriteAvailability | { kind: 'pending' | 'notTested' } | undefined;
+  /** `unknown`: committed entries were lost, but none of the app's writes was found missing. */
+  loss?: WriteLoss | { kind: 'unknown' | 'notTested' } | undefined;
+  /** A fault has not been triggered, so a passing verdict is not conclusive. */
+  isPartlyTested: boolean;
+}
+
+export interface Result {
+  cause: Cause;
+  verdict: Verdicts;
+  /** `good`: the cluster has recovered from an incident. */
+  tone: 'plain' | 'good' | 'warn' | 'bad' | 'loss';
+  /** False if there is no result, or while it is being measured. */
+  isDecided: boolean;
+  /** Set for some seconds after a failover test has been aborted, or until an incident begins or ends. */
+  abortReason: string | null;
+}
+
+/** `dismissedKey` is the key of a change to omit. A loss is shown regardless. */
+export function resultOf(
+  view: ClusterView,
+  dismissedKey: string | null,
+  now: number,
+  isPast: boolean,
+): Result {
+  const { phase, loss } = assess(view);
+  const abort = isPast ? null : abortOf(view, now);
+  const latest = causeOf(view, isPast);
+  const isDismissed = 'key' in latest && latest.key === dismissedKey;
+  // The figures of another fault would seem to belong to the aborted test.
+  const isUnrelated = abort !== null && !isCausedBy(abort.killedAt, latest);
+  const cause: Cause = loss === null && (isDismissed || isUnrelated) ? { kind: 'none' } : latest;
+  const incident = cause.kind === 'fault' ? cause.incident : undefined;
+  const measured = 'verdict' in cause ? cause.verdict : {};
+  const verdict = verdictsOf(measured, incident, view);
+  const isSettled = incident?.phase !== 'electing' && incident?.phase !== 'recovering';
+  const isMeasured =
+    !['pending', 'unavailable', undefined].includes(verdict.availability?.kind) &&
+    verdict.loss?.kind !== 'pending';
+  return {
+    cause,
+    verdict,
+    tone: loss !== null ? 'loss' : phase === 'blocked' ? 'bad' : toneOf(incident, view),
+    isDecided:
+      loss !== null ||
+      phase === 'blocked' ||
+      (phase === 'working' && isSettled && (isMeasured || cause.kind === 'partition')),
+    abortReason: abort?.why ?? null,
+  };
+}
+
+function causeOf(view: ClusterView, isPast: boolean): Cause {
+  const line = view.nodes.find(({ process }) => process.failedCommand)?.process.failedCommand;
+  if (line !== undefined) return { kind: 'failedDeletion', line };
+  const faults = view.faultResult?.endedAt === null ? view.faultResult.faults : [];
+  if (faults.length > 0 && faults.every((fault) => isPendingCut(fault, view)))
+    return { kind: 'pendingCut', nodeIds: faults.map(({ nodeId }) => nodeId) };
+  if (!isPast && isRealDiskFull(view)) return { kind: 'realDiskFull' };
+  return latestChange(view) ?? { kind: 'none' };
+}
+
+function abortOf(
+  { experiment, faultResult }: ClusterView,
+  now: number,
+): { why: string; killedAt?: number | undefined } | null {
+  if (experiment?.stage !== 'stopped' || now - experiment.at >= ABORT_NOTICE_MS) return null;
+  return (faultResult?.endedAt ?? faultResult?.startedAt ?? 0) > experiment.at ? null : experiment;
+}
+
+function isCausedBy(killedAt: number | undefined, cause: Cause): boolean {
+  if (killedAt === undefined) return false;
+  if (cause.kind === 'failover') return (cause.gap.firstAcknowledgedAt ?? Infinity) >= killedAt;
+  return cause.kind === 'fault' && cause.incident.faults.some(({ at }) => at >= killedAt);
+}
+
+function verdictsOf(
+  measured: { availability?: WriteAvailability; loss?: WriteLoss },
+  incident: IncidentStatus | undefined,
+  view: ClusterView,
+): Verdicts {
+  const { phase, loss } = assess(view);
+  const { availability, loss: check } = measured;
+  const isUntested = incident?.faults.every(({ awaits }) => awaits);
+  const verdicts: Verdicts = {
+    ...measured,
+    isPartlyTested: incident?.faults.some(({ awaits }) => awaits) === true,
+  };
+  const hasPassed = availability?.kind === 'noGap' && !availability.isSlow;
+  const isUnmeasured = availability?.kind === 'noWrites' && availability.leaderlessMs === undefined;
+  if (hasPassed && isUntested) verdicts.availability = { kind: 'notTested' };
+  // Earlier acknowledgements do not show that writes still succeed.
+  const isOutdated = hasPassed && (phase === 'blocked' || stalledSince(view) !== null);
+  if (isOutdated || ((hasPassed || isUnmeasured) && incident && awaitsFailover(incident, view)))
+    verdicts.availability = { kind: 'pending' };
+  // An undismissed loss overrides the check, which covers only this app's writes during one incident.
+  if (loss !== null)
+    verdicts.loss = loss.writes ? { ...loss.writes, kind: 'checked', at: view.at } : { kind: 'unknown' };
+  // A count of 0 from before the loss of the leader does not cover the failover.
+  else if (check?.kind === 'checked' && incident?.phase === 'electing')
+    verdicts.loss = { kind: 'pending', reason: 'noQuorum' };
+  else if (check?.kind === 'checked' && isUntested) verdicts.loss = { kind: 'notTested' };
+  return verdicts;
+}
+
+function toneOf(incident: IncidentStatus | undefined, view: ClusterView): Result['tone'] {
+  if (assess(view).problems.some(({ kind }) => !['lag', 'rejoining', 'starting'].includes(kind)))
+    return 'warn';
+  if (incident === undefined) return 'plain';
+  const hasOutage =
+    incident.verdict.availability.kind === 'unavailable' || outagesOf(view).at(-1)?.to === null;
+  if (hasOutage || incident.endedAt === null) return 'warn';
+  return incident.faults.some(({ awaits }) => awaits) ? 'plain' : 'good';
+}

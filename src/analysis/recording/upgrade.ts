@@ -1,0 +1,95 @@
+// Converts what earlier releases recorded to the current form. No other module knows the earlier forms. A field that an
+// earlier release did not record, and that cannot be derived, stays optional in the model.
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
+import { exitCause } from '../model/exit-cause.ts';
+import { foreignStatus } from '../model/external-nodes.ts';
+import type { FaultResult } from '../model/fault-result.ts';
+import { withChanges } from '../model/recording-line.ts';
+import { initialView } from '../reducer/reduce.ts';
+import { addCause } from './old-reasons.ts';
+import type { Fields } from './row-object.ts';
+import { isTypedWrite } from './typed-write-shape.ts';
+
+type OldDamage = { nodeId: NodeId; index: number; state: 'undetected' | 'repairing' };
+type OldResult = FaultResult & { needsWrites?: boolean; damage?: readonly OldDamage[] };
+
+const EMPTY = initialView({ clusterId: '', at: 0, processes: [] });
+
+/** Upgrades the event and the frame of a line in place. Throws if the frame is not a cluster view. */
+export function upgradeLine(line: Fields): void {
+  addCause(line.event);
+  if (line.frame === undefined) return;
+  const view = { ...EMPTY, ...(line.frame as ClusterView) };
+  if (Array.isArray(view.feed)) for (const item of view.feed) addCause(item?.event);
+  view.nodes = view.nodes.map((node) => {
+    const complete = (status: NodeStatus | null): NodeStatus | null =>
+      status ? withChanges(foreignStatus(status.nodeId, node.process, []), status) : null;
+    return { ...node, status: complete(node.status), lastWords: complete(node.lastWords) };
+  });
+  if (view.faultResult) view.faultResult = upgradeResult(view.faultResult);
+  if (view.writes !== undefined)
+    view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
+  line.frame = view;
+}
+
+function upgradeResult(result: OldResult): OldResult {
+  // Before each fault had a trigger, the incident only stated that one of them waited for a write.
+  const awaitsWrite = result.needsWrites && !result.faults.some(({ awaits }) => awaits);
+  return {
+    ...result,
+    faults: result.faults.map((fault) =>
+      awaitsWrite && fault.kind === 'disk' && fault.endedAt === null ? { ...fault, awaits: 'write' } : fault,
+    ),
+    // A lost data directory had the cause `unusableData`.
+    observations: result.observations.map((each) =>
+      each.kind === 'exited' && each.cause === 'unusableData' ? { ...each, cause: exitCause(each) } : each,
+    ),
+  };
+}
+
+/** Upgrades the items of one recording, in order. Damage was once listed in the incident instead of its node's process. */
+export class ItemUpgrade {
+  /** As recorded. */
+  readonly #processes = new Map<NodeId, ProcessView>();
+  #damage: readonly OldDamage[] = [];
+
+  /** Returns the items that complete the frame. */
+  continueFrom({ nodes, faultResult }: ClusterView): ClusterItem[] {
+    for (const { process } of nodes) this.#processes.set(process.nodeId, process);
+    return this.#moveDamage(faultResult);
+  }
+
+  take(item: ClusterItem): ClusterItem[] {
+    if (item.type === 'cluster') this.#damage = [];
+    if (item.type === 'process') {
+      this.#processes.set(item.process.nodeId, item.process);
+      return [this.#withDamage(item.process)];
+    }
+    if (item.type !== 'faultResult') return [item];
+    const faultResult = item.faultResult && upgradeResult(item.faultResult);
+    return [{ ...item, faultResult }, ...this.#moveDamage(faultResult)];
+  }
+
+  #moveDamage(result: OldResult | null | undefined): ClusterItem[] {
+    const before = this.#damage;
+    this.#damage = result?.damage?.filter(({ nodeId }) => !this.#processes.get(nodeId)?.damage) ?? [];
+    const changed = new Set(
+      [...before, ...this.#damage].flatMap(({ nodeId }) => this.#processes.get(nodeId) ?? []),
+    );
+    return [...changed].map((process) => this.#withDamage(process));
+  }
+
+  #withDamage(process: ProcessView): ClusterItem {
+    const entry = this.#damage.find(({ nodeId }) => nodeId === process.nodeId);
+    if (entry === undefined) return { type: 'process', process };
+    const damage = {
+      cause: 'corruption',
+      isDetected: entry.state === 'repairing',
+      index: entry.index,
+    } as const;
+    return { type: 'process', process: { damage, ...process } };
+  }
+}

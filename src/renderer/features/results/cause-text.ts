@@ -1,0 +1,114 @@
+// The headline and the story of each cause of a result.
+import type { Cause } from '../../../analysis/incident/result.ts';
+import { assess } from '../../../analysis/model/assessment.ts';
+import {
+  type ClusterView,
+  type FailoverGap,
+  isExperimentRunning,
+} from '../../../analysis/model/cluster-view.ts';
+import { quorumState } from '../../../analysis/model/quorum.ts';
+import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
+import { describeProblems } from '../../model/cluster/health.ts';
+import { REAL_DISK_FULL } from '../../model/text/alarms.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { count, listed } from '../../model/text/format.ts';
+import {
+  capitalized,
+  damageNow,
+  faultSentences,
+  faultStory,
+  leadershipNow,
+  partitionClause,
+} from './fault-text.ts';
+import { resultLine } from './result-line.ts';
+
+export interface CauseText {
+  /** `state` is a moment without a result. */
+  kind: 'progress' | 'fault' | 'partition' | 'failover' | 'advice' | 'state';
+  /** The result's line, in complete sentences. */
+  headline: string;
+  /** Sentences, oldest first. */
+  story: readonly string[];
+  /** The failover whose election is shown. */
+  gap?: FailoverGap | undefined;
+}
+
+const STORY_FAULTS_MAX = 10;
+
+const advice = (headline: string, ...story: string[]): CauseText => ({ kind: 'advice', headline, story });
+
+export function describeCause(cause: Cause, view: ClusterView): CauseText {
+  switch (cause.kind) {
+    case 'fault': {
+      const { incident } = cause;
+      return {
+        kind: 'fault',
+        headline: resultLine(incident, view),
+        story: [
+          ...faultSentences(incident.faults.slice(-STORY_FAULTS_MAX), view),
+          ...faultStory(incident, view),
+        ],
+        gap: incident.failovers.findLast(({ fromTerm, toTerm }) => (toTerm ?? fromTerm) !== fromTerm),
+      };
+    }
+    case 'partition': {
+      const leaderId = assess(view).leader?.process.nodeId;
+      const hasMajority = leaderId !== undefined && !quorumState(view).withoutMajority.includes(leaderId);
+      const headline = `${partitionClause(cause.sides)}.${hasMajority ? ` ${nodeName(leaderId)} leads the majority.` : ''}`;
+      return { kind: 'partition', headline, story: leadershipNow(view) };
+    }
+    case 'failover': {
+      const { fromLeader, toLeader, gapMs } = cause.gap;
+      const headline =
+        toLeader === null || toLeader === fromLeader
+          ? `Writes ${gapMs === null ? 'stopped' : 'resumed'} under leader ${nodeName(fromLeader)}.`
+          : `${nodeName(toLeader)} took over from ${nodeName(fromLeader)}.`;
+      return { kind: 'failover', headline, story: leadershipNow(view), gap: cause.gap };
+    }
+    case 'progress': {
+      const name = nodeName(cause.victim);
+      const headline = cause.isKilled ? `Leader ${name} was killed.` : `Writing, then killing ${name}.`;
+      return { kind: 'progress', headline, story: [`Acknowledged writes: ${count(cause.acknowledged)}.`] };
+    }
+    case 'pendingCut':
+      return {
+        kind: 'state',
+        headline: `The power cut of ${listed(cause.nodeIds.map(nodeName))} is pending.`,
+        story: [],
+      };
+    case 'stall':
+      return advice('Writes are unavailable.', ...leadershipNow(view));
+    case 'failedDeletion':
+      return advice(
+        `The command “${cause.line}” could not delete all data.`,
+        'Close any program that uses the remaining files, check their permissions, and repeat the command.',
+      );
+    case 'realDiskFull':
+      return advice(
+        `${REAL_DISK_FULL}. Free some space, and restart any node that is down.`,
+        'No injected fault caused this, so Heal all cannot end it.',
+      );
+    case 'none':
+      return adviceOf(view);
+  }
+}
+
+/** Describes the present state if there is no result to show. */
+function adviceOf(view: ClusterView): CauseText {
+  const { phase, leader, needsRepair, loss } = assess(view);
+  if (needsRepair) return advice('The cluster cannot recover by itself.');
+  if (phase === 'starting' || phase === 'electing')
+    return advice('The cluster has no leader yet.', 'Writes wait until a node wins an election.');
+  const normal =
+    leader === null ? 'No leader is reachable' : `${nodeName(leader.process.nodeId)} is the leader`;
+  const headline = `${capitalized(describeProblems(view)[0] ?? normal)}.`;
+  const damage = damageNow(view);
+  if (phase === 'blocked' || loss !== null || damage.length > 0) return advice(headline, ...damage);
+  if (view.lesson?.ended === null) return advice(headline);
+  if (isExperimentRunning(view)) return advice(headline, 'The failover test is still running.');
+  return advice(
+    headline,
+    killLeaderRefusal(view) ??
+      'Choose Kill leader to watch an election and verify that no acknowledged write is lost.',
+  );
+}

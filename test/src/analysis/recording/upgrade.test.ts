@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
+import { Playback } from '../../../../src/analysis/playback/playback.ts';
+import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { processOf, START, viewAfter } from '../../renderer/sample-view.ts';
+
+const verdict = {
+  availability: { kind: 'gap', totalMs: 184, count: 1 },
+  loss: { kind: 'checked', acknowledged: 90, lost: 0 },
+};
+const old = (fields: object) => ({
+  id: 1,
+  startedAt: START,
+  endedAt: null,
+  faults: [{ kind: 'disk', nodeId: 2, at: START, endedAt: null, fault: { effect: { kind: 'delay' } } }],
+  observations: [],
+  verdict,
+  ...fields,
+});
+const play = (frame: object, ...lines: object[]) => {
+  const rows = [
+    { tape: 1, nodes: ['1', '2', '3'], startedAt: START },
+    { t: 0, frame: { ...viewAfter(), ...frame } },
+    ...lines,
+  ];
+  return new Playback(readTape(rows.map((row) => JSON.stringify(row)).join('\n')));
+};
+
+test('damage that an incident lists belongs to its node until the incident omits it', () => {
+  const damage = (state: string) => old({ damage: [{ nodeId: 2, index: 7, state }] });
+  const playback = play(
+    { faultResult: damage('undetected') },
+    { t: 10, n: '2', nodeProcess: processOf(2, { state: 'starting' }) },
+    { t: 20, faultResult: { faultResult: damage('repairing') } },
+    { t: 30, faultResult: { faultResult: old({ damage: [] }) } },
+  );
+  const states = [0, 10, 20, 30].map((ms) => playback.viewAt(START + ms).nodes[1].process.damage);
+  expect(states).toEqual([
+    ...[false, false, true].map((isDetected) => ({ cause: 'corruption', index: 7, isDetected })),
+    undefined,
+  ]);
+});
+
+test.each(['frame', 'line'])(
+  'an old incident in a %s keeps its verdicts, its need for writes and the cause of an exit',
+  (place) => {
+    const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'unusableData', code: 66 }];
+    const faultResult = old({ needsWrites: true, observations });
+    const playback =
+      place === 'frame' ? play({ faultResult }) : play({}, { t: 1, faultResult: { faultResult } });
+    expect(incidentStatus(playback.viewAt(START + 1))).toMatchObject({
+      verdict,
+      needsWrites: true,
+      observations: [{ cause: 'dataLost' }],
+    });
+  },
+);
