@@ -27,6 +27,8 @@ interface Current {
   hasLostEntries?: true;
   /** Whether the incident has ended and has its verdict. */
   isComplete: boolean;
+  /** The user dismissed its loss before it was complete. */
+  isDismissed?: boolean;
 }
 
 export class IncidentReducer {
@@ -114,7 +116,10 @@ export class IncidentReducer {
   }
 
   #clear(reason: 'dismiss' | 'interrupt' | 'reset'): void {
-    if (reason === 'dismiss' && this.#view.dataLoss) this.#recordLoss(null);
+    if (reason === 'dismiss' && this.#view.dataLoss) {
+      this.#recordLoss(null);
+      if (this.#current !== null) this.#current.isDismissed = true;
+    }
     if (reason === 'dismiss' && this.#current?.isComplete === false) return;
     this.#close();
     this.#show(null);
@@ -140,6 +145,7 @@ export class IncidentReducer {
       const check = new LossCheck(this.#ledger, incident);
       this.#current = { id: ++this.#incidents, incident, check, isComplete: false };
     }
+    this.#current.isDismissed = false;
     return hasBegun(this.#current.incident.begin(faultId, action, view, at));
   }
 
@@ -214,7 +220,8 @@ export class IncidentReducer {
     this.#show({ id, ...described, verdict });
     current.isComplete = incident.endedAt !== null && check.isCurrent && availability.kind !== 'unavailable';
     if (current.isComplete) {
-      if (this.#now - (incident.endedAt ?? this.#now) >= LINGER_MS) this.#close();
+      if (current.isDismissed && !view.dataLoss) this.#clear('dismiss');
+      else if (this.#now - (incident.endedAt ?? this.#now) >= LINGER_MS) this.#close();
       return;
     }
     const delayMs = isReadable ? check.schedule() : null;

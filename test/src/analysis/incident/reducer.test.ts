@@ -42,3 +42,19 @@ it('requests one read-back after a fault, and lists a bounded number of lost key
   expect(last('faultResult').verdict.loss).toMatchObject({ kind: 'checked', acknowledged: 40, lost: 31 });
   expect(last('dataLoss').keys).toEqual(['grade', ...keys.slice(0, 10)]);
 });
+
+it('removes a result that was dismissed before its last read-back, once that finds no further loss', () => {
+  const { step, show, last } = afterKill();
+  const readBack = (ms) => {
+    step({ type: 'timer', name: 'readBack' }, ms);
+    step({ type: 'readBack', incidentId: 1, counts: [{ acknowledged: 1, lost: 1 }] }, ms);
+  };
+  step({ type: 'acknowledged', write: { index: 5, term: 4, at: START, keys: [] } });
+  show();
+  readBack(300);
+  step({ type: 'view', view: { ...viewAfter(), dataLoss: last('dataLoss') }, items: [] }, 400);
+  step({ type: 'dismiss' }, 500);
+  expect(last('faultResult')).toMatchObject({ endedAt: START + 400 });
+  readBack(700);
+  expect([last('dataLoss'), last('faultResult')]).toEqual([null, null]);
+});
