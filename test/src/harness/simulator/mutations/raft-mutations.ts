@@ -214,7 +214,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       PROBES_FROM_THE_START,
     ],
     detections: [
-      { harness: 'simulator', checker: 'commitment', seed: 2, theme: 'churn' },
+      { harness: 'simulator', checker: 'commitment', seed: 14, theme: 'churn' },
       { harness: 'core', checker: 'application', seed: 101 },
     ],
   },
@@ -252,7 +252,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: 'return false;',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'commitment', seed: 166, isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'commitment', seed: 10, isRare: true }],
   },
   {
     name: 'sends messages for a term before the term is fsynced',
@@ -323,7 +323,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: 'placed: core.volatile.commitIndex >= progress.proposedIndex ? progress.placed : null,',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'own writes', seed: 646, isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'own writes', seed: 86, isRare: true }],
   },
   {
     name: 'a deposed leader sends a snapshot',
