@@ -12,7 +12,26 @@ const SHARED_OPTIONS = [
   { name: 'Client', source: 'set', flags: ['endpoints', 'deadline', 'json', 'ca', 'cert', 'key'] },
   { name: 'Retry', source: 'set', flags: ['session', 'client', 'seq'] },
   { name: 'Read', source: 'get', flags: ['stale'] },
+  { name: 'Engine', source: 'panel', flags: ['engine'] },
+  { name: 'TLS', source: 'cluster', flags: ['tls-cert', 'tls-key', 'tls-ca', 'tls-client-auth'] },
 ];
+
+/** Paragraphs of a command's help that summarize another page, by their first words. A link replaces them. */
+const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
+  lesson: { page: 'reference/lesson-format.md', paragraphs: ['A lesson is'] },
+  'what-if': { page: 'guides/what-if.md', paragraphs: ['The search simulates'] },
+  playground: { page: 'guides/playground.md', paragraphs: ['The page simulates'] },
+  attach: { page: 'guides/attach.md', paragraphs: ['The panel opens'] },
+  'recording check': { page: 'reference/recording-checks.md', paragraphs: ['A recording has', 'Rules'] },
+  serve: { page: 'operations/deploying.md', paragraphs: ['Give every', 'Once the cluster', 'Listening on'] },
+  member: { page: 'operations/membership.md', paragraphs: ['A learner receives'] },
+  txn: { page: 'reference/json-protocol.md', paragraphs: ['The JSON form'] },
+  'bulk-set': { page: 'reference/bulk-input.md', paragraphs: ['Input formats', 'A JSON object'] },
+  session: { page: 'reference/json-protocol.md', paragraphs: ['A write with'] },
+  recover: { page: 'operations/backup-and-recovery.md', paragraphs: ['The command reads'] },
+  lab: { page: 'guides/lab.md', paragraphs: ['For the Raft labs', 'With --workload'] },
+  check: { page: 'reference/history-format.md', paragraphs: ['A history has', 'The command also'] },
+};
 
 interface OptionGroup {
   name: string;
@@ -36,7 +55,7 @@ function cliReference(): string {
 
 <!-- Generated from the command definitions by "npm run docs:cli". Do not edit. -->
 
-This page contains the help of every command, which \`-h\` and \`--help\` print. In a checkout, run the commands as \`npx quorumlab\`.
+This page contains the help of every command, which \`-h\` and \`--help\` print. Where the help summarizes another page, a link replaces the summary. In a checkout, run the commands as \`npx quorumlab\`.
 
 | Group | Commands |
 |---|---|
@@ -99,6 +118,15 @@ function helpOf(command: Command, groups: OptionGroup[]): string {
   return (command.parent ? help.replace(`${EXIT_CODES_HELP}\n`, '') : help).trim();
 }
 
+/** Removes the paragraphs that begin with one of `starts`, and fails if one is no longer in the help. */
+function withoutParagraphs(help: string, starts: string[]): string {
+  for (const start of starts) expect(help).toContain(`\n\n${start}`);
+  return help
+    .split('\n\n')
+    .filter((paragraph) => !starts.some((start) => paragraph.startsWith(start)))
+    .join('\n\n');
+}
+
 function sectionsOf(command: Command, groups: OptionGroup[]): string[] {
   const path = pathOf(command);
   const subcommands = subcommandsOf(command);
@@ -106,11 +134,16 @@ function sectionsOf(command: Command, groups: OptionGroup[]): string[] {
   const taken = groups.filter(({ options }) =>
     options.every((option) => own.includes(describeOption(option))),
   );
-  const links = taken.map(({ name }) => name.toLowerCase()).map((name) => `[${name}](#${name}-options)`);
-  const note = links.length > 0 ? `Shared options: ${links.join(', ')}.\n\n` : '';
+  const links = taken.map(({ name }) => `[${name}](#${name.toLowerCase()}-options)`);
+  const summary = SUMMARIES[path.slice(1).join(' ')];
+  const notes = [
+    links.length > 0 ? `Shared options: ${links.join(', ')}.\n\n` : '',
+    summary ? `See [docs/${summary.page}](../${summary.page}).\n\n` : '',
+  ];
+  const help = withoutParagraphs(helpOf(command, taken), summary?.paragraphs ?? []);
   const heading = `${path.length > 2 ? '###' : '##'} ${path.join(' ')}`;
   return [
-    `${heading}\n\n${note}\`\`\`text\n${helpOf(command, taken)}\n\`\`\`\n`,
+    `${heading}\n\n${notes.join('')}\`\`\`text\n${help}\n\`\`\`\n`,
     ...subcommands.flatMap((each) => sectionsOf(each, groups)),
   ];
 }
