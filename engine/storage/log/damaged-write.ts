@@ -1,8 +1,13 @@
 // Examines the damaged end of a segment. A segment reads as zeros before it is written, so an interrupted write can only leave
 // zeros: a missing end, or missing sectors. Any other damage happened to a write that may have been acknowledged. [W7] [W8]
 import { crc32 } from '../../protocol/bytes/crc32.ts';
-import { readU32, readU48 } from '../../protocol/bytes/little-endian.ts';
-import { FRAME_BYTES_MAX, FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
+import { readU32, readU48, writeU48 } from '../../protocol/bytes/little-endian.ts';
+import {
+  FRAME_BYTES_MAX,
+  FRAME_HEADER_BYTES,
+  FRAME_VERSION,
+  RecordKind,
+} from '../../protocol/operations/entry-frame.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { SECTOR_BYTES } from '../files/torn-write.ts';
 import { type ClosingMark, closesSegment } from './closing-mark.ts';
@@ -160,7 +165,7 @@ function canBeHead(
   previous: BatchHead | null,
   indexBefore: number,
 ): boolean {
-  if (previous === null || logId === null) return true;
+  if (previous === null || logId === null) return hasOwnKindAndSegment(bytes.subarray(at), sequence);
   const expected = new Uint8Array(BATCH_HEAD_BYTES);
   const batchSequence = previous.batchSequence + 1;
   writeBatchHead(expected, 0, {
@@ -175,6 +180,14 @@ function canBeHead(
     found.subarray(start, end).every((byte, offset) => byte === 0 || byte === expected[start + offset]);
   const batchBytes = found.length < BATCH_HEAD_BYTES ? 0 : readU32(found, BATCH_BYTES_OFFSET);
   return PREDICTABLE_RANGES.every(isExpected) && batchBytes <= bytes.length;
+}
+
+/** Checks the fields that are predictable without an earlier batch. */
+function hasOwnKindAndSegment(head: Uint8Array, sequence: number): boolean {
+  const expected = new Uint8Array(BATCH_HEAD_BYTES);
+  expected.set([RecordKind.hardState, FRAME_VERSION], 20);
+  writeU48(expected, 32, sequence);
+  return [20, 21, 22, 23, 32, 33, 34, 35, 36, 37].every((at) => !head[at] || head[at] === expected[at]);
 }
 
 /** Returns the head in `record` if it continues this segment. */

@@ -112,3 +112,7 @@ it('[W8] [E11] [E14] with damage, every entry, term and vote is present or repor
 it('[W15] recover also counts the committed entries of a torn batch after the damage', async () => {
   await checkLifetimes(1_712_266_351, DAMAGES_PER_LIFETIME);
 });
+
+it("[E14] an overwritten head of a segment's only batch is not a torn write", async () => {
+  for (const seed of [3_000_429, 3_001_555]) await checkLifetimes(seed, DAMAGES_PER_LIFETIME);
+});
