@@ -104,6 +104,7 @@ export function sandboxDisk(
       const cached = first !== undefined && { first, last: first + unsynced.length - 1 };
       return { ...disk.injectedPlaces(), ...(cached && { cached }) };
     },
+    isSyncSkipped: (index) => unsynced.some((entry) => entry.index === index) || disk.isSyncSkipped(index),
     powerCut: (seed) => {
       cache.discard();
       return disk.powerCut(seed);

@@ -22,7 +22,10 @@ export interface EntrySteps<T> {
 }
 
 /** The time of each step of an entry's life cycle. */
-export type EntryLife = EntrySteps<EntryMoment>;
+export interface EntryLife extends EntrySteps<EntryMoment> {
+  /** At `synced`, the node only reported the entry as durable: a fault or a sandbox's rule skipped its fsync. */
+  isSyncSkipped?: true | undefined;
+}
 
 /** Returns `life` with `ms` added to each known time. */
 export function shiftedLife(life: EntryLife, ms: number): EntryLife {
@@ -30,6 +33,7 @@ export function shiftedLife(life: EntryLife, ms: number): EntryLife {
   const shift = (at: EntryMoment | undefined): EntryMoment | undefined =>
     typeof at === 'number' ? at + ms : at;
   return {
+    ...life,
     received: shift(life.received),
     synced: shift(life.synced),
     committed: shift(life.committed),

@@ -208,16 +208,24 @@ export interface EtcdFigures {
   errors: readonly string[];
 }
 
+/** The log entries from `first` to `last`. */
+export interface IndexRange {
+  first: number;
+  last: number;
+}
+
 /** Where injected faults have hit the log since this process started. */
 export interface InjectedPlaces {
   /** The byte with the most recently flipped bit. */
   bitFlip?: DiskPlace;
   /** The first byte that is not durable although its fsync succeeded. */
   unsynced?: DiskPlace;
+  /** The entries that are not durable although their fsync succeeded. */
+  unwritten?: readonly IndexRange[];
   /** The start of the last batch whose write or fsync failed. */
   failed?: DiskPlace;
   /** The entries that exist only in a sandbox's simulated page cache. */
-  cached?: { first: number; last: number };
+  cached?: IndexRange;
 }
 
 export interface NodeStatus {

@@ -12,11 +12,14 @@ import type { LogStore, LogStoreError, Recovered } from '../../storage/types.ts'
 import { readKeyspace } from '../driver/snapshot-receiver.ts';
 import { refuseForeignSnapshot } from './cluster-origin.ts';
 import type { LostFile, NodePlatform } from './node-platform.ts';
+import { SkippedSyncs } from './skipped-syncs.ts';
 
 export interface NodeDisk extends Pick<FaultyFileSystem, 'injectedDamage' | 'injectedPlaces'> {
   store: LogStore;
   snapshots: SnapshotStore;
   recovered: Recovered;
+  /** Returns whether the entry was reported as durable without an fsync that wrote it. */
+  isSyncSkipped(index: number): boolean;
   /** To be called when a node that had lost its data has caught up. */
   forgetLoss(): void;
   /** Stores the leader against which the node is fenced; 0 for none. Rejects with a FileSystemError. [L12] */
@@ -48,6 +51,7 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
   const { clock, markers } = platform;
   const directory = platform.openDirectory();
   const fs = createFaultyFileSystem(directory.fs, { clock, onFaultsChanged });
+  const skipped = new SkippedSyncs(fs);
   const { log, snapshots, recovered } = await openStorage({
     fs,
     folder,
@@ -55,6 +59,7 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     segmentBytes,
     clock,
     onFatal,
+    onSynced: (first, last) => skipped.record(first, last),
     load: async ({ name }, reader) => {
       const state = await readKeyspace(reader);
       // Before the log is opened, which would give way to the snapshot.
@@ -77,7 +82,11 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     },
     setFaults: (faults) => fs.setFaults(faults),
     injectedDamage: () => fs.injectedDamage(),
-    injectedPlaces: () => fs.injectedPlaces(),
+    injectedPlaces: () => {
+      const places = fs.injectedPlaces();
+      return places.unsynced ? { ...places, unwritten: skipped.unwritten(log.status().syncedIndex) } : places;
+    },
+    isSyncSkipped: (index) => skipped.includes(index),
     powerCut: async (seed) => {
       // The power cut can delete an open segment, which must not end the process before the older files are restored.
       stopWatch();

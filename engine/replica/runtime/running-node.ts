@@ -312,7 +312,10 @@ export class RunningNode {
 
   /** Throws ActionRefused when the range is not valid. */
   readEntries(range: { from: number; count: number }): EntriesRead {
-    return this.#replica.readEntries(range);
+    const read = this.#replica.readEntries(range);
+    for (const { index, life } of read.entries)
+      if (life.synced !== undefined && this.#disk.isSyncSkipped(index)) life.isSyncSkipped = true;
+    return read;
   }
 
   async #powerCut(seed: number | null): Promise<void> {

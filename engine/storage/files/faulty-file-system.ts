@@ -27,6 +27,8 @@ export interface FaultyFileSystem extends FileSystem {
   faults(): readonly DiskFault[];
   injectedDamage(): NodeStatus['injectedDamage'];
   injectedPlaces(): InjectedPlaces;
+  /** The number of log writes whose fsync succeeded without writing. */
+  readonly skippedLogSyncs: number;
   /**
    * From now on no call returns, and a part of what is not synced is lost or torn; `seed` decides which. The process must
    * end right after. A deleted or replaced file returns only if an fsync was skipped before its deletion.
@@ -57,6 +59,7 @@ class Faulty implements FaultyFileSystem {
   readonly random: Random;
   readonly ledger = new UnsyncedWrites();
   hasFlippedBit = false;
+  skippedLogSyncs = 0;
   readonly places: InjectedPlaces = {};
   /** The files that were opened for durable writes: the log's segments, oldest first. */
   readonly #logPaths = new Set<string>();
@@ -353,7 +356,8 @@ class FaultyFileHandle implements FileHandle {
     return this.#layer.run(['write', 'sync'], this.path, async (injected) => {
       await this.#writePlain(joinBuffers(buffers), position, injected);
       const putBack = await this.#sync(injected);
-      if (this.#layer.isCut) putBack?.();
+      if (putBack === null) this.#layer.skippedLogSyncs += 1;
+      else if (this.#layer.isCut) putBack();
     });
   }
 }

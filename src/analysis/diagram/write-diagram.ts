@@ -1,5 +1,5 @@
 // Lays out the drawing of a write: one lane for the client and one per node, on the election's causal axis.
-import type { WriteLane, WriteProgress } from '../write/write-progress.ts';
+import { isSyncSkipped, type WriteLane, type WriteProgress } from '../write/write-progress.ts';
 import { CLIENT, isSlowFsync, type Stage } from '../write/write-stages.ts';
 import { type Constraint, causalAxis } from './causal-axis.ts';
 import type { Shape } from './drawing.ts';
@@ -145,19 +145,15 @@ function laneShapes(
   return [...row(yOf(CLIENT), 'You', labels.client, write.outcome === null ? 'dim' : 'text'), ...nodes];
 }
 
-function barOf(
-  stage: Stage,
-  { entry, commit, stages }: WriteProgress,
-  labels: WriteLabels,
-  scale: LaneScale,
-): Shape[] {
+function barOf(stage: Stage, progress: WriteProgress, labels: WriteLabels, scale: LaneScale): Shape[] {
+  const { entry, commit, stages } = progress;
   const { xOf, yOf, labelSize: size } = scale;
   const { kind, from, startAt, endAt } = stage;
   const [left, right, y] = [xOf(startAt), xOf(endAt ?? Infinity), yOf(from)];
   const colour = from === CLIENT ? 'dim' : from === entry?.leaderId ? 'leader' : 'follower';
-  const isSlow = isSlowFsync(stage, stages);
-  const isFaint = endAt === null || (kind === 'fsync' && !isSlow && commit?.disks.includes(from) === false);
-  const background = isSlow ? 'warn' : isFaint ? 'line' : colour;
+  const isFaulty = isSlowFsync(stage, stages) || (kind === 'fsync' && isSyncSkipped(progress, from));
+  const isFaint = endAt === null || (kind === 'fsync' && !isFaulty && commit?.disks.includes(from) === false);
+  const background = isFaulty ? 'warn' : isFaint ? 'line' : colour;
   // A node can apply an entry during its own fsync, and then covers a part of that bar.
   const apply = stages.find((each) => kind === 'fsync' && each.kind === 'apply' && each.from === from);
   const room = Math.min(right, xOf(apply?.startAt ?? Infinity)) - left;

@@ -1,11 +1,12 @@
-// Determines which entries of a node are not safely on its disk: only in memory, damaged, or being repaired.
+// Determines which entries of a node are not safely on its disk: only in memory, falsely reported as durable, damaged, or being repaired.
 
 import { reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
-export type RiskKind = 'unsynced' | 'damaged' | 'repairing';
+/** `unsynced`: no fsync has completed. `unwritten`: the fsync succeeded without writing. */
+export type RiskKind = 'unsynced' | 'unwritten' | 'damaged' | 'repairing';
 
 /** The entries from `first` to `last`, which are not safely on a node's disk. */
 export interface RiskRange {
@@ -40,6 +41,8 @@ export function risksOf(
     const { from, to } = raft.refetching;
     risks.push({ kind: 'repairing', first: from, last: Math.max(from, to) });
   }
+  for (const { first, last } of status.injectedPlaces?.unwritten ?? [])
+    risks.push({ kind: 'unwritten', first, last });
   const isImpaired =
     faults.disk.length > 0 ||
     alarms.includes('noSpace') ||

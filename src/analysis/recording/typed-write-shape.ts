@@ -13,7 +13,7 @@ function listOf(check: Check): Check {
 }
 
 /** Accepts any of the given constants, and any value that passes one of the given checks. */
-function oneOf(...choices: (Check | string | null | undefined)[]): Check {
+function oneOf(...choices: (Check | string | boolean | null | undefined)[]): Check {
   return (value) => choices.some((each) => (typeof each === 'function' ? each(value) : each === value));
 }
 
@@ -25,6 +25,7 @@ const moment = oneOf(time, null, undefined);
 const life = shape({
   received: moment,
   synced: moment,
+  isSyncSkipped: oneOf(true, undefined),
   committed: moment,
   applied: moment,
   followers: listOf(shape({ id: integer, sent: moment, acknowledged: moment })),

@@ -69,7 +69,9 @@ function lifeIn(
     first <= index && index <= last && from <= time && time <= at;
   const moment = (step: (steps: Told) => readonly EntryBatch[] | undefined): EntryMoment | undefined =>
     told.flatMap((steps) => step(steps) ?? []).findLast(isIt)?.[2];
-  const { raft, disk } = status ?? lastWords ?? {};
+  const { raft, disk, injectedPlaces } = status ?? lastWords ?? {};
+  const { unwritten = [], cached = [] } = injectedPlaces ?? {};
+  const isSyncSkipped = unwritten.concat(cached).some(({ first, last }) => first <= index && index <= last);
   const reached = (upTo = 0): EntryMoment | undefined => (index <= upTo ? null : undefined);
   const follower = (id: NodeId) => {
     const of = (steps: Told) => steps.followers.find((other) => other.id === id);
@@ -79,6 +81,7 @@ function lifeIn(
   return {
     received: moment(({ received }) => received) ?? null,
     synced: moment(({ synced }) => synced) ?? reached(disk?.syncedIndex),
+    ...(isSyncSkipped && { isSyncSkipped }),
     committed: moment(({ committed }) => committed) ?? reached(raft?.commitIndex),
     applied: moment(({ applied }) => applied) ?? reached(raft?.lastApplied),
     followers: [...ids].map(follower),

@@ -13,6 +13,8 @@ export interface LifeRow {
   synced?: EntryMoment | undefined;
   /** The time from `received` to `synced` as the node measured it, before any correction for other clocks. */
   fsyncMs?: number | undefined;
+  /** See `EntryLife`. */
+  isSyncSkipped?: true | undefined;
   /** To the leader. */
   acknowledged?: EntryMoment | undefined;
   applied?: EntryMoment | undefined;
@@ -76,7 +78,8 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
       // The leader records a probe as sent only when it is acknowledged, so its time is unknown.
       const sent = typeof noted === 'number' && noted === acknowledged ? null : noLater(noted, received);
       const fsyncMs = life?.received && life.synced ? life.synced - life.received : undefined;
-      return { nodeId, sent, received, synced, fsyncMs, acknowledged, applied: life?.applied };
+      const isSyncSkipped = own?.isSyncSkipped;
+      return { nodeId, sent, received, synced, fsyncMs, isSyncSkipped, acknowledged, applied: life?.applied };
     });
   const sent = firstOf(told.map((row) => row.sent));
   // A later leader tells of the former one as of a follower.

@@ -16,7 +16,10 @@ export interface WriteLane {
   role: 'leader' | 'follower' | 'learner' | null;
   /** The entry's term, if this node was its leader and no longer is. */
   pastTerm?: number;
+  /** Whether the node reported the entry as durable. */
   isStored: boolean;
+  /** The report was false, because the node's fsync was skipped. */
+  isSyncSkipped?: true;
   /** The node's present fault, if its part is unfinished. `partitioned` is relative to the entry's leader. */
   fault: 'down' | 'paused' | 'unresponsive' | 'partitioned' | null;
 }
@@ -51,6 +54,10 @@ export function typedProgress(view: View, write: TypedWrite): WriteProgress {
   const other =
     write.attempts.filter((each) => each.type === 'accepted').findLast((each) => each !== shown) ?? null;
   return { ...entryProgress(view, shown ? timedEntry(shown, write) : null, write), other };
+}
+
+export function isSyncSkipped({ lanes }: Pick<WriteProgress, 'lanes'>, nodeId: NodeId): boolean {
+  return lanes.some((lane) => lane.nodeId === nodeId && lane.isSyncSkipped);
 }
 
 export function hasEntry({ attempts }: TypedWrite, index: number, term: number): boolean {
@@ -116,6 +123,7 @@ function laneOf({ nodes }: View, nodeId: NodeId, entry: TimedEntry | null, shows
   const row = entry?.history.rows.find((each) => each.nodeId === nodeId);
   const isStored = row?.synced !== undefined || row?.acknowledged !== undefined;
   const lane: WriteLane = { nodeId, role: null, isStored, fault: null };
+  if (isStored && row?.isSyncSkipped) lane.isSyncSkipped = true;
   const follows = isStored || row?.received !== undefined || node?.status?.raft.leaderId === entry?.leaderId;
   if (entry?.leaderId === nodeId) lane.role = 'leader';
   else if (entry?.leaderId && entry.voters.includes(nodeId)) lane.role = follows ? 'follower' : null;

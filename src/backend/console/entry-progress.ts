@@ -37,6 +37,7 @@ export function mergeLife(known: EntryLife | undefined, reported: EntryLife): En
   return {
     received: merge(known?.received, reported.received),
     synced: merge(known?.synced, reported.synced),
+    isSyncSkipped: known?.isSyncSkipped ?? reported.isSyncSkipped,
     committed: merge(known?.committed, reported.committed),
     applied: merge(known?.applied, reported.applied),
     followers: [...followers.values()],

@@ -24,11 +24,13 @@ export function entryWords(logs: Logs, { nodeId, index }: Chosen): string {
 export function riskText(kind: RiskKind, { isDead }: Pick<LogAtRisk, 'isDead'>): string {
   if (kind === 'damaged') return 'damaged on disk';
   if (kind === 'repairing') return 'awaiting repair';
+  if (kind === 'unwritten') return 'only reported as durable';
   return isDead ? 'not synced when last reported' : 'only in memory';
 }
 
 export const RISK_EXPLANATIONS: Readonly<Record<RiskKind, string>> = {
   unsynced: 'Hatched entries have not been synced to disk, so a power cut can discard them.',
+  unwritten: 'The fsync of these entries succeeded without writing, so a power cut can discard them.',
   damaged:
     'The crossed entry is corrupt on disk. The node detects this when it next starts and reads its log.',
   repairing: 'The node lost the dotted entries. It does not vote until it has received them from a leader.',

@@ -180,7 +180,7 @@ function termColour(term: number): string {
 
 function Legend({ table: { leaderId, rows } }: { table: LargeRows }) {
   const leader = leaderId === undefined ? 'the leader' : nodeName(leaderId);
-  const isDamaged = rows.some(({ cells }) => cells.some(({ risk }) => risk === 'damaged'));
+  const risks = new Set(rows.flatMap(({ cells }) => cells.map(({ risk }) => risk)));
   return (
     <ul className="large-legend" aria-label="Legend of the logs">
       <li data-part="terms">
@@ -195,7 +195,12 @@ function Legend({ table: { leaderId, rows } }: { table: LargeRows }) {
       <li>
         <i className="large-entry" data-risk="unsynced" /> Not fsynced
       </li>
-      {isDamaged ? (
+      {risks.has('unwritten') ? (
+        <li>
+          <i className="large-entry" data-risk="unwritten" /> fsync did not write
+        </li>
+      ) : null}
+      {risks.has('damaged') ? (
         <li>
           <i className="large-entry" data-risk="damaged" /> Damaged
         </li>

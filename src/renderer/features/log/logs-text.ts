@@ -54,6 +54,7 @@ export function runText(run: LogRun, { snapshotSender }: LogRow): string {
   if (run.state === 'snapshot')
     return snapshotSender === null ? 'snapshot' : `snapshot from ${nodeName(snapshotSender)}`;
   if (run.risk === 'unsynced') return 'unsynced';
+  if (run.risk === 'unwritten') return 'not durable';
   if (run.hasSnapshot) return 'snapshot, log';
   const [first, last] = [run.terms[0], run.terms.at(-1)];
   if (!first || !last) return sizeText(run);
@@ -87,6 +88,7 @@ export function logsSentences(logs: LogComparison): string[] {
       .map(({ log }) => `${nodeName(log.nodeId)} may have lost entries shown here, because its fsync lied.`),
     ...doomed.flatMap((own) => uncommittedSentence(own, logs)),
     ...(conflict === null ? [] : [`The logs conflict from entry ${count(conflict)}.`]),
+    ...unwrittenSentence(differences),
     ...differences.flatMap((own) => riskSentences(own, ({ kind }) => kind !== 'unsynced' || own.isSyncHeld)),
     ...others.flatMap((own) => uncommittedSentence(own, logs)),
     ...others.filter(({ cause }) => cause !== null).flatMap(gapSentence),
@@ -122,12 +124,20 @@ function retrySentence(write: NamedEntry | undefined): string[] {
     : [`Your write's retry is committed at ${count(write.retryIndex)}.`];
 }
 
+function unwrittenSentence(differences: readonly LogDifference[]): string[] {
+  const names = differences
+    .filter(({ log, isOutdated }) => !isOutdated && log.risks.some(({ kind }) => kind === 'unwritten'))
+    .map(({ log }) => nodeName(log.nodeId));
+  return names.length === 0 ? [] : [`${listed(names)} reported entries as durable that fsync did not write.`];
+}
+
 function riskSentences(
   { log, cause, hasLag }: LogDifference,
   isIncluded: (risk: RiskRange) => boolean,
 ): string[] {
   const name = nodeName(log.nodeId);
-  return log.risks.filter(isIncluded).map((risk) => {
+  const risks = log.risks.filter((risk) => risk.kind !== 'unwritten' && isIncluded(risk));
+  return risks.map((risk) => {
     const state = riskText(risk.kind, log);
     if (risk.kind === 'damaged') return `Entry ${count(risk.first)} of ${name} is ${state}.`;
     if (risk.kind === 'repairing') return `The log of ${name} is ${state} from entry ${count(risk.first)}.`;

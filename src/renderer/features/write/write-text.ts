@@ -2,7 +2,11 @@
 import type { WriteLabels } from '../../../analysis/diagram/write-diagram.ts';
 import type { ConsoleLine } from '../../../analysis/model/console-line.ts';
 import type { TypedWrite } from '../../../analysis/model/typed-write.ts';
-import { decisiveAttempt, type WriteProgress } from '../../../analysis/write/write-progress.ts';
+import {
+  decisiveAttempt,
+  isSyncSkipped,
+  type WriteProgress,
+} from '../../../analysis/write/write-progress.ts';
 import { isSlowFsync, majorityOf, type Stage } from '../../../analysis/write/write-stages.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
@@ -32,17 +36,25 @@ export function writeTitle({ state, write, entry, commit, lanes }: WriteProgress
   const index = count(entry.index);
   const subject = (verb: string): string =>
     write === null ? `Entry ${index}` : `${commandText(write)} ${verb} entry ${index}. It`;
-  if (commit !== null)
-    return `${subject('became')} committed once ${listed(commit.disks.map(nodeName))} had it on disk.`;
+  if (commit !== null) {
+    const evidence = hasFalseMajority({ commit, lanes }) ? 'reported it as durable' : 'it on disk';
+    return `${subject('became')} committed once ${listed(commit.disks.map(nodeName))} had ${evidence}.`;
+  }
   if (state === 'committed') return `${subject('became')} is committed, but some times are missing.`;
   if (state === 'replaced') return `${subject('was')} never committed: another entry took its index.`;
   if (state === 'unknown') return `${subject('is')} may still commit, so the outcome is unknown.`;
   if (entry.voters.length === 0) return `${subject('is')} is not known to be committed.`;
-  const disks = lanes.filter(({ nodeId, isStored }) => isStored && entry.voters.includes(nodeId)).length;
+  const disks = lanes.filter(({ nodeId, isStored }) => isStored && entry.voters.includes(nodeId));
+  const stored = `${subject('is')} is ${disks.some((lane) => lane.isSyncSkipped) ? 'reported as durable ' : ''}on`;
   const needed = majorityOf(entry.voters);
-  return disks < needed
-    ? `${subject('is')} is on ${disks} of the ${needed} disks that it needs.`
-    : `${subject('is')} is on ${disks} disks, but no leader has counted a majority yet.`;
+  return disks.length < needed
+    ? `${stored} ${disks.length} of the ${needed} disks that it needs.`
+    : `${stored} ${disks.length} disks, but no leader has counted a majority yet.`;
+}
+
+/** Returns whether the commit counted a node whose fsync was skipped. */
+function hasFalseMajority(progress: Pick<WriteProgress, 'commit' | 'lanes'>): boolean {
+  return progress.commit?.disks.some((nodeId) => isSyncSkipped(progress, nodeId)) ?? false;
 }
 
 function titleWithoutEntry(write: TypedWrite): string {
@@ -70,8 +82,18 @@ export function lateResultLine(write: TypedWrite): ConsoleLine | null {
 }
 
 /** Returns the sentences that follow the title. */
-export function writeNotes({ state, write, entry, other, obstacle, isGrowing }: WriteProgress): string {
+export function writeNotes({
+  state,
+  write,
+  entry,
+  other,
+  lanes,
+  obstacle,
+  isGrowing,
+}: WriteProgress): string {
   const notes: string[] = [];
+  const skipped = lanes.filter((lane) => lane.isSyncSkipped).map(({ nodeId }) => nodeName(nodeId));
+  if (skipped.length > 0) notes.push(`No fsync had written it on ${listed(skipped)}.`);
   if (other !== null)
     notes.push(
       `Retried: entry ${count(other.index)}${other.index === entry?.index ? ` of term ${count(other.term)}` : ''} ${OTHER_FATES[other.fate ?? 'pending']}.`,
@@ -93,7 +115,7 @@ export function writeLabels(progress: WriteProgress, waitedSeconds: number): Wri
   const result = outcome && ('isUnchanged' in outcome ? 'Reply' : OUTCOMES[outcome.type]);
   return {
     client: outcome ? `${result} after ${milliseconds(outcome.at - write.sentAt)}` : now,
-    commit: `Committed: ${commit?.disks.length} of ${entry?.voters.length} disks`,
+    commit: `Committed: ${commit?.disks.length} of ${entry?.voters.length} ${hasFalseMajority(progress) ? 'reports' : 'disks'}`,
     stage: (stage) => stageTexts(stage, progress),
     role: ({ role, pastTerm }) =>
       pastTerm === undefined ? (role ?? '') : `leader in term ${count(pastTerm)}`,
@@ -101,14 +123,17 @@ export function writeLabels(progress: WriteProgress, waitedSeconds: number): Wri
       if (fault === 'partitioned') return `partitioned from ${nodeName(entry?.leaderId ?? 0)}`;
       if (fault !== null) return fault;
       if (entry === null || stages.some(({ kind, from }) => kind === 'fsync' && from === nodeId)) return '';
-      if (isStored) return 'stored, time unknown';
+      if (isStored) return isSyncSkipped(progress, nodeId) ? 'not written' : 'stored, time unknown';
       return isGrowing ? '' : 'no fsync reported';
     },
   };
 }
 
-function stageTexts(stage: Stage, { write, commit, other, stages }: WriteProgress): string[] {
-  const { kind, endAt, durationMs } = stage;
+function stageTexts(stage: Stage, progress: WriteProgress): string[] {
+  const { write, commit, other, stages } = progress;
+  const { kind, from, endAt, durationMs } = stage;
+  if (kind === 'fsync' && isSyncSkipped(progress, from)) return ['fsync did not write', 'not written', 'lie'];
+  if (kind === 'ack' && isSyncSkipped(progress, from)) return ['claims stored'];
   const time = durationMs === null ? '…' : milliseconds(durationMs);
   const code = write?.attempts.findLast((each) => each.type === 'rejected')?.code ?? '';
   const texts: Record<Stage['kind'], string[]> = {
