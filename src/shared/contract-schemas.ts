@@ -72,6 +72,7 @@ const anchor = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('newest') }),
   z.strictObject({ kind: z.enum(['before', 'from', 'around']), place }),
   z.strictObject({ kind: z.literal('index'), index: entryIndex }),
+  z.strictObject({ kind: z.literal('key'), key: z.string().min(1).max(CONSOLE_LINE_CHARACTERS_MAX) }),
 ]);
 
 /** The schema of each channel's argument. */

@@ -10,7 +10,9 @@ export interface DiskPlace {
 export type DiskAnchor =
   | { kind: 'newest' }
   | { kind: 'before' | 'from' | 'around'; place: DiskPlace }
-  | { kind: 'index'; index: number };
+  | { kind: 'index'; index: number }
+  /** The newest entry that writes the key. The search may read the entire log, so do not poll with it. */
+  | { kind: 'key'; key: string };
 
 export interface DiskPageRequest {
   anchor: DiskAnchor;
@@ -80,7 +82,7 @@ export interface DiskPage {
   /** The anchors of the adjacent pages; null at that end of the log. */
   older: DiskAnchor | null;
   newer: DiskAnchor | null;
-  /** The start of the record that an `around` or `index` anchor selects; null if the log does not contain it. */
+  /** The start of the record that an `around`, `index` or `key` anchor selects; null if the log does not contain it. */
   target: DiskPlace | null;
 }
 

@@ -1,4 +1,5 @@
 // Reads a log page by page while its node may be running. It takes no lock and keeps no file open.
+import { byteStringFromText } from '../../protocol/bytes/byte-string.ts';
 import { printable } from '../../protocol/bytes/printable.ts';
 import type {
   DiskAnchor,
@@ -15,6 +16,7 @@ import { type FileSystem, FileSystemError } from '../files/file-system.ts';
 import { CLOSING_MARK_NAME, readClosingMark } from './closing-mark.ts';
 import { describeEntry } from './entry-text.ts';
 import { listFiles } from './file-list.ts';
+import { findKey } from './key-search.ts';
 import { type FoundSegment, linkSegments, readSegmentFile } from './log-folder.ts';
 import { countedEnds } from './log-inspect.ts';
 import {
@@ -173,6 +175,7 @@ function placeOf({ file, offsetBytes }: DiskPlace): DiskPlace {
 
 async function findTarget(view: LogView, anchor: DiskAnchor): Promise<StoredRecord | null> {
   if (anchor.kind === 'index') return findIndex(view, anchor.index);
+  if (anchor.kind === 'key') return findKey(view, byteStringFromText(anchor.key));
   return anchor.kind === 'around' ? ((await findPlace(view, anchor.place))?.record ?? null) : null;
 }
 

@@ -21,6 +21,7 @@ import {
 } from '../../store/panel-context.tsx';
 import { LogPanel } from '../log/log-panel.tsx';
 import { DiskRow } from './disk-row.tsx';
+import { KeyField } from './key-field.tsx';
 import { NodeFiles } from './node-files.tsx';
 import { type DiskSelection, type Disks, indexOf, NEWEST, readDisks, selectRecord } from './read-disks.ts';
 import { RecordBytes } from './record-bytes.tsx';
@@ -153,7 +154,8 @@ function Toolbar({ disks, anchor, onNavigate }: Navigation & { disks: Disks | nu
       <p className="disk-legend">
         Each frame is one batch. <span>End of durable data</span>
       </p>
-      <div className="ml-auto flex gap-1.5">
+      <div className="ml-auto flex items-center gap-1.5">
+        <KeyField selectedId={disks?.selected.process.nodeId} />
         {button('Older', page?.older)}
         {button('Newer', page?.newer)}
         {button('Follow the end', anchor.kind === 'newest' ? null : NEWEST)}

@@ -38,6 +38,18 @@ it('ends the durable part at a skipped fsync, which is where a power cut ends th
   expect(await readKeys(1)).toMatchObject({ durable: ['key1'], volatile: [] });
 });
 
+it('finds the newest record that writes a key', async () => {
+  await open({ nodes: 1 }, 'set größe 1, set größe 2, get größe, set größer größe, mset a 1 b 2, rename a c');
+  const find = async (key) => {
+    const { page } = await host.call('disk:page', { nodeId: 1, anchor: { kind: 'key', key }, limit: 1 });
+    return page.target && page.batches[0].records[0].text;
+  };
+  expect(await find('größe')).toMatch(/^set "größe" = "?2/);
+  expect(await find('b')).toMatch(/^bulk/);
+  expect(await find('c')).toMatch(/^rename/);
+  expect(await find('grö')).toBeNull();
+});
+
 it('does not report a complete batch as durable if its fsync failed', async () => {
   await open(
     { sandbox: true },

@@ -1,0 +1,29 @@
+// The Disk tab's field that jumps to the record of a key.
+import { type FormEvent, useState } from 'react';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
+import { usePanel } from '../../store/panel-context.tsx';
+import { showKeyOnDisk } from './find-key.ts';
+
+export function KeyField({ selectedId }: { selectedId: NodeId | undefined }) {
+  const panel = usePanel();
+  const [key, setKey] = useState('');
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    if (key !== '') void showKeyOnDisk(panel, key, selectedId);
+  };
+  return (
+    <form onSubmit={submit}>
+      <input
+        className="field h-6 w-24 font-mono"
+        placeholder="Find key"
+        aria-label="Find the record of a key"
+        title="Enter a key to see the newest record that writes it"
+        spellCheck={false}
+        value={key}
+        onChange={(event) => setKey(event.target.value)}
+        {...emptiedByEscape(key, setKey)}
+      />
+    </form>
+  );
+}
