@@ -10,6 +10,7 @@ import {
   timingWarning,
 } from '../../../engine/protocol/control/election-timing.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { listed } from '../../analysis/checks/messages/sentences.ts';
 import type { ClusterView, FailoverSeries } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { describeOutlook } from '../../analysis/model/covered-damage.ts';
@@ -17,6 +18,7 @@ import type { ClusterFolder } from '../../cluster/local/cluster-host.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';
+import { eligibleNodes } from '../../shared/console/state-obstacle.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
 import { campaign } from '../cluster/campaign.ts';
 import { END_IT, type MemberChanges } from '../cluster/member-changes.ts';
@@ -90,6 +92,9 @@ export class ClusterCommands {
       case 'loadDemo':
       case 'loadStop':
         return this.#controlLoad(command);
+      case 'kill':
+        if (command.target === null) return this.#killAll(eligibleNodes(command, view()));
+        return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node('kill', id));
       case 'dismiss':
         dismiss();
         return done('Dismissed');
@@ -101,6 +106,12 @@ export class ClusterCommands {
       default:
         return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node(command.type, id));
     }
+  }
+
+  async #killAll(nodeIds: readonly NodeId[]): Promise<ConsoleLine[]> {
+    if (nodeIds.length === 0) throw new Error('No node is running.');
+    await Promise.all(nodeIds.map((nodeId) => this.#options.supervisor.kill(nodeId)));
+    return done(`Killed ${listed(nodeIds.map((nodeId) => `n${nodeId}`))}. Run "heal" to restart them`);
   }
 
   #controlFailoverTest(command: FailoverCommand): ConsoleLine[] {

@@ -8,11 +8,12 @@ import {
   namedDiskFault,
 } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { listed } from '../../analysis/checks/messages/sentences.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
-import { removesLinkFault } from '../../shared/console/state-obstacle.ts';
+import { eligibleNodes, removesLinkFault } from '../../shared/console/state-obstacle.ts';
 import { canApplyFault } from '../cluster/link-faults.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { nodeOf } from './console.ts';
@@ -54,24 +55,48 @@ export async function performFault(
       return `Applied a fault to the link n${from} – n${to}. Run "heal" to remove it`;
     }
     case 'fault': {
-      const nodeId = nodeOf(view, command.target);
+      const nodeIds = targetsOf(command, view);
+      const active = nodeIds.flatMap((nodeId) => supervisor.faultsOf(nodeId).disk);
       let number = 1;
-      while (supervisor.faultsOf(nodeId).disk.some(({ id }) => id === `custom-${number}`)) number += 1;
+      while (active.some(({ id }) => id === `custom-${number}`)) number += 1;
       const id = predefinedName(command.fault) ?? `custom-${number}`;
-      await supervisor.faults.applyDisk(nodeId, { ...command.fault, id });
-      return `${id} is active on n${nodeId}`;
+      for (const nodeId of nodeIds) await supervisor.faults.applyDisk(nodeId, { ...command.fault, id });
+      return `${id} is active on ${namesOf(nodeIds)}`;
     }
-    case 'faultClear': {
-      const nodeId = nodeOf(view, command.target);
-      if (command.faultId !== undefined) {
-        await supervisor.faults.remove(nodeId, command.faultId);
-        return `Removed the fault ${command.faultId} from n${nodeId}`;
-      }
-      if (!command.diskOnly) await supervisor.clearFaults(nodeId);
-      else for (const { id } of supervisor.faultsOf(nodeId).disk) await supervisor.faults.remove(nodeId, id);
-      return `Removed all ${command.diskOnly ? 'disk ' : ''}faults from n${nodeId}`;
-    }
+    case 'faultClear':
+      return clearFaults(command, supervisor, targetsOf(command, view));
   }
+}
+
+function targetsOf(command: Extract<FaultCommand, { target: unknown }>, view: ClusterView): NodeId[] {
+  const nodeIds = command.target === null ? eligibleNodes(command, view) : [nodeOf(view, command.target)];
+  if (nodeIds.length === 0) throw new Error('No node is running.');
+  return nodeIds;
+}
+
+function namesOf(nodeIds: readonly NodeId[]): string {
+  return listed(nodeIds.map((nodeId) => `n${nodeId}`));
+}
+
+async function clearFaults(
+  { faultId, diskOnly }: Extract<FaultCommand, { type: 'faultClear' }>,
+  supervisor: Supervisor,
+  nodeIds: readonly NodeId[],
+): Promise<string> {
+  if (faultId !== undefined) {
+    const holders = nodeIds.filter((nodeId) => {
+      const { disk, links } = supervisor.faultsOf(nodeId);
+      return nodeIds.length === 1 || [...disk, ...links].some(({ id }) => id === faultId);
+    });
+    if (holders.length === 0) throw new Error(`No running node has the fault ${faultId}.`);
+    for (const nodeId of holders) await supervisor.faults.remove(nodeId, faultId);
+    return `Removed the fault ${faultId} from ${namesOf(holders)}`;
+  }
+  for (const nodeId of nodeIds) {
+    if (!diskOnly) await supervisor.clearFaults(nodeId);
+    else for (const { id } of supervisor.faultsOf(nodeId).disk) await supervisor.faults.remove(nodeId, id);
+  }
+  return `Removed all ${diskOnly ? 'disk ' : ''}faults from ${namesOf(nodeIds)}`;
 }
 
 async function removeLinkFaults(

@@ -9,6 +9,7 @@ import type { ClientRequest } from '../../lab/maelstrom/types.ts';
 import type { ConsoleCommand, NodeTarget, SteppingCommand } from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
 import { helpLines } from '../../shared/console/help.ts';
+import { eligibleNodes } from '../../shared/console/state-obstacle.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { LAB_LIMITS, RESTART_LOSES_DISK } from '../../shared/lab.ts';
 import { done, nodeOf } from '../console/console.ts';
@@ -52,11 +53,10 @@ async function perform(parts: LabParts, command: ConsoleCommand): Promise<Consol
     case 'kill':
     case 'pause':
     case 'resume': {
-      const nodeId = idOf(command.target);
-      cluster[command.type](nodeId);
-      return done(
-        `n${nodeId} ${{ kill: 'was killed', pause: 'is paused', resume: 'resumed' }[command.type]}`,
-      );
+      const result = { kill: 'was killed', pause: 'is paused', resume: 'resumed' }[command.type];
+      const nodeIds = command.target ? [idOf(command.target)] : eligibleNodes(command, view());
+      for (const nodeId of nodeIds) cluster[command.type](nodeId);
+      return nodeIds.flatMap((nodeId) => done(`n${nodeId} ${result}`));
     }
     case 'restart': {
       const nodeId = idOf(command.target);
@@ -79,8 +79,10 @@ async function perform(parts: LabParts, command: ConsoleCommand): Promise<Consol
       links.clear(typeof command.links === 'string' ? [] : command.links.map(idOf), command.links === 'cuts');
       return done('Removed the link faults');
     case 'faultClear':
-      if (command.faultId === undefined) links.clear([idOf(command.target)]);
-      else links.remove(idOf(command.target), command.faultId);
+      if (command.faultId === undefined)
+        links.clear(command.target ? [idOf(command.target)] : cluster.nodeIds);
+      else if (command.target) links.remove(idOf(command.target), command.faultId);
+      else throw new Error(`Specify the node that has the fault ${command.faultId}, such as n1.`);
       return done('Removed the link faults');
     case 'heal':
       // A restart would lose a disk, so none is made.

@@ -23,7 +23,7 @@ export function isMemberChange(command: ConsoleCommand): command is MemberChange
  * `typed`, and reads are moves too, because they send messages and the checkers see their results.
  */
 export function moveLine(command: ConsoleCommand, typed: string, view: ClusterView): string {
-  const name = (target: NodeTarget): string => `n${nodeOf(view, target)}`;
+  const name = (target: NodeTarget | null): string => (target ? `n${nodeOf(view, target)}` : 'all');
   if (isMemberChange(command)) return memberLine(command, view);
   switch (command.type) {
     case 'deliver':
@@ -56,12 +56,7 @@ export function moveLine(command: ConsoleCommand, typed: string, view: ClusterVi
     case 'wipe':
       return words(command.type, name(command.target));
     case 'powerCut':
-      return words(
-        'power-cut',
-        command.target === null ? 'all' : name(command.target),
-        command.seed,
-        command.discard && '--discard',
-      );
+      return words('power-cut', name(command.target), command.seed, command.discard && '--discard');
     case 'corrupt':
       return words('corrupt', name(command.target), command.index);
     case 'stepDown':
@@ -107,7 +102,7 @@ function memberLine(command: MemberChange, view: ClusterView): string {
   }
 }
 
-function words(...parts: readonly (string | number | false | null | undefined)[]): string {
+export function words(...parts: readonly (string | number | false | null | undefined)[]): string {
   return parts.filter((part) => part || part === 0).join(' ');
 }
 

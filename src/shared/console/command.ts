@@ -68,7 +68,9 @@ export type ConsoleCommand =
   | { type: 'memberRemove'; target: NodeTarget; folder: FolderFate }
   /** Replaces the voter `target` with the learner `by`. */
   | { type: 'memberReplace'; target: NodeTarget; by: NodeId }
-  | { type: 'kill' | 'pause' | 'resume' | 'stop' | 'campaign' | 'snapshot' | 'wipe'; target: NodeTarget }
+  /** In `kill`, `fault` and `faultClear`, a null `target` means every node on which the command works. */
+  | { type: 'kill'; target: NodeTarget | null }
+  | { type: 'pause' | 'resume' | 'stop' | 'campaign' | 'snapshot' | 'wipe'; target: NodeTarget }
   /** `ifDown` leaves a running node alone. */
   | { type: 'restart'; target: NodeTarget; ifDown?: Flag }
   /** `target` null: all nodes. `seed` null: any. `discard` loses all unsynced data instead of tearing it. */
@@ -87,9 +89,9 @@ export type ConsoleCommand =
       direction: 'outbound' | 'both';
       effect: LinkEffect;
     }
-  | { type: 'fault'; target: NodeTarget; fault: DiskFault }
+  | { type: 'fault'; target: NodeTarget | null; fault: DiskFault }
   /** Without `faultId`, all faults of the node. */
-  | { type: 'faultClear'; target: NodeTarget; faultId?: string | undefined; diskOnly?: Flag }
+  | { type: 'faultClear'; target: NodeTarget | null; faultId?: string | undefined; diskOnly?: Flag }
   | { type: 'heal'; repair?: Flag }
   /** Removes every link fault, every cut, or the faults of the link between two nodes. */
   | { type: 'healLinks'; links: 'all' | 'cuts' | readonly [NodeTarget, NodeTarget] }

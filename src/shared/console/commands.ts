@@ -10,6 +10,7 @@ export const FAULT_CHOICES = [...Object.keys(NAMED_DISK_FAULTS), 'clear'];
 
 export const LOAD_DEFAULTS = { ratePerSecond: 500, clients: 16, valueBytes: 128, writeRatio: 1 } as const;
 
+const targetOrAll: ArgumentHelp = { name: 'node|all', kind: 'targetOrAll' };
 const target: ArgumentHelp = { name: 'node', kind: 'target' };
 const node = (name: string): ArgumentHelp => ({ name, kind: 'node' });
 const option = (name: string): ArgumentHelp => ({ name, kind: 'choice', choices: [name], optional: true });
@@ -119,9 +120,9 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     name: 'kill',
     aliases: [],
     group: 'nodes',
-    arguments: [target],
-    summary: 'Kill the process of a node. A real process receives SIGKILL.',
-    examples: ['kill leader', 'kill n1'],
+    arguments: [targetOrAll],
+    summary: 'Kill the process of a node, or of all nodes. A real process receives SIGKILL.',
+    examples: ['kill leader', 'kill n1', 'kill all'],
   },
   {
     name: 'kill-leader',
@@ -218,15 +219,16 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'faults',
     arguments: [
-      target,
+      targetOrAll,
       { name: 'fault', kind: 'choice', choices: FAULT_CHOICES },
       { name: 'ms', kind: 'number', optional: true },
     ],
     summary:
-      'Inject a disk fault into a node, or clear all of its faults, its disk faults or the one with the given ID.',
+      'Inject a disk fault into a node or all running nodes, or clear all faults, the disk faults or the one with the given ID.',
     examples: [
       'fault n2 sync-fails',
       'fault leader sync-delay 200',
+      'fault all sync-lies',
       'fault n2 clear',
       'fault n2 clear --disk',
       'fault n2 clear sync-fails',
@@ -244,11 +246,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     name: 'power-cut',
     aliases: ['powercut'],
     group: 'faults',
-    arguments: [
-      { name: 'node|all', kind: 'targetOrAll' },
-      { name: 'seed', kind: 'number', optional: true },
-      option('--discard'),
-    ],
+    arguments: [targetOrAll, { name: 'seed', kind: 'number', optional: true }, option('--discard')],
     summary:
       'Simulate a power failure on one node or all nodes. Writes that were not fsynced are kept, lost or torn at random; --discard loses all of them.',
     examples: ['power-cut n2', 'power-cut leader 8842', 'power-cut all', 'power-cut all --discard'],

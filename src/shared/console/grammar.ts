@@ -167,6 +167,8 @@ function parsePlain(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
     case 'scan':
       return parseScan(help, words);
     case 'kill':
+      checkCount(help, words, 1, 1);
+      return { type: 'kill', target: targetOrAll(help, words[0]) };
     case 'pause':
     case 'resume':
     case 'restart':
@@ -194,8 +196,7 @@ function parsePlain(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
       return { type: 'fault', target: targetOf(help, words[0]?.text), fault: namedDiskFault('disk-full') };
     case 'power-cut': {
       checkCount(help, words, 1, 2);
-      const isAll = words[0]?.text.toLowerCase() === 'all';
-      const target = isAll ? null : targetOf(help, words[0]?.text);
+      const target = targetOrAll(help, words[0]);
       return { type: 'powerCut', target, seed: words[1] ? wholeOf(help, words[1], SEED_MAX) : null };
     }
     case 'corrupt':
@@ -281,9 +282,13 @@ function parseLinkEffect(
   return { type: 'link', from, to, direction: oneWay ? 'outbound' : 'both', effect: of(...given) };
 }
 
+function targetOrAll(help: CommandHelp, word: Word | undefined): NodeTarget | null {
+  return word?.text.toLowerCase() === 'all' ? null : targetOf(help, word?.text);
+}
+
 function parseFault(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   checkCount(help, words, 2, 3);
-  const target = targetOf(help, words[0]?.text);
+  const target = targetOrAll(help, words[0]);
   const name = words[1]?.text.toLowerCase() ?? '';
   if (name === 'clear' && words[2]?.text === '--disk') return { type: 'faultClear', target, diskOnly: true };
   if (name === 'clear') return { type: 'faultClear', target, ...(words[2] && { faultId: words[2].text }) };

@@ -18,6 +18,7 @@ import {
   partitionCommand,
   SEPARATOR,
 } from './action.ts';
+import { POWER_CUT_ALL } from './disk-actions.ts';
 import { linkActions } from './link-actions.ts';
 import { nodeActions } from './node-actions.ts';
 
@@ -52,11 +53,7 @@ function clusterActions(mode: Mode, { step, workload }: ClusterView): Action[] {
     { label: 'Kill leader', command: { type: 'killLeader' } },
     { label: 'Pause the leader', command: { type: 'pause', target } },
     { label: 'Make the leader step down', command: { type: 'stepDown', target, successor: null } },
-    {
-      label: 'Cut the power of all nodes',
-      hint: 'loses data that was not fsynced',
-      command: { type: 'powerCut', target: null, seed: null, discard: true },
-    },
+    POWER_CUT_ALL,
     { label: isHolding ? release : hold, command: { type: 'step', isOn: !isHolding } },
     { label: 'Heal all', command: HEAL_ALL },
     workload.running

@@ -24,14 +24,20 @@ const START_LOAD: Action = {
   command: { type: 'loadDemo' },
 };
 
+export const POWER_CUT_ALL: Action = {
+  label: 'Cut the power of all nodes',
+  hint: 'loses data that was not fsynced',
+  command: { type: 'powerCut', target: null, seed: null, discard: true },
+};
+
 const REAL_DISK_NOTE =
   'Errors, delays and power cuts are simulated inside the node. Corruption changes its real file.';
 const SIMULATED_DISK_NOTE = 'The disk and all of its faults are simulated. No real file changes.';
 
-/** Lists the five most instructive faults, then a submenu with all faults. `slowed` is the target of Slow fsync. */
+/** Lists the most instructive faults, then a submenu with all faults. `slowed` is the target of Slow fsync. */
 export function diskActions(
   mode: Mode,
-  { workload }: ClusterView,
+  { workload, nodes }: ClusterView,
   node: NodeView,
   slowed = node,
 ): ActionEntry[] {
@@ -57,6 +63,15 @@ export function diskActions(
     named('next-sync-fails', 'Failing fsync', 'The node exits rather than acknowledge a lost write.'),
     named('disk-full', 'Disk full', 'The node cannot append entries until the fault is removed.'),
     { ...powerCut, paletteLabel: `Cut the power of ${name}` },
+    ...(nodes.length > 1
+      ? [
+          {
+            label: POWER_CUT_ALL.label,
+            description: 'No node keeps data that was not fsynced.',
+            command: POWER_CUT_ALL.command,
+          },
+        ]
+      : []),
     {
       label: 'Corrupt record',
       paletteLabel: `Corrupt a log record of ${name}`,

@@ -25,7 +25,7 @@ export function numberQuestionOf(command: ConsoleCommand, view: ClusterView): Nu
       commandOf: (value) => ({ ...command, effect: of(value) }),
     };
   }
-  if (command.type === 'fault') {
+  if (command.type === 'fault' && command.target !== null) {
     const { figure, of } = DISK_EFFECTS[command.fault.effect.kind];
     if (figure === undefined) return null;
     return {
