@@ -22,6 +22,7 @@ export const STEP_FIELDS = [
   'ask',
   ...QUESTION_FIELDS,
   'do',
+  'background',
   'goal',
   ...CHALLENGE_FIELDS,
   'expect',

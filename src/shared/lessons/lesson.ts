@@ -58,6 +58,8 @@ export interface Step {
   question: Question | null;
   /** Console lines, one after the other. */
   do: readonly string[];
+  /** The positions in `do`, from 1, of the commands whose replies are awaited only after the step's other commands. */
+  background?: readonly number[];
   /** In format 1, the lines of the step before their conversion. */
   written?: Record<'do' | 'solution' | 'expect', readonly string[]>;
   /** As they are written: parseExpectation. */

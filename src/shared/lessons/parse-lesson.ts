@@ -13,6 +13,7 @@ import { type ParsedLine, parseConsoleLine } from '../console/grammar.ts';
 import { upgradeLine } from '../legacy/console-v1.ts';
 import { upgradeLesson } from '../legacy/lesson-v1.ts';
 import { parseExpectation } from './expectation.ts';
+import { forbiddenCommand } from './forbidden-commands.ts';
 import { type Challenge, LESSON_FORMAT, type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
 import { CHALLENGE_FIELDS, LESSON_FIELDS, QUESTION_FIELDS, STEP_FIELDS } from './lesson-fields.ts';
 import { LessonError, parseYaml } from './lesson-yaml.ts';
@@ -150,11 +151,25 @@ class Reader {
       );
     return {
       ...step,
+      ...(map.has('background') && { background: this.#background(map, does.length) }),
       ...(happened !== null && { happened }),
       ...(challenge !== null && { challenge }),
       ...(introduce.length > 0 && { introduce }),
       ...(map.has('history') && { history: this.#history(map.get('history', true)) }),
     };
+  }
+
+  #background(map: YAMLMap, commandCount: number): number[] {
+    if (this.#isSandbox)
+      this.#refuse(map, '"background" has no effect in a sandbox, where no command waits. Remove it');
+    return this.#texts(map, 'background').map(({ text, place }) =>
+      /^[1-9]\d*$/.test(text) && Number(text) < commandCount
+        ? Number(text)
+        : this.#refuse(
+            place,
+            '"background" must list positions in "do", from 1, except that of the last command',
+          ),
+    );
   }
 
   #history(value: unknown): NonNullable<Step['history']> {
@@ -277,14 +292,8 @@ class Reader {
       this.#warn(
         `line ${this.#at(place).line}: without "format: 2", "start" also restarts a running node. Write "restart"`,
       );
-    if (parsed.command?.type === 'watch')
-      this.#refuse(place, 'a lesson cannot use watch; use get after the change');
-    if (parsed.command?.type === 'reset')
-      this.#refuse(place, 'a lesson cannot reset the cluster, because a reset ends the lesson');
-    if (parsed.command?.type === 'sandboxOpen' || parsed.command?.type === 'sandboxClose')
-      this.#refuse(place, 'a lesson cannot open or close a sandbox. Add "sandbox: paper" to the lesson');
-    if (!this.#isSandbox && parsed.command && COMMAND_TABLE[parsed.command.type].needsSandbox)
-      this.#refuse(place, `"${text}" works only in a sandbox. Add "sandbox: paper" to the lesson`);
+    const reason = parsed.command && forbiddenCommand(parsed.command, text, this.#isSandbox);
+    if (reason) this.#refuse(place, reason);
     return text;
   }
 

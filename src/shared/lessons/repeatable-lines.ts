@@ -7,7 +7,7 @@ import { findAnyCommand } from '../console/dialects.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { MODIFIERS } from '../console/line.ts';
 import { NodeHistory } from './node-history.ts';
-import { idsInState, sampleText } from './texts.ts';
+import { deadInOrder, idsInState, sampleText } from './texts.ts';
 
 const NODE = /\bn\d+\b/gi;
 
@@ -18,11 +18,18 @@ export function repeatableLines(
 ): string[] {
   const history = new NodeHistory();
   const founders = viewAt(typed[0]?.from ?? 0).nodes.map(({ process }) => process.nodeId);
+  const targetedLeaders = new Set<NodeId>();
   const named = typed.map(({ line, ok, from }) => {
     const view = viewAt(from);
     history.observe(view);
     const text = ok ? shortened(line, view) : line;
-    const names = numbersIn(text).map((node) => [node, roleName(node, { view, history, founders })] as const);
+    const names = numbersIn(text).map(
+      (node) => [node, roleName(node, { view, history, founders, targetedLeaders })] as const,
+    );
+    const leaderId = latestClaimant(view)?.process.nodeId;
+    const hasLeader =
+      /\bleader\b/i.test(text.slice(0, nodesEndIn(text))) || names.some(([, name]) => name === 'leader');
+    if (hasLeader && leaderId !== undefined && !/^\s*at\s/i.test(text)) targetedLeaders.add(leaderId);
     const hasFaults = view.nodes.some(({ disk, links }) => disk.length + links.length > 0);
     return { line, text, names: new Map(names), hasFaults };
   });
@@ -32,8 +39,11 @@ export function repeatableLines(
   const isClear =
     followers.size === 1 ||
     !named.some(({ names, hasFaults }) => hasFaults && [...names.values()].includes('follower'));
+  // A number means the same node in every line only if no line lets the run choose a follower.
+  const keepsNumbers = !isClear || all.some(([, name]) => name === null);
   return named.map(({ line, text, names }) => {
-    if ([...names.values()].some((name) => name === null || (name === 'follower' && !isClear))) return line;
+    if ([...names.values()].some((name) => name === null || (name === 'follower' && keepsNumbers)))
+      return line;
     const end = nodesEndIn(text);
     const general = text.slice(0, end).replace(NODE, (node) => names.get(node) ?? node) + text.slice(end);
     return parseConsoleLine(sampleText(general)).ok ? general : line;
@@ -45,17 +55,24 @@ export function numbersIn(line: string): readonly string[] {
   return line.slice(0, nodesEndIn(line)).match(NODE) ?? [];
 }
 
+interface Roles {
+  view: ClusterView;
+  history: NodeHistory;
+  founders: readonly NodeId[];
+  /** The nodes that an earlier line acted on while they led. Any other leader may keep its role in another run. */
+  targetedLeaders: ReadonlySet<NodeId>;
+}
+
 /** What a lesson can call this node at the moment; null: only by its number. */
-function roleName(
-  node: string,
-  { view, history, founders }: { view: ClusterView; history: NodeHistory; founders: readonly NodeId[] },
-): string | null {
+function roleName(node: string, { view, history, founders, targetedLeaders }: Roles): string | null {
   const nodeId = Number(node.slice(1));
   if (nodeId === latestClaimant(view)?.process.nodeId) return 'leader';
   if (nodeId === history.newest && !founders.includes(nodeId)) return '$newest';
-  if (idsInState(view, 'crashed', 'stopped').includes(nodeId)) return '$dead';
-  if (idsInState(view, 'paused').includes(nodeId)) return '$paused';
-  if (nodeId === history.former) return '$former';
+  const dead = deadInOrder(view);
+  if (dead.includes(nodeId)) return dead.length === 1 ? '$dead' : `$dead${dead.indexOf(nodeId) + 1}`;
+  const paused = idsInState(view, 'paused');
+  if (paused.includes(nodeId)) return paused.length === 1 ? '$paused' : null;
+  if (nodeId === history.former && targetedLeaders.has(nodeId)) return '$former';
   return idsInState(view, 'running').includes(nodeId) ? 'follower' : null;
 }
 

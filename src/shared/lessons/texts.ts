@@ -12,7 +12,8 @@ import { writeRate } from './speed-expectations.ts';
 
 interface Name {
   means: string;
-  value(seen: Observation): string;
+  /** `ordinal` is the digit of `$dead1` to `$dead9`. */
+  value(seen: Observation, ordinal?: number): string;
 }
 
 const UNKNOWN = 'unknown';
@@ -35,7 +36,8 @@ export const NAMES: Readonly<Record<string, Name>> = {
   },
   dead: {
     means: 'the nodes that are down',
-    value: ({ view }) => nodes(idsInState(view, 'crashed', 'stopped')),
+    value: ({ view }, ordinal) =>
+      nodes(ordinal ? deadInOrder(view).slice(ordinal - 1, ordinal) : deadInOrder(view)),
   },
   paused: { means: 'the paused nodes', value: ({ view }) => nodes(idsInState(view, 'paused')) },
   newest: {
@@ -108,19 +110,19 @@ export function fillText(text: string, seen: Observation | null): string {
   const unescaped = text.replace(/\$\$([a-z]{2,})/gi, (written, name: string) =>
     Object.hasOwn(NAMES, name) ? written : `$${name}`,
   );
-  return replaceNames(unescaped, (name) =>
+  return replaceNames(unescaped, (name, ordinal) =>
     seen
-      ? (NAMES[name]?.value(seen) ?? '')
+      ? (NAMES[name]?.value(seen, ordinal) ?? '')
       : `[${name === 'former' ? 'the former leader' : NAMES[name]?.means}]`,
   );
 }
 
 /** The same for a command, which takes one node: the first of several that are dead or paused. */
 export function fillCommand(text: string, seen: Observation): string {
-  return replaceNames(text, (name) => {
+  return replaceNames(text, (name, ordinal) => {
     // A command of an existing lesson may store the text `$rate`.
     if (name === 'rate') return '$rate';
-    const value = NAMES[name]?.value(seen) ?? '';
+    const value = NAMES[name]?.value(seen, ordinal) ?? '';
     return NODE_NAMES.includes(name) ? value.replace(/\W.*$/, '') : value;
   });
 }
@@ -139,9 +141,9 @@ export function sampleText(text: string): string {
 }
 
 /** Other words with a `$` stay as they are, because a value may have one. */
-function replaceNames(text: string, nameValue: (name: string) => string): string {
-  return text.replace(/\$([a-z]+)/gi, (written, name: string) =>
-    Object.hasOwn(NAMES, name) ? nameValue(name) : written,
+function replaceNames(text: string, nameValue: (name: string, ordinal?: number) => string): string {
+  return text.replace(/\$([a-z]+)((?<=\$dead)[1-9])?/gi, (written, name: string, digit?: string) =>
+    Object.hasOwn(NAMES, name) ? nameValue(name, digit ? Number(digit) : undefined) : written,
   );
 }
 
@@ -165,6 +167,13 @@ function termAt({ logTerms }: NodeStatus['raft'], index: number): number | null 
 
 export function idsInState({ nodes }: ClusterView, ...states: readonly ProcessState[]): readonly NodeId[] {
   return nodes.flatMap(({ process }) => (states.includes(process.state) ? [process.nodeId] : []));
+}
+
+/** Returns the nodes that are down, in the order in which they went down. */
+export function deadInOrder(view: ClusterView): readonly NodeId[] {
+  const exitedAt = (nodeId: NodeId): number =>
+    view.nodes.find(({ process }) => process.nodeId === nodeId)?.process.exit?.at ?? 0;
+  return idsInState(view, 'crashed', 'stopped').toSorted((a, b) => exitedAt(a) - exitedAt(b));
 }
 
 function leadersOf(view: Observation['view']): readonly number[] {

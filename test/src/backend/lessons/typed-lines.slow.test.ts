@@ -1,12 +1,13 @@
 // Drafts of lessons when typed commands and controls alternate, on production nodes in memory.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
 import { isUndisturbed } from '../../../../src/analysis/model/assessment.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
-import { host, leaderId, node, run, view, watch } from '../watch-backend.ts';
+import { host, leaderId, run, view, watch } from '../watch-backend.ts';
 
 const click = (line) => host.call('command', { command: parseConsoleLine(line).command, confirmed: true });
 const healthy = () => waitUntil('the cluster is healthy', () => isUndisturbed(view));
@@ -20,7 +21,7 @@ async function failOver(action) {
   await waitUntil('the view is later', () => view.at > electedAt + 100);
 }
 
-/** Returns the draft's commands, those that it credits with a new leader, and whether it reports omitted actions. */
+/** Returns the draft's commands, those that it credits with a new leader, and the actions that it leaves out. */
 async function draft() {
   const text = await host.call('lesson:draft', undefined);
   expect(parseLesson(text).title).toBe('My lesson');
@@ -28,7 +29,7 @@ async function draft() {
   return {
     lines: steps.flatMap((step) => step.do),
     electing: steps.filter((step) => `${step.expect}`.includes('new leader')).map((step) => step.do.at(-1)),
-    hasComment: /^# .*controls.*left out/.test(text),
+    omitted: [...text.matchAll(/^# - (.*)/gm)].map(([, action]) => action),
   };
 }
 
@@ -39,60 +40,54 @@ beforeEach(async () => {
 
 afterEach(() => host.close());
 
-it('does not credit the effect of a later click to a typed line', async () => {
+it('repeats clicks between typed lines', async () => {
+  const leader = leaderId();
   await run('set color blue');
-  await failOver(() => click('kill leader'));
-  expect(await draft()).toEqual({ lines: ['set color blue'], electing: [], hasComment: true });
+  await failOver(() => click(`kill n${leader}`));
+  await click(`start n${leader}`);
+  const lines = ['set color blue', 'kill leader', 'restart $dead'];
+  expect(await draft()).toEqual({ lines, electing: ['kill leader'], omitted: [] });
 });
 
-it('does not credit the effect of an earlier click to a typed line', async () => {
-  await failOver(async (leader) => {
-    await click('pause leader');
-    await waitUntil('the leader is paused', () => node(leader).process.state === 'paused');
-    await run('load stop');
+it.each([
+  'kill-leader',
+  'load 50 --clients 2 --bytes 10 --writes 80',
+  'timing --election 300-600 --heartbeat 50 --pre-vote off --fast-detection on --pace 1',
+  'fault all sync-delay 5',
+])('writes the click "%s" as its line', async (line) => {
+  await click(line);
+  expect((await draft()).lines).toEqual([line]);
+});
+
+it('names what it leaves out, and does not credit its effects to a line', async () => {
+  await run('status');
+  await host.call('keys:write', { key: 'size', value: null, revision: 0 });
+  const fault = { ...namedDiskFault('sync-fails'), pathContains: 'segment' };
+  await failOver(async () => {
+    await host.call('command', {
+      command: { type: 'fault', target: { kind: 'leader' }, fault },
+      confirmed: true,
+    });
+    await run('set color blue');
   });
-  expect(await draft()).toEqual({ lines: ['load stop'], electing: [], hasComment: true });
+  expect(await draft()).toEqual({
+    lines: ['set color blue'],
+    electing: [],
+    omitted: ['status', 'a custom disk fault', 'changes in the Keys tab'],
+  });
 });
 
-it.each([
-  ['kill leader', 'kill leader'],
-  ['kill nX', 'kill leader'],
-  ['pause leader', 'pause leader'],
-  ['step-down leader', 'step-down leader'],
-  ['partition nX', 'partition leader'],
-])('waits for the failover of a typed "%s" while a clicked fault is present', async (line, drafted) => {
-  await click('slow n1 n2 5');
-  await waitUntil('the fault is reported', () => !isUndisturbed(view));
-  await failOver((leader) => run(line.replace('X', leader)));
-  expect(await draft()).toEqual({ lines: [drafted], electing: [drafted], hasComment: true });
-});
-
-it('omits a line that failed during a clicked fault, and expects effects again after the recovery', async () => {
-  await click('kill n1');
-  await waitUntil('n1 is down', () => node(1).process.state === 'crashed');
-  await expect(run('at n1 get color')).rejects.toThrow();
-  await click('heal');
-  await healthy();
-  await failOver(() => run('pause leader'));
-  expect(await draft()).toEqual({ lines: ['pause leader'], electing: ['pause leader'], hasComment: true });
-});
-
-it.each([
-  ['a typed query', () => run('status'), false],
-  ['a click', () => click('heal'), true],
-])('keeps the effects that preceded %s', async (_name, action, hasComment) => {
-  await failOver(() => run('pause leader'));
-  await action();
-  expect(await draft()).toEqual({ lines: ['pause leader'], electing: ['pause leader'], hasComment });
-});
-
-it.each([
-  ['the Load switch', () => click('load stop')],
-  ['an edit in Keys', () => host.call('keys:write', { key: 'size', value: null, revision: 0 })],
-])('keeps the effects of typed faults that follow %s on a degraded cluster', async (_name, action) => {
-  await run('slow n1 n2 5');
-  await waitUntil('the fault is reported', () => !isUndisturbed(view));
-  await action();
-  await failOver(() => run('pause leader'));
-  expect(await draft()).toMatchObject({ electing: ['pause leader'], hasComment: true });
+it('repeats a write that waited for a quorum, and restarts the same victim', async () => {
+  const [first, second] = [1, 2, 3].filter((id) => id !== leaderId());
+  for (const line of [`kill n${first}`, 'set k 1', `kill n${second}`]) await run(line);
+  await waitUntil('the leader has stepped down', () => leaderId() === 0);
+  const waiting = run('set a 3');
+  await waitUntil('the write waits', () => view.writes.at(-1).key === 'a');
+  await click(`restart n${second}`);
+  await waiting;
+  const text = await host.call('lesson:draft', undefined);
+  const { steps } = parseLesson(text);
+  const lines = ['kill follower', 'set k 1', 'kill follower', 'set a 3', 'restart $dead2'];
+  expect(steps.flatMap((step) => step.do)).toEqual(lines);
+  expect(steps.at(-1).do[steps.at(-1).background[0] - 1]).toBe('set a 3');
 });

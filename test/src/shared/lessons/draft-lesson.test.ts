@@ -73,12 +73,12 @@ it.each([
   ['kill n1', ['new leader within 5s']],
   ['pause n2', []],
   ['at leader get color', []],
-])('after a clicked fault and before a failover, "%s" expects %j', (line, expected) => {
+])('after an omitted fault and before a failover, "%s" expects %j', (line, expected) => {
   const withPausedNode = (at) => {
     const view = viewAt(at);
     return { ...view, nodes: view.nodes.with(2, { ...view.nodes[2], process: sampleProcess(3, 'paused') }) };
   };
-  const omitted = [{ at: 1900, canDisturb: true }];
+  const omitted = [{ at: 1900, text: 'a custom disk fault', canDisturb: true }];
   const options = { viewAt: withPausedNode, now: 3000, canSetTimeouts: true, omitted };
   const text = draftLesson([typed(line, 2000)], options);
   expect(parseLesson(text).steps.at(-1)?.expect).toEqual(expected);
@@ -91,16 +91,22 @@ it('takes keys and values as they are', () => {
 });
 
 it('calls a follower by its role', () => {
-  const dead: States = { ...up, 3: 'crashed' };
-  expect(repeated(['kill n3', up], ['kill n2', dead], ['restart n3', { ...dead, 2: 'crashed' }])).toEqual([
+  const dead: States = { ...up, 2: 'crashed' };
+  expect(repeated(['kill n2', up], ['kill n3', dead], ['restart n3', { ...dead, 3: 'crashed' }])).toEqual([
     'kill follower',
     'kill follower',
-    'restart $dead',
+    'restart $dead2',
   ]);
   expect(repeated(['pause n3', up], ['resume n3', { ...up, 3: 'paused' }])).toEqual([
     'pause follower',
     'resume $paused',
   ]);
+});
+
+it('keeps the numbers of paused nodes that only their numbers tell apart', () => {
+  const one: States = { ...up, 2: 'paused' };
+  const lines = repeated(['pause n2', up], ['pause n3', one], ['resume n3', { ...one, 3: 'paused' }]);
+  expect(lines).toEqual(['pause n2', 'pause n3', 'resume n3']);
 });
 
 it('keeps the numbers of followers that faults tell apart', () => {
@@ -178,7 +184,5 @@ it('names no successor, who may lead already', () => {
 });
 
 it('says so when there is nothing to repeat', () => {
-  expect(() => draftLesson([typed('help', 1000)], { viewAt, now: 2000, canSetTimeouts: true })).toThrow(
-    'Nothing was typed',
-  );
+  expect(() => draftLesson([], { viewAt, now: 2000, canSetTimeouts: true })).toThrow('Nothing was typed');
 });

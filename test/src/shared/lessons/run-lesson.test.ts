@@ -447,3 +447,19 @@ it('shows the reader the view of each step', async () => {
   await take('  - { show: log, say: a }\n  - say: b\n  - { show: $leader, say: c }', clusterOf(), reader);
   expect(views).toEqual(['log', 'n1']);
 });
+
+it('runs later commands while a background command waits, and fails with its reply', async () => {
+  for (const ok of [true, false]) {
+    const restarted = Promise.withResolvers();
+    const execute = async (line) => {
+      if (line === 'restart n2') restarted.resolve(undefined);
+      else await restarted.promise;
+      return { ok: ok || line === 'restart n2', lines: [] };
+    };
+    const lesson = parseLesson('title: x\nsteps:\n  - do: [set a 1, restart n2]\n    background: 1');
+    expect(await runLesson(lesson, clusterOf(0, { execute }).cluster, () => {})).toBe(ok);
+  }
+  expect(() => parseLesson('title: x\nsteps:\n  - do: set a 1\n    background: 1')).toThrow(
+    'positions in "do"',
+  );
+});
