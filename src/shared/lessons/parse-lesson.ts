@@ -160,8 +160,7 @@ class Reader {
   }
 
   #background(map: YAMLMap, commandCount: number): number[] {
-    if (this.#isSandbox)
-      this.#refuse(map, '"background" has no effect in a sandbox, where no command waits. Remove it');
+    if (this.#isSandbox) this.#refuse(map, 'no command waits in a sandbox. Remove "background"');
     return this.#texts(map, 'background').map(({ text, place }) =>
       /^[1-9]\d*$/.test(text) && Number(text) < commandCount
         ? Number(text)

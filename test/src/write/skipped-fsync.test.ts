@@ -18,10 +18,9 @@ async function open(script) {
   await watch(await openMemoryBackend({}));
   onTestFinished(() => host.close());
   await allUp();
-  await run('set a 1');
   const [killed, other] = [1, 2, 3].filter((id) => id !== leaderId());
   follower = other;
-  await play(`kill n${killed}, ${script}`);
+  await play(`kill n${killed}, set a 1, ${script}`);
 }
 
 const progressOf = (key) =>

@@ -237,7 +237,7 @@ describe('a refused line names the way out', () => {
     ['scan --limit many', /--limit expects an integer/],
     ['scan --limit 0', /of at least 1/],
     ['scan a --depth 2', /Unknown option --depth/],
-    ['kill', /kill requires <node>. Usage: kill <node>/],
+    ['kill', /kill requires <node\|all>. Usage: kill <node\|all>/],
     ['corrupt n1 x', /Invalid log index "x"/],
     ['ls', /^Unknown command "ls"\. Type help/],
     ['kill n0', /expected leader, follower, n1, n2, n3/],
@@ -318,7 +318,7 @@ describe('completion', () => {
     expect(complete('').candidates).toContain('set');
   });
   it('offers nodes and the leader where a node is due', () => {
-    expect(complete('kill ').candidates).toEqual(['leader', 'follower', 'n1', 'n2', 'n3']);
+    expect(complete('pause ').candidates).toEqual(['leader', 'follower', 'n1', 'n2', 'n3']);
     expect(complete('kill l')).toEqual({ from: 5, to: 6, candidates: ['leader'] });
     expect(complete('partition n1 | n').candidates).toEqual(['n1', 'n2', 'n3']);
   });

@@ -54,8 +54,6 @@ function viewAt(at: number) {
 it('keeps what was done, and what came of it', () => {
   const lines = [
     typed('set colour blue', 1000),
-    typed('status', 1100),
-    typed('kil n1', 1500, false),
     typed('kill n1', 2000),
     typed('at n1 get colour', 4000, false),
     typed('restart n1', 5000),

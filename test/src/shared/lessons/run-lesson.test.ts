@@ -450,10 +450,13 @@ it('shows the reader the view of each step', async () => {
 
 it('runs later commands while a background command waits, and fails with its reply', async () => {
   for (const ok of [true, false]) {
-    const restarted = Promise.withResolvers();
+    let restart;
+    const restarted = new Promise((resolve) => {
+      restart = resolve;
+    });
     const execute = async (line) => {
-      if (line === 'restart n2') restarted.resolve(undefined);
-      else await restarted.promise;
+      if (line === 'restart n2') restart();
+      else await restarted;
       return { ok: ok || line === 'restart n2', lines: [] };
     };
     const lesson = parseLesson('title: x\nsteps:\n  - do: [set a 1, restart n2]\n    background: 1');
