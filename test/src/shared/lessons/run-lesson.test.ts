@@ -450,7 +450,7 @@ it('shows the reader the view of each step', async () => {
 
 it('runs later commands while a background command waits, and fails with its reply', async () => {
   for (const ok of [true, false]) {
-    let restart;
+    let restart = () => {};
     const restarted = new Promise((resolve) => {
       restart = resolve;
     });
