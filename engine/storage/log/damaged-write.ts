@@ -120,8 +120,13 @@ function examineBatch(write: Write, { head: previous, maxIndex: indexBefore }: P
     const isPartial = record.state === 'missing' && canBeHead(write, headAt, previous, indexBefore);
     states.push(isPartial ? 'missing' : 'garbled');
     const isTorn = isErased || isExplainedByZeros(states);
-    // The closing mark is a copy of a head.
-    if (mark !== null && closesSegment(mark, write.logId, write.sequence) && mark.offsetBytes >= headAt) {
+    // The closing mark is a copy of a head. A torn write may have replaced that head after an earlier erasure.
+    if (
+      !isTorn &&
+      mark !== null &&
+      closesSegment(mark, write.logId, write.sequence) &&
+      mark.offsetBytes >= headAt
+    ) {
       const endBytes = mark.offsetBytes + BATCH_HEAD_BYTES;
       return {
         isTorn,
