@@ -2,8 +2,7 @@
 // response changes `nextIndex`.
 import type { Core } from './core.ts';
 import type { Progress } from './progress.ts';
-import { hintedIndex, type ReplicationPolicy, sendFromNextIndex } from './send-append.ts';
-import { wantSnapshot } from './snapshots.ts';
+import { hintedIndex, type ReplicationPolicy, sendFromNextIndex, wantSnapshot } from './send-append.ts';
 import type { AppendEntriesResponse } from './types.ts';
 
 export const PAPER_REPLICATION: ReplicationPolicy = {

@@ -2,7 +2,6 @@
 import { assert } from './assert.ts';
 import type { Core, Outgoing } from './core.ts';
 import type { Progress } from './progress.ts';
-import { wantSnapshot } from './snapshots.ts';
 import type { AppendEntriesResponse, Entry } from './types.ts';
 
 /** Decides which entries a leader sends to a follower, and how `nextIndex` moves. */
@@ -48,6 +47,14 @@ export function sendFromNextIndex(core: Core, progress: Progress, bytesMax: numb
   const vouchedIndex = Math.min(core.volatile.commitIndex, prevLogIndex + entries.length);
   progress.toldCommitIndex = Math.max(progress.toldCommitIndex, vouchedIndex);
   return entries;
+}
+
+/** Leader: asks the driver to send a snapshot, because the entries that a follower needs are compacted. [S7] */
+export function wantSnapshot(core: Core, progress: Progress): void {
+  // For a follower that is down, the host would only keep an old snapshot open.
+  if (!core.isActive(progress.id)) return;
+  progress.becomeSnapshot(core.log.lastIncludedIndex);
+  core.outbox.snapshotsWanted.push(progress.id);
 }
 
 /**

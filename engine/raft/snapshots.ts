@@ -1,20 +1,11 @@
-// Which follower needs a snapshot, which chunks came from the leader, and how an installed one replaces the log. The host
-// reads, sends and writes the bytes. Raft paper §7, figure 13.
+// The receiver of InstallSnapshot: which chunks it accepts, and how an installed snapshot replaces the log. The driver
+// writes the bytes. Raft paper §7, figure 13.
 
 import { configurationRestored } from './active-configuration.ts';
 import type { Core } from './core.ts';
 import { divergeFrom, requestProbe } from './divergence.ts';
-import type { Progress } from './progress.ts';
 import { isSilenced, leaderIsAware } from './rejoin.ts';
 import type { Configuration, InstallSnapshot, NodeId } from './types.ts';
-
-/** Leader: asks the driver to send a snapshot, because the entries that a follower needs are compacted. [S7] */
-export function wantSnapshot(core: Core, progress: Progress): void {
-  // For a follower that is down, the host would only keep an old snapshot open.
-  if (!core.isActive(progress.id)) return;
-  progress.becomeSnapshot(core.log.lastIncludedIndex);
-  core.outbox.snapshotsWanted.push(progress.id);
-}
 
 /** Follower: handles a snapshot chunk from the current leader. [S8] */
 export function handleInstallSnapshot(core: Core, message: InstallSnapshot): void {

@@ -1,10 +1,8 @@
 // wal repair: removes an interrupted write from the end of a log. Removes acknowledged entries only when the user names them.
 import type { Command } from 'commander';
-import { readSurvivor } from '../../../engine/node/disk/survivor.ts';
+import { readSurvivor, soleMemberConfiguration } from '../../../engine/node/disk/survivor.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
-import { members } from '../../../engine/raft/quorum.ts';
-import type { Configuration } from '../../../engine/raft/types.ts';
 import { joinPath } from '../../../engine/storage/files/file-system.ts';
 import { type Repair, repairLog } from '../../../engine/storage/log/log-repair.ts';
 import { repairClusterLogs } from '../../../engine/storage/repair-cluster-logs.ts';
@@ -83,7 +81,7 @@ async function carryOut(folder: NodeFolder, accepted: HalfOpenRange | undefined)
   if (careful.outcome === 'sound' && damaged.length > 0) return { outcome: 'harmless', verdicts: damaged };
   if (careful.outcome !== 'refused' || accepted === undefined) return careful;
   if (accepted.from !== careful.lost.from || accepted.to !== careful.lost.to) return careful;
-  const alone = await soleMemberConfiguration(folder);
+  const alone = soleMemberConfiguration(await readSurvivor(fs, path));
   if (alone !== null) {
     await repairClusterLogs([{ fs, folder: path }], PROCESS_CLOCK, alone);
     return { ...careful, outcome: 'repaired' };
@@ -95,19 +93,6 @@ async function carryOut(folder: NodeFolder, accepted: HalfOpenRange | undefined)
     await fs.rename(joinPath(path, name), joinPath(path, `${name}.given-up`));
   await fs.syncFolder(path);
   return repaired;
-}
-
-/** Returns the configuration if the directory proves that its node is the only member, and otherwise null. */
-async function soleMemberConfiguration({ fs, path }: NodeFolder): Promise<Configuration | null> {
-  const { owner, configuration } = await readSurvivor(fs, path);
-  if (owner === null) return null;
-  const alone = { voters: [owner.nodeId], votersOutgoing: [], learners: [] };
-  // The lost entries may have added members, which `grownTo` records.
-  const ids = [
-    ...(owner.grownTo ?? owner.founders),
-    ...(configuration === null ? [] : members(configuration)),
-  ];
-  return owner.founders.length === 1 && ids.every((id) => id === owner.nodeId) ? alone : null;
 }
 
 function asJson(folder: string, repair: Repair): object {
