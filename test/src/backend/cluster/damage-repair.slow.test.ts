@@ -11,7 +11,7 @@ const KEYS = ['a', 'b', 'c', 'd'];
 async function start(nodes = 3) {
   const host = openMemoryCluster({ nodes, isSandbox: false, seed: 1 });
   const cluster = await supervise(host, streamDial(host.connect));
-  // Each key gets its own batch on every node, because recovery treats damage in the last batch as a torn write. [W7]
+  // Each key gets its own batch on every node.
   const indexes: number[] = [];
   for (const key of KEYS) indexes.push(...(await cluster.write(key)));
   return { ...cluster, folder: host.folder, indexes };
@@ -95,6 +95,22 @@ test('Heal all empties a diverged leader, and not the majority that it has fence
   await supervisor.heal({ repair: true });
   expect([causes(), supervisor.discardedLogs]).toEqual([[], ['Discarded the diverged log of n3']]);
   expect(await present('e', 'g')).toEqual(['g']);
+});
+
+test('Heal all empties no node while no majority agrees, and Repair then keeps the longest log', async () => {
+  const { supervisor, causes, folder, present, write } = await forkHistory({ lostTerms: 4 });
+  await supervisor.faults.applyDisk(2, namedDiskFault('sync-lies'));
+  await write('i');
+  await supervisor.kill(1);
+  await supervisor.powerCut(2, undefined, { discard: true });
+  for (const id of [3, 1]) await supervisor.restart(id);
+  await waitUntil('n1 is fenced', () => causes().includes('diverged'));
+  await supervisor.kill(3);
+  folder.wipe(3);
+  await expect(supervisor.heal({ repair: true })).rejects.toThrow('no majority has agreed');
+  expect(supervisor.discardedLogs).toEqual([]);
+  await supervisor.repair();
+  expect(await present('e', 'g', 'i')).toEqual(['g', 'i']);
 });
 
 test('Repair merges the logs up to the first entry that no node has', async () => {

@@ -35,7 +35,7 @@ class Connection {
 
   reply(_slot: number, line: string): void {
     expect(line.endsWith('\n')).toBe(true);
-    if (this.readsNothing) this.unreadBytes += line.length;
+    if (this.readsNothing) this.unreadBytes += Buffer.byteLength(line);
     this.lines.push(JSON.parse(line) as Line);
   }
 
@@ -355,6 +355,19 @@ describe('[K10] a watch', () => {
     sendAll();
     watches.tick(12_000);
     expect(connection.take().map(({ revision }) => revision)).toEqual([10, 25]);
+  });
+
+  test('that reads nothing is sent as many bytes of multibyte text as of ASCII', () => {
+    const unreadBytes = (text: string) => {
+      const { watches, set, ask } = open({ historyBytesMax: 2_000_000 });
+      const connection = new Connection();
+      connection.readsNothing = true;
+      ask(connection, { command: 'watch', prefix: '' });
+      for (let at = 0; at < 40; at++) set('k', Buffer.from(text.repeat(10_000)).toString('latin1'));
+      watches.sendChanges();
+      return connection.unreadBytes;
+    };
+    expect(unreadBytes('€')).toBe(unreadBytes('abc'));
   });
 
   test('that reads slowly waits, goes on where it was, and is cut off when that is forgotten', () => {
