@@ -13,8 +13,10 @@ export function handleInstallSnapshot(core: Core, message: InstallSnapshot): voi
   const { lastIncludedIndex, lastIncludedTerm } = message;
   const position = Math.max(lastIncludedIndex, log.commitIndex);
   if (lastIncludedIndex > log.commitIndex && log.termAt(lastIncludedIndex) !== lastIncludedTerm) {
-    // A fenced node may hold the only copy of acknowledged writes, which the snapshot would replace. [L12]
-    if (core.divergence.isFenced) divergeFrom(core, message.from);
+    // A diverged node may hold the only copy of acknowledged writes, which the snapshot would replace. No checksum is
+    // comparable here, but within one history, a later entry never has an earlier term. [L12]
+    const hasLaterCommit = core.comparesHistory && (log.termAt(log.commitIndex) ?? 0) > lastIncludedTerm;
+    if (core.divergence.isFenced || hasLaterCommit) divergeFrom(core, message.from);
     else core.outbox.snapshotChunks.push(message);
   } else if (position > core.comparedIndex) {
     requestProbe(core, position);

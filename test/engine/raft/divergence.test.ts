@@ -165,6 +165,19 @@ describe('[L12] the comparison with a leader', () => {
     ]);
   });
 
+  test.each([
+    [1, 2, 0],
+    [2, 0, 1],
+  ])(
+    'checks that a snapshot of term %i can follow the committed entries',
+    (lastIncludedTerm, fence, chunks) => {
+      const node = comparing({ hardState: { currentTerm: 3, commitIndex: 2 }, logTerms: [1, 2, 3] });
+      node.say({ type: 'InstallSnapshot', from: 2, term: 4, lastIncludedIndex: 9, lastIncludedTerm });
+      expect(node.raft.divergedFrom).toBe(fence);
+      expect(node.history.flatMap((each) => each.snapshotChunks)).toHaveLength(chunks);
+    },
+  );
+
   test('precedes the first read of a follower', () => {
     const node = comparing();
     node.raft.readIndex(7);
