@@ -76,7 +76,7 @@ export function alarmAdvice(alarm: Alarm, isSimulated = false): string {
     case 'refetching':
       return `The node cannot vote until a leader has restored every entry that it may have acknowledged. If a majority has lost entries, no leader can be elected. In that case, choose Repair or Start over above the nodes. On an attached cluster, ${DAMAGED_MAJORITY}.`;
     case 'diverged':
-      return 'The node’s committed entries differ from the leader’s. Raft prevents this unless a disk loses fsynced data or files are restored from another time or cluster. The node has stopped replicating and serving clients, and it may hold the last copy of acknowledged writes. Once the other nodes are working without it, wipe it so that it fetches the leader’s log.';
+      return 'The node’s history differs from a leader’s, and either one can be wrong. Raft prevents this unless a disk loses fsynced data or files are restored from another time or cluster. The node serves no requests until a leader has the same history, and it may hold the last copy of acknowledged writes. Once the other nodes are working without it, wipe it so that it fetches the leader’s log.';
     case 'noQuorum':
       return `${NO_QUORUM_CAUSES} Only if a majority of a Quorumlab cluster is permanently lost, quorumlab recover creates a new cluster from a survivor’s data.`;
   }

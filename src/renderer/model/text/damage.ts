@@ -19,7 +19,7 @@ export function describeDamage(
     return text(
       'log diverged',
       `${name}'s log has diverged`,
-      `${name} accepts no entries until its log is replaced.`,
+      `${name} accepts no entries until its log is replaced or a leader has the same history.`,
     );
   if (isDetected || cause === 'wipe' || cause === 'unknown')
     return text(
