@@ -13,6 +13,16 @@ export function startsLikeJson(line: string, start: number): boolean {
   return JSON_START.test(line);
 }
 
+/** The start of an object or array that need not be JSON: a bracket alone, or a field without quotes. */
+const LITERAL_START = /[[{]{1,256}\s|\[{0,256}\{[\w$.-]{0,256}\s?[:=]/y;
+
+/** Returns whether the text from `start` to `end` begins an object or array, as `{x:` and `[1,` do, but not `[0,10)` or `{user`. */
+export function beginsLiteral(line: string, start: number, end: number): boolean {
+  LITERAL_START.lastIndex = start;
+  const beginsList = isOpeningBracket(line[start]) && line[end - 1] === ',';
+  return beginsList || LITERAL_START.test(line) || startsLikeJson(line, start);
+}
+
 export function isOpeningBracket(character: string | undefined): boolean {
   return character === '{' || character === '[';
 }
