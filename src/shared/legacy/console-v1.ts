@@ -15,8 +15,8 @@ import { BULK_SET, type OldWord, splitOldWords, splitSemicolons, TRANSACTION } f
 const EXACT = /^\s*exact\s+(?=\S)/i;
 const VARIABLE = /\$[a-z]+/gi;
 
-/** A word, with the name of the command or operation whose argument it is. */
-type Argument = OldWord & { command: string };
+/** A word, with the name of the command or operation whose argument it is, and whether it is the first argument. */
+type Argument = OldWord & { command: string; isFirst: boolean };
 
 /** Returns the line that has the same meaning in the current syntax. An invalid line may become valid. */
 export function upgradeLine(written: string): string {
@@ -55,23 +55,29 @@ function modifierOf(line: string, isExact: boolean): string {
 
 function withCommands(words: readonly OldWord[]): Argument[] {
   const [name = '', second = ''] = words.map(({ text }) => text.toLowerCase());
-  if (!TRANSACTION.test(name)) return words.map((word, at) => ({ ...word, command: at === 0 ? '' : name }));
+  if (!TRANSACTION.test(name))
+    return words.map((word, at) => ({ ...word, command: at === 0 ? '' : name, isFirst: at === 1 }));
   // Each keyword begins a clause only once. Afterwards it can be a key or a value.
   const keywords = second === 'if' || /^then\b/.test(second) ? ['then', 'else'] : [];
   let command = '';
+  let followsName = false;
   return words.flatMap(splitSemicolons).map((word, at) => {
     const text = word.text.toLowerCase();
     const isKeyword = !word.quoted && text === keywords[0];
     if (isKeyword) keywords.shift();
     const isSeparator = at === 0 || isKeyword || (!word.quoted && text === ';');
     if (isSeparator || (word.beginsLine && keywords.length < 2)) command = '';
-    const argument = { ...word, command };
+    const argument = { ...word, command, isFirst: followsName };
+    followsName = !isSeparator && command === '';
     if (!isSeparator) command ||= text;
     return argument;
   });
 }
 
-/** Returns whether 0.10 accepted the words in the console's own form. */
+/**
+ * Returns whether 0.10 accepted the words in the console's own form. It relies on the current rules for arguments, so a
+ * change to those needs an exception here. console-v1-lines.jsonl in the tests pins the results of 0.10.12.
+ */
 function isValid(line: string, words: readonly Argument[]): boolean {
   const isMalformed = (word: Argument, at: number): boolean => {
     const before = words[at - 1];
@@ -98,9 +104,10 @@ function isValid(line: string, words: readonly Argument[]): boolean {
 }
 
 /** Returns whether a word that was data would now be rejected as an option or as SQL. */
-function isNowSyntax({ text, command, equals }: Argument): boolean {
+function isNowSyntax({ text, command, equals, isFirst }: Argument): boolean {
   if (BULK_SET.test(command)) return equals < 0 && CLI_SYNTAX.test(text);
-  return /^(del|delete|persist|unlink)$/.test(command) && /^(--|\*?from$)/i.test(text);
+  const isOption = isFirst && text.startsWith('--');
+  return /^(del|delete|persist|unlink)$/.test(command) && (isOption || /^\*?from$/i.test(text));
 }
 
 function joined(line: string, words: readonly Argument[]): string {

@@ -1,5 +1,8 @@
 // Stored lessons, links and work depend on these conversions. If one fails, restore the behavior.
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { JsonText } from '../../../../engine/protocol/bytes/json-text.ts';
+import { lineMembers, transactionMembers } from '../../../../engine/protocol/json-lines/client-operation.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { upgradeLine } from '../../../../src/shared/legacy/console-v1.ts';
 import { asWritten } from '../../../../src/shared/legacy/lesson-v1.ts';
@@ -54,6 +57,31 @@ test.each([
 ])('%s becomes %s', (line, upgraded) => {
   expect(upgradeLine(line)).toBe(upgraded);
   expect(parseConsoleLine(upgraded)).toMatchObject({ ok: true });
+});
+
+/** Returns the requests that a line sends, in the fields of the JSON protocol. */
+function requestsOf(line: string) {
+  const parsed = parseConsoleLine(line);
+  if (!parsed.ok) return parsed.message;
+  const command = parsed.command.command ?? parsed.command;
+  if (command.type === 'txn') return [transactionMembers(command.request)];
+  const operations = command.operations.map(lineMembers);
+  // biome-ignore lint/suspicious/noThenProperty: a field of the protocol.
+  return operations.length > 1 && !command.isSeparate ? [{ command: 'txn', then: operations }] : operations;
+}
+
+// The conversion and its result both depend on the current grammar. The file holds lines with the requests that the parser
+// of 0.10.12 produced for them, and crosses the key commands with JSON that has two readings. Do not regenerate it.
+test('an old line sends the requests that it sent in 0.10.12', () => {
+  const rows = readFileSync(new URL('console-v1-lines.jsonl', import.meta.url), 'utf8')
+    .trim()
+    .split('\n');
+  for (const [line, requests] of rows.map((row) => JSON.parse(row))) {
+    const sent = JSON.stringify(requestsOf(upgradeLine(line)), (_, value) =>
+      value instanceof JsonText ? { json: value.text } : value,
+    );
+    expect(JSON.parse(sent), line).toEqual(requests);
+  }
 });
 
 test('a lesson in format 1 is converted, and its handout keeps the lines of the file', () => {
