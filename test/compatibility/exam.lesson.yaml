@@ -1,5 +1,6 @@
 title: Exam
 about: The source of the fixture sandbox-custom-exam, which has several right answers and a goal that limits its moves.
+format: 2
 sandbox: paper
 steps:
   - ask: Which state is persistent?
