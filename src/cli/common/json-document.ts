@@ -8,17 +8,6 @@ export function parseJsonDocument(text: string, what: string): unknown {
   // A node applies the same limit, which bounds the memory and the time of parsing.
   const excess = refusalToParse(text);
   if (excess !== null) throw new UsageError(`${what} is too large: ${excess}`);
-  let isInString = false;
-  for (let at = 0; at < text.length; at++) {
-    const character = text.charAt(at);
-    if (character === '\\') at++;
-    else if (character === '"') isInString = !isInString;
-    else if (isInString) continue;
-    else if ('“”„'.includes(character))
-      throw new UsageError(
-        `${what} has a curly quote (${character}) in line ${lineAt(text, at)}. JSON requires straight quotes (")`,
-      );
-  }
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -30,15 +19,20 @@ export function parseJsonDocument(text: string, what: string): unknown {
 /** Names a position of the text in a message, such as "line 4". */
 type PlaceOf = (position: number) => string;
 
-/** Describes what is wrong with invalid JSON, and where. `parserMessage` is the error of JSON.parse. */
+/** The ways in which V8 locates an error: by its position, or by an excerpt that starts 10 characters before it. */
+const POSITION = /(?: in JSON)? at position (\d+)(?: \(line.*)?$/;
+const EXCERPT = /, \.{3}"(.*)"(?:\.{3})? is not valid JSON$/s;
+const EXCERPT_LEAD_CHARS = 10;
+
+/** Returns the error message of JSON.parse, with the place of the error if the message determines it. */
 export function describeJsonMistake(text: string, parserMessage: string, placeOf: PlaceOf): string {
-  return printable(
-    commonMistake(text, placeOf) ??
-      parserMessage.replace(
-        /(?: in JSON)? at position (\d+)(?: \(line.*)?$/,
-        (_, at) => ` in ${placeOf(Number(at))}`,
-      ),
-  );
+  const message = parserMessage
+    .replace(POSITION, (_, position) => ` in ${placeOf(Number(position))}`)
+    .replace(EXCERPT, (found, excerpt) => {
+      const start = text.indexOf(excerpt);
+      return start < 0 ? found : ` in ${placeOf(start + EXCERPT_LEAD_CHARS)}`;
+    });
+  return printable(message);
 }
 
 /** Returns the number of the line that contains the position, counted from 1. */
@@ -46,33 +40,4 @@ export function lineAt(text: string, position: number): number {
   let line = 1;
   for (let at = text.indexOf('\n'); at >= 0 && at < position; at = text.indexOf('\n', at + 1)) line++;
   return line;
-}
-
-/** Describes the first comment, single backslash, trailing comma or text before the object in invalid JSON. */
-function commonMistake(text: string, placeOf: PlaceOf): string | null {
-  const [start, brace] = [text.search(/\S/), text.indexOf('{')];
-  if (start < 0) return 'it is empty';
-  if (brace > start && !/["[]/.test(text.charAt(start))) {
-    const [before] = text.slice(start, Math.min(brace, start + 60)).split('\n');
-    return `${placeOf(start)} has text before the JSON object: "${before?.trim()}". Remove everything before the "{" in ${placeOf(brace)}`;
-  }
-  let isInString = false;
-  for (let at = 0; at < text.length; at++) {
-    const character = text.charAt(at);
-    if (character === '"') isInString = !isInString;
-    else if (isInString && character === '\n') return null;
-    else if (isInString && character === '\\') {
-      if (!/^(["\\/bfnrt]|u[\da-fA-F]{4})/.test(text.slice(at + 1, at + 6)))
-        return `${placeOf(at)} has the invalid escape sequence ${text.slice(at, at + 2)}. Double each backslash that is part of the text`;
-      at++;
-    } else if (
-      !isInString &&
-      '#/'.includes(character) &&
-      /^[\s,{[](#|\/[/*])/.test(text.slice(at - 1, at + 2))
-    )
-      return `${placeOf(at)} has a comment, which JSON does not allow. Remove it`;
-    else if (!isInString && character === ',' && /^,\s*[}\]]/.test(text.slice(at, at + 200)))
-      return `${placeOf(at)} has a comma before a closing bracket. Remove the comma`;
-  }
-  return null;
 }

@@ -26,9 +26,9 @@ test.each([
   ['{"peers":[{"id":1,"peer":"a:1","client":2}]}', 'peers.0.client: must be host:port'],
   ['{"password":null}', 'password:'],
   ['{"a\\nb":1}', '"a\\nb"'],
-  ['{\n“nodeId”:1}', 'curly quote (“) in line 2'],
+  ['{\n“nodeId”:1}', "Expected property name or '}' in line 2"],
   [String.raw`{"dataDir":"C:\temp"}`, String.raw`dataDir has control characters: "C:\temp"`],
-  [String.raw`{"tlsCa":"C:\users"}`, String.raw`line 1 has the invalid escape sequence \u. Double`],
+  [String.raw`{"tlsCa":"C:\users"}`, 'Bad Unicode escape in line 1'],
   ['[]', 'must contain a JSON object'],
   [`{${' '.repeat(100_000)}}`, 'limit of 100,000 characters'],
 ])('rejects invalid file %#', async (content, message) => {
@@ -53,8 +53,8 @@ test('ignores an unrelated key in a listener, with a warning', async () => {
   expect(stderr).toHaveBeenCalledWith(expect.stringContaining('client.comment is ignored'));
 });
 
-test('counts JSON values and curly quotes only outside strings', () => {
+test('counts JSON values only outside strings', () => {
   expect(() => parseJsonDocument('['.repeat(500_001), 'it')).toThrow('limit of 500000 JSON values');
-  const text = `"“${','.repeat(500_001)}`;
+  const text = `"${','.repeat(500_001)}`;
   expect(parseJsonDocument(JSON.stringify(text), 'it') === text).toBe(true);
 });

@@ -8,9 +8,10 @@ test.each([
   ['# note\nthen\nset a #fff white', 'line 3: Quote a value that contains spaces'],
   ['if a missing\nand b is 2\nthen get a', 'line 2: Invalid condition'],
   ['then\nset a "open\nget b', 'line 2: Unterminated quote'],
-  ['\n# note\n{"then":[]}', 'line 2 has text before the JSON object: "# note"'],
-  ['{\n"then":[] // none\n}', 'line 2 has a comment'],
-  ['{\n"then":[],\n}', 'line 2 has a comma before a closing bracket'],
+  ['\n# note\n{"then":[]}', "Unexpected token '#'"],
+  ['{\n"then":[] // none\n}', /Expected ',' or '}' .* in line 2$/],
+  ['{\n"then":[],\n}', 'property name in line 3'],
+  ['{\n"compare":[],\n"then":\nnone,\n"else":[]}', /Unexpected token 'o' in line 4$/],
 ])('names the line and the cause in %j', (text, message) => {
   expect(() => parseTransaction(text)).toThrow(message);
 });
