@@ -19,6 +19,8 @@ export interface TransactionResult {
   /** The milliseconds until the key expires, from ttl. Null if the key has no TTL. */
   ttlMs: number | null;
   expiresAt: number | null;
+  /** The cluster's Unix time in milliseconds, from ttl. */
+  time: number | null;
   /** The error of a failed operation. Set only with `onFailure: 'continue'`. */
   error: { code: string; message: string } | null;
 }
@@ -45,6 +47,7 @@ export function operationResult(fields: Fields, value: ReplyValue): TransactionR
     exists: flagOf(fields.exists),
     ttlMs: numberOf(fields.ttl_ms),
     expiresAt: numberOf(fields.expires_at),
+    time: numberOf(fields.time),
     error: failed ? { code: String(fields.code), message: String(fields.message) } : null,
   };
 }

@@ -40,7 +40,7 @@ export function resultMembers(result: Succeeded): string {
     case 'count':
       return `"count":${result.count}`;
     case 'expiry':
-      return `"exists":${result.exists},"ttl_ms":${timeLeft(result)},"expires_at":${result.expiresAt}`;
+      return `"exists":${result.exists},"ttl_ms":${timeLeft(result)},"expires_at":${result.expiresAt},"time":${result.time}`;
     case 'sessionOpened':
       return `"session":"${result.session}"`;
     case 'keys': {

@@ -46,6 +46,7 @@ export function asDates(result: CommandResult, datesAhead: number): CommandResul
 }
 
 export function asDate(result: OperationResult, datesAhead: number): OperationResult {
-  if (result.type !== 'expiry' || result.expiresAt === null) return result;
-  return { ...result, expiresAt: result.expiresAt + datesAhead, time: result.time + datesAhead };
+  if (result.type !== 'expiry') return result;
+  const expiresAt = result.expiresAt === null ? null : result.expiresAt + datesAhead;
+  return { ...result, expiresAt, time: result.time + datesAhead };
 }

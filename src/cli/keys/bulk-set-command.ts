@@ -1,9 +1,9 @@
 // bulk-set: many keys in one log entry, all or nothing.
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
-import { withoutExpired } from '../../../engine/client/backup-file.ts';
 import type { BulkItem } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
+import { withoutExpired } from '../../../engine/client/expired-items.ts';
 import { DEFAULT_JSON_LIMITS } from '../../../engine/protocol/json-lines/line.ts';
 import { Refusal } from '../../shared/console/arguments.ts';
 import { Brackets, isOpeningBracket, startsLikeJson } from '../../shared/console/brackets.ts';
@@ -71,14 +71,15 @@ ${EXIT_CODES_HELP}`,
 }
 
 async function writeItems(items: readonly BulkItem[], flags: BulkFlags): Promise<void> {
-  const live = withoutExpired(items);
-  const expired = items.length - live.length;
-  const { count, receipt } =
-    live.length === 0
-      ? { count: 0, receipt: null }
-      : await withClient(flags, (client) =>
-          client.bulkSet(live, writeOptions(flags)).catch((error) => explainTooLarge(error, live.length)),
-        );
+  const { count, expired, receipt } = await withClient(flags, async (client) => {
+    const live = await withoutExpired(client, items);
+    const expired = items.length - live.length;
+    if (live.length === 0) return { count: 0, expired, receipt: null };
+    const written = await client
+      .bulkSet(live, writeOptions(flags))
+      .catch((error) => explainTooLarge(error, live.length));
+    return { ...written, expired };
+  });
   if (flags.json) return printJson({ count, expired, receipt });
   printLine(`OK ${count}`);
   if (expired > 0) remark(`skipped ${counted(expired, 'expired item')}`);
