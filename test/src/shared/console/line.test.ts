@@ -178,6 +178,13 @@ test.each([
   ],
   ["mset k a='b'", [['k', "a='b'"]]],
   [
+    String.raw`mset dir='C:\a\' note="it's"`,
+    [
+      ['dir', 'C:\\a\\'],
+      ['note', "it's"],
+    ],
+  ],
+  [
     'mset a [0,10) b [1, 2, 3] c "x y"',
     [
       ['a', '[0,10)'],
