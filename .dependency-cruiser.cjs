@@ -38,7 +38,11 @@ const AREAS = {
   'src/analysis': { uses: ['engine/protocol'], types: ['engine/raft'] },
   'src/sandbox': { uses: REPLICA, packages: ['acorn'] },
   'src/sandbox/memory': { uses: REPLICA },
-  'src/cluster': { uses: [...CLUSTER, 'src/sandbox'], packages: ['get-port', 'zod'], node: true },
+  'src/cluster': {
+    uses: [...CLUSTER, 'src/sandbox', 'src/shared/usage-error.ts'],
+    packages: ['get-port', 'zod'],
+    node: true,
+  },
   'src/lab': {
     uses: [
       'engine/protocol',

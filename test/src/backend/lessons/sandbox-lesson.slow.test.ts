@@ -245,6 +245,7 @@ it('restarts a lesson on running nodes after healing them, and refuses Back', as
     expect.poll(async () => (await view()).lesson?.stop, { timeout: 10_000 }).toMatchObject(stop);
   const first = { number: 1, count: 2, prompt: { kind: 'next', text: 'A' }, canGoBack: false };
   await host.call('lesson:start', {
+    onOwnCluster: true,
     text: '{ title: A, steps: [{ say: A, do: kill follower, happened: B }] }',
   });
   await host.call('lesson:next', {});
