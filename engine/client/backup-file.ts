@@ -11,10 +11,16 @@ import { JsonText } from '../protocol/bytes/json-text.ts';
 import { printable } from '../protocol/bytes/printable.ts';
 import { ParseContext, Refusal } from '../protocol/json-lines/body.ts';
 import type { ReplyItem } from '../protocol/json-lines/client.ts';
-import { type ClientValue, keyFields, valueFields } from '../protocol/json-lines/client-value.ts';
+import {
+  type ClientKey,
+  type ClientValue,
+  keyFields,
+  valueFields,
+} from '../protocol/json-lines/client-value.ts';
 import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
 import { itemOf } from '../protocol/json-lines/operation.ts';
 import { ValueKind } from '../protocol/operations/command.ts';
+import { jsonString } from '../protocol/operations/json-value.ts';
 import type { BulkItem, Client } from './client-api.ts';
 import { ClientError } from './client-error.ts';
 
@@ -40,21 +46,28 @@ export class BackupFileError extends Error {
   }
 }
 
-function members(fields: object): string {
-  return JSON.stringify(fields).slice(1, -1);
+function keyMember(given: ClientKey): string {
+  const { key, key_encoding: encoding } = keyFields(given);
+  return `"key":${jsonString(key)}${encoding === undefined ? '' : `,"key_encoding":"${encoding}"`}`;
+}
+
+function encodedValue(given: ClientValue): string {
+  const { value, encoding } = valueFields(given);
+  const json = typeof value === 'string' ? jsonString(value) : JSON.stringify(value);
+  return `"value":${json}${encoding === undefined ? '' : `,"encoding":"${encoding}"`}`;
 }
 
 function valueMember(value: ClientValue): string {
   if (value instanceof JsonText || typeof value === 'bigint') return `"value":${value}`;
-  const text = members(valueFields(value));
+  const text = encodedValue(value);
   if (typeof value !== 'string' || text.length <= TEXT_CHARS_MAX) return text;
-  return members(valueFields(new TextEncoder().encode(value)));
+  return encodedValue(new TextEncoder().encode(value));
 }
 
 /** Writes one key as a line, without `\n`. */
 export function itemLine({ key, value, expiresAt }: Omit<ReplyItem, 'revision'>): string {
   const end = expiresAt === null ? '' : `,"expires_at":${expiresAt}`;
-  return `{${members(keyFields(key))},${valueMember(value)}${end}}`;
+  return `{${keyMember(key)},${valueMember(value)}${end}}`;
 }
 
 /** A line of a file, whose values are kept character by character. */

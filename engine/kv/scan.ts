@@ -82,10 +82,12 @@ export function scanPage(
     const hasEnded = records.hasEnded(address, bounds.time);
     if (hasEnded || accepts !== null) walked += shareOf(key);
     if (!hasEnded && (accepts === null || accepts(key))) {
-      const record = records.recordAt(address);
-      bytes += key.length + record.value.length;
+      const { value, kind, revision, expiresAt } = records.recordAt(address);
+      bytes += key.length + value.length;
       if (items.length > 0 && bytes > bounds.bytesMax) return { items, next: last };
-      items.push({ key, ...record });
+      items.push(
+        expiresAt === undefined ? { key, value, kind, revision } : { key, value, kind, revision, expiresAt },
+      );
     }
     last = key;
   }

@@ -57,15 +57,30 @@ function stringify(value: unknown): string | null {
   }
 }
 
+/** Matches `"`, `\` and anything but printable ASCII. Without a match, bytes, text and JSON are spelled alike. */
+const NOT_PLAIN = /[^ !#-[\]-~]/;
+
+/** Returns what JSON.stringify does, but faster for plain text. */
+export function jsonString(text: string): string {
+  return NOT_PLAIN.test(text) ? JSON.stringify(text) : `"${text}"`;
+}
+
+/** Returns the bytes as a JSON string, or null if they are not UTF-8. */
+function jsonStringOfBytes(bytes: ByteString): string | null {
+  if (!NOT_PLAIN.test(bytes)) return `"${bytes}"`;
+  const text = textFromByteString(bytes);
+  return text === null ? null : JSON.stringify(text);
+}
+
 /** Returns the reply fields for a value: `"value":…` and, for binary data, `,"encoding":"base64"`. */
 export function valueMembers(stored: StoredValue): string {
-  const text = textFromByteString(stored.value);
-  if (text === null) return `"value":"${btoa(stored.value)}","encoding":"base64"`;
-  return stored.kind === ValueKind.json ? `"value":${text}` : `"value":${JSON.stringify(text)}`;
+  const { value, kind } = stored;
+  const json = kind === ValueKind.json ? textFromByteString(value) : jsonStringOfBytes(value);
+  return json === null ? `"value":"${btoa(value)}","encoding":"base64"` : `"value":${json}`;
 }
 
 /** Returns the reply fields for a key, like valueMembers. */
 export function keyMembers(key: ByteString): string {
-  const text = textFromByteString(key);
-  return text === null ? `"key":"${btoa(key)}","key_encoding":"base64"` : `"key":${JSON.stringify(text)}`;
+  const json = jsonStringOfBytes(key);
+  return json === null ? `"key":"${btoa(key)}","key_encoding":"base64"` : `"key":${json}`;
 }

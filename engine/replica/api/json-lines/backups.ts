@@ -6,10 +6,11 @@ import type { Keyspace } from '../../../kv/keyspace.ts';
 import type { ScanItem } from '../../../kv/records/key-record.ts';
 import { emptyFields, readRecord } from '../../../kv/records/record-bytes.ts';
 import type { RecordsView } from '../../../kv/records/records-view.ts';
+import type { Clock } from '../../../platform/clock.ts';
 import { readByteString } from '../../../protocol/bytes/byte-string.ts';
 import { ByteWriter } from '../../../protocol/bytes/byte-writer.ts';
 import type { RequestId } from '../../../protocol/json-lines/line.ts';
-import { backupReply, errorReply } from '../../../protocol/json-lines/reply.ts';
+import { backupReply, errorReply, opening } from '../../../protocol/json-lines/reply.ts';
 import { ValueKind } from '../../../protocol/operations/command.ts';
 
 interface BackupClient {
@@ -31,6 +32,14 @@ interface Backup {
   page: number;
   /** Milliseconds of the node's monotonic clock. */
   usedAt: number;
+  /** The next page, if it was read ahead. */
+  ahead: Page | null;
+}
+
+interface Page {
+  /** The reply, without a request ID. */
+  reply: string;
+  isLast: boolean;
 }
 
 const BACKUPS_MAX = 4;
@@ -42,14 +51,15 @@ const NOT_UNDER_WAY =
 
 export class Backups {
   readonly #keyspace: Keyspace;
+  readonly #clock: Pick<Clock, 'nextTurn'>;
   readonly #backups = new Map<number, Backup>();
   /** Starts at a random number, so that a cursor from before a restart or of another node matches no backup here. */
   #lastId: number;
 
-  /** `random`: from 0 up to 1. */
-  constructor(keyspace: Keyspace, random: () => number) {
+  constructor(keyspace: Keyspace, clock: Pick<Clock, 'random' | 'nextTurn'>) {
     this.#keyspace = keyspace;
-    this.#lastId = Math.floor(random() * 2 ** 47);
+    this.#clock = clock;
+    this.#lastId = Math.floor(clock.random() * 2 ** 47);
   }
 
   /** Returns the reply with the first page. The backup shows the state as it is applied now. */
@@ -69,7 +79,7 @@ export class Backups {
     }
     const { records, revision, time } = this.#keyspace.view();
     const { keys: count } = this.#keyspace.status();
-    const begun = { client, records, revision, time, datesAhead, count, page: 0, usedAt: now };
+    const begun = { client, records, revision, time, datesAhead, count, page: 0, usedAt: now, ahead: null };
     this.#backups.set(++this.#lastId, begun);
     return this.continue(id, client, `${this.#lastId}.0`, now);
   }
@@ -79,15 +89,24 @@ export class Backups {
     const [number = '', page = ''] = cursor.split('.');
     const backup = this.#backups.get(Number(number));
     if (backup === undefined || page !== String(backup.page)) return errorReply(id, 'REFUSED', NOT_UNDER_WAY);
-    const block = new ByteWriter(PAGE_BYTES * 1.25);
-    const more = backup.records.fill(block, PAGE_BYTES);
+    const { reply, isLast } = backup.ahead ?? readPage(Number(number), backup);
+    backup.ahead = null;
     backup.client = client;
     backup.page++;
     backup.usedAt = now;
-    if (!more) this.#end(Number(number), backup);
-    const { revision, count, time, datesAhead } = backup;
-    const next = more ? `${number}.${backup.page}` : null;
-    return backupReply(id, { items: itemsOf(block.take(), time), cursor: next, revision, count, datesAhead });
+    if (isLast) this.#end(Number(number), backup);
+    else this.#readAhead(Number(number));
+    return opening(id) + reply.slice(1);
+  }
+
+  /** Reads the next page while the client processes this one. The first event-loop iteration sends the reply. */
+  #readAhead(number: number): void {
+    this.#clock.nextTurn(() =>
+      this.#clock.nextTurn(() => {
+        const backup = this.#backups.get(number);
+        if (backup !== undefined) backup.ahead ??= readPage(number, backup);
+      }),
+    );
   }
 
   /** Ends backups whose client has not asked for a page for 30 s. `now`: milliseconds of the node's monotonic clock. */
@@ -101,17 +120,27 @@ export class Backups {
   }
 }
 
+function readPage(number: number, { records, page, revision, count, time, datesAhead }: Backup): Page {
+  const block = new ByteWriter(PAGE_BYTES * 1.25);
+  const isLast = !records.fill(block, PAGE_BYTES);
+  const cursor = isLast ? null : `${number}.${page + 1}`;
+  const items = itemsOf(block.take(), time);
+  return { reply: backupReply(null, { items, cursor, revision, count, datesAhead }), isLast };
+}
+
 /** The records in `bytes` that have not expired at `time`. */
 function itemsOf(bytes: Uint8Array, time: number): ScanItem[] {
   const items: ScanItem[] = [];
   const fields = emptyFields();
+  // One conversion of the page is faster than one of each key and value.
+  const page = readByteString(bytes);
   for (let at = 0; at < bytes.length; ) {
     at = readRecord(bytes, at, fields);
     const { kind, revision, expiresAt, keyStart, keyEnd, valueStart, valueEnd } = fields;
     if (expiresAt !== 0 && expiresAt <= time) continue;
     const item: ScanItem = {
-      key: readByteString(bytes, keyStart, keyEnd),
-      value: readByteString(bytes, valueStart, valueEnd),
+      key: page.slice(keyStart, keyEnd),
+      value: page.slice(valueStart, valueEnd),
       kind: kind === ValueKind.json ? ValueKind.json : ValueKind.bytes,
       revision,
     };

@@ -95,7 +95,7 @@ export class JsonRequests {
     const { raft, keyspace, time, requestTimeoutMs, watchesPerConnectionMax } = options;
     this.#options = options;
     this.#auth = new ClientAuth(options.password, options.alternatePassword, options.counters);
-    this.#backups = new Backups(keyspace, options.clock.random);
+    this.#backups = new Backups(keyspace, options.clock);
     this.statusWaiters = new StatusWaiters(options.clock);
     this.#refusals = refusalsOf(requestTimeoutMs);
     this.watches = new Watches({
