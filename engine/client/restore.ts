@@ -57,9 +57,6 @@ export async function restoreItems(
     expired: 0,
     reached: from ?? { done: 0, began: Number.MAX_SAFE_INTEGER },
   };
-  let toSkip = done.reached.done;
-  let batch: BulkItem[] = [];
-  let bytes = 0;
   let batchKeysMax = BATCH_KEYS_MAX;
   const writeAll = async (items: readonly BulkItem[]): Promise<void> => {
     const goOn = (change: Partial<RestoreProgress>, began = done.reached.began) => {
@@ -91,23 +88,42 @@ export async function restoreItems(
       await writeAll(items.slice(half));
     }
   };
-  const write = async () => {
-    await writeAll(batch);
-    [batch, bytes] = [[], 0];
-  };
-  for await (const item of items) {
-    if (toSkip > 0) {
-      toSkip -= 1;
-      continue;
+  // One batch is written while the next one is read.
+  let writing: Promise<void> = Promise.resolve();
+  try {
+    for await (const batch of batchesOf(items, done.reached.done, () => batchKeysMax)) {
+      await writing;
+      if (signal?.aborted) break;
+      writing = writeAll(batch);
+      // A failure is thrown when the write is awaited.
+      writing.catch(() => {});
     }
+  } finally {
+    await writing;
+  }
+  return done;
+}
+
+/** Yields the items after the first `skipped` in batches of bounded count and size. */
+async function* batchesOf(
+  items: AsyncIterable<BulkItem>,
+  skipped: number,
+  keysMax: () => number,
+): AsyncGenerator<BulkItem[], void, undefined> {
+  let batch: BulkItem[] = [];
+  let bytes = 0;
+  let position = 0;
+  for await (const item of items) {
+    if (position++ < skipped) continue;
     const size = sizeOf(item);
-    if (batch.length >= batchKeysMax || (batch.length > 0 && bytes + size > BATCH_BYTES_MAX)) await write();
-    if (signal?.aborted) return done;
+    if (batch.length >= keysMax() || (batch.length > 0 && bytes + size > BATCH_BYTES_MAX)) {
+      yield batch;
+      [batch, bytes] = [[], 0];
+    }
     batch.push(item);
     bytes += size;
   }
-  if (batch.length > 0) await write();
-  return done;
+  if (batch.length > 0) yield batch;
 }
 
 /** True when etcd would take other keys, or fewer at a time. */

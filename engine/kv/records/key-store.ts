@@ -264,24 +264,24 @@ export class KeyStore {
 
   /** Notes the record that the key had before the transaction, or that there was none, so that its changes can be undone. */
   #remember(bytes: Uint8Array, start: number, end: number): void {
-    const name = this.#names.of(readByteString(bytes, start, end));
+    const key = readByteString(bytes, start, end);
+    const name = this.#names.of(key);
     if (this.#remembered.has(name)) return;
     this.#remembered.add(name);
     const address = this.#records.findBytes(bytes, start, end);
     if (address === NO_ADDRESS) {
-      const key = bytes.slice(start, end);
       this.#undo?.push(() => {
-        const isThere = this.#records.findBytes(key, 0, key.length) !== NO_ADDRESS;
-        if (isThere) this.#records.remove(key, 0, key.length);
+        const isThere = this.#records.find(key) !== NO_ADDRESS;
+        if (isThere) this.#records.remove(bytesFromByteString(key), 0, key.length);
       });
       return;
     }
     // One operation may change thousands of long values, so they are counted before they are copied.
     this.#workBytes += this.#records.factsAt(address).valueBytes;
     if (this.#workBytes > this.#workBytesMax) throw TOO_MUCH_WORK;
-    const former = this.#records.copyOf(address);
+    const former = this.#records.encodedAt(address);
     this.#undo?.push(() => {
-      readRecord(former, 0, this.#fields);
+      readRecord(bytesFromByteString(former), 0, this.#fields);
       this.#records.put(this.#fields);
     });
   }

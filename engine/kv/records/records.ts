@@ -181,6 +181,12 @@ export class Records {
     return page.slice(offset, readRecord(page, offset, this.#fields));
   }
 
+  /** Like `copyOf`, as a string, which is cheaper to allocate and to collect. */
+  encodedAt(address: Address): ByteString {
+    const [page, offset] = [this.#arena.bytesOf(address), this.#arena.offsetOf(address)];
+    return readByteString(page, offset, readRecord(page, offset, this.#fields));
+  }
+
   /** The first record whose key is not less than `key`. Valid until the next change. */
   seek(key: ByteString): OrderPosition {
     return this.#order.lowerBound(this.#bytesOfKey(key), 0, key.length);

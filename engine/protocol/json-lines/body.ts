@@ -45,7 +45,7 @@ export class ParseContext {
   readonly #line: ParseContext | null;
   #isSafe: boolean | null = null;
   #budget: ParseBudget | null = null;
-  readonly #elements = new Map<string, readonly string[]>();
+  #elements: Map<string, readonly string[]> | null = null;
 
   constructor(text: string | (() => string), limits: JsonLimits, line: ParseContext | null = null) {
     this.#text = typeof text === 'string' ? () => text : text;
@@ -81,6 +81,7 @@ export class ParseContext {
   }
 
   #elementText(name: string, at: number): string {
+    this.#elements ??= new Map();
     let elements = this.#elements.get(name);
     if (elements === undefined) {
       elements = elementSources(this.#text(), name);
@@ -188,6 +189,7 @@ function millisecondsOf(value: unknown, name: string, least: number): number {
 /** Parses `ttl_ms`, `expires_at` or `keep_ttl`, of which at most one is allowed. Returns null if none is present. */
 export function expiryOf(body: Body): Expiry | null {
   const { ttl_ms: ttlMs, expires_at: expiresAt, keep_ttl: keeps } = body;
+  if (ttlMs === undefined && expiresAt === undefined && keeps === undefined) return null;
   const given = [ttlMs ?? null, expiresAt ?? null, keeps === true ? keeps : null].filter(
     (each) => each !== null,
   );

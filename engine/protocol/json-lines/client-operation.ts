@@ -110,18 +110,26 @@ const MEMBER_NAMES: Readonly<Record<string, string>> = {
 /** Converts a request, or part of one, to protocol fields, including the encodings of keys and values. */
 export function lineMembers(request: object): Fields {
   const members: Fields = {};
-  for (const [name, value] of Object.entries(request)) {
+  for (const name of Object.keys(request)) {
+    const value = (request as Fields)[name];
+    if (value === undefined && name !== 'key') continue;
     // JSON would make null of it, which stands for no such option.
     if (typeof value === 'number' && !Number.isFinite(value))
       throw new TypeError(`${name} must be a finite number, but is ${value}`);
-    if (typeof value?.getTime === 'function' && Number.isNaN(value.getTime()))
+    if (typeof value === 'object' && Number.isNaN((value as { getTime?: () => number } | null)?.getTime?.()))
       throw new TypeError(`${name} is an invalid Date`);
-    if (name === 'key') Object.assign(members, keyFields(value));
-    else if (name === 'value') Object.assign(members, valueFields(value));
-    else if (name === 'expected') {
-      const expected = valueFields(value);
+    if (name === 'key') {
+      const { key, key_encoding: encoding } = keyFields(value as ClientKey);
+      members.key = key;
+      if (encoding !== undefined) members.key_encoding = encoding;
+    } else if (name === 'value') {
+      const fields = valueFields(value as ClientValue);
+      members.value = fields.value;
+      if (fields.encoding !== undefined) members.encoding = fields.encoding;
+    } else if (name === 'expected') {
+      const expected = valueFields(value as ClientValue);
       Object.assign(members, { expected: expected.value, expected_encoding: expected.encoding });
-    } else if (name === 'items') members.items = value.map(lineMembers);
+    } else if (name === 'items') members.items = (value as object[]).map(lineMembers);
     else members[MEMBER_NAMES[name] ?? name] = typeof value === 'bigint' ? String(value) : value;
   }
   // Without an encoding of its own, `expected` would be decoded along with the value.

@@ -1,5 +1,6 @@
 // [K11] Backup and restore from end to end, without sockets: a state machine and its replies on one side, the client's
 // encoding, the file and its reading on the other.
+import { setImmediate } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
@@ -28,11 +29,13 @@ import { byteString } from '../protocol/operations/arbitraries.ts';
 import { checkProperty } from '../storage/check-property.ts';
 
 const OPEN = { closed: false };
+/** Pages are read ahead in a test that awaits them, and otherwise on request. */
+const clockWith = (random: number) => ({ random: () => random, nextTurn: queueMicrotask });
 
 /** As much of a node, and of the client that talks to it, as a backup needs. */
 class OneNode {
   readonly keyspace = new Keyspace();
-  readonly #backups = new Backups(this.keyspace, () => 0);
+  readonly #backups = new Backups(this.keyspace, clockWith(0));
 
   write(command: Operation, time = 0): void {
     const { data } = encodeProposal({ command, session: null, ...(time === 0 ? {} : { time }) });
@@ -180,6 +183,36 @@ test('a restore that ended early goes on, and does not take its own keys for old
   expect((await linesOf(to)).slice(1)).toEqual(lines.slice(1));
 });
 
+test.each(['the write', 'the file'])(
+  'a restore reads ahead, but writes no further batch and leaves none in flight after %s fails',
+  async (failing) => {
+    const node = new OneNode();
+    let onReadAhead = () => {};
+    const readAhead = new Promise<void>((resolve) => {
+      onReadAhead = resolve;
+    });
+    const failure = new Error(failing);
+    let writes = 0;
+    const txn: Client['txn'] = async (request) => {
+      writes++;
+      await readAhead;
+      await setImmediate();
+      if (failing === 'the write') throw failure;
+      return node.client.txn(request);
+    };
+    async function* items(): AsyncGenerator<[string, string]> {
+      for (let at = 0; at < 3000; at++) {
+        if (at === 1500) onReadAhead();
+        if (at === 1500 && failing === 'the file') throw failure;
+        if (at > 1500) await setImmediate();
+        yield [`k${at}`, 'x'];
+      }
+    }
+    await expect(restoreItems({ txn }, items())).rejects.toBe(failure);
+    expect([writes, node.dump().length]).toEqual([1, failing === 'the write' ? 0 : 1000]);
+  },
+);
+
 test('a restore leaves out the keys that etcd does not take, and ends when it takes none', async () => {
   const from = new OneNode();
   for (const at of ['', ...Array(200).keys()]) {
@@ -246,7 +279,7 @@ test('a page that got lost ends the backup, and so does a long silence; the view
   const node = new OneNode();
   for (let at = 0; at < 8; at++)
     node.write({ type: 'set', key: `k${at}`, value: 'x'.repeat(100_000), kind: 0 });
-  const backups = new Backups(node.keyspace, () => 0);
+  const backups = new Backups(node.keyspace, clockWith(0));
   const { cursor } = okOf(backups.begin(null, OPEN, 0));
   backups.continue(null, OPEN, String(cursor), 0);
   expect(parseReply(backups.continue(null, OPEN, String(cursor), 0))).toMatchObject({ code: 'REFUSED' });
@@ -263,7 +296,7 @@ test('a page that got lost ends the backup, and so does a long silence; the view
   const goesOn = (at: number) => parseReply(backups.continue(null, OPEN, String(begun[at]), 84_000));
   expect([goesOn(0), goesOn(1)]).toMatchObject([{ status: 'ok' }, { code: 'REFUSED' }]);
   // After a restart of its node, say, a cursor names nobody else's backup.
-  const [before, after] = [0.1, 0.2].map((random) => new Backups(node.keyspace, () => random)) as [
+  const [before, after] = [0.1, 0.2].map((random) => new Backups(node.keyspace, clockWith(random))) as [
     Backups,
     Backups,
   ];
