@@ -12,6 +12,7 @@ import { measureLab } from '../../harness/bench/lab.ts';
 import { measureLogPages } from '../../harness/bench/log-pages.ts';
 import { measureLostKeys } from '../../harness/bench/lost-keys.ts';
 import { median } from '../../harness/bench/median.ts';
+import { measureOperations } from '../../harness/bench/operations.ts';
 import { measureProfile } from '../../harness/bench/profile.ts';
 import { measureRecovery, recoveryItem } from '../../harness/bench/recovery.ts';
 import { redisBytesPerKey } from '../../harness/bench/redis-memory.ts';
@@ -58,6 +59,7 @@ const TOPICS = [
   'recovery',
   'watched',
   'volume',
+  'operations',
   'profile',
   'lab',
   'tls',
@@ -83,7 +85,12 @@ export function addBench(program: Command): void {
     .option('--warm-up <n>', 'warm-up time for each store, in seconds', wholeNumber, 16)
     .option('--kills <n>', 'failover: number of times to kill the leader', positiveInteger, 100)
     .option('--etcd-kills <n>', 'failover: number of kills for etcd (default: --kills)', positiveInteger)
-    .option('--keys <n>', 'recovery: number of keys, with 100-byte values', positiveInteger, 1_000_000)
+    .option(
+      '--keys <n>',
+      'recovery, operations: number of keys, with 100-byte values',
+      positiveInteger,
+      1_000_000,
+    )
     .option('--busy <n>', 'volume: number of busy loops that compete for the CPU', wholeNumber, 0)
     .option('--values <kib>', 'volume: value sizes in KiB', sizes, VALUES_KIB)
     .option('--stores <names>', `stores to measure: ${STORE_NAMES.join(', ')}`, storeNames, [...STORE_NAMES])
@@ -105,6 +112,7 @@ For tls, it uses only writes.
   recovery               restart time from the log and from a snapshot, write latency during a snapshot, memory use
   watched                overhead of reporting to the panel
   volume                 4 KiB to 1 MiB values, 16 and 200 clients: terms, rejections, throughput (not in "all")
+  operations             commands, bulk load, scan, watch, backup and restore, at 1% and 100% of --keys (not in "all")
   profile                CPU time per operation, by stage (not in "all")
   lab                    recording overhead and checking time of "quorumlab lab"; needs Go and a checkout (not in "all")
   tls                    writes from 64 clients with and without TLS, also for Redis; needs openssl (not in "all")
@@ -211,6 +219,12 @@ async function measure(topic: Topic, flags: BenchFlags): Promise<BenchFigures> {
       warmUpMs,
       busyLoops,
       onStep: remark,
+    });
+  }
+  if (topic === 'operations') {
+    const options = { entry, stores, keys: flags.keys, rounds, onStep: remark };
+    figures.operations = await measureOperations(options).catch((error: Error) => {
+      throw new UnavailableError(`bench operations: ${error.message}`);
     });
   }
   if (topic === 'quick') figures.quick = await measureQuick(entry, flags);

@@ -3,6 +3,7 @@ import type { Comparison, ComparisonRow } from '../../harness/bench/comparison.t
 import type { LabResult } from '../../harness/bench/lab.ts';
 import type { LogPageResult } from '../../harness/bench/log-pages.ts';
 import type { LostKeys } from '../../harness/bench/lost-keys.ts';
+import type { OperationTimes } from '../../harness/bench/operations.ts';
 import type { ProfileRow } from '../../harness/bench/profile.ts';
 import { STAGES } from '../../harness/bench/profile-stages.ts';
 import type { RecoveryResult } from '../../harness/bench/recovery.ts';
@@ -20,6 +21,7 @@ export function printBench(figures: BenchFigures): void {
   if (figures.quick !== undefined) printQuick(figures.quick);
   if (figures.comparison !== undefined) printComparison(figures.comparison);
   if (figures.volume !== undefined) printVolume(figures.volume);
+  for (const times of figures.operations ?? []) printOperations(times);
   if (figures.lab !== undefined) printLab(figures.lab);
   if (figures.tls !== undefined) printTls(figures.tls);
   if (figures.disk !== undefined) printLogPages(figures.disk);
@@ -52,6 +54,18 @@ function printQuick({ writes, keys, killedLeader, hungLeader }: QuickFigures): v
     ['median failover, hung leader', `${hungLeader.medianMs.toFixed(0)} ms`],
   ];
   printLine(plainTable(['3 nodes, JSON protocol', 'result'], rows));
+}
+
+function printOperations({ keys, oursMs, etcdMs }: OperationTimes): void {
+  const rows = Object.entries(oursMs).map(([name, ms]): Cell[] => {
+    const other = etcdMs[name];
+    return [
+      name,
+      ms.toFixed(0),
+      ...(other === undefined ? ['', ''] : [other.toFixed(0), (other / ms).toFixed(2)]),
+    ];
+  });
+  printLine(`${plainTable([`${keys} keys, ms`, 'ours', 'etcd', 'etcd ÷ ours'], rows)}\n`);
 }
 
 function printLogPages(results: readonly LogPageResult[]): void {
@@ -305,6 +319,7 @@ export interface BenchFigures {
   watched?: WatchedResult;
   profile?: readonly ProfileRow[];
   volume?: VolumeResult;
+  operations?: readonly OperationTimes[];
   lab?: LabResult;
   disk?: LogPageResult[];
   tls?: TlsResult;

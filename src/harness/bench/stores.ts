@@ -32,6 +32,8 @@ export interface Store {
   name: StoreName;
   /** Version, number of processes and protocol, to be printed below a table. */
   description: string;
+  /** The client addresses, or for etcd the URLs with the leader's first. Absent for Redis. */
+  endpoints?: readonly string[];
   /** Puts the load on the store. Null when the store cannot be given such a load. etcd does not call `onConnected`. */
   drive(
     shape: LoadShape,
@@ -49,6 +51,8 @@ export interface Store {
 }
 
 const HOST = '127.0.0.1';
+/** The number of keys in one request of a bulk load. */
+export const BATCH_KEYS = 1000;
 /** etcd keeps every revision, and would reject writes at its default quota of 2 GiB. This is its recommended maximum. */
 const ETCD_QUOTA_BYTES = 8 * 1024 ** 3;
 
@@ -112,6 +116,7 @@ async function startOurs(
   return {
     name,
     description: `${build}, 3 nodes started by serve, ${byJson ? 'JSON Lines' : 'RESP'}`,
+    endpoints: cluster.addresses,
     drive: socketDriver(cluster.leaderAddress, byJson ? JSON_LINES : RESP, connect),
     cpuSeconds: () => cpuSeconds(cluster.addresses, connect),
     term: cluster.term,
@@ -215,6 +220,7 @@ async function startEtcdStore(): Promise<Store | null> {
       ...['--listen-peer-urls', peer(position), '--initial-advertise-peer-urls', peer(position)],
       ...['--initial-cluster', cluster, '--initial-cluster-state', 'new'],
       `--quota-backend-bytes=${ETCD_QUOTA_BYTES}`,
+      `--max-txn-ops=${BATCH_KEYS}`,
     ]),
   );
   let leader = '';
@@ -225,6 +231,7 @@ async function startEtcdStore(): Promise<Store | null> {
   return {
     name: 'etcd',
     description: `etcd ${/Version: (\S+)/.exec(version)?.[1] ?? ''}, 3 nodes, gRPC on the leader`,
+    endpoints: [...new Set([leader, ...names.map((_, position) => client(position))])],
     term: async () => (await etcdStatus(client(0)))?.term ?? null,
     drive: async (shape, durationMs, onRefused) =>
       // A client of etcd does not pipeline. The rows with many clients show what it does with many calls.
