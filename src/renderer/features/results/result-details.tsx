@@ -1,11 +1,13 @@
 // The full story of a result, which Why? opens in the right column.
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { shownKey } from '../../../shared/console/quoting.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button } from '../../components/button.tsx';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { showOnDisk } from '../../store/interface-store.ts';
 import { useMode, usePanel } from '../../store/panel-context.tsx';
+import { showKeyOnDisk } from '../disk/find-key.ts';
 import { WhyCard } from '../why/why-card.tsx';
 import type { StripContent } from './strip-content.ts';
 
@@ -15,9 +17,12 @@ interface ResultDetailsProps {
 }
 
 export function ResultDetails({ strip, feed }: ResultDetailsProps) {
-  const { ui } = usePanel();
+  const panel = usePanel();
+  const { ui } = panel;
+  const mode = useMode();
   const { kind, story, figures, remedies, gap, abortReason } = strip;
-  const onDisk = hasDiskFiles(useMode()) ? strip.onDisk : null;
+  const onDisk = hasDiskFiles(mode) ? strip.onDisk : null;
+  const lostKeys = hasDiskFiles(mode) && mode.time !== 'past' ? strip.lostKeys : [];
   const episode = episodesIn(feed).findLast(({ after, linkTroubles }) =>
     gap === undefined
       ? kind === 'partition' && linkTroubles.length > 0
@@ -46,6 +51,16 @@ export function ResultDetails({ strip, feed }: ResultDetailsProps) {
         ))}
         {onDisk && <Button onClick={() => showOnDisk(ui, onDisk.nodeId, onDisk.anchor)}>Show on disk</Button>}
       </div>
+      {lostKeys.length > 0 && (
+        <div className="flex flex-wrap items-center gap-1 text-dim">
+          Find on disk:
+          {lostKeys.map((key) => (
+            <Button key={key} kind="quiet" size="small" onClick={() => void showKeyOnDisk(panel, key)}>
+              <span className="max-w-40 truncate font-mono">{shownKey(key)}</span>
+            </Button>
+          ))}
+        </div>
+      )}
       {!isElectionFirst && election}
     </div>
   );
