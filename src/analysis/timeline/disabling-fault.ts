@@ -6,6 +6,7 @@ import {
   type ElectionDraft,
   type FaultDraft,
   isAboutDisk,
+  isCut,
   isNear,
   type OutageDraft,
 } from './episode-draft.ts';
@@ -42,11 +43,10 @@ export function disablingFault(election: ElectionDraft, known: Known): FaultDraf
     return badOf(fault).length > 0 && reached.length * 2 <= voters.length;
   };
   // Nothing would have come over a sound link either from a node that does not run.
-  const mayHarm = ({ isCut, ends }: Link) => isCut || ends.every((id) => runsAt(id, from, known.outages));
+  const mayHarm = (link: Link) => isCut(link) || link.ends.every((id) => runsAt(id, from, known.outages));
   return (
-    near.findLast(
-      (fault) => isolates(fault, ({ isCut }) => isCut) || isNoticed(fault, election, known.said),
-    ) ?? near.findLast((fault) => isolates(fault, mayHarm))
+    near.findLast((fault) => isolates(fault, isCut) || isNoticed(fault, election, known.said)) ??
+    near.findLast((fault) => isolates(fault, mayHarm))
   );
 }
 

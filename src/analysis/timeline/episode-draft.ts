@@ -1,6 +1,7 @@
 // An episode while the feed is being read: what it holds so far, and whether something still belongs to it.
 
 import { durationsOf, type NodeTiming } from '../../../engine/protocol/control/durations.ts';
+import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
@@ -51,19 +52,41 @@ export interface FaultDraft extends Draft {
   /** Nodes with disk faults. */
   disks: Set<NodeId>;
   /** The links that it made faulty. One that is not cut is slow, or loses some messages. */
-  links: { id: string; ends: readonly [NodeId, NodeId]; isCut: boolean; isInherited?: true }[];
+  links: {
+    id: string;
+    ends: readonly [NodeId, NodeId];
+    fault: LinkFault;
+    isInherited?: true;
+    isRepeated?: boolean;
+  }[];
 }
 
-/** Ends a partition that `next` has replaced. The cuts that both need stay in place, and now belong to `next`. */
-export function replacePartition(old: FaultDraft, next: FaultDraft, at: number): void {
-  const isPartition = ({ links, disks }: FaultDraft): boolean =>
-    disks.size === 0 && links.every(({ isCut }) => isCut);
+export function isCut({ fault }: FaultDraft['links'][number]): boolean {
+  return fault.effect.kind === 'cut';
+}
+
+export function isPartition({ links, disks }: FaultDraft): boolean {
+  return disks.size === 0 && links.every(isCut);
+}
+
+/**
+ * Ends a partition that `next` has replaced. The cuts that both need stay in place, and now belong to `next`. `repeated`
+ * has the ends of the links that were cut again for `next`, each as a string.
+ */
+export function replacePartition(
+  old: FaultDraft,
+  next: FaultDraft,
+  at: number,
+  repeated: readonly string[],
+): void {
   if (!isPartition(old) || !isPartition(next)) return;
   for (const link of old.links.filter(({ id }) => old.inForce.has(id))) {
+    const isRepeated = repeated.includes(String(link.ends));
     // `next` cuts from the nodes of its own side, so a cut at another node is a duplicate.
-    if (next.items.some(({ nodeId }) => nodeId === link.ends[0])) next.own.add(link.id);
+    if (isRepeated || next.items.some(({ nodeId }) => nodeId === link.ends[0])) next.own.add(link.id);
+    for (const nodeId of link.ends) next.nodes.add(nodeId);
     next.inForce.add(link.id);
-    next.links.push({ ...link, isInherited: true });
+    next.links.push({ ...link, isInherited: true, isRepeated });
   }
   old.inForce.clear();
   old.to = at;

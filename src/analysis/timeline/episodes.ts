@@ -154,14 +154,19 @@ function isGivenUp(item: FeedItem): boolean {
   return beginsTerm(item) && item.source === 'node' && 'reason' in item.event && item.event.reason !== '';
 }
 
-function ownFaults({ items, own }: FaultDraft): Episode['faults'] {
-  return items.flatMap((item) => {
+function ownFaults({ items, own, links }: FaultDraft): Episode['faults'] {
+  // A node reports nothing if a new partition needs exactly the cuts that it has.
+  const inherited = links
+    .filter(({ id, isInherited }) => isInherited && own.has(id))
+    .map(({ ends: [nodeId], fault }) => ({ nodeId, disk: [], links: [fault] }));
+  const reported = items.flatMap((item) => {
     if (item.source !== 'node' || item.event.type !== 'faultsChanged') return [];
     const { nodeId } = item;
     const isOwn = ({ id }: { id: string }) => own.has(`${nodeId} ${id}`);
     const { disk, links } = item.event.faults;
     return { nodeId, disk: disk.filter(isOwn), links: links.filter(isOwn) };
   });
+  return [...inherited, ...reported];
 }
 
 /** Who led before the first item, if one of the items tells it. */

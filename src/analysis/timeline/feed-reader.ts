@@ -14,6 +14,7 @@ import {
   isAboutDisk,
   isHandedOverFreely,
   isNear,
+  isPartition,
   isUndoing,
   type Leadership,
   lateOutage,
@@ -28,6 +29,8 @@ import { isRecordedCut, RECORDED_CUT_PREFIX } from './link-faults.ts';
 const STARTS_APART_MS = 5000;
 /** One action reaches all of its nodes within this time, whatever the timing of the cluster. */
 const ACTION_MS = 1500;
+/** A node reports nothing when a cut is repeated, so only the listed command shows that a new partition needs the cut. */
+const CUT_COMMAND = /^Link n(\d+) – n(\d+) cut$/;
 
 type NodeItem = FeedItem & { source: 'node' };
 type Event<Type extends RaftEvent['type']> = RaftEvent & { type: Type };
@@ -41,6 +44,8 @@ export class FeedReader {
   readonly #faults: FaultDraft[] = [];
   /** The faults that each node has now. */
   readonly #inForce = new Map<NodeId, readonly string[]>();
+  /** When a command last cut each link, by its ends. */
+  readonly #cutAt = new Map<string, number>();
   /** Nodes that start, and whether they follow a leader already: etcd may tell that before it is known to run. */
   readonly #starting = new Map<NodeId, boolean>();
   readonly #seen = new Set<NodeId>();
@@ -95,6 +100,8 @@ export class FeedReader {
 
   #read(item: FeedItem): Draft | null {
     if (item.source === 'process') return this.#process(item);
+    const cut = item.source === 'userAction' && CUT_COMMAND.exec(item.text);
+    if (cut) this.#cutAt.set(String(cut.slice(1)), item.at);
     if (item.source !== 'node') return null;
     const { event, nodeId } = item;
     switch (event.type) {
@@ -220,11 +227,13 @@ export class FeedReader {
     const now = [...disk, ...links].map(({ id }) => `${nodeId} ${id}`);
     this.#inForce.set(nodeId, now);
     const added = now.filter((id) => !before.includes(id));
+    const removed = before.filter((id) => !now.includes(id));
+    if (added.length === 0) this.#beginSubset(removed, at);
     const old = this.#faults.findLast(({ inForce }) => before.some((id) => inForce.has(id)));
     const last = this.#faults.at(-1);
     // The links of a partition are cut one after the other.
     const isNext = last !== undefined && (at - last.from < ACTION_MS || at - last.grownAt < ACTION_MS / 5);
-    for (const id of before.filter((each) => !now.includes(each))) {
+    for (const id of removed) {
       if (isNext && last.to === null && !id.includes(RECORDED_CUT_PREFIX)) this.#yieldTo(last, id, at);
       this.#heal(id, at);
     }
@@ -237,12 +246,27 @@ export class FeedReader {
     for (const id of added) for (const ids of [fault.inForce, fault.own]) ids.add(id);
     fault.nodes.add(nodeId);
     if (disk.some(({ id }) => added.includes(`${nodeId} ${id}`))) fault.disks.add(nodeId);
-    for (const { id, peer, effect } of links) {
-      fault.nodes.add(peer);
-      if (added.includes(`${nodeId} ${id}`))
-        fault.links.push({ id: `${nodeId} ${id}`, ends: [nodeId, peer], isCut: effect.kind === 'cut' });
+    for (const link of links) {
+      const id = `${nodeId} ${link.id}`;
+      fault.nodes.add(link.peer);
+      if (added.includes(id)) fault.links.push({ id, ends: [nodeId, link.peer], fault: link });
     }
     return fault;
+  }
+
+  /** A partition that needs only existing cuts adds none, so it begins when the first of the other cuts is removed. */
+  #beginSubset(removed: readonly string[], at: number): void {
+    const old = this.#faults.find(({ inForce }) => removed.some((id) => inForce.has(id)));
+    const grownAt = this.#faults.at(-1)?.grownAt ?? at;
+    const repeated = this.#cutSince(Math.max(at - ACTION_MS, grownAt + ACTION_MS));
+    const isKept = ({ id, ends }: FaultDraft['links'][number]): boolean =>
+      !removed.includes(id) && repeated.includes(String(ends));
+    if (old && isPartition(old) && old.links.some(isKept))
+      replacePartition(old, this.#fault(at), at, repeated);
+  }
+
+  #cutSince(since: number): string[] {
+    return [...this.#cutAt].flatMap(([ends, at]) => (at >= since ? ends : []));
   }
 
   #fault(at: number): FaultDraft {
@@ -261,8 +285,8 @@ export class FeedReader {
   /** A partition replaces another by adding its own cuts, and then removing the others one by one. `id` is such a cut. */
   #yieldTo(next: FaultDraft, id: string, at: number): void {
     const old = this.#faults.find((fault) => fault !== next && fault.inForce.has(id));
-    if (old) replacePartition(old, next, at);
-    if (!next.links.some((link) => link.id === id && link.isInherited)) return;
+    if (old) replacePartition(old, next, at, this.#cutSince(next.from - ACTION_MS / 5));
+    if (!next.links.some((link) => link.id === id && link.isInherited && !link.isRepeated)) return;
     next.own.delete(id);
     next.links = next.links.filter((link) => link.id !== id);
   }
