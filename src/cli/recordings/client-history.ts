@@ -10,7 +10,7 @@ import { UsageError } from '../../shared/usage-error.ts';
 import { checkByConvention, undecided } from './history/conventions.ts';
 import { type Entry, LineError, SizeLimit, type Source } from './history/entries.ts';
 import { detectFormat, HistoryCollector, type HistoryFormat } from './history/history-file.ts';
-import { findKeyCandidate } from './history/spelling.ts';
+import { findKeyCandidates } from './history/spelling.ts';
 import { detectValues, splitTuples, type ValueConvention } from './history/tuples.ts';
 
 export interface ReadOptions {
@@ -106,8 +106,9 @@ async function readEntries(
     if (errorCount > 0) return invalid(format, errors, errorCount);
     const values = options.values ?? detectValues(plain);
     const entries = values === 'keyed' ? splitTuples(plain) : plain;
-    const key = findKeyCandidate(entries);
-    if (key !== null && !key.isLikely) notices.push(key.text);
+    const candidates = findKeyCandidates(entries);
+    const [key] = candidates;
+    if (key?.isLikely === false) notices.push(key.text);
     const parsed = historyFromLines(entries);
     const rows: string[] = [];
     if (options.keepsRows && parsed.ok) {
@@ -118,8 +119,9 @@ async function readEntries(
         limit.checkHeap(row);
       }
     }
-    const alternatives: Alternative[] = [];
-    if (key !== null) alternatives.push({ read: () => readWithKey(entries, key.name), reason: key.text });
+    const alternatives = candidates.map(
+      ({ name, text }): Alternative => ({ read: () => readWithKey(entries, name), reason: text }),
+    );
     if (values === 'ambiguous') alternatives.push({ read: () => readTuples(plain), reason: AMBIGUOUS_PAIRS });
     const unread = doubt ?? (key?.isLikely ? key.text : null);
     return { parsed, hasGaps: false, format, notices, rows, doubt: unread, alternatives };

@@ -62,23 +62,25 @@ export interface KeyCandidate {
   text: string;
 }
 
-export function findKeyCandidate(entries: readonly Entry[]): KeyCandidate | null {
+/** Returns the likely candidates first. If some operations have `key`, only those are returned. */
+export function findKeyCandidates(entries: readonly Entry[]): KeyCandidate[] {
   const calls = entries.filter(({ fields }) => fields.type === 'invoke');
   const keyless = calls.filter(({ fields }) => (fields.key ?? null) === null);
   const isAll = keyless.length === calls.length;
+  const candidates = new Map<string, KeyCandidate>();
   for (const { line, fields } of keyless) {
-    const ignored = Object.keys(fields).filter(
-      (name) => fields[name] !== null && !ANNOTATIONS.includes(nameOf(name) as string),
-    );
-    const name = ignored.find((each) => KEY_LIKE.test(each)) ?? (isAll ? ignored[0] : undefined);
-    if (name === undefined) continue;
-    const problem = isAll
-      ? 'no line has "key", so all operations apply to one register'
-      : `line ${line} has no "key", so it applies to the unnamed register`;
-    const text = `${problem}. If ${quoted(name)} holds the key, rename it to "key"`;
-    return { name, isLikely: KEY_LIKE.test(name), text };
+    for (const name in fields) {
+      if (candidates.has(name) || fields[name] === null || ANNOTATIONS.includes(nameOf(name) as string))
+        continue;
+      const isLikely = KEY_LIKE.test(name);
+      const problem = isAll
+        ? 'no line has "key", so all operations apply to one register'
+        : `line ${line} has no "key", so it applies to the unnamed register`;
+      const text = `${problem}. If ${quoted(name)} holds the key, rename it to "key"`;
+      if (isAll || isLikely) candidates.set(name, { name, isLikely, text });
+    }
   }
-  return null;
+  return [...candidates.values()].sort((a, b) => Number(b.isLikely) - Number(a.isLikely));
 }
 
 /** Removes the colon of a keyword and ignores case. */

@@ -249,6 +249,12 @@ describe('a history that is only partly understood', () => {
   test.each([
     ['the key is in "k"', twoKeys('k'), 'undecided', '"k" holds the key'],
     ['the key is in an arbitrary field', twoKeys('account'), 'undecided', '"account" holds the key'],
+    [
+      'the key follows another ignored field',
+      twoKeys('account').replaceAll('"account"', '"run":1,"account"'),
+      'undecided',
+      '"account" holds the key',
+    ],
     ['an ignored field explains no violation', json(...op('read', null, 5, { id: 1 })), 'violation', ''],
     ['some times contradict the file order', times(30, 10), 'undecided', 'contradicts the order'],
     ['some times agree with the file order', times(10, 30), 'ok', ''],
