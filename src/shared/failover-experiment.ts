@@ -63,13 +63,10 @@ function stepAgainst(obstacle: Obstacle, { nodes }: Pick<ClusterView, 'nodes'>, 
 
 /** Returns the count of the incident that includes the last Kill leader. Without an incident, as in a lesson, it is the test's own. */
 export function killLeaderCount(view: ClusterView): Pick<FailoverFindings, 'acknowledged' | 'lost'> | null {
-  const { experiment, failovers, results } = view;
+  const { experiment, results } = view;
   if (experiment?.stage !== 'done') return null;
-  const endedAt = failovers.find(({ id }) => id === experiment.failoverId)?.firstAcknowledgedAt ?? 0;
-  const loss = results?.findLast(
-    ({ failoverIds, faults }) =>
-      failoverIds?.includes(experiment.failoverId) ?? faults.some(({ at }) => at <= endedAt),
-  )?.verdict.loss;
+  const loss = results?.findLast(({ failoverIds }) => failoverIds.includes(experiment.failoverId))?.verdict
+    .loss;
   if (loss === undefined) return experiment;
   return loss.kind === 'checked' ? loss : null;
 }

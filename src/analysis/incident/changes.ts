@@ -76,7 +76,7 @@ function failoverOf(view: ClusterView): Change | null {
   // An incident that has been closed, as by a lesson, has reported this failover or came after it.
   const closed = view.results?.at(-1);
   const isReported =
-    closed?.failoverIds?.includes(id) || closed?.faults.some((fault) => (fault.endedAt ?? fault.at) >= since);
+    closed?.failoverIds.includes(id) || closed?.faults.some((fault) => (fault.endedAt ?? fault.at) >= since);
   if (gapMs !== null && isReported) return null;
   const test = experiment?.stage === 'done' && experiment.failoverId === id ? experiment : null;
   const availability = availabilityOf(view, gap, test !== null);

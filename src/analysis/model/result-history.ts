@@ -8,7 +8,7 @@ export interface ResultSummary extends Pick<FaultResult, 'id' | 'faults' | 'verd
   setup: IncidentSetup;
   /** How far the term advanced from the first fault to the last election that was won; null if none was won. */
   terms: number | null;
-  failoverIds?: readonly number[];
+  failoverIds: readonly number[];
 }
 
 /** Adds or updates the summary of `result`. A result without a setup is omitted. */

@@ -3,11 +3,14 @@
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
+import type { ClusterItem, ClusterView, FailoverGap } from '../model/cluster-view.ts';
 import { exitCause } from '../model/exit-cause.ts';
 import { foreignStatus } from '../model/external-nodes.ts';
 import type { FaultResult } from '../model/fault-result.ts';
+import type { LessonView } from '../model/lesson-view.ts';
 import { withChanges } from '../model/recording-line.ts';
+import type { ResultSummary } from '../model/result-history.ts';
+import { type AnswerResult, gradeChoice } from '../model/work-summary.ts';
 import { initialView } from '../reducer/reduce.ts';
 import { addCause } from './old-reasons.ts';
 import type { Fields } from './row-object.ts';
@@ -30,9 +33,40 @@ export function upgradeLine(line: Fields): void {
     return { ...node, status: complete(node.status), lastWords: complete(node.lastWords) };
   });
   if (view.faultResult) view.faultResult = upgradeResult(view.faultResult);
+  view.results &&= withFailoverIds(view.results, view.failovers);
+  view.lesson &&= withSummary(view.lesson);
   if (view.writes !== undefined)
     view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
   line.frame = view;
+}
+
+/** Summaries once named no failovers. Each belongs to the last incident that began before its end. */
+function withFailoverIds(
+  results: readonly ResultSummary[],
+  failovers: readonly FailoverGap[],
+): ResultSummary[] {
+  const incidentOf = ({ firstAcknowledgedAt }: FailoverGap): ResultSummary | undefined =>
+    results.findLast(({ faults }) => faults.some(({ at }) => at <= (firstAcknowledgedAt ?? 0)));
+  return results.map((result) => ({
+    ...result,
+    failoverIds:
+      result.failoverIds ?? failovers.filter((gap) => incidentOf(gap) === result).map(({ id }) => id),
+  }));
+}
+
+/** The answers of a finished lesson were once listed only in its transcript. */
+function withSummary(lesson: LessonView): LessonView {
+  if (!lesson.ended || lesson.summary !== undefined) return lesson;
+  const answers = lesson.lines
+    .filter((line) => line.kind === 'question')
+    .map(({ ask, options, chosen, answer }, step): AnswerResult => {
+      const correct = answer?.option ?? null;
+      return { step, ask, options, chosen, correct, result: gradeChoice(chosen, correct) };
+    });
+  // A run without a reader has no answers to grade.
+  return answers.some(({ chosen }) => chosen !== null)
+    ? { ...lesson, summary: { answers, goals: [] } }
+    : lesson;
 }
 
 function upgradeResult(result: OldResult): OldResult {
@@ -68,6 +102,7 @@ export class ItemUpgrade {
       this.#processes.set(item.process.nodeId, item.process);
       return [this.#withDamage(item.process)];
     }
+    if (item.type === 'lesson') return [{ ...item, lesson: item.lesson && withSummary(item.lesson) }];
     if (item.type !== 'faultResult') return [item];
     const faultResult = item.faultResult && upgradeResult(item.faultResult);
     return [{ ...item, faultResult }, ...this.#moveDamage(faultResult)];

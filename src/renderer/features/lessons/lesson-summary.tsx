@@ -7,7 +7,6 @@ import {
   answerText,
   GOAL_TEXT,
   type GoalResult,
-  gradeChoice,
   isOpen,
   SOLUTION_TEXT,
 } from '../../../analysis/model/work-summary.ts';
@@ -19,16 +18,10 @@ export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) 
   const { tape, actions } = usePanel();
   const { cluster, time } = useMode();
   const questions = lines.filter((line) => line.kind === 'question');
-  const answers = questions.map(({ ask, options, chosen, answer }, index): AnswerResult => {
-    const correct = answer?.option ?? null;
-    // Older recordings have no summary. Only the transcript has the texts with their variables filled in.
-    const graded = summary?.answers[index] ?? {
-      step: index,
-      chosen,
-      correct,
-      result: gradeChoice(chosen, correct),
-    };
-    return { ...graded, ask, options };
+  // Only the transcript has the texts with their variables filled in.
+  const answers = questions.flatMap(({ ask, options }, index): AnswerResult[] => {
+    const graded = summary?.answers[index];
+    return graded ? [{ ...graded, ask, options }] : [];
   });
   const items = [...answers, ...(summary?.goals ?? [])].sort((left, right) => left.step - right.step);
   if (items.length === 0) return null;

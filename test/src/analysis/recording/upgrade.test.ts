@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
 import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
-import { processOf, START, viewAfter } from '../../renderer/sample-view.ts';
+import { failoverOf, processOf, START, viewAfter } from '../../renderer/sample-view.ts';
 
 const verdict = {
   availability: { kind: 'gap', totalMs: 184, count: 1 },
@@ -55,3 +55,31 @@ test.each(['frame', 'line'])(
     });
   },
 );
+
+test.each(['frame', 'line'])('a finished lesson in a %s is graded from its transcript', (place) => {
+  const summaryOf = (...choices: (number | null)[]) => {
+    const lines = choices.map((chosen) => ({
+      kind: 'question',
+      ask: '?',
+      options: ['a', 'b'],
+      chosen,
+      answer: { option: 1 },
+    }));
+    const lesson = { at: START, lines, ended: { held: true, why: null } };
+    const playback = place === 'frame' ? play({ lesson }) : play({}, { t: 1, lesson: { lesson } });
+    return playback.viewAt(START + 1).lesson.summary;
+  };
+  expect(summaryOf(1, 0, null).answers.map(({ result }) => result)).toEqual([
+    'correct',
+    'wrong',
+    'unanswered',
+  ]);
+  expect(summaryOf(null)).toBeUndefined();
+});
+
+test('a failover belongs to the last summarized incident that began before its end', () => {
+  const results = [0, 50, 900].map((ms, id) => ({ id, faults: [{ at: START + ms }], verdict }));
+  const failovers = [failoverOf({ id: 7, firstAcknowledgedAt: START + 200 })];
+  const view = play({ results, failovers }).viewAt(START);
+  expect(view.results.map(({ failoverIds }) => failoverIds)).toEqual([[], [7], []]);
+});
