@@ -124,7 +124,7 @@ export class Incident {
 
   #apply(
     tracked: TrackedFault,
-    { index, place, batchEnd, outlook, powerCut }: FaultOutcome,
+    { index, place, batchEnd, outlook, oldFiles, powerCut }: FaultOutcome,
     at: number,
   ): void {
     const { fault } = tracked;
@@ -137,6 +137,7 @@ export class Incident {
     if (fault.kind === 'corrupt' && index !== undefined) fault.index = index;
     if (place) fault.place = place;
     if (outlook) fault.outlook = outlook;
+    if (oldFiles) fault.oldFiles = oldFiles;
     tracked.batchEnd ??= batchEnd;
     if (fault.kind === 'wipe') {
       this.#recovery(nodeId).wasWiped = true;

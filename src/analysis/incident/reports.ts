@@ -13,6 +13,7 @@ export interface FaultOutcome {
   index?: number;
   place?: DiskPlace;
   batchEnd?: number;
+  oldFiles?: string | null;
   outlook?: DamageOutlook | undefined;
   powerCut?: { lastIndex: number; bytes: number; isLossless: boolean } | null;
 }

@@ -70,7 +70,9 @@ export type FaultAction = {
   /** Set if no command explains the fault: the node stopped reporting (kind `pause`), or exited (kind `kill`). */
   observed?: 'silence' | { code: number | null; signal: string | null };
 } & (
-  | { kind: 'kill' | 'stop' | 'pause' | 'wipe' | 'powerCut' }
+  | { kind: 'kill' | 'stop' | 'pause' | 'powerCut' }
+  /** `hadDiverged`: Heal all has emptied the node to repair it. */
+  | { kind: 'wipe'; hadDiverged?: true }
   /** `fault.id` is a NamedDiskFault if the fault is predefined. */
   | { kind: 'disk'; fault: DiskFault }
   | { kind: 'corrupt'; index: number }
@@ -101,6 +103,8 @@ export type InjectedFault = FaultAction & {
   place?: DiskPlace;
   /** Set if recovery does not treat the flipped bit as corruption. */
   outlook?: DamageOutlook;
+  /** The directory with a copy of a wiped node's files, if one was made. */
+  oldFiles?: string;
   /** Set if a partition has healed in part: the links that remain cut because of it. */
   remainingCuts?: readonly (readonly [NodeId, NodeId])[];
   /** For a disk fault or a power cut: the last entry that the node had reported before it. */

@@ -7,7 +7,7 @@ import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
 import type { DamageTracker } from './damage-tracker.ts';
-import type { FaultListener } from './fault-injection.ts';
+import type { FaultInjection, FaultListener } from './fault-injection.ts';
 import { pacedDeadlineMs, type Timing, withoutPace } from './timing.ts';
 
 const CATCH_UP_MS_MAX = 60_000;
@@ -25,6 +25,7 @@ interface RepairParts {
   supervisor: {
     readonly nodeIds: readonly NodeId[];
     readonly timing: Timing;
+    readonly faults: Pick<FaultInjection, 'run'>;
     readonly stepper: { readonly isOn: boolean };
     restart(nodeId: NodeId, whileStopped?: () => Promise<void>): Promise<void>;
   };
@@ -133,7 +134,7 @@ export class DamageRepair {
     if (!this.#canElect()) throw new Error(NO_MAJORITY);
     if (!this.#canElect(nodeId)) await this.saveState(node);
     if (!this.#hasDiverged(node)) return supervisor.restart(nodeId);
-    await supervisor.restart(nodeId, async () => {
+    const discard = async (): Promise<string | null> => {
       const copy = await cluster.folder.keepCopy(nodeId);
       const link = cluster.folder.describeUnlink?.(nodeId);
       cluster.folder.wipe(nodeId);
@@ -142,6 +143,12 @@ export class DamageRepair {
       const report = `Discarded the diverged log of ${name}${link ? `; ${link}` : ''}${copy === null ? '' : `; a copy is in ${copy}`}`;
       this.discardedLogs = [...this.discardedLogs, report];
       listener.onRemark(report, nodeId);
+      return copy;
+    };
+    await supervisor.restart(nodeId, async () => {
+      await supervisor.faults.run({ kind: 'wipe', nodeId, hadDiverged: true }, discard, (oldFiles) => ({
+        oldFiles,
+      }));
     });
   }
 

@@ -92,7 +92,9 @@ function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
     case 'pause':
       return `${were} paused`;
     case 'wipe':
-      return `${were} wiped`;
+      return fault.hadDiverged
+        ? subject(nodeIds, 'had diverged and was emptied', 'had diverged and were emptied')
+        : `${were} wiped`;
     case 'powerCut':
       return subject(nodeIds, 'lost power');
     case 'disk': {
@@ -322,6 +324,7 @@ function diskEffects({ faults }: IncidentStatus, view: ClusterView): string[] {
   const ofDisks = faults.flatMap((fault) => {
     const name = nodeName(fault.nodeId);
     const damage = fault.kind === 'corrupt' ? `entry ${count(fault.index)}` : 'the damage';
+    if (fault.oldFiles) return `The old files of ${name} are in ${fault.oldFiles}.`;
     if (fault.outlook) return `${describeOutlook(fault.outlook, name, damage)}.`;
     if (fault.awaits && fault.awaits !== 'restart')
       return `${untriggeredClause(fault, fault.awaits, faults)}${fault.endedAt === null ? ' yet' : ''}.`;

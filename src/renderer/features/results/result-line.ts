@@ -132,6 +132,9 @@ function recoveryOf(result: IncidentStatus, view: ClusterView): string {
     return returned.length > 0 && caughtUp.length === 0
       ? `${subject(returned, 'is', 'are')} rejoining.`
       : 'The cluster is recovering.';
+  const emptied = faults.flatMap((fault) => (fault.kind === 'wipe' && fault.hadDiverged ? fault.nodeId : []));
+  if (emptied.length > 0)
+    return `${subject(emptied, 'had diverged and was', 'had diverged and were')} rebuilt from the leader.`;
   const repaired = nodesWith(result, 'repaired');
   if (repaired.length > 1) return `${subject(repaired, 'has', 'have')} restored their logs.`;
   const repair = observations.findLast((each) => each.kind === 'repaired');

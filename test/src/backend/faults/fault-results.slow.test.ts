@@ -4,8 +4,10 @@ import { ClusterClient } from '../../../../engine/client/cluster-client.ts';
 import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
 import { leaderOf } from '../../../../src/analysis/model/leader.ts';
 import { damagesMajority, spareVoters } from '../../../../src/analysis/model/quorum.ts';
+import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
 import { faultStory } from '../../../../src/renderer/features/results/fault-text.ts';
 import { stripOf } from '../../../../src/renderer/features/results/strip-content.ts';
+import { target } from '../../../../src/renderer/model/actions/action.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { persistentMemoryCluster } from '../memory-launches.ts';
 import { allUp, host, leaderId, run, view, watch } from '../watch-backend.ts';
@@ -62,6 +64,46 @@ it('reports a corrupted entry until it is detected and repaired from the leader'
 });
 
 const story = () => faultStory(incidentStatus(view), view).join(' ');
+
+it('ends a partition in Events when another keeps only some of its cuts', async () => {
+  const partition = (...groups) => {
+    const command = { type: 'partition', groups: groups.map((ids) => ids.map(target)), replace: true };
+    return host.call('command', { command });
+  };
+  const episodes = () =>
+    episodesOf(view.feed)
+      .filter(({ kind }) => kind === 'fault')
+      .map(({ faults, to }) => {
+        const cuts = faults.flatMap(({ nodeId, links }) =>
+          links.map(({ peer }) => [nodeId, peer].sort().join('-')),
+        );
+        return { cuts: [...new Set(cuts)].sort(), isActive: to === null };
+      });
+  await partition([1], [2], [3]);
+  await new Promise((resolve) => setTimeout(resolve, 1700));
+  await partition([1], [2, 3]);
+  await until('the majority has a leader', () => stripOf(view).headline.includes('leads the majority'));
+  const first = { cuts: ['1-2', '1-3', '2-3'], isActive: false };
+  expect(episodes()).toEqual([first, { cuts: ['1-2', '1-3'], isActive: true }]);
+  await run('heal');
+  await until('the incident has ended', () => view.faultResult.endedAt !== null);
+  expect(episodes()).toEqual([first, { cuts: ['1-2', '1-3'], isActive: false }]);
+});
+
+it('names the directory with the old files of a diverged node that Heal all has emptied', async () => {
+  cluster.folder.keepCopy = async () => '/old-files';
+  for (const name of ['n1', 'n2']) await run(`fault ${name} sync-lies`);
+  await allHave((await write(2, 'old'))[1]);
+  await run('pause n3');
+  for (const name of ['n1', 'n2']) await run(`power-cut ${name} --discard`);
+  for (const name of ['n1', 'n2']) await run(`restart ${name}`);
+  await write(2, 'new');
+  await run('heal --repair');
+  await until('the incident has a verdict', hasVerdict);
+  expect(stripOf(view).story).toEqual(
+    expect.arrayContaining(['n3 had diverged and was emptied.', 'The old files of n3 are in /old-files.']),
+  );
+});
 
 it('corrupts an entry between the snapshot and the last batch', async () => {
   await allHave((await write(40))[39]);
