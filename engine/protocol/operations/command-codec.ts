@@ -410,12 +410,13 @@ export function readPlainItem(data: Uint8Array, at: number, end: number, into: P
   return into.valueEnd <= end ? into.valueEnd : -1;
 }
 
-/** A varint of one or two bytes in its shortest form; negative for any other, and for what is cut short. */
+/** Reads a varint of up to four bytes. Returns -1 if it is longer, truncated or not in its shortest form. */
 function readLength(data: Uint8Array, at: number, end: number): number {
-  if (at >= end) return -1;
-  const first = data[at] as number;
-  if (first < 0x80) return first;
-  if (at + 1 >= end) return -1;
-  const second = data[at + 1] as number;
-  return second === 0 || second >= 0x80 ? -1 : (first & 0x7f) | (second << 7);
+  let length = 0;
+  for (let count = 0; count < 4 && at + count < end; count++) {
+    const byte = data[at + count] as number;
+    length |= (byte & 0x7f) << (7 * count);
+    if (byte < 0x80) return byte === 0 && count > 0 ? -1 : length;
+  }
+  return -1;
 }

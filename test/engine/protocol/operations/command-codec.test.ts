@@ -346,6 +346,14 @@ describe('a plain write', () => {
       expect(plainly(data)).toEqual(isPlain ? decodeProposal(data) : null);
     }));
 
+  it.each([127, 128, 16_383, 16_384, 2 ** 21 - 1, 2 ** 21])(
+    'is read in place with a value of %i bytes',
+    (bytes) => {
+      const command: Command = { type: 'set', key: 'k', value: 'x'.repeat(bytes), kind: 0 };
+      expect(plainly(encodeProposal({ command, session: null }).data)).toEqual({ command, session: null });
+    },
+  );
+
   it('in damaged bytes, is what decodeProposal finds in them', () => {
     const agree = (data: Uint8Array) => {
       const found = plainly(data);
@@ -353,10 +361,5 @@ describe('a plain write', () => {
     };
     property(damaged(proposal.map((each) => encodeProposal(each).data)), agree, { runs: 1000 });
     property(fc.uint8Array({ maxLength: 60 }), agree);
-  });
-
-  it('longer than two bytes of length can say is left to decodeProposal', () => {
-    const command: Command = { type: 'set', key: 'k', value: 'v'.repeat(20_000), kind: 0 };
-    expect(plainly(encodeProposal({ command, session: null }).data)).toBeNull();
   });
 });
