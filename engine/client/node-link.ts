@@ -1,5 +1,6 @@
 // One connection to one node. Requests are sent without waiting for the replies to earlier ones, and all requests of one turn
 // of the event loop in one write. Leaders, retries and deadlines are the Dispatcher's business.
+import { isLoopback } from '../protocol/control/member-address.ts';
 import { parseReply, type Reply } from '../protocol/json-lines/client.ts';
 import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { type Connection, type Dial, dialRouted, splitAddress } from './dial.ts';
@@ -158,6 +159,7 @@ export class NodeLink {
     this.#clearConnectTimer();
     this.state = 'open';
     const { password } = this.#options;
+    if (needsProbe(this.address, password)) this.send(PROBE);
     if (password !== null) this.send(authentication(password));
     this.#listener.linkOpened(this);
   }
@@ -242,6 +244,16 @@ export class NodeLink {
     return socket === this.#socket;
   }
 }
+
+/**
+ * Returns whether a connection must wait for the reply to a `ping` before it sends the password. A node that requires TLS
+ * rejects that request on a plain connection, so an address that lacks tls:// by mistake does not expose the password.
+ */
+export function needsProbe(address: string, password: string | null): boolean {
+  return password !== null && !isLoopback(splitAddress(address).host);
+}
+
+const PROBE: Exchange = { line: '{"command":"ping"}', isGate: true, answered: () => {}, lost: () => {} };
 
 /** Its reply can be ignored: if the password is wrong, every request after it gets an error that says so. */
 function authentication(password: string): Exchange {

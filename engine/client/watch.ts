@@ -6,6 +6,7 @@ import { type JsonForm, replyKey, replyValue } from '../protocol/json-lines/clie
 import { backoffMs } from './backoff.ts';
 import { ClientError, refusedLocally } from './client-error.ts';
 import { type Connection, type Dial, dialRouted } from './dial.ts';
+import { needsProbe } from './node-link.ts';
 import type { Route } from './route.ts';
 import { startTimer, type Timer } from './timer.ts';
 import { describeIfAllRejected } from './tls/tls-rejections.ts';
@@ -232,7 +233,9 @@ export class WatchStream implements Watch {
     this.#term = Number.POSITIVE_INFINITY;
     const socket: Connection = dialRouted(address, this.#host, {
       opened: () => {
-        if (socket === this.#socket) this.#subscribe(socket);
+        if (socket !== this.#socket) return;
+        if (needsProbe(address, this.#host.password)) socket.write('{"command":"ping","id":"probe"}\n');
+        else this.#subscribe(socket);
       },
       received: (text) => {
         if (socket !== this.#socket) return;
@@ -327,7 +330,8 @@ export class WatchStream implements Watch {
         else this.#isForgotten(fields.message);
         return;
       default:
-        if (fields.id === 'level') this.#checkLevel(fields);
+        if (fields.id === 'probe' && this.#socket !== null) this.#subscribe(this.#socket);
+        else if (fields.id === 'level') this.#checkLevel(fields);
         else if (fields.id !== 'status') this.#reply(fields);
         else if (fields.status === 'ok') this.#checkCluster(fields);
     }

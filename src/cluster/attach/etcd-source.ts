@@ -175,12 +175,17 @@ export class EtcdSource implements MemberSource {
     const url = `${this.#scheme}//${address}`;
     const gateway = this.#gateways.get(address) ?? new EtcdGateway({ url, ...certificates });
     this.#gateways.set(address, gateway);
+    const readStatus = (): Promise<StatusAnswer> => gateway.call('/v3/maintenance/status', {}, ANSWER_MS_MAX);
     if (user !== undefined) {
+      // The password is sent only after a reply from etcd, which a member that requires TLS does not send over http://.
+      await readStatus().catch((error: EtcdError) => {
+        if (error.code === null) throw error;
+      });
       await this.#logIn(gateway);
       gateway.renewLogin = () => this.#logIn(gateway);
       this.#loginTimer ??= setInterval(() => this.#renewLogins(), LOGIN_INTERVAL_MS);
     }
-    const { header } = await gateway.call<StatusAnswer>('/v3/maintenance/status', {}, ANSWER_MS_MAX);
+    const { header } = await readStatus();
     const clusterId = hexadecimal(header.cluster_id ?? '0');
     this.#clusterId ??= clusterId;
     if (clusterId !== this.#clusterId) throw new OtherCluster(address);

@@ -27,6 +27,8 @@ export class NodeSource implements MemberSource {
   readonly #agent = new this.#http.Agent({ keepAlive: true, lookup });
   readonly #connectTls: TlsConnector | null;
   readonly #named: ReadonlySet<string>;
+  /** The addresses that have requested the password. A node that requires TLS never does so on a plain connection. */
+  readonly #challengers = new Set<string>();
   #clusterId: string | null;
   /** When a member of this cluster has answered last, by `performance.now()`. */
   #heardAt = 0;
@@ -53,7 +55,12 @@ export class NodeSource implements MemberSource {
   }
 
   async read(address: string): Promise<NodeStatus> {
-    const { statusCode, text } = await this.#page(address);
+    const password = this.#challengers.has(address) ? this.#password : null;
+    const { statusCode, text } = await this.#page(address, password);
+    if (statusCode === 401 && password !== this.#password) {
+      this.#challengers.add(address);
+      return this.read(address);
+    }
     if (statusCode === 401) {
       const what = this.#password === null ? 'a password is required' : 'the password is incorrect';
       throw new Error(`${address}: ${what}`);
@@ -98,12 +105,12 @@ export class NodeSource implements MemberSource {
     this.#agent.destroy();
   }
 
-  #page(address: string): Promise<{ statusCode: number; text: string }> {
+  #page(address: string, password: string | null): Promise<{ statusCode: number; text: string }> {
     return new Promise((resolve, reject) => {
       const headers = {
         // Without a password a node answers only to this name, so that no web page can read it. The address may have another.
         Host: 'localhost',
-        ...(this.#password !== null && { Authorization: basic(this.#password) }),
+        ...(password !== null && { Authorization: basic(password) }),
       };
       const fail = (why: string) => {
         request.destroy();
