@@ -72,7 +72,7 @@ export function App() {
           position="bottom-right"
           offset={{ bottom: 124, right: 16 }}
           visibleToasts={4}
-          // Below menus, which open in the same corner, and above the backdrop of a dialog.
+          // Below menus, which open in the same corner, and above dialogs.
           style={{ zIndex: 45 }}
           toastOptions={{ unstyled: true, classNames: { toast: 'toast' }, duration: 7000 }}
         />

@@ -9,8 +9,7 @@ import { PanelPage } from './panel-page.ts';
 const call: (page: Page) => Bridge['call'] = (page) => (channel, argument) =>
   page.evaluate(`quorumlab.call(${JSON.stringify(channel)}, ${JSON.stringify(argument)})`);
 
-/** Opens a lesson file and accepts its list of commands. */
-async function openLesson(panel: PanelPage, text: string): Promise<void> {
+async function chooseFile(panel: PanelPage, text: string): Promise<void> {
   await panel.button('Lessons').click();
   const chooser = panel.page.waitForEvent('filechooser');
   await panel.button('Open a file…').click();
@@ -19,6 +18,11 @@ async function openLesson(panel: PanelPage, text: string): Promise<void> {
     mimeType: 'text/yaml',
     buffer: Buffer.from(text),
   });
+}
+
+/** Opens a lesson file and accepts its list of commands. */
+async function openLesson(panel: PanelPage, text: string): Promise<void> {
+  await chooseFile(panel, text);
   await panel.button('Continue').click();
 }
 
@@ -174,4 +178,43 @@ steps:
   await expect.poll(() => isLoadRunning(window)).toBe(true);
   await expect.poll(() => existsSync(dataDir)).toBe(false);
   await expect.poll(() => temporaryPids.filter(isAlive)).toEqual([]);
+});
+
+test("a lesson file changes the user's key only after Run on my cluster instead", async ({ window }) => {
+  const panel = new PanelPage(window);
+  const lesson = window.getByTestId('lesson');
+  const text = 'title: Paint\nsteps:\n  - say: A client writes.\n    do: set color blue';
+  const finish = async () => {
+    await panel.button('Continue').click();
+    await expect(lesson).toContainText('A client writes.');
+    await panel.button('Continue').click();
+    await expect(lesson).toContainText('Lesson complete');
+  };
+  const colorAfterClose = async () => {
+    await lesson.getByRole('button', { name: 'Close' }).click();
+    await expect(lesson).toHaveCount(0);
+    await panel.ready();
+    return panel.run('get color');
+  };
+  await panel.ready();
+  await panel.run('set color mine');
+  await chooseFile(panel, text);
+  await expect(lesson).toContainText('replace or delete your values of: color.');
+  await finish();
+
+  await test.step('the error of an invalid file is above the dialog, and the lesson stays open', async () => {
+    await chooseFile(panel, 'title: [');
+    await expect(window.locator('.toast')).toContainText('Could not start the lesson');
+    const layerOf = (selector: string) =>
+      window.locator(selector).evaluate((element) => Number(getComputedStyle(element).zIndex));
+    expect(await layerOf('[data-sonner-toaster]')).toBeGreaterThan(await layerOf('.dialog'));
+    await window.keyboard.press('Escape');
+  });
+  expect(await colorAfterClose()).toContain('"mine"');
+
+  await chooseFile(panel, text);
+  await panel.button('Run on my cluster instead').click();
+  await expect(lesson).toContainText(/Your cluster.*Continue only if/s);
+  await finish();
+  expect(await colorAfterClose()).toContain('"blue"');
 });

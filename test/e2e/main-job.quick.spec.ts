@@ -120,9 +120,9 @@ test('Slow stretches an election on real nodes, and Step holds each of its messa
     await expect(
       window.getByTestId('held-message').filter({ hasText: 'AppendEntries' }).first(),
     ).toBeVisible();
-    await expect(request).toHaveText(`quorumlab:x←1 waiting for n${nodeId}`);
+    await expect(request).toHaveText(`…:x←1 waiting for n${nodeId}`);
     await panel.button('Settle').click();
-    await expect(request).toHaveText(`quorumlab:x←1 OK from n${nodeId}`);
+    await expect(request).toHaveText(`…:x←1 OK from n${nodeId}`);
   });
 
   await test.step('the key is readable after the return to real time', async () => {

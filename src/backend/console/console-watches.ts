@@ -5,6 +5,7 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
 import type { Watch, WatchEvent } from '../../../engine/client/watch.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { APP_PREFIX } from '../../shared/app-prefix.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { shownKey, shownValue } from '../../shared/console/quoting.ts';
@@ -18,7 +19,6 @@ const STEP_MS = 100;
 const VALUE_CHARS_MAX = 200;
 /** The command replies after this time even if no node serves the watch yet. The watch begins later. */
 const START_MS_MAX = 2000;
-const APP_PREFIX = 'quorumlab:';
 
 export interface ConsoleWatchesOptions {
   client: () => Client;

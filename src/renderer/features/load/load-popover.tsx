@@ -107,8 +107,8 @@ function LoadForm() {
       <h2 className="text-title font-semibold">Load generator</h2>
       {lab === null ? (
         <p className="mb-3 text-dim">
-          Real clients read and write keys named <code>load:N</code> over TCP. These keys remain after the
-          load stops. The demo has its own keys, and deletes them.
+          Real clients read and write keys named <code>quorumlab:load:N</code> over TCP. These keys remain
+          after the load stops. The demo has its own keys, and deletes them.
         </p>
       ) : (
         <p className="mb-3 text-dim">

@@ -21,6 +21,9 @@ export type ShownRequest = ClientRequest & { summary?: string };
 
 type Requests = Pick<StepView, 'finished' | 'requests'>;
 
+/** The key of a card's buttons on the user's cluster, which may have a key named x. */
+const OWN_CLUSTER_KEY = `${APP_PREFIX}x`;
+
 export function commandOf(line: string): ConsoleCommand | null {
   const parsed = parseConsoleLine(line);
   return parsed.ok ? parsed.command : null;
@@ -55,8 +58,7 @@ export function requestLine(
   { requests = [], finished = [] }: Requests,
   { cluster }: Mode,
 ): string {
-  // The user's own cluster may have a key named x.
-  const key = cluster === 'own' ? `${APP_PREFIX}x` : 'x';
+  const key = cluster === 'own' ? OWN_CLUSTER_KEY : 'x';
   if (kind === 'read') return `at n${nodeId} get ${key}`;
   if (kind === 'retry') return `retry n${nodeId}`;
   const values = [...requests, ...finished]
@@ -74,11 +76,12 @@ export function requestLabel(line: string): string {
   const [, condition, change] = /^txn if (.+) then (set \S+ \S+)$/.exec(line) ?? [];
   if (change !== undefined) return `If ${condition}: ${requestLabel(change)}`;
   const operation = operationOf(line);
-  if (operation?.command === 'set') return inlineCommand(`${operation.key}←${operation.value}`);
-  if (operation?.command === 'incr') return `${inlineCommand(String(operation.key))}+=${operation.by ?? 1}`;
-  return operation?.command === 'get'
-    ? `Read ${inlineCommand(String(operation.key))}`
-    : withoutPrefixes(line);
+  if (operation === undefined || !('key' in operation)) return withoutPrefixes(line);
+  // The client's card has no room for the prefix, which its tooltip shows.
+  const key = operation.key === OWN_CLUSTER_KEY ? '…:x' : String(operation.key);
+  if (operation.command === 'set') return inlineCommand(`${key}←${operation.value}`);
+  if (operation.command === 'incr') return `${inlineCommand(key)}+=${operation.by ?? 1}`;
+  return operation.command === 'get' ? `Read ${inlineCommand(key)}` : withoutPrefixes(line);
 }
 
 /** A longer reply is shown only as a tooltip. */
