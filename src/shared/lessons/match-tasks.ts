@@ -25,8 +25,14 @@ export function matchTasks(
     .flatMap((task) =>
       stored.filter((old) => !matched.has(old) && isEdit(old, task)).map((old) => ({ old, task })),
     );
-  for (const { old, task } of edits)
-    if (edits.filter((edit) => edit.old === old || edit.task === task).length === 1) matches.set(task, old);
+  // The order distinguishes similar tasks only if no task was added, removed or moved.
+  const inPlace = edits.filter(({ old, task }) => stored.indexOf(old) === current.indexOf(task));
+  const unmoved = current.filter((task, index) => matches.has(task) && matches.get(task) === stored[index]);
+  const hasSameOrder = [current, stored].every(({ length }) => length === unmoved.length + inPlace.length);
+  const candidates = hasSameOrder ? inPlace : edits;
+  for (const { old, task } of candidates)
+    if (candidates.filter((edit) => edit.old === old || edit.task === task).length === 1)
+      matches.set(task, old);
   return matches;
 }
 
