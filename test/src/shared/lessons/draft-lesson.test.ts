@@ -82,6 +82,28 @@ it.each([
   expect(parseLesson(text).steps.at(-1)?.expect).toEqual(expected);
 });
 
+it('expects any leader after a command that was typed while none led', () => {
+  const text = draftLesson([typed('heal', 2200)], { viewAt, now: 3000, canSetTimeouts: true });
+  expect(parseLesson(text).steps.at(-1)?.expect).toEqual(['a leader within 2s']);
+});
+
+it('waits for the leader to step down before it addresses that node as a follower', () => {
+  const withoutMajority = (at) => {
+    const processes = [1, 2, 3].map((id) =>
+      sampleProcess(id, id > 1 && at > id * 1000 ? 'crashed' : 'running'),
+    );
+    const status = sampleStatus(1, { role: at < 3400 ? 'leader' : 'follower', at });
+    const batch = { sequence: 1, at, dropped: 0, items: [{ type: 'status', status }] };
+    return reduceBatch(initialView({ clusterId: 'c', at, processes }), batch);
+  };
+  const lines = [typed('kill n2', 2000), typed('kill n3', 3000), typed('kill n1', 4000)];
+  const text = draftLesson(lines, { viewAt: withoutMajority, now: 4100, canSetTimeouts: true });
+  expect(parseLesson(text).steps.slice(1)).toMatchObject([
+    { do: ['kill follower', 'kill follower'], expect: ['no leader within 5s'] },
+    { do: ['kill follower'] },
+  ]);
+});
+
 it('takes keys and values as they are', () => {
   const lines = [typed('set n1 $money', 1000), typed('at n1 get n1', 1100)];
   const { steps } = parseLesson(draftLesson(lines, { viewAt, now: 1200, canSetTimeouts: true }));
