@@ -17,6 +17,8 @@ declare const URLSearchParams: new (
 
 /** The moves are not compressed, so this also bounds their decoded size. */
 export const LINK_CHARACTERS_MAX = 64_000;
+/** Work also holds the text of every question, and a lesson can have 100,000 characters. */
+const WORK_CHARACTERS_MAX = 1_000_000;
 /** A window keeps this many records of work. */
 export const KEPT_WORK_MAX = 200;
 /** Precedes a move that failed after it had changed the state. */
@@ -148,12 +150,13 @@ export function encodeWork(work: StoredWork): string {
     JSON.stringify(work, (key, value: unknown) =>
       Array.isArray(value) && ['moves', 'current'].includes(key) ? value.map(formatMove) : value,
     ),
+    WORK_CHARACTERS_MAX,
   );
 }
 
 /** Reads version 2. Version 1 has its own reader, legacy/work-v1.ts. */
 export function decodeWork(link: string): StoredWork {
-  const work = decode(link, ['2'], storedWork);
+  const work = decode(link, ['2'], storedWork, WORK_CHARACTERS_MAX);
   for (const { goal } of [...work.tasks, ...work.unplaced]) checkMoveCount(goal?.moves.length ?? 0);
   if (work.current !== 'solution') checkMoveCount(work.current.length);
   return work;
@@ -187,14 +190,14 @@ function parseMove(line: string): SavedMove {
 }
 
 /** Throws if the link would be too long to open. */
-function encode(version: number, json: string): string {
+function encode(version: number, json: string, charactersMax = LINK_CHARACTERS_MAX): string {
   const bytes = new TextEncoder().encode(json);
   const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
   const payload = base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
   const link = `${version}.${checksumOf(payload)}.${payload}`;
-  if (link.length > LINK_CHARACTERS_MAX)
+  if (link.length > charactersMax)
     throw new Error(
-      `The moves need more than the ${LINK_CHARACTERS_MAX} characters of a link. Undo long moves, or save the sandbox as a lesson.`,
+      `The moves need more than the ${charactersMax} characters of a link. Undo long moves, or save the sandbox as a lesson.`,
     );
   return link;
 }
@@ -224,9 +227,10 @@ export function decode<Content>(
   link: string,
   versions: readonly string[],
   schema: z.ZodType<Content>,
+  charactersMax = LINK_CHARACTERS_MAX,
 ): Content {
-  if (link.length > LINK_CHARACTERS_MAX)
-    throw new Error(`The link is longer than the limit of ${LINK_CHARACTERS_MAX} characters.`);
+  if (link.length > charactersMax)
+    throw new Error(`The link is longer than the limit of ${charactersMax} characters.`);
   const version = /^(\d{1,6})\./.exec(link)?.[1];
   if (version !== undefined && !versions.includes(version))
     throw new Error(

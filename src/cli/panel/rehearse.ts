@@ -60,7 +60,11 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
   if (flags.link !== undefined) {
     if (name === undefined)
       throw new UsageError('--link needs a lesson. Run "quorumlab lesson FILE --link LINK".');
-    return checkLinks(name, await load(name, flags), flags.link, flags);
+    const lesson = await load(name, flags);
+    const texts = flags.link.filter((text) => text !== '-');
+    // The link of a long quiz exceeds the limit of a command line.
+    if (texts.length < flags.link.length) texts.push(await readText(process.stdin, 'document'));
+    return checkLinks(name, lesson, texts, flags);
   }
   const names = flags.all ? await lessonNames(flags.lessonsDir) : name === undefined ? [] : [name];
   if (names.length === 0) return list(flags);

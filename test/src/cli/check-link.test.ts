@@ -44,6 +44,11 @@ test.each([
   expect(await grade([text])).toEqual(await grade([right]));
 });
 
+test('"-" reads links from standard input', async () => {
+  const piped = await runHere(['lesson', file, '--link', '-'], { input: `${right}\r\n${wrong}\r\n` });
+  expect(piped).toEqual(await grade([right, wrong]));
+});
+
 test.each([
   ['lines', [`${right}\n${wrong}\n${right}`], ['correct', 'wrong'], 1],
   ['flags', [right, wrong], ['correct', 'wrong'], 1],

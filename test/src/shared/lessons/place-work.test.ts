@@ -64,6 +64,55 @@ test.each([
   if (after.length === 1) expect(choicesOf(edit(reopened, after, [votes]))).toEqual({ 1: 2 });
 });
 
+const placedIn = (before, after) => [
+  choicesOf(edit(workOf({ 1: 1 }), [ask(before, ['Yes', 'No'])], [ask(after, ['Yes', 'No'])])),
+  choicesOf(edit(workOf({ 1: 1 }), [ask('Which?', [before, 'Other'])], [ask('Which?', [after, 'Other'])])),
+];
+
+test.each([
+  ['Can a leader commit an entry of an earlier term?', 'Can a follower commit an entry of an earlier term?'],
+  ['Can a leader commit an entry?', 'Can a partitioned leader commit an entry?'],
+  ['Does n1 vote for n2?', 'Does n2 vote for n1?'],
+  ['Before the fsync', 'After the fsync'],
+  ['A majority', 'A minority'],
+  ['It is safe', 'It is unsafe'],
+  ['A quorum is left', 'No quorum is left'],
+  ['One of them', 'None of them'],
+  ['It is now up', 'It is not up'],
+  ['Node A', 'Node B'],
+  ['A, B, C', 'B, A, C'],
+  ['n1, n2 and n3', 'n1 and n3'],
+  ['term >= 3', 'term > 3'],
+  ['term = 3', 'term != 3'],
+  ['1.5 s', '15 s'],
+  ['Index 1', 'Index -1'],
+  ['领导者会提交该条目', '领导者不会提交该条目'],
+])('"%s" is replaced by "%s", as a question and as a chosen option', (before, after) => {
+  expect(placedIn(before, after)).toEqual([{}, {}]);
+});
+
+test.each([
+  ['Teh entry is comited', 'The entry is committed.'],
+  ['Does follower recieve it it', 'Does a follower receive it?'],
+  ['The commit index', 'The `commitIndex`'],
+  ['It cant vote', 'It can’t vote'],
+  ['Der Anfuhrer wechselt', 'Der Anführer wechselt'],
+])('"%s" is corrected to "%s", as a question and as a chosen option', (before, after) => {
+  expect(placedIn(before, after)).toEqual([{ 1: 1 }, { 1: 1 }]);
+});
+
+test('a repeated question keeps each answer if its typo is corrected', () => {
+  const typo = ask(VOTES.replace('elect', 'elct'), COUNTS);
+  for (const second of [typo, votes])
+    expect(choicesOf(edit(workOf({ 1: 1, 2: 3 }), [typo, second], [votes, votes]))).toEqual({ 1: 1, 2: 3 });
+});
+
+test('the work on a lesson of the greatest length fits into a link', () => {
+  const steps = Array.from({ length: 800 }, (_, index) => ask(`${'问'.repeat(50)}${index}`, ['是', '否']));
+  const choices = Object.fromEntries(steps.map((_, index) => [index + 1, 2]));
+  expect(choicesOf(edit(workOf(choices), steps, steps))).toEqual(choices);
+});
+
 test('an answer does not move to a similar question that the reader left open', () => {
   const similar = ask(VOTES.replace('elect', 'select'), COUNTS);
   expect(choicesOf(edit(workOf({ 1: 2 }), [votes, similar], [similar]))).toEqual({});
