@@ -27,7 +27,7 @@ export function addRehearse(program: Command): void {
     )
     .option('--report <page>', 'save the same run as an HTML report with its steps and recording')
     .addOption(
-      new Option('--link <link>', "report the answers and replay the moves in a student's playground link")
+      new Option('--link <link>', "grade a student's playground link; - reads links from standard input")
         .argParser((link: string, links: string[] = []) => [...links, link])
         .conflicts(['all', 'repeat', 'pace', 'seed', 'engine', 'recording', 'report']),
     )
