@@ -15,7 +15,8 @@ export function upgradeLesson(lesson: Lesson): Lesson {
       solution: written.solution.map(upgradeLine),
       expect: written.expect.map(upgradeExpectation),
     };
-    return { ...withLines(step, lines), written };
+    // In format 1, a digit after `$dead` is text. The 0 ends the variable.
+    return { ...replaceInTexts(withLines(step, lines), /\$dead(?=\d)/g, '$$dead0'), written };
   });
   return { ...lesson, sandbox: lesson.sandbox && legacyKind(lesson.sandbox), steps };
 }
@@ -52,13 +53,21 @@ function upgradeExpectation(written: string): string {
 /** Returns the lesson with the lines of its file, on which the checksums of work depend. */
 export function asWritten(lesson: Lesson): Lesson {
   if (lesson.format !== 1) return lesson;
-  const steps = lesson.steps.map(({ written, ...step }) => (written ? withLines(step, written) : step));
+  const steps = lesson.steps.map(({ written, ...step }) =>
+    written ? withLines(replaceInTexts(step, /\$dead0/g, '$$dead'), written) : step,
+  );
   return { ...lesson, sandbox: lesson.sandbox && sandboxInFormat1(lesson.sandbox), steps };
 }
 
 /** Returns the value of `sandbox` that selects the same switches in format 1. */
 export function sandboxInFormat1(kind: SandboxKind): SandboxKind {
   return legacyKind(kind) === 'legacy-paper' ? 'paper' : true;
+}
+
+function replaceInTexts(step: Step, pattern: RegExp, replacement: string): Step {
+  return JSON.parse(JSON.stringify(step), (_, value: unknown) =>
+    typeof value === 'string' ? value.replace(pattern, replacement) : value,
+  );
 }
 
 function withLines(step: Step, lines: NonNullable<Step['written']>): Step {

@@ -12,7 +12,7 @@ import { writeRate } from './speed-expectations.ts';
 
 interface Name {
   means: string;
-  /** `ordinal` is the digit of `$dead1` to `$dead9`. */
+  /** `ordinal` is the digit of `$dead1` to `$dead9`. `$dead0` equals `$dead`. */
   value(seen: Observation, ordinal?: number): string;
 }
 
@@ -142,7 +142,7 @@ export function sampleText(text: string): string {
 
 /** Other words with a `$` stay as they are, because a value may have one. */
 function replaceNames(text: string, nameValue: (name: string, ordinal?: number) => string): string {
-  return text.replace(/\$([a-z]+)((?<=\$dead)[1-9])?/gi, (written, name: string, digit?: string) =>
+  return text.replace(/\$([a-z]+)((?<=\$dead)\d)?/gi, (written, name: string, digit?: string) =>
     Object.hasOwn(NAMES, name) ? nameValue(name, digit ? Number(digit) : undefined) : written,
   );
 }
