@@ -133,7 +133,10 @@ export function untriggeredClause(
 
 /** Returns what the nodes did, oldest first, followed by what is true now. */
 export function faultStory(result: IncidentStatus, view: ClusterView): string[] {
-  const { observations, faults } = result;
+  const { faults } = result;
+  const observations = result.observations.filter(
+    (observation, position, all) => !isDisproved(observation, all.slice(position + 1)),
+  );
   const past = observations.flatMap((observation, position) => {
     const later = observations.slice(position + 1);
     if (later.some((other) => topicOf(other) === topicOf(observation))) return [];
@@ -157,6 +160,14 @@ function merged(sentences: readonly { name: string; text: string }[]): string[] 
     subjects.set(rest, isSubject ? [...(subjects.get(rest) ?? []), name] : []);
   }
   return [...subjects].map(([rest, names]) => `${listed(names.toSorted())}${rest}`);
+}
+
+/** A node that turns out to have diverged reached the leader's commit index in another history. */
+function isDisproved({ kind, nodeId }: FaultObservation, later: readonly FaultObservation[]): boolean {
+  return (
+    kind === 'caughtUp' &&
+    later.some((each) => each.kind === 'alarmRaised' && each.alarm === 'diverged' && each.nodeId === nodeId)
+  );
 }
 
 /** Only the newest observation of a topic is reported. */
@@ -197,7 +208,10 @@ function sentenceOf(
     case 'alarmRaised':
       if (observation.alarm === 'noSpace') return `${name} could not append entries and raised an alarm.`;
       if (observation.alarm === 'diskHung') return `${name} reported a stalled disk.`;
-      return observation.alarm === 'diverged' ? `${alarmSentence('diverged', name)}.` : null;
+      if (observation.alarm !== 'diverged') return null;
+      return find(later, 'caughtUp', nodeId)
+        ? `${name}'s log had diverged.`
+        : `${alarmSentence('diverged', name)}.`;
     case 'snapshotFailed':
       return `${name} aborted a snapshot after an error.`;
     case 'alarmCleared':

@@ -328,6 +328,16 @@ test('Kill leader has the count of its incident', () => {
   expect(killLeaderCount(viewAfter(...items, incident({ setup }))).acknowledged).toBe(90);
 });
 
+const DIVERGED = seen('alarmRaised', 2, { alarm: 'diverged' });
+
+test.each([
+  ["n2 restarted. n2's log has diverged.", [...BACK, DIVERGED]],
+  ["n2's log had diverged. n2 restarted and caught up.", [...BACK, DIVERGED, ...BACK]],
+])('the story of a diverged node: %s', (story, observations) => {
+  const view = viewAfter(ended([KILL], ...observations));
+  expect(faultStory(incidentStatus(view), view).join(' ')).toBe(`${story} The leader did not change.`);
+});
+
 const killLeaderAt = (stage: string) => ({
   type: 'experiment',
   experiment: { stage, victim: 2, acknowledged: 20 },
