@@ -99,12 +99,6 @@ export function readItem(line: string): BulkItem | string {
   }
 }
 
-/** Omits the items that have expired by the local clock. Writing such an item would delete a live key of the same name. */
-export function withoutExpired(items: readonly BulkItem[]): BulkItem[] {
-  const now = Date.now();
-  return items.filter(([, , expiry]) => (expiry?.expiresAt ?? Infinity) > now);
-}
-
 export interface BackupProgress {
   keys: number;
   /** Keys of the whole backup. An estimate while a backup is taken. */

@@ -3,9 +3,9 @@
 
 import { JsonText } from '../protocol/bytes/json-text.ts';
 import type { ClientKey } from '../protocol/json-lines/client-value.ts';
-import { withoutExpired } from './backup-file.ts';
 import type { BulkItem, Client } from './client-api.ts';
 import { ClientError } from './client-error.ts';
+import { withoutExpired } from './expired-items.ts';
 
 /** Where a restore that ended early goes on, with the same file. */
 export interface RestorePoint {
@@ -45,7 +45,7 @@ const OF_ETCD = /^(etcdserver|grpc): /;
 
 /** Keys that are not in the backup stay as they are. After an error it can go on from what it had reached. */
 export async function restoreItems(
-  client: Pick<Client, 'txn'>,
+  client: Pick<Client, 'txn' | 'run'>,
   items: AsyncIterable<BulkItem>,
   { from, signal, onProgress = () => {} }: RestoreOptions = {},
 ): Promise<RestoreProgress> {
@@ -63,7 +63,7 @@ export async function restoreItems(
       done = { ...done, ...change, reached: { began, done: done.reached.done + items.length } };
       onProgress(done);
     };
-    const live = withoutExpired(items);
+    const live = await withoutExpired(client, items);
     const expired = done.expired + items.length - live.length;
     if (live.length === 0) return goOn({ expired });
     try {

@@ -42,7 +42,8 @@ class OneNode {
     this.keyspace.apply(this.keyspace.lastApplied + 1, 1, data);
   }
 
-  readonly client: Pick<Client, 'backup' | 'txn'> = {
+  readonly client: Pick<Client, 'backup' | 'txn' | 'run'> = {
+    run: async () => ({ time: this.keyspace.time }),
     backup: () => this.#backup(),
     txn: (request) => {
       if (request instanceof JsonText) throw new Error('not in this test');
@@ -90,7 +91,6 @@ async function* each(lines: readonly string[]): AsyncGenerator<string> {
   yield* lines;
 }
 
-/** Later than the local clock, by which a restore skips expired entries. */
 const NOW = Date.UTC(2200, 0, 1);
 const json = fc.oneof(
   fc

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { leads, ScriptedNode } from '../../engine/client/scripted-node.ts';
 import { DEADLINE_MS, program, TestCluster } from './harness.ts';
 import { runHere } from './run-here.ts';
@@ -50,6 +50,24 @@ test.each([
   );
   expect(JSON.parse(stdout)).toMatchObject({ count, expired: 1 });
   expect((await run(['get', 'ticket'])).stdout).toBe('new\n');
+});
+
+test.each([
+  ['bulk-set', -1],
+  ['bulk-set', 1],
+  ['restore', -1],
+  ['restore', 1],
+])("%s uses the cluster's clock if the local one is off by %d day", async (command, days) => {
+  const [now, hourMs] = [Date.now(), 3_600_000];
+  await run(['bulk-set', 'expired=new', 'unexpired=new']);
+  const items = `{"key":"expired","value":"old","expires_at":${now - hourMs}}
+{"key":"unexpired","value":"old","expires_at":${now + hourMs}}`;
+  const backup = `{"format":"quorumlab-backup","version":1}\n${items}\n{"end":true,"keys":2}\n`;
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(now + days * 24 * hourMs);
+  onTestFinished(() => clock.mockRestore());
+  await run([command], command === 'restore' ? backup : items);
+  expect((await run(['get', 'expired'])).stdout).toBe('new\n');
+  expect((await run(['get', 'unexpired'])).stdout).toBe('old\n');
 });
 
 test('restore exits with 1 if the cluster rejects a key', async () => {
