@@ -41,8 +41,15 @@ export function electionsOf({ observations }: FaultResult): WonElection[] {
   );
 }
 
+/** The part of a FailoverGap that relates it to an incident. */
+export interface FailoverSpan {
+  id: number;
+  lastAcknowledgedAt: number;
+  firstAcknowledgedAt: number | null;
+}
+
 /** Returns the failovers that overlap the incident. */
-export function failoversOf<Gap extends { lastAcknowledgedAt: number; firstAcknowledgedAt: number | null }>(
+export function failoversOf<Gap extends FailoverSpan>(
   { startedAt, endedAt }: FaultResult,
   failovers: readonly Gap[],
 ): Gap[] {

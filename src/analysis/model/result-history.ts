@@ -1,6 +1,11 @@
 // The results of the incidents since the launch, reduced to the values that a comparison needs.
-import type { FailoverGap } from './cluster-view.ts';
-import { electionsOf, type FaultResult, failoversOf, type IncidentSetup } from './fault-result.ts';
+import {
+  electionsOf,
+  type FailoverSpan,
+  type FaultResult,
+  failoversOf,
+  type IncidentSetup,
+} from './fault-result.ts';
 
 const RESULTS_MAX = 100;
 
@@ -15,7 +20,7 @@ export interface ResultSummary extends Pick<FaultResult, 'id' | 'faults' | 'verd
 export function withResult(
   history: readonly ResultSummary[] | undefined,
   result: FaultResult | null,
-  failovers: readonly FailoverGap[],
+  failovers: readonly FailoverSpan[],
 ): readonly ResultSummary[] | undefined {
   if (result?.setup === undefined) return history;
   const { id, faults, verdict, setup } = result;
