@@ -9,6 +9,7 @@ const REPLICA = [
   'engine/platform',
   'engine/kv',
   'engine/storage',
+  'engine/server',
   'engine/replica',
 ];
 const PURE = [...REPLICA, 'src/analysis', 'src/sandbox/memory'];
@@ -28,6 +29,7 @@ const AREAS = {
   'engine/platform': { uses: ['engine/protocol'], types: ['engine/raft'] },
   'engine/kv': { uses: ['engine/protocol', 'engine/raft'], packages: ['sorted-btree'] },
   'engine/storage': { uses: ['engine/protocol', 'engine/raft', 'engine/platform', 'engine/kv'] },
+  'engine/server': { uses: ['engine/protocol', 'engine/raft', 'engine/platform', 'engine/kv'] },
   'engine/replica': { uses: REPLICA },
   'engine/client': { uses: ['engine/protocol'], node: true },
   'engine/node': {
@@ -109,8 +111,8 @@ const AREAS = {
       ...APPLICATION,
       'engine/node',
       'engine/storage',
-      'engine/replica/api/json-lines/auth.ts',
-      'engine/replica/requests/client-protocol.ts',
+      'engine/server/json-lines/auth.ts',
+      'engine/server/requests/client-protocol.ts',
       'src/harness/bench',
       'src/lab',
       'src/sandbox/rule-language',
@@ -129,7 +131,8 @@ const AREAS = {
 /** The parts of an area, lowest first. A part may import only parts in earlier groups. */
 const ORDERS = {
   'engine/protocol': [['bytes', 'control'], ['operations'], ['peer', 'json-lines', 'redis']],
-  'engine/replica': [['requests'], ['api'], ['driver'], ['replica.ts'], ['runtime']],
+  'engine/server': [['requests'], ['json-lines', 'redis']],
+  'engine/replica': [['driver'], ['steps'], ['replica.ts'], ['runtime']],
   'src/analysis': [
     ['model'],
     ['timeline', 'logs'],
@@ -238,13 +241,6 @@ module.exports = {
   forbidden: [
     ...Object.entries(AREAS).flatMap(areaRules),
     ...Object.entries(ORDERS).flatMap(orderRules),
-    forbid(
-      'requests and protocols do not reach storage',
-      ['engine/replica/api', 'engine/replica/requests'].map(at),
-      {
-        path: at('engine/storage'),
-      },
-    ),
     forbid('the simulator runs only pure code', at('src/harness/simulator'), {
       path: '^(engine|src)/',
       pathNot: [...PURE, 'src/harness/simulator'].map(at),

@@ -165,8 +165,7 @@ const PARTS = [
     what: 'property tests of the codecs, parsers, keyspace and client',
     files: [
       'test/engine/protocol/',
-      'test/engine/replica/api/',
-      'test/engine/replica/requests/',
+      'test/engine/server/',
       'test/engine/kv/',
       'test/engine/storage/format.test.ts',
       'test/engine/node/peers/',

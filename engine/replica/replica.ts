@@ -15,12 +15,17 @@ import type { HostEvent, NodeEvent, NodeStatus } from '../protocol/control/node-
 import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { NodeId, RaftEvent } from '../raft/types.ts';
+import { JsonLinesHandler } from '../server/json-lines/handler.ts';
+import { JsonRequests } from '../server/json-lines/requests.ts';
+import { RespServer } from '../server/redis/server.ts';
+import { ClientCounters } from '../server/requests/client-counters.ts';
+import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from '../server/requests/client-limits.ts';
+import { ClientPort } from '../server/requests/client-port.ts';
+import { type ClockNote, ClusterTime } from '../server/requests/cluster-time.ts';
+import { RequestQueue } from '../server/requests/request-queue.ts';
 import { listRecoverySteps } from '../storage/recovery-steps.ts';
 import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
 import type { LogStore, Recovered } from '../storage/types.ts';
-import { JsonLinesHandler } from './api/json-lines/handler.ts';
-import { JsonRequests } from './api/json-lines/requests.ts';
-import { RespServer } from './api/redis/server.ts';
 import { Alarms } from './driver/alarms.ts';
 import { readEntries } from './driver/entry-reader.ts';
 import { EntryTimes } from './driver/entry-times.ts';
@@ -36,14 +41,9 @@ import { tickIntervalMsOf } from './driver/raft-options.ts';
 import { recoveryEvent } from './driver/recovery-event.ts';
 import { RecoveryTracker } from './driver/recovery-tracker.ts';
 import { buildStatus, type OriginStatus, statusReplyOf } from './driver/status-builder.ts';
-import { StepMode } from './driver/step-mode.ts';
 import { Ticker } from './driver/ticker.ts';
 import { Watchdog } from './driver/watchdog.ts';
-import { ClientCounters } from './requests/client-counters.ts';
-import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './requests/client-limits.ts';
-import { ClientPort } from './requests/client-port.ts';
-import { type ClockNote, ClusterTime } from './requests/cluster-time.ts';
-import { RequestQueue } from './requests/request-queue.ts';
+import { StepMode } from './steps/step-mode.ts';
 
 export interface ReplicaParts {
   config: NodeConfig;

@@ -3,7 +3,7 @@ import type { Server as HttpServer } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ByteStream } from '../../platform/byte-stream.ts';
 import type { Logger } from '../../platform/log.ts';
-import type { ClientPort } from '../../replica/requests/client-port.ts';
+import type { ClientPort } from '../../server/requests/client-port.ts';
 import { type Listening, type ListenOptions, listen } from '../peers/listen.ts';
 import { acceptClients, type ClientTls } from './client-tls.ts';
 import { createPagesServer, type HttpPages } from './http-endpoints.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../client/tls/tls-failure.ts';
 import type { Logger } from '../../platform/log.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
-import { type ClientProtocol, recognizeProtocol } from '../../replica/requests/client-protocol.ts';
+import { type ClientProtocol, recognizeProtocol } from '../../server/requests/client-protocol.ts';
 import type { NodeTls } from '../tls/node-tls.ts';
 
 const HANDSHAKE_MS_MAX = 10_000;

@@ -2,8 +2,8 @@
 
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
-import type { ClientCounters } from '../../replica/requests/client-counters.ts';
-import { acceptsPassword } from '../../replica/requests/password.ts';
+import type { ClientCounters } from '../../server/requests/client-counters.ts';
+import { acceptsPassword } from '../../server/requests/password.ts';
 import type { HealthCheck, HttpPages } from './http-endpoints.ts';
 import type { Metrics, TlsSources } from './metrics.ts';
 

@@ -2,7 +2,7 @@
 import { Counter, Gauge, Registry } from 'prom-client';
 import { ALARMS, type NodeStatus } from '../../protocol/control/node-status.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { ClientCounters } from '../../replica/requests/client-counters.ts';
+import type { ClientCounters } from '../../server/requests/client-counters.ts';
 import type { NodeTls } from '../tls/node-tls.ts';
 import type { TlsFailureCounts } from './tls-failure-counts.ts';
 

@@ -103,7 +103,7 @@ interface ListedItem extends KeyValue {
 
 /**
  * Expiries are kept in the cluster's time. `datesAhead`, in milliseconds, turns them into dates for the client; see
- * replica/requests/cluster-time.ts.
+ * server/requests/cluster-time.ts.
  */
 function itemsMember(items: readonly ListedItem[], datesAhead: number, valueBytesMax = Infinity): string {
   const listed = items.map((item) => {

@@ -1,5 +1,5 @@
 // The Redis commands that a node knows, with arity, flags and key positions as in Redis 7.
-// They are implemented in engine/replica/api/redis/commands.
+// They are implemented in engine/server/redis/commands.
 
 export interface RespCommandSpec {
   /** Lower case; a subcommand's is `client|id`. */

@@ -7,15 +7,15 @@ import { withReasonText } from '../../protocol/control/reason-text.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { Ready, SoftState } from '../../raft/ready.ts';
 import type { Entry, Message, RaftEvent } from '../../raft/types.ts';
+import type { MemberRequests } from '../../server/json-lines/member-requests.ts';
+import type { JsonRequests } from '../../server/json-lines/requests.ts';
+import type { Watches } from '../../server/json-lines/watches.ts';
+import type { RespServer } from '../../server/redis/server.ts';
+import type { ClientCounters } from '../../server/requests/client-counters.ts';
+import type { ClientPort } from '../../server/requests/client-port.ts';
+import type { ClusterTime } from '../../server/requests/cluster-time.ts';
+import type { RequestQueue } from '../../server/requests/request-queue.ts';
 import type { LogStore } from '../../storage/types.ts';
-import type { MemberRequests } from '../api/json-lines/member-requests.ts';
-import type { JsonRequests } from '../api/json-lines/requests.ts';
-import type { Watches } from '../api/json-lines/watches.ts';
-import type { RespServer } from '../api/redis/server.ts';
-import type { ClientCounters } from '../requests/client-counters.ts';
-import type { ClientPort } from '../requests/client-port.ts';
-import type { ClusterTime } from '../requests/cluster-time.ts';
-import type { RequestQueue } from '../requests/request-queue.ts';
 import type { EntryTimes } from './entry-times.ts';
 import type { EventRecorder } from './event-recorder.ts';
 import type { HistoryCheck } from './history-check.ts';
@@ -55,7 +55,7 @@ export interface HostLoopParts {
 export interface TurnLimits {
   turnMsMax?: number;
   appliedAtOnceMax?: number;
-  /** Of watches: see replica/api/json-lines/watches.ts. */
+  /** Of watches: see server/json-lines/watches.ts. */
   looksMax?: number;
 }
 

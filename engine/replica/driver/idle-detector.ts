@@ -1,6 +1,6 @@
 // Detects when a node's status stops changing, so that the node can wake and report less often.
 import type { Raft } from '../../raft/raft.ts';
-import type { ClientCounters } from '../requests/client-counters.ts';
+import type { ClientCounters } from '../../server/requests/client-counters.ts';
 import type { EventRecorder } from './event-recorder.ts';
 
 export interface IdleDetectorOptions {

@@ -7,8 +7,8 @@ import type { PeerTransport } from '../../platform/peers.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { MemberForwarder } from '../api/json-lines/member-forwarder.ts';
-import { MemberRequests } from '../api/json-lines/member-requests.ts';
+import { MemberForwarder } from '../../server/json-lines/member-forwarder.ts';
+import { MemberRequests } from '../../server/json-lines/member-requests.ts';
 import { MemberAddresses } from './member-addresses.ts';
 import { MemberLookup } from './member-lookup.ts';
 

@@ -17,8 +17,8 @@ import { VERSION } from '../../protocol/control/version.ts';
 import type { RequestId } from '../../protocol/json-lines/line.ts';
 import { type StatusReply, statusReply } from '../../protocol/json-lines/reply.ts';
 import type { CoreStatus } from '../../raft/status.ts';
+import type { ClientCounters } from '../../server/requests/client-counters.ts';
 import type { LogStoreStatus } from '../../storage/types.ts';
-import type { ClientCounters } from '../requests/client-counters.ts';
 import type { FollowerLag } from './follower-lag.ts';
 import type { NodeSnapshots } from './node-snapshots.ts';
 

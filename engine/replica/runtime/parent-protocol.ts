@@ -12,7 +12,7 @@ import type { NodeFaults } from '../../protocol/control/faults.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import { ActionRefused } from '../driver/node-actions.ts';
-import type { StepMode } from '../driver/step-mode.ts';
+import type { StepMode } from '../steps/step-mode.ts';
 import type { NodeHost } from './running-node.ts';
 import { carryOutStep, holdInParent } from './serve-steps.ts';
 import { StatusTimer } from './status-timer.ts';

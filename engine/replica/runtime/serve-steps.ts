@@ -1,7 +1,7 @@
 // Handles the step mode requests of the parent process.
 import type { NodeMessage } from '../../protocol/control/control.ts';
 import type { Explanation, StepRequest } from '../../protocol/control/step-request.ts';
-import type { HoldMessages, StepMode } from '../driver/step-mode.ts';
+import type { HoldMessages, StepMode } from '../steps/step-mode.ts';
 import { capture, messageOf } from './captured-message.ts';
 
 /** The parent holds the messages, so that they survive this process. */

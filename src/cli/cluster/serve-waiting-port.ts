@@ -17,12 +17,12 @@ import {
 } from '../../../engine/protocol/json-lines/reply.ts';
 import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { ClientAuth } from '../../../engine/replica/api/json-lines/auth.ts';
+import { ClientAuth } from '../../../engine/server/json-lines/auth.ts';
 import {
   byteOrderMarkBytes,
   type ClientProtocol,
   recognizeProtocol,
-} from '../../../engine/replica/requests/client-protocol.ts';
+} from '../../../engine/server/requests/client-protocol.ts';
 import { startupError } from '../common/exit-code.ts';
 import { remark } from '../common/terminal.ts';
 import type { StartingNode } from './serve-peer-query.ts';

@@ -5,9 +5,9 @@ import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { openClientServer } from '../../../engine/node/server/client-server.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { DEFAULT_JSON_LIMITS } from '../../../engine/protocol/json-lines/line.ts';
-import { ClientAuth } from '../../../engine/replica/api/json-lines/auth.ts';
-import { JsonLinesHandler } from '../../../engine/replica/api/json-lines/handler.ts';
-import { ClientPort } from '../../../engine/replica/requests/client-port.ts';
+import { ClientAuth } from '../../../engine/server/json-lines/auth.ts';
+import { JsonLinesHandler } from '../../../engine/server/json-lines/handler.ts';
+import { ClientPort } from '../../../engine/server/requests/client-port.ts';
 import type { EtcdGateway } from './gateway.ts';
 import { EtcdRequests } from './requests.ts';
 

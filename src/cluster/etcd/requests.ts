@@ -35,9 +35,9 @@ import {
 } from '../../../engine/protocol/json-lines/result.ts';
 import { decodeCursor, encodeCursor } from '../../../engine/protocol/json-lines/scan-cursor.ts';
 import type { Command, Operation } from '../../../engine/protocol/operations/command.ts';
-import type { ClientRequest } from '../../../engine/replica/api/json-lines/handler.ts';
-import type { ClientConnection } from '../../../engine/replica/requests/client-connection.ts';
-import { LatencyWindow } from '../../../engine/replica/requests/latency-window.ts';
+import type { ClientRequest } from '../../../engine/server/json-lines/handler.ts';
+import type { ClientConnection } from '../../../engine/server/requests/client-connection.ts';
+import { LatencyWindow } from '../../../engine/server/requests/latency-window.ts';
 import { EtcdError, type EtcdGateway, isTooLarge } from './gateway.ts';
 import { NotInEtcd } from './operations.ts';
 import { RequestOrder } from './request-order.ts';

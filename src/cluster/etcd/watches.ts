@@ -12,7 +12,7 @@ import {
   watchReply,
   watchTooLargeLine,
 } from '../../../engine/protocol/json-lines/watch.ts';
-import type { ClientConnection } from '../../../engine/replica/requests/client-connection.ts';
+import type { ClientConnection } from '../../../engine/server/requests/client-connection.ts';
 import type { AnswerHeader } from './answers.ts';
 import { type EtcdGateway, type EtcdStream, isTooLarge } from './gateway.ts';
 import { type EtcdKeyValue, storedOf } from './operations.ts';

@@ -1,9 +1,9 @@
 // The CLIENT command of the Sentinel, with the replies and errors of Redis 7.0.
 import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
-import { nameRefusal } from '../../../engine/replica/api/redis/commands/connection.ts';
-import { SYNTAX_ERROR } from '../../../engine/replica/api/redis/errors.ts';
-import { parseInt64 } from '../../../engine/replica/api/redis/numbers.ts';
-import * as resp from '../../../engine/replica/api/redis/reply.ts';
+import { nameRefusal } from '../../../engine/server/redis/commands/connection.ts';
+import { SYNTAX_ERROR } from '../../../engine/server/redis/errors.ts';
+import { parseInt64 } from '../../../engine/server/redis/numbers.ts';
+import * as resp from '../../../engine/server/redis/reply.ts';
 import type { Arity } from './sentinel-replies.ts';
 
 /** A connection as CLIENT reports it. Times are those of the monitor's clock. */

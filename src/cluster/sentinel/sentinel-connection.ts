@@ -6,11 +6,11 @@ import {
   NO_PASSWORD,
   nameRefusal,
   WRONG_PASSWORD,
-} from '../../../engine/replica/api/redis/commands/connection.ts';
-import { SYNTAX_ERROR } from '../../../engine/replica/api/redis/errors.ts';
-import { RespParser } from '../../../engine/replica/api/redis/parser.ts';
-import * as resp from '../../../engine/replica/api/redis/reply.ts';
-import { REDIS_VERSION } from '../../../engine/replica/api/redis/settings.ts';
+} from '../../../engine/server/redis/commands/connection.ts';
+import { SYNTAX_ERROR } from '../../../engine/server/redis/errors.ts';
+import { RespParser } from '../../../engine/server/redis/parser.ts';
+import * as resp from '../../../engine/server/redis/reply.ts';
+import { REDIS_VERSION } from '../../../engine/server/redis/settings.ts';
 import { CLIENT_ARITIES, clientReply, type SentinelClient } from './client-command.ts';
 import type { ClusterMonitor } from './cluster-monitor.ts';
 import {

@@ -1,7 +1,7 @@
 // The replies to SENTINEL and INFO, with the fields and errors of Redis 7.0.
 import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
-import * as resp from '../../../engine/replica/api/redis/reply.ts';
-import { REDIS_VERSION } from '../../../engine/replica/api/redis/settings.ts';
+import * as resp from '../../../engine/server/redis/reply.ts';
+import { REDIS_VERSION } from '../../../engine/server/redis/settings.ts';
 import { type ClusterMonitor, DOWN_AFTER_MS, FAILOVER_TIMEOUT_MS, type Instance } from './cluster-monitor.ts';
 
 /** A null value omits the field. */

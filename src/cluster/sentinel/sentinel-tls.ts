@@ -5,7 +5,7 @@ import { openNodeTls } from '../../../engine/node/tls/node-tls.ts';
 import { SILENT_LOG } from '../../../engine/platform/log.ts';
 import { byteStringFromText } from '../../../engine/protocol/bytes/byte-string.ts';
 import type { NodeConfig } from '../../../engine/protocol/control/node-config.ts';
-import * as resp from '../../../engine/replica/api/redis/reply.ts';
+import * as resp from '../../../engine/server/redis/reply.ts';
 
 export type SentinelTlsSettings = Pick<NodeConfig, 'tlsCert' | 'tlsKey' | 'tlsCa' | 'tlsClientAuth'>;
 

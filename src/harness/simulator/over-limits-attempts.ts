@@ -1,7 +1,7 @@
 // Requests that are a little over one of the limits, and the replies that docs/reference/json-protocol.md and docs/reference/redis.md promise.
 
 import type { Random } from '../../../engine/platform/random.ts';
-import { bulks } from '../../../engine/replica/api/redis/reply.ts';
+import { bulks } from '../../../engine/server/redis/reply.ts';
 import type { SizeLimits } from './plan-limits.ts';
 import type { Protocol } from './wire.ts';
 

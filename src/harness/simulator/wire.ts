@@ -6,8 +6,8 @@ import { JsonLineSplitter } from '../../../engine/protocol/bytes/json-line-split
 import type { Command, Expiry, Operation, Proposal } from '../../../engine/protocol/operations/command.ts';
 import { sessionName } from '../../../engine/protocol/operations/session-name.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { bulks } from '../../../engine/replica/api/redis/reply.ts';
-import { RespReplyReader } from '../../../engine/replica/api/redis/reply-reader.ts';
+import { bulks } from '../../../engine/server/redis/reply.ts';
+import { RespReplyReader } from '../../../engine/server/redis/reply-reader.ts';
 import type { SimulatedStream } from '../../sandbox/memory/stream.ts';
 
 export type ClientRequest =

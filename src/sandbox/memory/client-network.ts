@@ -1,7 +1,7 @@
 // The client ports of a memory host, and the connections to them.
 
-import type { ClientPort } from '../../../engine/replica/requests/client-port.ts';
 import type { ClientListener } from '../../../engine/replica/runtime/node-platform.ts';
+import type { ClientPort } from '../../../engine/server/requests/client-port.ts';
 import { type MemoryProcess, NO_JITTER } from './memory-process.ts';
 import { type Line, SimulatedStream } from './stream.ts';
 import type { World } from './world.ts';

@@ -24,7 +24,7 @@ import { writeReply } from '../../../engine/protocol/json-lines/reply.ts';
 import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
 import type { Expiry, Operation, StoredValue } from '../../../engine/protocol/operations/command.ts';
 import { encodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
-import { Backups } from '../../../engine/replica/api/json-lines/backups.ts';
+import { Backups } from '../../../engine/server/json-lines/backups.ts';
 import { byteString } from '../protocol/operations/arbitraries.ts';
 import { checkProperty } from '../storage/check-property.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { withoutExpired } from '../../../engine/client/expired-items.ts';
-import { asDate } from '../../../engine/replica/requests/expiry-translation.ts';
+import { asDate } from '../../../engine/server/requests/expiry-translation.ts';
 
 test.each([
   ['ahead of', Date.UTC(2200, 0, 1)],

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../engine/client/client.ts';
 import { freePort } from '../../support/free-ports.ts';
-import { RespConnection } from '../replica/api/redis/resp-connection.ts';
+import { RespConnection } from '../server/redis/resp-connection.ts';
 import { type InProcessCluster, type InProcessNode, startCluster } from './in-process-cluster.ts';
 import { JsonClient } from './json-client.ts';
 

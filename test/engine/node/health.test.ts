@@ -10,7 +10,7 @@ import { createPages } from '../../../engine/node/server/health.ts';
 import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import { namedDiskFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import { ClientCounters } from '../../../engine/replica/requests/client-counters.ts';
+import { ClientCounters } from '../../../engine/server/requests/client-counters.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { type InProcessCluster, startCluster } from './in-process-cluster.ts';
 import { JsonClient } from './json-client.ts';

@@ -13,8 +13,8 @@ import type { CoreStatus } from '../../../engine/raft/status.ts';
 import { FollowerLag } from '../../../engine/replica/driver/follower-lag.ts';
 import { createLeaseClock } from '../../../engine/replica/driver/lease-clock.ts';
 import { raftOptionsOf, tickIntervalMsOf } from '../../../engine/replica/driver/raft-options.ts';
-import { LatencyWindow } from '../../../engine/replica/requests/latency-window.ts';
 import { inTime } from '../../../engine/replica/runtime/with-timeout.ts';
+import { LatencyWindow } from '../../../engine/server/requests/latency-window.ts';
 import { SingleNode } from '../raft/single-node.ts';
 import { RecordingLog } from './peers/peer-fixture.ts';
 

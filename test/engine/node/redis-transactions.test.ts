@@ -1,6 +1,6 @@
 // WATCH, SCAN inside MULTI and the data set limit, through the sockets of three nodes.
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { RespConnection } from '../replica/api/redis/resp-connection.ts';
+import { RespConnection } from '../server/redis/resp-connection.ts';
 import { type InProcessCluster, startCluster } from './in-process-cluster.ts';
 
 const MIB = 1024 * 1024;

@@ -2,9 +2,9 @@
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { PeerDecoder, PeerFrameError } from '../../../engine/protocol/peer/decoder.ts';
-import { RespHandler } from '../../../engine/replica/api/redis/handler.ts';
+import { RespHandler } from '../../../engine/server/redis/handler.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { TestServer } from '../replica/requests/client-fixture.ts';
+import { TestServer } from '../server/requests/client-fixture.ts';
 
 const BODY = 'FLUSHALL\r\n*1\r\n$8\r\nFLUSHALL\r\n{"command":"delete","key":"k"}\n';
 const HOST = 'Host: 127.0.0.1:7001\r\n';

@@ -1,7 +1,7 @@
 // A host whose turns are long delivers few ticks, while its peers count them all.
 import { expect, test } from 'vitest';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
-import { elect, hostedQueue } from '../replica/requests/hosted-queue.ts';
+import { elect, hostedQueue } from '../server/requests/hosted-queue.ts';
 
 test('a leader that is late sends a heartbeat with its next tick', () => {
   const hosted = hostedQueue({}, { clock: PROCESS_CLOCK });

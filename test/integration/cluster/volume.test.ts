@@ -1,7 +1,7 @@
 // Large values from many clients at once only slow a cluster down [L7], and idle connections cost little memory.
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { bulks } from '../../../engine/replica/api/redis/reply.ts';
+import { bulks } from '../../../engine/server/redis/reply.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { exploreTest } from './explore-only.ts';
 import { eventually, LARGE_SEGMENTS, TestCluster, type TestNode } from './harness.ts';

@@ -1,7 +1,7 @@
 // A client without any wits: commands out as arrays of bulk strings, replies in as the bytes that they are.
 import { connect, type Socket } from 'node:net';
-import { bulks } from '../../../engine/replica/api/redis/reply.ts';
-import { RespReplyReader } from '../../../engine/replica/api/redis/reply-reader.ts';
+import { bulks } from '../../../engine/server/redis/reply.ts';
+import { RespReplyReader } from '../../../engine/server/redis/reply-reader.ts';
 import { eventually } from '../cluster/harness.ts';
 
 export class RawRespClient {

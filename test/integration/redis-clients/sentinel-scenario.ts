@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { elementsOf } from '../../../engine/replica/api/redis/reply-reader.ts';
+import { elementsOf } from '../../../engine/server/redis/reply-reader.ts';
 import { freePort } from '../../support/free-ports.ts';
 import { eventually } from '../cluster/harness.ts';
 import { RawRespClient } from './raw-client.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { IdleDetector } from '../../../../engine/replica/driver/idle-detector.ts';
-import { ClientCounters } from '../../../../engine/replica/requests/client-counters.ts';
+import { ClientCounters } from '../../../../engine/server/requests/client-counters.ts';
 import { SingleNode } from '../../raft/single-node.ts';
 
 test('a node is idle after a second of heartbeats alone, until a request or an overdue heartbeat', () => {

@@ -2,8 +2,8 @@
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
 import { parseRequest } from '../../../../engine/protocol/json-lines/request.ts';
-import type { ClientRequest } from '../../../../engine/replica/api/json-lines/handler.ts';
-import type { ClientConnection } from '../../../../engine/replica/requests/client-connection.ts';
+import type { ClientRequest } from '../../../../engine/server/json-lines/handler.ts';
+import type { ClientConnection } from '../../../../engine/server/requests/client-connection.ts';
 import { EtcdGateway } from '../../../../src/cluster/etcd/gateway.ts';
 import { EtcdRequests } from '../../../../src/cluster/etcd/requests.ts';
 import { freePort } from '../../../support/free-ports.ts';

@@ -1,6 +1,6 @@
 // From which revision a watch goes on after a reconnect: what etcd has reported counts, but not before it has sent all.
 import { afterEach, expect, test, vi } from 'vitest';
-import type { ClientConnection } from '../../../../engine/replica/requests/client-connection.ts';
+import type { ClientConnection } from '../../../../engine/server/requests/client-connection.ts';
 import { EtcdError, type EtcdGateway, type StreamListener } from '../../../../src/cluster/etcd/gateway.ts';
 import { EtcdWatches } from '../../../../src/cluster/etcd/watches.ts';
 

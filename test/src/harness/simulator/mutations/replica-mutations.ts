@@ -121,12 +121,12 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
     rule: 'R7',
     edits: [
       {
-        file: 'replica/requests/request-queue.ts',
+        file: 'server/requests/request-queue.ts',
         from: 'if (followsWrite && last !== undefined) {',
         to: 'if (false) {',
       },
       {
-        file: 'replica/requests/request-queue.ts',
+        file: 'server/requests/request-queue.ts',
         from: 'if (followsWrite || (this.#pendingLateReads !== null && client.readsWaiting > 0)) {',
         to: 'if (false) {',
       },
@@ -138,7 +138,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
     rule: 'R8',
     edits: [
       {
-        file: 'replica/requests/request-queue.ts',
+        file: 'server/requests/request-queue.ts',
         from: 'if (batch.isBehindReads) batch.readsFirst = this.#rounds.token;',
         to: '',
       },
@@ -162,7 +162,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
     rule: 'L7',
     edits: [
       {
-        file: 'replica/api/json-lines/handler.ts',
+        file: 'server/json-lines/handler.ts',
         from: 'if (line === LINE_TOO_LONG) this.#connection.endInput();',
         to: '',
       },
@@ -186,7 +186,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
     rule: 'R7',
     edits: [
       {
-        file: 'replica/api/json-lines/session.ts',
+        file: 'server/json-lines/session.ts',
         from: 'return this.held.length > 0 || this.#mustWait(isWrite);',
         to: 'return this.#mustWait(isWrite);',
       },

@@ -1,0 +1,151 @@
+// Backups in progress: each reads a view of all keys as of one entry, page by page as its client asks for them, while
+// writes go on. A view costs a copy of every record that changes before it is read, so their number and the time
+// between two pages are bounded. [K6, K11]
+
+import type { Keyspace } from '../../kv/keyspace.ts';
+import type { ScanItem } from '../../kv/records/key-record.ts';
+import { emptyFields, readRecord } from '../../kv/records/record-bytes.ts';
+import type { RecordsView } from '../../kv/records/records-view.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { readByteString } from '../../protocol/bytes/byte-string.ts';
+import { ByteWriter } from '../../protocol/bytes/byte-writer.ts';
+import type { RequestId } from '../../protocol/json-lines/line.ts';
+import { backupReply, errorReply, opening } from '../../protocol/json-lines/reply.ts';
+import { ValueKind } from '../../protocol/operations/command.ts';
+
+interface BackupClient {
+  readonly closed: boolean;
+}
+
+interface Backup {
+  /** Who asked for the last page. */
+  client: BackupClient;
+  records: RecordsView;
+  revision: number;
+  /** The cluster's time when the backup began: keys that had expired by then are left out. */
+  time: number;
+  /** `ClusterTime.datesAhead` when the backup began. All pages use the same, so that their `expires_at` agree. */
+  datesAhead: number;
+  /** Keys when it began. */
+  count: number;
+  /** Number of the next page. A page can be read only once, even if its reply was lost. */
+  page: number;
+  /** Milliseconds of the node's monotonic clock. */
+  usedAt: number;
+  /** The next page, if it was read ahead. */
+  ahead: Page | null;
+}
+
+interface Page {
+  /** The reply, without a request ID. */
+  reply: string;
+  isLast: boolean;
+}
+
+const BACKUPS_MAX = 4;
+const IDLE_MS_MAX = 30_000;
+const IDLE_MS_WHEN_FULL = 3000;
+const PAGE_BYTES = 256 * 1024;
+const NOT_UNDER_WAY =
+  'the backup cursor is not valid on this node: it has expired or was already used, or the node has restarted; start a new backup';
+
+export class Backups {
+  readonly #keyspace: Keyspace;
+  readonly #clock: Pick<Clock, 'nextTurn'>;
+  readonly #backups = new Map<number, Backup>();
+  /** Starts at a random number, so that a cursor from before a restart or of another node matches no backup here. */
+  #lastId: number;
+
+  constructor(keyspace: Keyspace, clock: Pick<Clock, 'random' | 'nextTurn'>) {
+    this.#keyspace = keyspace;
+    this.#clock = clock;
+    this.#lastId = Math.floor(clock.random() * 2 ** 47);
+  }
+
+  /** Returns the reply with the first page. The backup shows the state as it is applied now. */
+  begin(id: RequestId, client: BackupClient, now: number, datesAhead = 0): string {
+    if (this.#backups.size >= BACKUPS_MAX) {
+      const idle = [...this.#backups].filter(([, { usedAt }]) => now - usedAt > IDLE_MS_WHEN_FULL);
+      // Whoever has lost its connection may go on with another one, but is more likely gone.
+      const makesWay = idle.find(([, { client }]) => client.closed) ?? idle[0];
+      if (makesWay !== undefined) this.#end(...makesWay);
+    }
+    if (this.#backups.size >= BACKUPS_MAX) {
+      return errorReply(
+        id,
+        'UNAVAILABLE',
+        `this node is already serving ${BACKUPS_MAX} backups; try again later`,
+      );
+    }
+    const { records, revision, time } = this.#keyspace.view();
+    const { keys: count } = this.#keyspace.status();
+    const begun = { client, records, revision, time, datesAhead, count, page: 0, usedAt: now, ahead: null };
+    this.#backups.set(++this.#lastId, begun);
+    return this.continue(id, client, `${this.#lastId}.0`, now);
+  }
+
+  /** Returns the reply with the page that the cursor names, or an error. */
+  continue(id: RequestId, client: BackupClient, cursor: string, now: number): string {
+    const [number = '', page = ''] = cursor.split('.');
+    const backup = this.#backups.get(Number(number));
+    if (backup === undefined || page !== String(backup.page)) return errorReply(id, 'REFUSED', NOT_UNDER_WAY);
+    const { reply, isLast } = backup.ahead ?? readPage(Number(number), backup);
+    backup.ahead = null;
+    backup.client = client;
+    backup.page++;
+    backup.usedAt = now;
+    if (isLast) this.#end(Number(number), backup);
+    else this.#readAhead(Number(number));
+    return opening(id) + reply.slice(1);
+  }
+
+  /** Reads the next page while the client processes this one. The first event-loop iteration sends the reply. */
+  #readAhead(number: number): void {
+    this.#clock.nextTurn(() =>
+      this.#clock.nextTurn(() => {
+        const backup = this.#backups.get(number);
+        if (backup !== undefined) backup.ahead ??= readPage(number, backup);
+      }),
+    );
+  }
+
+  /** Ends backups whose client has not asked for a page for 30 s. `now`: milliseconds of the node's monotonic clock. */
+  expire(now: number): void {
+    for (const [id, backup] of this.#backups) if (now - backup.usedAt > IDLE_MS_MAX) this.#end(id, backup);
+  }
+
+  #end(id: number, { records }: Backup): void {
+    records.release();
+    this.#backups.delete(id);
+  }
+}
+
+function readPage(number: number, { records, page, revision, count, time, datesAhead }: Backup): Page {
+  const block = new ByteWriter(PAGE_BYTES * 1.25);
+  const isLast = !records.fill(block, PAGE_BYTES);
+  const cursor = isLast ? null : `${number}.${page + 1}`;
+  const items = itemsOf(block.take(), time);
+  return { reply: backupReply(null, { items, cursor, revision, count, datesAhead }), isLast };
+}
+
+/** The records in `bytes` that have not expired at `time`. */
+function itemsOf(bytes: Uint8Array, time: number): ScanItem[] {
+  const items: ScanItem[] = [];
+  const fields = emptyFields();
+  // One conversion of the page is faster than one of each key and value.
+  const page = readByteString(bytes);
+  for (let at = 0; at < bytes.length; ) {
+    at = readRecord(bytes, at, fields);
+    const { kind, revision, expiresAt, keyStart, keyEnd, valueStart, valueEnd } = fields;
+    if (expiresAt !== 0 && expiresAt <= time) continue;
+    const item: ScanItem = {
+      key: page.slice(keyStart, keyEnd),
+      value: page.slice(valueStart, valueEnd),
+      kind: kind === ValueKind.json ? ValueKind.json : ValueKind.bytes,
+      revision,
+    };
+    if (expiresAt !== 0) item.expiresAt = expiresAt;
+    items.push(item);
+  }
+  return items;
+}
