@@ -12,12 +12,14 @@ const REPLICA = [
   'engine/server',
   'engine/replica',
 ];
-const PURE = [...REPLICA, 'src/analysis', 'src/sandbox/memory'];
+/** The pure code that interprets what nodes report. */
+const ANALYSIS = ['src/analysis', 'src/checkers', 'src/playback'];
+const PURE = [...REPLICA, ...ANALYSIS, 'src/sandbox/memory'];
 /** These files, and everything that they import, also run in a browser. */
 const PORTABLE = ['src/sandbox/memory/memory-host.ts', 'src/backend/memory-backend.ts', 'src/worker/main.ts'];
 const CLUSTER = [...PURE, 'engine/client', 'engine/node', 'src/cluster'];
 /** Applications use a node through its protocols and never build a replica. These parts read a data directory. */
-const APPLICATION = ['engine/protocol', 'src/analysis', 'engine/client', 'src/cluster', 'engine/node/disk'];
+const APPLICATION = ['engine/protocol', ...ANALYSIS, 'engine/client', 'src/cluster', 'engine/node/disk'];
 
 /**
  * `uses`: directories or files that the area may import. `types`: directories from which it may import only types.
@@ -38,6 +40,8 @@ const AREAS = {
     node: true,
   },
   'src/analysis': { uses: ['engine/protocol'], types: ['engine/raft'] },
+  'src/checkers': { uses: ['engine/protocol', 'src/analysis'], types: ['engine/raft'] },
+  'src/playback': { uses: ['engine/protocol', 'src/analysis', 'src/checkers'], types: ['engine/raft'] },
   'src/sandbox': { uses: REPLICA, packages: ['acorn'] },
   'src/sandbox/memory': { uses: REPLICA },
   'src/cluster': {
@@ -48,17 +52,17 @@ const AREAS = {
   'src/lab': {
     uses: [
       'engine/protocol',
-      'src/analysis',
+      ...ANALYSIS,
       'src/cluster/local',
       'engine/platform/random.ts',
       'engine/node/disk/remove-path.ts',
     ],
     node: true,
   },
-  'src/lab/inference': { uses: ['engine/protocol', 'src/analysis'], types: ['engine/raft'] },
+  'src/lab/inference': { uses: ['engine/protocol', ...ANALYSIS], types: ['engine/raft'] },
   'src/harness': { uses: [...CLUSTER, 'src/lab'], packages: ['get-port'], node: true },
   'src/shared': {
-    uses: ['engine/protocol', 'src/analysis', 'src/sandbox/rule-language', 'src/sandbox/search/types.ts'],
+    uses: ['engine/protocol', ...ANALYSIS, 'src/sandbox/rule-language', 'src/sandbox/search/types.ts'],
     types: ['engine/raft'],
     packages: ['yaml', 'zod'],
   },
@@ -68,7 +72,7 @@ const AREAS = {
     uses: [
       'src/shared',
       'engine/protocol',
-      'src/analysis',
+      ...ANALYSIS,
       'engine/raft/safety-rules.ts',
       'src/sandbox/rule-language',
       'src/sandbox/rules.ts',
@@ -139,10 +143,9 @@ const ORDERS = {
     ['election'],
     ['reducer', 'write', 'overview'],
     ['recording'],
-    ['checks'],
-    ['diagnosis'],
-    ['playback', 'diagram'],
+    ['diagram'],
   ],
+  'src/checkers': [['recording'], ['diagnosis']],
   'engine/node': [
     ['process', 'tls'],
     ['peers'],

@@ -172,7 +172,7 @@ const PARTS = [
       'test/engine/client/',
       'test/src/analysis/recording/',
       'test/src/analysis/reducer/',
-      'test/src/analysis/playback/',
+      'test/src/playback/',
       'test/src/analysis/model/',
       'test/src/analysis/timeline/',
       'test/src/shared/console/',
@@ -187,8 +187,8 @@ const PARTS = [
   tests('checker', {
     what: 'the linearizability checker, compared with a brute-force search',
     files: [
-      'test/src/analysis/checks/linearizability/brute-force-comparison.test.ts',
-      'test/src/analysis/checks/linearizability/minimize.test.ts',
+      'test/src/checkers/linearizability/brute-force-comparison.test.ts',
+      'test/src/checkers/linearizability/minimize.test.ts',
     ],
     volume: 10,
   }),

@@ -8,6 +8,8 @@ export const PORTABLE_TESTS = [
   'test/engine/node/disk/retry-busy.test.ts',
   'test/scripts/paths.test.ts',
   'test/src/analysis/',
+  'test/src/checkers/',
+  'test/src/playback/',
   'test/src/lab/inference/',
   'test/src/main/',
   'test/src/renderer/',

@@ -18,8 +18,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { excerptOf } from '../../src/analysis/playback/trim-recording.ts';
 import type { openClusterFolder } from '../../src/cluster/local/cluster-folder.ts';
+import type { excerptOf } from '../../src/playback/trim-recording.ts';
 import type { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
 import type { removeSolutions } from '../../src/shared/lessons/remove-solutions.ts';
 import { APP_ARCHIVE, appOf, fillApp, readApp, withApp } from './app-directory.ts';
@@ -173,7 +173,7 @@ async function recordSignals(directory: string): Promise<string> {
   const file = join(directory, 'recording.tape.jsonl');
   const trim = await importRelease<{ excerptOf: typeof excerptOf }>(
     checkout,
-    'src/analysis/playback/trim-recording.ts',
+    'src/playback/trim-recording.ts',
   );
   const app = await appOf(checkout);
   const text = await withApp(

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterView } from '../../src/analysis/model/cluster-view.ts';
 import type { InjectedFault } from '../../src/analysis/model/fault-result.ts';
-import type { Playback } from '../../src/analysis/playback/playback.ts';
-import type { excerptOf } from '../../src/analysis/playback/trim-recording.ts';
 import type { PanelHost } from '../../src/backend/local-backend.ts';
+import type { Playback } from '../../src/playback/playback.ts';
+import type { excerptOf } from '../../src/playback/trim-recording.ts';
 
 export const OUTSIDE_FAULTS_RECORDING = 'recording-outside-faults';
 

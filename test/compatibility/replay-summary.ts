@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { eventReasonText } from '../../engine/protocol/control/reason-text.ts';
-import { Playback } from '../../src/analysis/playback/playback.ts';
 import { readTape } from '../../src/analysis/recording/reader.ts';
 import { type Campaign, electionFacts } from '../../src/analysis/timeline/election-facts.ts';
 import { type Episode, episodesOf } from '../../src/analysis/timeline/episodes.ts';
+import { Playback } from '../../src/playback/playback.ts';
 
 const CURRENT = { Playback, readTape, electionFacts, episodesOf, eventReasonText };
 type Analysis = typeof CURRENT;

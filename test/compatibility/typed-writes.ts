@@ -1,6 +1,6 @@
 // Reads the console writes of a recording, for both the generator and the tests.
 import type { TypedWrite } from '../../src/analysis/model/typed-write.ts';
-import type { Playback } from '../../src/analysis/playback/playback.ts';
+import type { Playback } from '../../src/playback/playback.ts';
 
 export const TYPED_WRITES_RECORDING = 'recording-typed-writes';
 

@@ -1,5 +1,5 @@
 // Draws what clients asked for, below the nodes of the space-time diagram: a row for each client, a bar from call to answer.
-import { addToGroup } from '../checks/linearizability/groups.ts';
+import { addToGroup } from '../../checkers/linearizability/groups.ts';
 import type { ClientOperation } from '../model/cluster-view.ts';
 import { rectangle, type Shape } from './drawing.ts';
 import { LABEL_SIZE } from './message-labels.ts';

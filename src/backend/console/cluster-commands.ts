@@ -10,10 +10,10 @@ import {
   timingWarning,
 } from '../../../engine/protocol/control/election-timing.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { listed } from '../../analysis/checks/messages/sentences.ts';
 import type { ClusterView, FailoverSeries } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { describeOutlook } from '../../analysis/model/covered-damage.ts';
+import { listed } from '../../checkers/messages/sentences.ts';
 import type { ClusterFolder } from '../../cluster/local/cluster-host.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';

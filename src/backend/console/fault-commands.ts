@@ -8,9 +8,9 @@ import {
   namedDiskFault,
 } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { listed } from '../../analysis/checks/messages/sentences.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
+import { listed } from '../../checkers/messages/sentences.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { eligibleNodes, removesLinkFault } from '../../shared/console/state-obstacle.ts';

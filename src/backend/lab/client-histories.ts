@@ -1,9 +1,10 @@
 // Checks a growing client history for linearizability, key by key, with bounded memory and time.
-import { canonicalJson, type JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
-import { judgeClients } from '../../analysis/checks/recording/clients.ts';
-import type { Finding } from '../../analysis/checks/recording/rules.ts';
+
 import type { TapeHeader } from '../../analysis/model/recording-line.ts';
 import type { NumberedLine } from '../../analysis/recording/reader.ts';
+import { canonicalJson, type JsonValue } from '../../checkers/linearizability/json-values.ts';
+import { judgeClients } from '../../checkers/recording/clients.ts';
+import type { Finding } from '../../checkers/recording/rules.ts';
 
 const KEYS_MAX = 200;
 const KEY_LINES_MAX = 4000;

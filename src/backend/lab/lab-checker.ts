@@ -1,12 +1,13 @@
 // Applies the rules for recordings to a user's programs while they run.
-import { NodeJudges } from '../../analysis/checks/recording/node-judges.ts';
-import type { Finding } from '../../analysis/checks/recording/rules.ts';
+
 import type { ClusterItem, Judgement } from '../../analysis/model/cluster-view.ts';
 import type { FindingView } from '../../analysis/model/finding-view.ts';
 import type { TapeHeader, TapeLine } from '../../analysis/model/recording-line.ts';
-import { FindingLog } from '../../analysis/playback/finding-log.ts';
 import type { TapeReader } from '../../analysis/recording/reader.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
+import { NodeJudges } from '../../checkers/recording/node-judges.ts';
+import type { Finding } from '../../checkers/recording/rules.ts';
+import { FindingLog } from '../../playback/finding-log.ts';
 import { ClientHistories } from './client-histories.ts';
 
 const AFTER_DISK_LOSS =

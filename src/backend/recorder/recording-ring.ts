@@ -9,9 +9,9 @@ import {
   type TapeLine,
   type UnderWay,
 } from '../../analysis/model/recording-line.ts';
-import type { TapeChunk } from '../../analysis/playback/trim-recording.ts';
 import { TapeWriter } from '../../analysis/recording/writer.ts';
 import { type Outline, OutlineBuilder } from '../../analysis/timeline/outline.ts';
+import type { TapeChunk } from '../../playback/trim-recording.ts';
 import type { RecordingStorage } from './recording-storage.ts';
 
 export interface TapeLimits {

@@ -7,8 +7,8 @@ import {
   SWITCHES,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { listed } from '../../analysis/checks/messages/sentences.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { listed } from '../../checkers/messages/sentences.ts';
 import {
   type Harm,
   type NothingFound,

@@ -1,5 +1,5 @@
 // The text that `quorumlab lab` prints for Maelstrom nodes.
-import type { Rule } from '../../analysis/checks/recording/rules.ts';
+import type { Rule } from '../../checkers/recording/rules.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { pc } from '../common/colours.ts';
 import { describeDiagnosis } from '../recordings/describe-diagnosis.ts';

@@ -1,12 +1,12 @@
 // Checks the recording of a run of Maelstrom nodes and decides the verdict.
 import { createReadStream } from 'node:fs';
-import { judgeTape, type TapeVerdict } from '../../analysis/checks/recording/check-recording.ts';
-import { type Finding, type Hint, RULE_TEXTS, type Rule } from '../../analysis/checks/recording/rules.ts';
-import { diagnose } from '../../analysis/diagnosis/diagnose.ts';
-import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts';
 import { TapeParser } from '../../analysis/recording/reader.ts';
 import { TapeError } from '../../analysis/recording/recording-error.ts';
 import { readLines } from '../../backend/read-lines.ts';
+import { diagnose } from '../../checkers/diagnosis/diagnose.ts';
+import type { Diagnosis } from '../../checkers/diagnosis/diagnosis.ts';
+import { judgeTape, type TapeVerdict } from '../../checkers/recording/check-recording.ts';
+import { type Finding, type Hint, RULE_TEXTS, type Rule } from '../../checkers/recording/rules.ts';
 import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
 import type { Notice } from '../../lab/maelstrom/types.ts';
 import { counted } from '../../shared/console/counted.ts';

@@ -1,7 +1,7 @@
 // The parts that the reports for Go labs and for Maelstrom nodes share.
 
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
-import type { Finding, Rule } from '../../analysis/checks/recording/rules.ts';
+import type { Finding, Rule } from '../../checkers/recording/rules.ts';
 import { counted } from '../../shared/console/counted.ts';
 
 export const EXIT_CODES = { ok: 0, violation: 1, failed: 1, undecided: 2 } as const;

@@ -1,11 +1,11 @@
-// check: tells whether a recorded history is linearizable. src/analysis/checks/linearizability does the work.
+// check: tells whether a recorded history is linearizable. src/checkers/linearizability does the work.
 import { createReadStream } from 'node:fs';
 import { basename } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { checkToJson, describeCheck } from '../../analysis/checks/linearizability/check-text.ts';
-import { findUnsafePart, type JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
-import { checkedTape } from '../../analysis/checks/recording/history-recording.ts';
 import { readLines } from '../../backend/read-lines.ts';
+import { checkToJson, describeCheck } from '../../checkers/linearizability/check-text.ts';
+import { findUnsafePart, type JsonValue } from '../../checkers/linearizability/json-values.ts';
+import { checkedTape } from '../../checkers/recording/history-recording.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';

@@ -1,11 +1,12 @@
 // Reads and checks the operations of clients, from a history in any supported format or from a recording.
-import type { CheckOptions } from '../../analysis/checks/linearizability/check.ts';
-import { type CheckedText, checkParsed } from '../../analysis/checks/linearizability/check-text.ts';
-import type { HistoryError } from '../../analysis/checks/linearizability/history.ts';
-import { historyFromLines, type ParsedHistory } from '../../analysis/checks/linearizability/parse-history.ts';
-import { type ClientHistory, clientHistory, HAS_GAPS } from '../../analysis/checks/recording/clients.ts';
+
 import { TapeError } from '../../analysis/recording/parse-line.ts';
 import { type NumberedLine, startsRecording, TapeParser } from '../../analysis/recording/reader.ts';
+import type { CheckOptions } from '../../checkers/linearizability/check.ts';
+import { type CheckedText, checkParsed } from '../../checkers/linearizability/check-text.ts';
+import type { HistoryError } from '../../checkers/linearizability/history.ts';
+import { historyFromLines, type ParsedHistory } from '../../checkers/linearizability/parse-history.ts';
+import { type ClientHistory, clientHistory, HAS_GAPS } from '../../checkers/recording/clients.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { checkByConvention, undecided } from './history/conventions.ts';
 import { type Entry, LineError, SizeLimit, type Source } from './history/entries.ts';

@@ -1,9 +1,9 @@
 // Prints the explanation of a failed test or of a run without progress.
 
-import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts';
-import { describeLinks, describeUndecided, describeWait } from '../../analysis/diagnosis/diagnosis-text.ts';
-import { describeHistories } from '../../analysis/diagnosis/history-text.ts';
 import type { TestOutcome } from '../../analysis/model/recording-line.ts';
+import type { Diagnosis } from '../../checkers/diagnosis/diagnosis.ts';
+import { describeLinks, describeUndecided, describeWait } from '../../checkers/diagnosis/diagnosis-text.ts';
+import { describeHistories } from '../../checkers/diagnosis/history-text.ts';
 
 /** A run without an `outcome` is one of Maelstrom nodes. The result may contain control characters from the recording. */
 export function describeDiagnosis(diagnosis: Diagnosis, outcome?: TestOutcome): string[] {

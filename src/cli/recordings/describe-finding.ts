@@ -1,7 +1,8 @@
 // Prints a finding of `recording check` with the lines that show it.
-import { secondsOf } from '../../analysis/checks/messages/sentences.ts';
-import { type Finding, type Hint, nameOf, RULE_TEXTS } from '../../analysis/checks/recording/rules.ts';
+
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
+import { secondsOf } from '../../checkers/messages/sentences.ts';
+import { type Finding, type Hint, nameOf, RULE_TEXTS } from '../../checkers/recording/rules.ts';
 
 const WITNESSES_SHOWN_MAX = 20;
 const LINE_SHOWN_MAX = 160;

@@ -2,9 +2,9 @@
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { TapeIndex } from '../../analysis/playback/recording-index.ts';
 import { TapeParser } from '../../analysis/recording/reader.ts';
 import { readLines } from '../../backend/read-lines.ts';
+import { TapeIndex } from '../../playback/recording-index.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { remark } from '../common/terminal.ts';
 import { doesNotFit, HeapGuard } from './heap-guard.ts';

@@ -3,11 +3,14 @@
 import { createReadStream } from 'node:fs';
 import type { Command } from 'commander';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
-import {
-  judgeTape,
-  partForJudges,
-  type TapeVerdict,
-} from '../../analysis/checks/recording/check-recording.ts';
+import type { TestOutcome } from '../../analysis/model/recording-line.ts';
+import { TapeError } from '../../analysis/recording/parse-line.ts';
+import { type Tape, TapeParser } from '../../analysis/recording/reader.ts';
+import { readLines } from '../../backend/read-lines.ts';
+import { isShownBy } from '../../checkers/diagnosis/cause.ts';
+import { diagnose } from '../../checkers/diagnosis/diagnose.ts';
+import type { Diagnosis } from '../../checkers/diagnosis/diagnosis.ts';
+import { judgeTape, partForJudges, type TapeVerdict } from '../../checkers/recording/check-recording.ts';
 import {
   APPLY_RULES,
   type Finding,
@@ -15,15 +18,8 @@ import {
   MESSAGE_RULES,
   RULE_TEXTS,
   RULES,
-} from '../../analysis/checks/recording/rules.ts';
-import { isShownBy } from '../../analysis/diagnosis/cause.ts';
-import { diagnose } from '../../analysis/diagnosis/diagnose.ts';
-import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts';
-import type { TestOutcome } from '../../analysis/model/recording-line.ts';
-import { mayNeedDiagnosis } from '../../analysis/playback/diagnosis-view.ts';
-import { TapeError } from '../../analysis/recording/parse-line.ts';
-import { type Tape, TapeParser } from '../../analysis/recording/reader.ts';
-import { readLines } from '../../backend/read-lines.ts';
+} from '../../checkers/recording/rules.ts';
+import { mayNeedDiagnosis } from '../../playback/diagnosis-view.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';

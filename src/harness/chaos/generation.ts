@@ -1,9 +1,9 @@
 // A generation: a group of keys that the clients of a chaos run use for some seconds, with all calls on them. Its history is
 // short enough to be checked for linearizability, key by key.
-import { checkHistory } from '../../analysis/checks/linearizability/check.ts';
-import type { HistoryEntry, HistoryFunction } from '../../analysis/checks/linearizability/history.ts';
-import type { JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
-import { historyFromEntries } from '../../analysis/checks/linearizability/parse-history.ts';
+import { checkHistory } from '../../checkers/linearizability/check.ts';
+import type { HistoryEntry, HistoryFunction } from '../../checkers/linearizability/history.ts';
+import type { JsonValue } from '../../checkers/linearizability/json-values.ts';
+import { historyFromEntries } from '../../checkers/linearizability/parse-history.ts';
 
 export const REGISTERS = 12;
 const COUNTERS = 2;

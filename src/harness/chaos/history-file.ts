@@ -1,6 +1,6 @@
 // What clients saw in a chaos run, on its tape: one generation of keys after another, each written in one piece when
 // nobody uses its keys any more, so that memory holds only the generations in use.
-import type { HistoryEntry } from '../../analysis/checks/linearizability/history.ts';
+import type { HistoryEntry } from '../../checkers/linearizability/history.ts';
 import type { TapeFile, TapePiece } from '../../cluster/local/recording-file.ts';
 
 export class HistoryFile {

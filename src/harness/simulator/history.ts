@@ -1,7 +1,7 @@
-// What clients saw, in the order in which they saw it, for src/analysis/checks/linearizability. Keys are registers: a set or delete is
+// What clients saw, in the order in which they saw it, for src/checkers/linearizability. Keys are registers: a set or delete is
 // a write, a compare-and-set that succeeds is a cas, and one that fails has read the value.
-import type { HistoryEntry, HistoryFunction } from '../../analysis/checks/linearizability/history.ts';
-import type { JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
+import type { HistoryEntry, HistoryFunction } from '../../checkers/linearizability/history.ts';
+import type { JsonValue } from '../../checkers/linearizability/json-values.ts';
 
 /** One operation on one key. Its meaning may become known only with its reply. */
 export interface RecordedOperation {

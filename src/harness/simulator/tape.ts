@@ -3,11 +3,11 @@
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { Message, NodeId } from '../../../engine/raft/types.ts';
-import type { HistoryEntry } from '../../analysis/checks/linearizability/history.ts';
 import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import { TAPE_VERSION, type TapeLine } from '../../analysis/model/recording-line.ts';
 import { TapeWriter } from '../../analysis/recording/writer.ts';
 import { TimedSamples } from '../../analysis/reducer/timed-samples.ts';
+import type { HistoryEntry } from '../../checkers/linearizability/history.ts';
 import { TIME_PER_MS } from '../../sandbox/memory/world.ts';
 import { sumOfState } from './checkers/final-state.ts';
 import type { SimulatedNode } from './node.ts';

@@ -1,8 +1,8 @@
 // Translates the trace of a run into one recording for each test, and checks the recordings.
 import { createReadStream } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { judgeTape, type TapeVerdict } from '../../analysis/checks/recording/check-recording.ts';
 import type { TapeHeader, TapeLine } from '../../analysis/model/recording-line.ts';
+import { judgeTape, type TapeVerdict } from '../../checkers/recording/check-recording.ts';
 import type { FieldOverride } from '../inference/field-overrides.ts';
 import { type Interpretation, translateRun } from '../inference/translate.ts';
 import { LineSplitter } from './lines.ts';

@@ -1,10 +1,10 @@
 // Collects what is known about why one test did not pass.
 
-import type { Finding, Hint } from '../../analysis/checks/recording/rules.ts';
-import { diagnose } from '../../analysis/diagnosis/diagnose.ts';
-import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts';
-import type { IndexHistory } from '../../analysis/diagnosis/index-history.ts';
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
+import { diagnose } from '../../checkers/diagnosis/diagnose.ts';
+import type { Diagnosis } from '../../checkers/diagnosis/diagnosis.ts';
+import type { IndexHistory } from '../../checkers/diagnosis/index-history.ts';
+import type { Finding, Hint } from '../../checkers/recording/rules.ts';
 import type { CheckedTest } from './check-trace.ts';
 import type { PanicStacks, Stacks } from './goroutine-dump.ts';
 import type { GoOutcome } from './test-output.ts';

@@ -1,13 +1,14 @@
 // Collects the results of all runs, grouped by rule, in bounded memory.
-import type { TapeVerdict } from '../../analysis/checks/recording/check-recording.ts';
+
+import type { TestOutcome } from '../../analysis/model/recording-line.ts';
+import type { TapeVerdict } from '../../checkers/recording/check-recording.ts';
 import {
   type Finding,
   type Hint,
   type HintId,
   RULE_TEXTS,
   type Rule,
-} from '../../analysis/checks/recording/rules.ts';
-import type { TestOutcome } from '../../analysis/model/recording-line.ts';
+} from '../../checkers/recording/rules.ts';
 import type { Interpretation } from '../inference/translate.ts';
 import type { Explanation } from './explain-test.ts';
 

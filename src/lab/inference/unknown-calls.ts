@@ -1,6 +1,7 @@
 // Keeps track of the calls that were not recognized, and marks those that cannot affect Raft.
-import { isHarmless } from '../../analysis/checks/messages/calls.ts';
+
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
+import { isHarmless } from '../../checkers/messages/calls.ts';
 import { type CallKinds, kindOfFields } from './call-kinds.ts';
 import { type CallKind, isReplyName } from './field-names.ts';
 import { ENVELOPE } from './field-reader.ts';

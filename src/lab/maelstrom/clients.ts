@@ -1,5 +1,5 @@
 // The clients of the lin-kv workload. They send requests, interpret replies and record the history.
-import { findUnsafePart, type JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
+import { findUnsafePart, type JsonValue } from '../../checkers/linearizability/json-values.ts';
 import { type Body, excerpt, idText, type Message } from './message.ts';
 import type { NodeProcess } from './node-process.ts';
 import type { ClientRequest, ClientResult, OperationCounts, Report, Untimed } from './types.ts';

@@ -1,5 +1,5 @@
 // The values that cross the interface of a cluster of Maelstrom nodes.
-import type { JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
+import type { JsonValue } from '../../checkers/linearizability/json-values.ts';
 import type { FieldOverride } from '../inference/field-overrides.ts';
 import type { Observation } from '../inference/observation.ts';
 

@@ -2,11 +2,11 @@
 
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { momentOf, type TimedItem } from '../../analysis/model/recording-line.ts';
-import { Playback } from '../../analysis/playback/playback.ts';
-import type { TapeChunk } from '../../analysis/playback/trim-recording.ts';
 import { readTape } from '../../analysis/recording/reader.ts';
 import { reduceBatch } from '../../analysis/reducer/reduce.ts';
 import type { Outline } from '../../analysis/timeline/outline.ts';
+import { Playback } from '../../playback/playback.ts';
+import type { TapeChunk } from '../../playback/trim-recording.ts';
 
 /** Where a tape is read from: the host of the live cluster, or a file that was opened. */
 export interface TapeSource {

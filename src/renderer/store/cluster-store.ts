@@ -5,8 +5,8 @@ import type { ClusterBatch, ClusterItem, ClusterView, Judgement } from '../../an
 import type { FindingView } from '../../analysis/model/finding-view.ts';
 import { withCommitOnMajority } from '../../analysis/model/log-progress.ts';
 import { momentOf, type TimedItem } from '../../analysis/model/recording-line.ts';
-import { CommandLog } from '../../analysis/playback/command-log.ts';
 import { follows, reduceBatch } from '../../analysis/reducer/reduce.ts';
+import { CommandLog } from '../../playback/command-log.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
 import { isRoutine, ROUTINE_MS } from '../../shared/routine-items.ts';
 import { nameNodes, namesIn } from '../model/text/appearance.ts';

@@ -1,6 +1,6 @@
 // Recordings that people open and save: files of the public format (docs/reference/recording-format.md).
 import { brokenLinkOf } from '../../analysis/model/finding-view.ts';
-import { excerptOf, excerptParts } from '../../analysis/playback/trim-recording.ts';
+import { excerptOf, excerptParts } from '../../playback/trim-recording.ts';
 import type { Bridge } from '../../shared/contract.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
 import type { Edges } from '../model/playback/time-range.ts';

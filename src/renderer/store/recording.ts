@@ -2,20 +2,20 @@
 
 import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClientsVerdict } from '../../analysis/checks/recording/recorded-clients.ts';
-import { RULE_TEXTS } from '../../analysis/checks/recording/rules.ts';
 import type { ClusterView, Judgement, LessonView } from '../../analysis/model/cluster-view.ts';
 import type { DiagnosisView, FindingView } from '../../analysis/model/finding-view.ts';
 import type { TapeHeader, TapeVerdict, TestOutcome } from '../../analysis/model/recording-line.ts';
 import { profilesIn } from '../../analysis/model/reported.ts';
-import { CommandLog } from '../../analysis/playback/command-log.ts';
-import { mayNeedDiagnosis, viewDiagnosis } from '../../analysis/playback/diagnosis-view.ts';
-import { TapeIndex, type TapePlace } from '../../analysis/playback/recording-index.ts';
-import type { TapeChunk } from '../../analysis/playback/trim-recording.ts';
 import { type NumberedLine, ownNames, type Tape, TapeParser } from '../../analysis/recording/reader.ts';
 import { pastLimit, RECORDING_LIMITS } from '../../analysis/recording/recording-error.ts';
 import { operationsOfLines } from '../../analysis/timeline/client-operations.ts';
 import { type Outline, OutlineBuilder } from '../../analysis/timeline/outline.ts';
+import type { ClientsVerdict } from '../../checkers/recording/recorded-clients.ts';
+import { RULE_TEXTS } from '../../checkers/recording/rules.ts';
+import { CommandLog } from '../../playback/command-log.ts';
+import { mayNeedDiagnosis, viewDiagnosis } from '../../playback/diagnosis-view.ts';
+import { TapeIndex, type TapePlace } from '../../playback/recording-index.ts';
+import type { TapeChunk } from '../../playback/trim-recording.ts';
 import { tapeInPage } from '../../shared/tape-page.ts';
 import { namesIn } from '../model/text/appearance.ts';
 import type { TapeSource } from './chunk-cache.ts';

@@ -1,8 +1,8 @@
 // Decides which commands need a confirmation in the present state, and states what each of them can lose.
 import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
-import { listed } from '../../analysis/checks/messages/sentences.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 import { damagesMajority, survivesRestart } from '../../analysis/model/quorum.ts';
+import { listed } from '../../checkers/messages/sentences.ts';
 import { type ConsoleCommand, findTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 

@@ -4,10 +4,10 @@
 import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
-import { RULES } from '../../analysis/checks/recording/rules.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 import { STALL_MS_MIN } from '../../analysis/model/fault-result.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
+import { RULES } from '../../checkers/recording/rules.ts';
 import { unitMs } from '../console/durations.ts';
 import { shownValue } from '../console/quoting.ts';
 import { normalizeSpaces, STORES_PATTERN, unquote } from './expected-values.ts';

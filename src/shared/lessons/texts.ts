@@ -4,9 +4,9 @@ import { reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessState } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { listed } from '../../analysis/checks/messages/sentences.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
+import { listed } from '../../checkers/messages/sentences.ts';
 import { highestTerm, type Observation, roleOf } from './expectation.ts';
 import { writeRate } from './speed-expectations.ts';
 

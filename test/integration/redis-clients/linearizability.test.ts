@@ -1,7 +1,7 @@
 // Redis clients on all nodes while leaders are killed and paused: what they saw is put before the checker.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { checkText, describeCheck } from '../../../src/analysis/checks/linearizability/check-text.ts';
-import type { HistoryEntry } from '../../../src/analysis/checks/linearizability/history.ts';
+import { checkText, describeCheck } from '../../../src/checkers/linearizability/check-text.ts';
+import type { HistoryEntry } from '../../../src/checkers/linearizability/history.ts';
 import { eventually, TestCluster } from '../cluster/harness.ts';
 import { seededChoice } from '../cluster/seed.ts';
 import { RawRespClient } from './raw-client.ts';

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FeedItem } from '../../../src/analysis/model/cluster-view.ts';
-import { Playback } from '../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../src/analysis/recording/reader.ts';
+import { Playback } from '../../../src/playback/playback.ts';
 
 export function recordedFeed(name: string): readonly FeedItem[] {
   const text = readFileSync(join(import.meta.dirname, 'fixtures', `${name}.jsonl`), 'utf8');

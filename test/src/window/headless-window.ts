@@ -3,14 +3,14 @@
 
 import { sleep } from '../../../engine/client/timer.ts';
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
-import { Playback } from '../../../src/analysis/playback/playback.ts';
-import { excerptOf } from '../../../src/analysis/playback/trim-recording.ts';
 import { readTape } from '../../../src/analysis/recording/reader.ts';
 import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import type { WindowHost } from '../../../src/backend/backend.ts';
 import type { PanelHost } from '../../../src/backend/cluster-backend.ts';
 import { createSwitchableHost } from '../../../src/backend/switchable-backend.ts';
 import { wallClockMs } from '../../../src/cluster/local/wall-clock.ts';
+import { Playback } from '../../../src/playback/playback.ts';
+import { excerptOf } from '../../../src/playback/trim-recording.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import type { Action } from '../../../src/renderer/model/actions/action.ts';
 import { allActions } from '../../../src/renderer/model/actions/cluster-actions.ts';

@@ -1,8 +1,8 @@
 // Checks a history under the conventions that flags select. Where a file allows several conventions and the verdict depends
 // on the choice, the verdict is `undecided` and names the flag.
-import type { CheckOptions } from '../../../analysis/checks/linearizability/check.ts';
-import { type CheckedText, checkParsed } from '../../../analysis/checks/linearizability/check-text.ts';
-import { type History, seenValue } from '../../../analysis/checks/linearizability/history.ts';
+import type { CheckOptions } from '../../../checkers/linearizability/check.ts';
+import { type CheckedText, checkParsed } from '../../../checkers/linearizability/check-text.ts';
+import { type History, seenValue } from '../../../checkers/linearizability/history.ts';
 
 export function undecided(reason: string): CheckedText {
   return { result: 'undecided', exitCode: 2, reason, verdict: null, history: null, errors: [] };

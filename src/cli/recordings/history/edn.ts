@@ -2,8 +2,8 @@
 // and accepts unbalanced brackets, so EdnSplitter first finds the operations and checks their structure.
 import { parseEDNString } from 'edn-data';
 import { groupDigits } from '../../../../engine/protocol/bytes/group-digits.ts';
-import { canonicalJson, type JsonValue } from '../../../analysis/checks/linearizability/json-values.ts';
 import { isRecord } from '../../../analysis/model/message-body.ts';
+import { canonicalJson, type JsonValue } from '../../../checkers/linearizability/json-values.ts';
 import { type Fields, LineError, type Source } from './entries.ts';
 
 const DEPTH_MAX = 200;

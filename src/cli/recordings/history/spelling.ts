@@ -1,6 +1,7 @@
 // Rewrites the entries of other tools in the vocabulary of docs/reference/history-format.md.
-import { HISTORY_FUNCTIONS } from '../../../analysis/checks/linearizability/history.ts';
+
 import { quoted } from '../../../analysis/recording/recording-error.ts';
+import { HISTORY_FUNCTIONS } from '../../../checkers/linearizability/history.ts';
 import { type Entry, type Fields, LineError } from './entries.ts';
 
 const FUNCTIONS = new Map<unknown, string>([

@@ -4,9 +4,9 @@
 import type { Keyspace } from '../../../../engine/kv/keyspace.ts';
 import { dumpKeyspace } from '../../../../engine/kv/keyspace-dump.ts';
 import { crc32 } from '../../../../engine/protocol/bytes/crc32.ts';
-import { checkHistory } from '../../../analysis/checks/linearizability/check.ts';
-import type { HistoryEntry } from '../../../analysis/checks/linearizability/history.ts';
-import { historyFromEntries } from '../../../analysis/checks/linearizability/parse-history.ts';
+import { checkHistory } from '../../../checkers/linearizability/check.ts';
+import type { HistoryEntry } from '../../../checkers/linearizability/history.ts';
+import { historyFromEntries } from '../../../checkers/linearizability/parse-history.ts';
 import { Violation } from './checker.ts';
 
 /** Steps of the search. A correct history needs a few thousand. */

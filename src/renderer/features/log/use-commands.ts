@@ -1,6 +1,6 @@
 // The commands of third-party nodes, which are known only from the messages that carried them.
 
-import type { CommandLog } from '../../../analysis/playback/command-log.ts';
+import type { CommandLog } from '../../../playback/command-log.ts';
 import { usePanel, useTape } from '../../store/panel-context.tsx';
 
 export function useCommands(): CommandLog {

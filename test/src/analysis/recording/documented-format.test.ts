@@ -1,11 +1,11 @@
 // Plays and checks each example recording of the manual, and compares the verdict with the label of its code block.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { judgeTape } from '../../../../src/analysis/checks/recording/check-recording.ts';
-import { RULE_TEXTS } from '../../../../src/analysis/checks/recording/rules.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { TapeError } from '../../../../src/analysis/recording/parse-line.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { judgeTape } from '../../../../src/checkers/recording/check-recording.ts';
+import { RULE_TEXTS } from '../../../../src/checkers/recording/rules.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 
 const read = (name: string) => readFileSync(new URL(`../../../../docs/${name}`, import.meta.url), 'utf8');
 const document = read('reference/recording-checks.md');

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { membersOf } from '../../../../src/analysis/model/membership.ts';
 import { quorumState } from '../../../../src/analysis/model/quorum.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape, TapeReader } from '../../../../src/analysis/recording/reader.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 
 const GROWN = [
   { tape: 1, nodes: ['1', '2', '3'] },

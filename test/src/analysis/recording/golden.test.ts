@@ -1,9 +1,9 @@
 // Tapes that people have kept open for ever: a file of each version, which is never written anew.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { judgeTape } from '../../../../src/analysis/checks/recording/check-recording.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { judgeTape } from '../../../../src/checkers/recording/check-recording.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 
 test('version 1', () => {
   const text = readFileSync(new URL('../golden/version-1.tape.jsonl', import.meta.url), 'utf8');

@@ -1,9 +1,9 @@
 // Tapes of other people's nodes, and files that are none.
 import { describe, expect, it } from 'vitest';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { parseLine } from '../../../../src/analysis/recording/parse-line.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 import { sampleProcess, sampleStatus } from '../../../src/backend/sample-values.ts';
 
 const lines = (...rows: object[]) => rows.map((row) => JSON.stringify(row)).join('\n');

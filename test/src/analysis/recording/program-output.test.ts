@@ -1,7 +1,7 @@
 // Recordings as other programs write them: other spellings, log lines, wrong units and oversized input.
 import { describe, expect, it } from 'vitest';
-import { judgeTape } from '../../../../src/analysis/checks/recording/check-recording.ts';
 import { readTape, startsRecording, TapeParser } from '../../../../src/analysis/recording/reader.ts';
+import { judgeTape } from '../../../../src/checkers/recording/check-recording.ts';
 
 const HEADER = { tape: 1, nodes: ['1', '2', '3'] };
 const text = (...rows: unknown[]) =>

@@ -1,13 +1,13 @@
 // What is written onto the tape comes back as it was, from any picture on.
 import { expect, it } from 'vitest';
 import type { ProcessState } from '../../../../engine/protocol/control/process-view.ts';
-import { judgeTape } from '../../../../src/analysis/checks/recording/check-recording.ts';
 import type { ClusterItem, ClusterView } from '../../../../src/analysis/model/cluster-view.ts';
 import type { TapeLine } from '../../../../src/analysis/model/recording-line.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { TapeWriter } from '../../../../src/analysis/recording/writer.ts';
 import { initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
+import { judgeTape } from '../../../../src/checkers/recording/check-recording.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 import { roleEvent, sampleProcess, sampleStatus } from '../../../src/backend/sample-values.ts';
 
 const START = 1_700_000_000_000;

@@ -1,7 +1,7 @@
 // A typed write of another shape is ignored, in a line and in a frame.
 import { expect, test } from 'vitest';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 import { viewAfter } from '../../renderer/sample-view.ts';
 
 const WRITE = { id: 1, command: 'set', key: 'a', keyCount: 1, sentAt: 1, attempts: [], outcome: null };

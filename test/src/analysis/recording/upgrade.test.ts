@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 import { failoverOf, processOf, START, viewAfter } from '../../renderer/sample-view.ts';
 
 const verdict = {

@@ -1,12 +1,12 @@
 // What clients asked for: read from their lines, drawn as bars, and shown with what the checker says.
 import { expect, test } from 'vitest';
-import { checkParsed, checkText } from '../../../../src/analysis/checks/linearizability/check-text.ts';
-import { clientHistory } from '../../../../src/analysis/checks/recording/clients.ts';
-import { checkedTape } from '../../../../src/analysis/checks/recording/history-recording.ts';
 import { drawSpaceTime } from '../../../../src/analysis/diagram/space-time.ts';
 import type { ClientOperation } from '../../../../src/analysis/model/cluster-view.ts';
-import { TapeIndex } from '../../../../src/analysis/playback/recording-index.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { checkParsed, checkText } from '../../../../src/checkers/linearizability/check-text.ts';
+import { clientHistory } from '../../../../src/checkers/recording/clients.ts';
+import { checkedTape } from '../../../../src/checkers/recording/history-recording.ts';
+import { TapeIndex } from '../../../../src/playback/recording-index.ts';
 
 function indexOf(rows: Iterable<string | object>): TapeIndex {
   const index = new TapeIndex();

@@ -1,11 +1,11 @@
 // What belongs together, in feeds that real clusters have told.
 import { describe, expect, it } from 'vitest';
 import { FEED_MAX, type FeedItem } from '../../../../src/analysis/model/cluster-view.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { trimFeed } from '../../../../src/analysis/reducer/trim-feed.ts';
 import { electionFacts } from '../../../../src/analysis/timeline/election-facts.ts';
 import { type Episode, episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 import { sampleProcess } from '../../../src/backend/sample-values.ts';
 import { recordedFeed } from '../recorded-feed.ts';
 import { splitVote } from '../split-vote.ts';

@@ -1,9 +1,9 @@
 // Typed writes, from the console to the view and the recording.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { withoutValue } from '../../../../src/analysis/model/typed-write.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { TapeWriter } from '../../../../src/analysis/recording/writer.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { openMemoryBackend } from '../memory-launches.ts';
 import { allUp, host, leaderId, nodeIds, run, view, watch } from '../watch-backend.ts';

@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import { leaderOf } from '../../../../src/analysis/model/leader.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import { wallClockMs } from '../../../../src/cluster/local/wall-clock.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 import { eventually } from '../../../support/wait-until.ts';
 import { openMemoryBackend } from '../memory-launches.ts';
 

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, it } from 'vitest';
-import type { TapeVerdict } from '../../../../src/analysis/checks/recording/check-recording.ts';
+import type { TapeVerdict } from '../../../../src/checkers/recording/check-recording.ts';
 import { describeReport, safeOutput } from '../../../../src/cli/lab/go-report.ts';
 import { explainTest } from '../../../../src/lab/go/explain-test.ts';
 import { Summary } from '../../../../src/lab/go/summary.ts';

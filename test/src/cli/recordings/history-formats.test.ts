@@ -1,10 +1,10 @@
 // `quorumlab check` reads the histories of Jepsen, Knossos and Porcupine, and asks where their conventions differ.
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
-import { describeCheck } from '../../../../src/analysis/checks/linearizability/check-text.ts';
-import { checkedTape } from '../../../../src/analysis/checks/recording/history-recording.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { readLines } from '../../../../src/backend/read-lines.ts';
+import { describeCheck } from '../../../../src/checkers/linearizability/check-text.ts';
+import { checkedTape } from '../../../../src/checkers/recording/history-recording.ts';
 import { checkClients, readHistory } from '../../../../src/cli/recordings/client-history.ts';
 import { SizeLimit } from '../../../../src/cli/recordings/history/entries.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { expect, test, vi } from 'vitest';
 import { addTape } from '../../../../src/cli/recordings/tape-command.ts';
-import { Script } from '../../analysis/checks/message-script.ts';
+import { Script } from '../../checkers/message-script.ts';
 
 async function check(script: Script, ...options: string[]) {
   const directory = mkdtempSync(join(tmpdir(), 'quorumlab-check-'));

@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { trimTape } from '../../../../src/analysis/playback/trim-recording.ts';
 import { writeSvg } from '../../../../src/cli/recordings/tape-svg.ts';
+import { trimTape } from '../../../../src/playback/trim-recording.ts';
 
 const TAPE = `{"tape":1,"nodes":["1","2"],"startedAt":1000}
 {"t":0,"n":"1","role":"leader","term":3}

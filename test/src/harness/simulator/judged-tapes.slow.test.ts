@@ -1,12 +1,12 @@
 // Tapes of simulated runs, judged by nothing but what stands on them: sound runs are sound, whatever went wrong in
 // them, and mutations are found with the simulator's own checkers looking away.
 import { expect, it } from 'vitest';
-import { judgeTape } from '../../../../src/analysis/checks/recording/check-recording.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
+import { judgeTape } from '../../../../src/checkers/recording/check-recording.ts';
 import { drawPlan } from '../../../../src/harness/simulator/plan.ts';
 import type { SimulationOptions } from '../../../../src/harness/simulator/simulation.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
 import { mutationNamed } from './mutations/all-mutations.ts';
 import { importPatched, importUnpatched } from './patched-engine.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { judgeTape } from '../../../../src/analysis/checks/recording/check-recording.ts';
 import type { TapeLine } from '../../../../src/analysis/model/recording-line.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { judgeTape } from '../../../../src/checkers/recording/check-recording.ts';
 import { LiveTranslator, translateRun } from '../../../../src/lab/inference/translate.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
 import { compact, type Dialect, runRaft, type Server } from './reordered-raft.ts';

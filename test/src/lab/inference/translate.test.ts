@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { judgeTape } from '../../../../src/analysis/checks/recording/check-recording.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { judgeTape } from '../../../../src/checkers/recording/check-recording.ts';
 import { kindOf } from '../../../../src/lab/inference/field-names.ts';
 import { parseCallOverride, parseFieldOverride } from '../../../../src/lab/inference/field-overrides.ts';
 import type { Observation } from '../../../../src/lab/inference/observation.ts';

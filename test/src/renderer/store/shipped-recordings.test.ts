@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { judgeTape } from '../../../../src/analysis/checks/recording/check-recording.ts';
-import { Playback } from '../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { judgeTape } from '../../../../src/checkers/recording/check-recording.ts';
+import { Playback } from '../../../../src/playback/playback.ts';
 import { SHIPPED } from '../../../../src/renderer/store/shipped-recordings.ts';
 
 const FOLDER = join(import.meta.dirname, '../../../../src/renderer/public/recordings');

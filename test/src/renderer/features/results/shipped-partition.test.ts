@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { Playback } from '../../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../../src/analysis/recording/reader.ts';
 import { OutlineBuilder } from '../../../../../src/analysis/timeline/outline.ts';
+import { Playback } from '../../../../../src/playback/playback.ts';
 import { replayStripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
 
 const file = readFileSync('src/renderer/public/recordings/cut-off.tape.jsonl.gz');

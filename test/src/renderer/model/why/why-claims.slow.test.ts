@@ -2,9 +2,9 @@
 // `npm run explore -- why` reads the cards of new seeds.
 import { expect, test } from 'vitest';
 import { FEED_MAX, type FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
-import { Playback } from '../../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../../src/analysis/recording/reader.ts';
 import { episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
+import { Playback } from '../../../../../src/playback/playback.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../../support/randomised.ts';
 import { importUnpatched } from '../../../harness/simulator/patched-engine.ts';

@@ -1,8 +1,8 @@
 // Why? on tapes that other programs have written.
 import { expect, test } from 'vitest';
-import { Playback } from '../../../../../src/analysis/playback/playback.ts';
 import { readTape } from '../../../../../src/analysis/recording/reader.ts';
 import { episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
+import { Playback } from '../../../../../src/playback/playback.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
 
 const BEGIN = [
