@@ -132,9 +132,9 @@ const PARTS = [
   tests('election', {
     what: 'the drawings of elections, writes and logs under random faults, compared with the recorded events',
     files: [
-      'test/src/election/drawing.slow.test.ts',
-      'test/src/write/drawing.slow.test.ts',
-      'test/src/logs/drawing.slow.test.ts',
+      'test/src/drawings/election/drawing.slow.test.ts',
+      'test/src/drawings/write/drawing.slow.test.ts',
+      'test/src/drawings/logs/drawing.slow.test.ts',
     ],
     volume: 30,
   }),

@@ -9,6 +9,7 @@ export const PORTABLE_TESTS = [
   'test/scripts/paths.test.ts',
   'test/src/analysis/',
   'test/src/checkers/',
+  'test/src/drawings/',
   'test/src/playback/',
   'test/src/lab/inference/',
   'test/src/main/',

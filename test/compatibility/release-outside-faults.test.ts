@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { currentElection, electionContext } from '../../src/analysis/election/current-election.ts';
-import { electionContent } from '../../src/analysis/election/election-content.ts';
 import { readTape } from '../../src/analysis/recording/reader.ts';
 import { episodesOf } from '../../src/analysis/timeline/episodes.ts';
 import { OutlineBuilder } from '../../src/analysis/timeline/outline.ts';
+import { currentElection, electionContext } from '../../src/drawings/election/current-election.ts';
+import { electionContent } from '../../src/drawings/election/election-content.ts';
 import { Playback } from '../../src/playback/playback.ts';
 import { chartMarkers } from '../../src/renderer/features/charts/chart-markers.ts';
 import { headlineOf } from '../../src/renderer/model/text/episodes.ts';

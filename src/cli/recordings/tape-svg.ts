@@ -2,8 +2,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { svgOf } from '../../analysis/diagram/drawing.ts';
-import { drawSpaceTime, FILE_SIZE } from '../../analysis/diagram/space-time.ts';
 import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import type { TapeHeader, TimedItem } from '../../analysis/model/recording-line.ts';
 import { ownNames } from '../../analysis/recording/reader.ts';
@@ -12,6 +10,8 @@ import { operationsIn } from '../../analysis/timeline/client-operations.ts';
 import { linkTroublesIn } from '../../analysis/timeline/link-faults.ts';
 import { messagesIn } from '../../analysis/timeline/messages.ts';
 import type { Outline } from '../../analysis/timeline/outline.ts';
+import { svgOf } from '../../drawings/diagram/drawing.ts';
+import { drawSpaceTime, FILE_SIZE } from '../../drawings/diagram/space-time.ts';
 import { TapeIndex } from '../../playback/recording-index.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { writeOut } from '../common/terminal.ts';

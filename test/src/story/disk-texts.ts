@@ -1,7 +1,8 @@
 // The parts of a transcript that concern disk faults.
-import { electionContext } from '../../../src/analysis/election/current-election.ts';
+
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
-import { chooseSubject } from '../../../src/analysis/overview/subject.ts';
+import { electionContext } from '../../../src/drawings/election/current-election.ts';
+import { chooseSubject } from '../../../src/drawings/overview/subject.ts';
 import { chartMarkers, currentMarkers } from '../../../src/renderer/features/charts/chart-markers.ts';
 import { readDisks } from '../../../src/renderer/features/disk/read-disks.ts';
 import { replayStripOf, stripOf } from '../../../src/renderer/features/results/strip-content.ts';

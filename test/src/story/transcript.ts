@@ -1,12 +1,12 @@
 // Runs a scenario in virtual time, and prints what the result, the drawing, Events and Why? show after each command.
 import { sleep } from '../../../engine/client/timer.ts';
-import { currentElection, electionContext } from '../../../src/analysis/election/current-election.ts';
-import { electionContent } from '../../../src/analysis/election/election-content.ts';
-import { compareLogs } from '../../../src/analysis/logs/log-differences.ts';
 import { assess, isRealDiskFull } from '../../../src/analysis/model/assessment.ts';
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { momentOf, type TimedItem } from '../../../src/analysis/model/recording-line.ts';
 import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
+import { currentElection, electionContext } from '../../../src/drawings/election/current-election.ts';
+import { electionContent } from '../../../src/drawings/election/election-content.ts';
+import { compareLogs } from '../../../src/drawings/logs/log-differences.ts';
 import { logsSentences } from '../../../src/renderer/features/log/logs-text.ts';
 import { electionCaptions, electionTitle } from '../../../src/renderer/features/results/election-text.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';

@@ -1,15 +1,15 @@
 // What an entry is and what has become of it, node by node.
 
-import { riskAt } from '../../../analysis/logs/durability.ts';
+import { riskAt } from '../../../drawings/logs/durability.ts';
 import {
   type Chosen,
   isCommitted,
   type Logs,
   type NodeLog,
   termAt,
-} from '../../../analysis/logs/node-logs.ts';
-import { commitMs } from '../../../analysis/write/entry-life.ts';
-import { hasEntry } from '../../../analysis/write/write-progress.ts';
+} from '../../../drawings/logs/node-logs.ts';
+import { commitMs } from '../../../drawings/write/entry-life.ts';
+import { hasEntry } from '../../../drawings/write/write-progress.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';

@@ -1,6 +1,6 @@
 // Shows the selected entry in the inspector.
 
-import type { Chosen, Logs } from '../../../analysis/logs/node-logs.ts';
+import type { Chosen, Logs } from '../../../drawings/logs/node-logs.ts';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';

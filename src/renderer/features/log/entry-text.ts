@@ -1,6 +1,6 @@
 // Describes whether an entry is committed and durable.
-import { type LogAtRisk, type RiskKind, riskAt } from '../../../analysis/logs/durability.ts';
-import { type Chosen, isCommitted, type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
+import { type LogAtRisk, type RiskKind, riskAt } from '../../../drawings/logs/durability.ts';
+import { type Chosen, isCommitted, type Logs, termAt } from '../../../drawings/logs/node-logs.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
 

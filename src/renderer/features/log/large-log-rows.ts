@@ -1,10 +1,10 @@
 // Computes the cells of a sandbox's large logs.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { type RiskKind, riskAt } from '../../../analysis/logs/durability.ts';
-import { type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
+import { type RiskKind, riskAt } from '../../../drawings/logs/durability.ts';
+import { type Logs, termAt } from '../../../drawings/logs/node-logs.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { stateText } from '../../model/text/state-text.ts';
 import { riskText } from './entry-text.ts';

@@ -1,6 +1,6 @@
 // The logs of a sandbox, drawn as in the figures of the Raft paper.
 import { type KeyboardEvent, useLayoutEffect, useMemo, useState } from 'react';
-import { type Chosen, logsOf } from '../../../analysis/logs/node-logs.ts';
+import { type Chosen, logsOf } from '../../../drawings/logs/node-logs.ts';
 import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useHasOpenQuestion } from '../../components/use-open-lesson.ts';

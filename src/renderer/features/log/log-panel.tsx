@@ -3,7 +3,7 @@
 import { ChevronsRight } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { ENTRIES_READ_MAX } from '../../../../engine/protocol/control/entry-view.ts';
-import { type Chosen, endsOf, type Logs } from '../../../analysis/logs/node-logs.ts';
+import { type Chosen, endsOf, type Logs } from '../../../drawings/logs/node-logs.ts';
 import { Button } from '../../components/button.tsx';
 import { useSize } from '../../components/use-size.ts';
 import { useWheel } from '../../components/use-wheel.ts';

@@ -1,13 +1,13 @@
 // One index in the table of entries: the term that each node has there, and what the entry says.
 
-import { riskAt } from '../../../analysis/logs/durability.ts';
+import { riskAt } from '../../../drawings/logs/durability.ts';
 import {
   type Chosen,
   isCommitted,
   type Logs,
   type NodeLog,
   termAt,
-} from '../../../analysis/logs/node-logs.ts';
+} from '../../../drawings/logs/node-logs.ts';
 import { count } from '../../model/text/format.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useTape } from '../../store/panel-context.tsx';

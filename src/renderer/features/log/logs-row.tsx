@@ -1,9 +1,9 @@
 // Draws one node of the logs: its name, its runs of entries, and the entries that it lacks.
 import type { ReactNode } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import type { LogLayout, LogRow, LogRun } from '../../../analysis/logs/log-columns.ts';
-import { contains } from '../../../analysis/logs/log-differences.ts';
-import type { Chosen } from '../../../analysis/logs/node-logs.ts';
+import type { LogLayout, LogRow, LogRun } from '../../../drawings/logs/log-columns.ts';
+import { contains } from '../../../drawings/logs/log-differences.ts';
+import type { Chosen } from '../../../drawings/logs/node-logs.ts';
 import { APPEARANCE_STYLES, appearanceOf, briefName, nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
 import { useView } from '../../store/panel-context.tsx';

@@ -1,6 +1,6 @@
 // The title and the labels of the logs' drawing.
-import type { RiskRange } from '../../../analysis/logs/durability.ts';
-import type { LogRow, LogRun } from '../../../analysis/logs/log-columns.ts';
+import type { RiskRange } from '../../../drawings/logs/durability.ts';
+import type { LogRow, LogRun } from '../../../drawings/logs/log-columns.ts';
 import {
   contains,
   type EntryRange,
@@ -9,8 +9,8 @@ import {
   type LogDifference,
   type NamedEntry,
   type Replacement,
-} from '../../../analysis/logs/log-differences.ts';
-import { firstConflict, isCommitted, type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
+} from '../../../drawings/logs/log-differences.ts';
+import { firstConflict, isCommitted, type Logs, termAt } from '../../../drawings/logs/node-logs.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed, UNKNOWN } from '../../model/text/format.ts';
 import { inlineText } from '../../model/text/keys.ts';

@@ -3,8 +3,8 @@
 import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import type { LogTerms } from '../../../../engine/raft/safety-rules.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { type Logs, termAt } from '../../../drawings/logs/node-logs.ts';
 import { compileEdits } from '../../../sandbox/rule-language/compile-rule.ts';
 import { switchedSafetyRules } from '../../../sandbox/rules.ts';
 

@@ -1,5 +1,5 @@
 // Assigns a color to each term.
-import type { Logs } from '../../../analysis/logs/node-logs.ts';
+import type { Logs } from '../../../drawings/logs/node-logs.ts';
 
 /** The number of term colors in tokens.css. */
 export const TERM_COLOURS = 8;

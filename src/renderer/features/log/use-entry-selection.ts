@@ -1,6 +1,6 @@
 // The entry that is selected in the logs, and the keys that move the selection.
 import { type KeyboardEvent, useState } from 'react';
-import { type Chosen, endsOf, type Logs } from '../../../analysis/logs/node-logs.ts';
+import { type Chosen, endsOf, type Logs } from '../../../drawings/logs/node-logs.ts';
 
 const PAGE_ENTRIES = 50;
 

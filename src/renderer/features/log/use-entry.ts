@@ -1,8 +1,8 @@
 // What is known of an entry: from the nodes, and in the past also from the tape.
 import { useEffect, useState } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
 import { entryLives } from '../../../analysis/timeline/entry-timings.ts';
+import { type Logs, termAt } from '../../../drawings/logs/node-logs.ts';
 import {
   type EntryHistory,
   historyAt,
@@ -10,7 +10,7 @@ import {
   type KnownEntry,
   knownEntry,
   withoutGuesses,
-} from '../../../analysis/write/entry-life.ts';
+} from '../../../drawings/write/entry-life.ts';
 import { useActions, useCluster, useTape, useView } from '../../store/panel-context.tsx';
 import { useReadItems } from '../messages/use-messages.ts';
 

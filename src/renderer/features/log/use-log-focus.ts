@@ -1,7 +1,7 @@
 // The log index that the log views center on.
 
-import type { Logs } from '../../../analysis/logs/node-logs.ts';
-import { firstConflict } from '../../../analysis/logs/node-logs.ts';
+import type { Logs } from '../../../drawings/logs/node-logs.ts';
+import { firstConflict } from '../../../drawings/logs/node-logs.ts';
 import { useIsThirdParty, useSelectedFinding } from '../../store/findings.ts';
 import { useTape } from '../../store/panel-context.tsx';
 

@@ -1,7 +1,7 @@
 // What the entries of some rows say, as the running nodes tell it.
 import { useEffect, useRef, useState } from 'react';
 import type { EntryView } from '../../../../engine/protocol/control/entry-view.ts';
-import { type Logs, termAt } from '../../../analysis/logs/node-logs.ts';
+import { type Logs, termAt } from '../../../drawings/logs/node-logs.ts';
 import type { Actions } from '../../store/actions.ts';
 import { useActions } from '../../store/panel-context.tsx';
 

@@ -2,10 +2,10 @@
 
 import { useMemo, useSyncExternalStore } from 'react';
 import { latestChange } from '../../../analysis/incident/changes.ts';
-import { compareLogs, type LogComparison } from '../../../analysis/logs/log-differences.ts';
-import { logsOf } from '../../../analysis/logs/node-logs.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { profilesIn } from '../../../analysis/model/reported.ts';
+import { compareLogs, type LogComparison } from '../../../drawings/logs/log-differences.ts';
+import { logsOf } from '../../../drawings/logs/node-logs.ts';
 import type { ClusterFeed } from '../../store/cluster-store.ts';
 import { useInterface, usePanel, useView } from '../../store/panel-context.tsx';
 import { subscribeThrottled } from '../../store/view-updates.ts';

@@ -1,7 +1,7 @@
 // Shows beside each log whether its node could win an election, and with whose votes.
 import { Check, X } from 'lucide-react';
-import type { Logs } from '../../../analysis/logs/node-logs.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import type { Logs } from '../../../drawings/logs/node-logs.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { possibleVotes } from './possible-votes.ts';
 

@@ -1,7 +1,7 @@
 // The legend of the message diagram.
 import type { ReactNode } from 'react';
-import { ROLE_LINES } from '../../../analysis/diagram/space-time.ts';
-import { ROLE_COLOURS } from '../../../analysis/diagram/space-time-scale.ts';
+import { ROLE_LINES } from '../../../drawings/diagram/space-time.ts';
+import { ROLE_COLOURS } from '../../../drawings/diagram/space-time-scale.ts';
 
 const ROLES = [
   ['leader', 'Leader'],

@@ -1,10 +1,10 @@
 // Says what is known of a mark in the diagram: a message between two nodes, or what a client asked for.
 
-import type { Arrow } from '../../../analysis/diagram/message-arrows.ts';
-import { messageWords } from '../../../analysis/diagram/message-text.ts';
-import type { Bar } from '../../../analysis/diagram/operation-bars.ts';
 import type { ClientOperation } from '../../../analysis/model/cluster-view.ts';
 import type { TapeMessage } from '../../../analysis/timeline/messages.ts';
+import type { Arrow } from '../../../drawings/diagram/message-arrows.ts';
+import { messageWords } from '../../../drawings/diagram/message-text.ts';
+import type { Bar } from '../../../drawings/diagram/operation-bars.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { clockTime, count, milliseconds } from '../../model/text/format.ts';
 

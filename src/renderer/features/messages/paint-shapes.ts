@@ -1,5 +1,5 @@
 // Paints a drawing on a canvas, the same as its SVG, and measures its texts.
-import type { Shape } from '../../../analysis/diagram/drawing.ts';
+import type { Shape } from '../../../drawings/diagram/drawing.ts';
 import { CANVAS_FONT } from '../../components/use-canvas.ts';
 
 export function paintShapes(

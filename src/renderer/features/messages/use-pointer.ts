@@ -1,8 +1,8 @@
 // The pointer, the wheel and the keys on the diagram: drag to move it, turn the wheel to see more or less, click a
 // message or an operation for all that is known of it.
 import { type KeyboardEvent, type PointerEvent, useRef, useState } from 'react';
-import { nearestOf } from '../../../analysis/diagram/message-arrows.ts';
-import { shareAt } from '../../../analysis/diagram/space-time-scale.ts';
+import { nearestOf } from '../../../drawings/diagram/message-arrows.ts';
+import { shareAt } from '../../../drawings/diagram/space-time-scale.ts';
 import type { Mark } from './mark-words.ts';
 import type { ShownRange } from './shown-range.ts';
 import type { RangeView } from './use-range.ts';

@@ -1,7 +1,8 @@
 // Highlights the arrows of the messages that witness a finding.
-import type { Shape } from '../../../analysis/diagram/drawing.ts';
-import type { Arrow } from '../../../analysis/diagram/message-arrows.ts';
+
 import type { FindingView } from '../../../analysis/model/finding-view.ts';
+import type { Shape } from '../../../drawings/diagram/drawing.ts';
+import type { Arrow } from '../../../drawings/diagram/message-arrows.ts';
 
 export function witnessShapes(arrows: readonly Arrow[], finding: FindingView | undefined): Shape[] {
   const ends = new Set(

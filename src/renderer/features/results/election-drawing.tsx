@@ -1,7 +1,7 @@
 // Draws an election as far as it has progressed, under its title.
 import { memo } from 'react';
-import { drawElection } from '../../../analysis/diagram/election-diagram.ts';
-import type { Election } from '../../../analysis/election/election.ts';
+import { drawElection } from '../../../drawings/diagram/election-diagram.ts';
+import type { Election } from '../../../drawings/election/election.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { useCluster } from '../../store/panel-context.tsx';
 import { lineOf, wordsOf } from '../messages/mark-words.ts';

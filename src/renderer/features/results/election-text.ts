@@ -1,14 +1,14 @@
 // The title, captions and message labels of an election's drawing.
 import type { Reason } from '../../../../engine/raft/types.ts';
-import type { Caption } from '../../../analysis/diagram/election-diagram.ts';
+import type { Obstacle } from '../../../analysis/model/quorum.ts';
+import type { Caption } from '../../../drawings/diagram/election-diagram.ts';
 import type {
   Election,
   ElectionContent,
   ElectionRound,
   ElectionStep,
-} from '../../../analysis/election/election.ts';
-import type { DrawnMessage } from '../../../analysis/election/election-messages.ts';
-import type { Obstacle } from '../../../analysis/model/quorum.ts';
+} from '../../../drawings/election/election.ts';
+import type { DrawnMessage } from '../../../drawings/election/election-messages.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { exitLabel, spanWords, troubleWords } from '../../model/text/episodes.ts';
 import { count, duration, listed } from '../../model/text/format.ts';

@@ -1,7 +1,8 @@
 // The election timers that the lanes show until a node campaigns.
-import type { LaneTimer } from '../../../analysis/diagram/election-diagram.ts';
-import type { Election } from '../../../analysis/election/election.ts';
+
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import type { LaneTimer } from '../../../drawings/diagram/election-diagram.ts';
+import type { Election } from '../../../drawings/election/election.ts';
 import { countdownAt } from '../../model/cluster/countdown.ts';
 
 export function electionTimers({ state }: Election, view: ClusterView, now: number): LaneTimer[] {

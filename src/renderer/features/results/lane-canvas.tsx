@@ -1,9 +1,9 @@
 // Paints the lanes of an election or a write, and places their captions above the canvas.
 import { type MouseEvent, useMemo } from 'react';
-import type { Shape } from '../../../analysis/diagram/drawing.ts';
-import type { LaneFrame, PlacedCaption } from '../../../analysis/diagram/election-diagram.ts';
-import type { LaneArrow } from '../../../analysis/diagram/lane-arrows.ts';
-import { nearestOf } from '../../../analysis/diagram/message-arrows.ts';
+import type { Shape } from '../../../drawings/diagram/drawing.ts';
+import type { LaneFrame, PlacedCaption } from '../../../drawings/diagram/election-diagram.ts';
+import type { LaneArrow } from '../../../drawings/diagram/lane-arrows.ts';
+import { nearestOf } from '../../../drawings/diagram/message-arrows.ts';
 import { useCanvas } from '../../components/use-canvas.ts';
 import { useSize } from '../../components/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';

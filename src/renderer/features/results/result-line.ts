@@ -1,6 +1,5 @@
 // The result's one line: a fault and its effect while it lasts, and the recovery afterwards.
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { deposalOf } from '../../../analysis/election/election-steps.ts';
 import type { IncidentStatus } from '../../../analysis/incident/status.ts';
 import { assess, stalledSince } from '../../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
@@ -8,6 +7,7 @@ import { lastDiscard, pendingFault } from '../../../analysis/model/fault-result.
 import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
+import { deposalOf } from '../../../drawings/election/election-steps.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';

@@ -1,9 +1,9 @@
 // Provides the election that the Overview shows, and follows its messages until it is settled.
 import { useEffect, useMemo, useRef, useState } from 'react';
-import { currentElection, electionContext } from '../../../analysis/election/current-election.ts';
-import type { Election, ElectionContent } from '../../../analysis/election/election.ts';
-import { electionContent } from '../../../analysis/election/election-content.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { currentElection, electionContext } from '../../../drawings/election/current-election.ts';
+import type { Election, ElectionContent } from '../../../drawings/election/election.ts';
+import { electionContent } from '../../../drawings/election/election-content.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { useItems } from '../messages/use-messages.ts';

@@ -2,9 +2,9 @@
 // leader fills it, a follower is a narrow band, a candidate is striped, a dead node is a broken line.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { ROLE_COLOURS } from '../../../analysis/diagram/space-time-scale.ts';
 import type { Outage } from '../../../analysis/model/fault-result.ts';
 import type { OutlineSpan } from '../../../analysis/timeline/outline.ts';
+import { ROLE_COLOURS } from '../../../drawings/diagram/space-time-scale.ts';
 import { CANVAS_FONT } from '../../components/use-canvas.ts';
 import { type Edges, ticksOf } from '../../model/playback/time-range.ts';
 import { briefName } from '../../model/text/appearance.ts';

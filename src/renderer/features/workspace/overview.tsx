@@ -1,5 +1,5 @@
 // The Overview tab: an election, a write or the logs, the comparison of results, or a sandbox's large logs.
-import type { Subject } from '../../../analysis/overview/subject.ts';
+import type { Subject } from '../../../drawings/overview/subject.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';

@@ -1,13 +1,14 @@
 // The title and the labels of a write's drawing.
-import type { WriteLabels } from '../../../analysis/diagram/write-diagram.ts';
+
 import type { ConsoleLine } from '../../../analysis/model/console-line.ts';
 import type { TypedWrite } from '../../../analysis/model/typed-write.ts';
+import type { WriteLabels } from '../../../drawings/diagram/write-diagram.ts';
 import {
   decisiveAttempt,
   isSyncSkipped,
   type WriteProgress,
-} from '../../../analysis/write/write-progress.ts';
-import { isSlowFsync, majorityOf, type Stage } from '../../../analysis/write/write-stages.ts';
+} from '../../../drawings/write/write-progress.ts';
+import { isSlowFsync, majorityOf, type Stage } from '../../../drawings/write/write-stages.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
 import { inlineText } from '../../model/text/keys.ts';

@@ -1,17 +1,17 @@
 // The Overview's drawing of a typed write, or of any log entry whose times are known.
 import { memo } from 'react';
-import { drawWrite } from '../../../analysis/diagram/write-diagram.ts';
-import { termAt } from '../../../analysis/logs/node-logs.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import type { TypedWrite } from '../../../analysis/model/typed-write.ts';
-import { timedLeader } from '../../../analysis/write/entry-life.ts';
+import { drawWrite } from '../../../drawings/diagram/write-diagram.ts';
+import { termAt } from '../../../drawings/logs/node-logs.ts';
+import { timedLeader } from '../../../drawings/write/entry-life.ts';
 import {
   entryProgress,
   hasEntry,
   typedProgress,
   type WriteProgress,
-} from '../../../analysis/write/write-progress.ts';
-import type { TimedEntry } from '../../../analysis/write/write-stages.ts';
+} from '../../../drawings/write/write-progress.ts';
+import type { TimedEntry } from '../../../drawings/write/write-stages.ts';
 import { count, milliseconds } from '../../model/text/format.ts';
 import type { WriteTarget } from '../../store/interface-store.ts';
 import { useCluster, useInterface, useIsSimulated, useView } from '../../store/panel-context.tsx';

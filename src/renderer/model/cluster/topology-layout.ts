@@ -1,7 +1,7 @@
 // Computes the positions of nodes, links and labels on the stage, in pixels.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { between } from '../../../analysis/diagram/message-arrows.ts';
+import { between } from '../../../drawings/diagram/message-arrows.ts';
 
 export interface Point {
   x: number;

@@ -2,10 +2,10 @@
 // has a word, a letter, a shape and a colour, so that none of them carries the meaning alone.
 
 import type { NodeId, Role } from '../../../../engine/raft/types.ts';
-import { shortNames } from '../../../analysis/diagram/short-names.ts';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { membershipOf } from '../../../analysis/model/membership.ts';
 import { isDown, observedState } from '../../../analysis/model/process-state.ts';
+import { shortNames } from '../../../drawings/diagram/short-names.ts';
 
 /** `learner`: follows, and has no vote. `outside`: runs, and is no member. */
 export type Appearance =

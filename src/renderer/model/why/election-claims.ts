@@ -2,10 +2,10 @@
 // the simulator's trace.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { contestedCampaigns, failedTermsOf } from '../../../analysis/election/election-rounds.ts';
 import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import type { Leadership } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import { contestedCampaigns, failedTermsOf } from '../../../drawings/election/election-rounds.ts';
 import { compareLogs } from './election-steps.ts';
 import type { CampaignOrder, Context, ElectionClaims } from './explanation.ts';
 

@@ -3,7 +3,6 @@
 import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
 import { type DiskFault, diskFaultCost } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { deposalOf } from '../../../analysis/election/election-steps.ts';
 import {
   type ElectionFacts,
   electionFacts,
@@ -12,6 +11,7 @@ import {
   winsIn,
 } from '../../../analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import { deposalOf } from '../../../drawings/election/election-steps.ts';
 import { nodeName } from '../text/appearance.ts';
 import { deposalText, headlineOf, isChallenge, outageBegin } from '../text/episodes.ts';
 import { count, listed } from '../text/format.ts';

@@ -1,8 +1,8 @@
 // Explains why the winner of an election won and its rival did not.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import type { FailedTerm } from '../../../analysis/election/election.ts';
 import type { Answer, Campaign, ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
+import type { FailedTerm } from '../../../drawings/election/election.ts';
 import { counted } from '../../../shared/console/counted.ts';
 import { nodeName } from '../text/appearance.ts';
 import { count, listed } from '../text/format.ts';

@@ -2,11 +2,11 @@
 
 import { durationsOf } from '../../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { deposalOf } from '../../../analysis/election/election-steps.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { isResponsive, isSuspended } from '../../../analysis/model/process-state.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import { deposalOf } from '../../../drawings/election/election-steps.ts';
 import { isDown, nodeName } from '../text/appearance.ts';
 import {
   headlineOf,

@@ -1,10 +1,10 @@
 // What a card says: a question of this case, the answer, what happened with its figures, and the rules at work.
 
 import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
-import type { FailedTerm } from '../../../analysis/election/election.ts';
 import type { ClusterView, FeedItem, Judgement } from '../../../analysis/model/cluster-view.ts';
 import { endsLeadership } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import type { FailedTerm } from '../../../drawings/election/election.ts';
 import type { ObstacleText } from '../text/obstacle.ts';
 
 /** The user asks why: about a whole episode, or one event of it. */

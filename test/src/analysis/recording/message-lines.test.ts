@@ -1,8 +1,8 @@
 // Messages that others tell by ids are the messages of the diagram.
 import { expect, it } from 'vitest';
-import { messageWords } from '../../../../src/analysis/diagram/message-text.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { messagesIn } from '../../../../src/analysis/timeline/messages.ts';
+import { messageWords } from '../../../../src/drawings/diagram/message-text.ts';
 import { Playback } from '../../../../src/playback/playback.ts';
 
 it('sent, received, answered and lost', () => {

@@ -1,11 +1,11 @@
 // What clients asked for: read from their lines, drawn as bars, and shown with what the checker says.
 import { expect, test } from 'vitest';
-import { drawSpaceTime } from '../../../../src/analysis/diagram/space-time.ts';
 import type { ClientOperation } from '../../../../src/analysis/model/cluster-view.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { checkParsed, checkText } from '../../../../src/checkers/linearizability/check-text.ts';
 import { clientHistory } from '../../../../src/checkers/recording/clients.ts';
 import { checkedTape } from '../../../../src/checkers/recording/history-recording.ts';
+import { drawSpaceTime } from '../../../../src/drawings/diagram/space-time.ts';
 import { TapeIndex } from '../../../../src/playback/recording-index.ts';
 
 function indexOf(rows: Iterable<string | object>): TapeIndex {

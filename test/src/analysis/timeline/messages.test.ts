@@ -1,14 +1,14 @@
 // Messages put together from what both ends told, and the diagram that is drawn of them.
 import { expect, test } from 'vitest';
 import type { RecordedMessage } from '../../../../engine/protocol/control/recorded-message.ts';
-import { svgOf } from '../../../../src/analysis/diagram/drawing.ts';
-import { type Arrow, nearestOf } from '../../../../src/analysis/diagram/message-arrows.ts';
-import { messageWords } from '../../../../src/analysis/diagram/message-text.ts';
-import { drawSpaceTime } from '../../../../src/analysis/diagram/space-time.ts';
 import type { TimedItem } from '../../../../src/analysis/model/recording-line.ts';
 import { delayMsMax, linkTroublesIn } from '../../../../src/analysis/timeline/link-faults.ts';
 import { messagesIn } from '../../../../src/analysis/timeline/messages.ts';
 import type { OutlineMark } from '../../../../src/analysis/timeline/outline.ts';
+import { svgOf } from '../../../../src/drawings/diagram/drawing.ts';
+import { type Arrow, nearestOf } from '../../../../src/drawings/diagram/message-arrows.ts';
+import { messageWords } from '../../../../src/drawings/diagram/message-text.ts';
+import { drawSpaceTime } from '../../../../src/drawings/diagram/space-time.ts';
 
 const START = 1_800_000_000_000;
 

@@ -4,7 +4,7 @@ import type { ClusterView } from '../../../../src/analysis/model/cluster-view.ts
 import { reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
 import { headlineOf } from '../../../../src/renderer/model/text/episodes.ts';
-import { recordRun } from '../../election/recorded-run.ts';
+import { recordRun } from '../../drawings/election/recorded-run.ts';
 
 /** Returns the view after the commands, each of which is followed by 18 s. */
 async function runInSlow(lines: readonly string[], seed = 1): Promise<ClusterView> {

@@ -1,11 +1,11 @@
 // The incidents of exits and silences that no command explains, on production nodes in memory and in virtual time.
 import { expect, it } from 'vitest';
 import { sleep } from '../../../../engine/client/timer.ts';
-import { currentElection, electionContext } from '../../../../src/analysis/election/current-election.ts';
 import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
 import type { NodeProcess } from '../../../../src/cluster/local/node-launcher.ts';
+import { currentElection, electionContext } from '../../../../src/drawings/election/current-election.ts';
 import { Playback } from '../../../../src/playback/playback.ts';
 import { excerptOf } from '../../../../src/playback/trim-recording.ts';
 import { compareRows } from '../../../../src/renderer/features/compare/compare-rows.ts';

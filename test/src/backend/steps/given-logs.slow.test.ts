@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { logsOf as nodeLogsOf } from '../../../../src/analysis/logs/node-logs.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
+import { logsOf as nodeLogsOf } from '../../../../src/drawings/logs/node-logs.ts';
 import { type PossibleVotes, possibleVotes } from '../../../../src/renderer/features/log/possible-votes.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';
 

@@ -1,12 +1,12 @@
 // @vitest-environment node
 // Recordings of tests of other Raft implementations, as the window reads them.
 import { afterEach, expect, test } from 'vitest';
-import { drawSpaceTime } from '../../../../src/analysis/diagram/space-time.ts';
-import { firstConflict, logsOf } from '../../../../src/analysis/logs/node-logs.ts';
 import { updateCall } from '../../../../src/analysis/model/call.ts';
 import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
 import { linkTroublesIn } from '../../../../src/analysis/timeline/link-faults.ts';
 import { messagesIn } from '../../../../src/analysis/timeline/messages.ts';
+import { drawSpaceTime } from '../../../../src/drawings/diagram/space-time.ts';
+import { firstConflict, logsOf } from '../../../../src/drawings/logs/node-logs.ts';
 import { matches, NO_FILTER } from '../../../../src/renderer/features/messages/call-filter.ts';
 import { cutSpansIn } from '../../../../src/renderer/features/timeline/cut-spans.ts';
 import { cardContent } from '../../../../src/renderer/features/topology/card-content.ts';

@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import type { RaftStatus } from '../../../../../engine/protocol/control/node-status.ts';
 import { WIPED } from '../../../../../engine/protocol/control/process-view.ts';
-import { layOutLogs } from '../../../../../src/analysis/logs/log-columns.ts';
-import { compareLogs } from '../../../../../src/analysis/logs/log-differences.ts';
-import { logsOf } from '../../../../../src/analysis/logs/node-logs.ts';
 import type { ClusterItem } from '../../../../../src/analysis/model/cluster-view.ts';
+import { layOutLogs } from '../../../../../src/drawings/logs/log-columns.ts';
+import { compareLogs } from '../../../../../src/drawings/logs/log-differences.ts';
+import { logsOf } from '../../../../../src/drawings/logs/node-logs.ts';
 import { entryWords } from '../../../../../src/renderer/features/log/entry-text.ts';
 import { logsSentences } from '../../../../../src/renderer/features/log/logs-text.ts';
 import { termColours } from '../../../../../src/renderer/features/log/term-colours.ts';

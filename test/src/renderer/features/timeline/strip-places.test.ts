@@ -1,8 +1,8 @@
 // @vitest-environment node
 // The timeline leaves room for the rest of the window, however many nodes there are and have been.
 import { expect, test } from 'vitest';
-import { shortName, shortNames } from '../../../../../src/analysis/diagram/short-names.ts';
 import type { OutlineSpan } from '../../../../../src/analysis/timeline/outline.ts';
+import { shortName, shortNames } from '../../../../../src/drawings/diagram/short-names.ts';
 import {
   nodesWithin,
   placesFor,
