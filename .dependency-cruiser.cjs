@@ -43,11 +43,11 @@ const AREAS = {
   'src/checkers': { uses: ['engine/protocol', 'src/analysis'], types: ['engine/raft'] },
   'src/drawings': { uses: ['engine/protocol', 'src/analysis', 'src/checkers'], types: ['engine/raft'] },
   'src/playback': { uses: ['engine/protocol', 'src/analysis', 'src/checkers'], types: ['engine/raft'] },
-  'src/sandbox': { uses: REPLICA, packages: ['acorn'] },
-  'src/sandbox/memory': { uses: REPLICA },
+  'src/sandbox': { uses: REPLICA, packages: ['acorn', 'tinyqueue'] },
+  'src/sandbox/memory': { uses: REPLICA, packages: ['tinyqueue'] },
   'src/cluster': {
     uses: [...CLUSTER, 'src/sandbox', 'src/shared/usage-error.ts'],
-    packages: ['get-port', 'zod'],
+    packages: ['get-port', 'lru-cache', 'zod'],
     node: true,
   },
   'src/lab': {

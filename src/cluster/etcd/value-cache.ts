@@ -1,4 +1,5 @@
 // etcd cannot truncate values, so previews keep the values that they have read and download only changed ones.
+import { LRUCache } from 'lru-cache';
 import type { EtcdKeyValue } from './operations.ts';
 
 const BYTES_MAX = 16 * 1024 * 1024;
@@ -7,9 +8,7 @@ const ENTRY_OVERHEAD_BYTES = 256;
 type Entries = readonly EtcdKeyValue[];
 
 export class ValueCache {
-  /** Least recently used first. */
-  readonly #entries = new Map<string, EtcdKeyValue>();
-  #bytes = 0;
+  readonly #entries = new LRUCache<string, EtcdKeyValue>({ maxSize: BYTES_MAX, sizeCalculation: sizeOf });
 
   /** Adds the values to the result of a `keys_only` range. `download` reads those not cached at that revision. */
   async resolve(keys: Entries, download: (missing: Entries) => Promise<Entries>): Promise<Entries> {
@@ -20,22 +19,8 @@ export class ValueCache {
     }
     for (const entry of await download(keys.filter(({ key }) => !found.has(key))))
       found.set(entry.key, entry);
-    for (const entry of found.values()) {
-      this.#evict(entry.key);
-      this.#entries.set(entry.key, entry);
-      this.#bytes += sizeOf(entry);
-    }
-    for (const key of this.#entries.keys()) {
-      if (this.#bytes <= BYTES_MAX) break;
-      this.#evict(key);
-    }
+    for (const entry of found.values()) this.#entries.set(entry.key, entry);
     return keys.flatMap(({ key }) => found.get(key) ?? []);
-  }
-
-  #evict(key: string): void {
-    const entry = this.#entries.get(key);
-    if (entry !== undefined) this.#bytes -= sizeOf(entry);
-    this.#entries.delete(key);
   }
 }
 

@@ -1,6 +1,8 @@
 // The future events of a simulation in order of time, as a binary heap. Events of the same time keep the order in which they
 // were scheduled.
 
+import TinyQueue from 'tinyqueue';
+
 export interface ScheduledEvent {
   /** Simulated time, see TIME_PER_TICK. */
   time: number;
@@ -11,7 +13,7 @@ export interface ScheduledEvent {
 }
 
 export class EventQueue {
-  readonly #heap: ScheduledEvent[] = [];
+  readonly #heap = new TinyQueue<ScheduledEvent>([], (a, b) => a.time - b.time || a.order - b.order);
   #order = 0;
 
   get size(): number {
@@ -20,50 +22,14 @@ export class EventQueue {
 
   /** The time of the first event; infinite if there is none. */
   get nextTime(): number {
-    return this.#heap[0]?.time ?? Number.POSITIVE_INFINITY;
+    return this.#heap.peek()?.time ?? Number.POSITIVE_INFINITY;
   }
 
   push(time: number, kind: string, run: () => void): void {
-    const heap = this.#heap;
-    const event = { time, order: this.#order++, kind, run };
-    let at = heap.length;
-    while (at > 0) {
-      const parent = (at - 1) >> 1;
-      const above = heap[parent] as ScheduledEvent;
-      if (!isBefore(event, above)) break;
-      heap[at] = above;
-      at = parent;
-    }
-    heap[at] = event;
+    this.#heap.push({ time, order: this.#order++, kind, run });
   }
 
   pop(): ScheduledEvent | null {
-    const heap = this.#heap;
-    const first = heap[0];
-    const last = heap.pop();
-    if (first === undefined || last === undefined) return null;
-    if (heap.length > 0) this.#sink(last);
-    return first;
+    return this.#heap.pop() ?? null;
   }
-
-  #sink(event: ScheduledEvent): void {
-    const heap = this.#heap;
-    let at = 0;
-    for (;;) {
-      let child = 2 * at + 1;
-      const left = heap[child];
-      if (left === undefined) break;
-      const right = heap[child + 1];
-      if (right !== undefined && isBefore(right, left)) child++;
-      const smaller = heap[child] as ScheduledEvent;
-      if (!isBefore(smaller, event)) break;
-      heap[at] = smaller;
-      at = child;
-    }
-    heap[at] = event;
-  }
-}
-
-function isBefore(a: ScheduledEvent, b: ScheduledEvent): boolean {
-  return a.time < b.time || (a.time === b.time && a.order < b.order);
 }

@@ -15,6 +15,6 @@ test('only changed and evicted values are downloaded again', async () => {
   }
   expect(await downloads({ a: '1', b: '2' })).toEqual(['a', 'b']);
   expect(await downloads({ a: '3', b: '2' })).toEqual(['a']);
-  await downloads({ c: '4' }, 'x'.repeat(17_000_000));
+  for (const key of ['c', 'd']) await downloads({ [key]: '4' }, 'x'.repeat(9_000_000));
   expect(await downloads({ b: '2' })).toEqual(['b']);
 });
