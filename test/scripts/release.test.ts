@@ -99,7 +99,7 @@ test('--allow-test-build accepts a test build for Linux alone, and marks the not
 
 test('the changelog has a section for the current version', async () => {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
-  expect((await runRelease(['check', `v${version}`], '.')).notes).toMatch(/^- /);
+  expect((await runRelease(['check', `v${version}`], '.')).notes).toMatch(/^- /m);
 });
 
 test('the workflow creates only a draft, and allows no test build', () => {

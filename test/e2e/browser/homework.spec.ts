@@ -1,4 +1,5 @@
 // A teacher edits and republishes homework between two visits of a student.
+
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -7,7 +8,7 @@ import { expect, type Page, type TestInfo, test } from '@playwright/test';
 import { encodeSandbox } from '../../../src/shared/link-format.ts';
 
 const CLI = resolve(import.meta.dirname, '../../../out/main/cli.js');
-const RELEASE = resolve(import.meta.dirname, '../../compatibility/fixtures/4bcf2b5b');
+const RELEASE = '4bcf2b5b';
 const cli = (...args: string[]) => spawnSync(process.execPath, [CLI, ...args], { encoding: 'utf8' });
 const ask = (text: string, options: string[], answer: unknown) => ({
   ask: text,

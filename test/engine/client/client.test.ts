@@ -587,7 +587,8 @@ describe('bounds', () => {
   test('a value that JSON cannot write is refused like any other', async () => {
     const client = createClient({ addresses: ['127.0.0.1:1'] });
     open.push(() => client.close());
-    const value: object = { visits: 1n };
+    const value: Record<string, unknown> = {};
+    value.self = value;
     expect(await failure(client.set('k', value))).toMatchObject({ code: 'INVALID_ARGUMENT' });
   });
 

@@ -4,15 +4,16 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createMemoryBackend } from '../../../../src/backend/memory-backend.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import { parseFragment } from '../../../../src/shared/link-format.ts';
+import { fixturePath } from '../../../compatibility/fixture-files.ts';
 
 const QUESTION = '{ask: Which, options: [A, B, C]}';
 const lesson = (title, steps = QUESTION) =>
   `{title: ${title}, sandbox: paper, solutions: false, steps: [${steps}]}`;
-const RELEASE = 'test/compatibility/fixtures/4bcf2b5b';
-const EXAM = readFileSync(`${RELEASE}/sandbox-custom-exam.yaml`, 'utf8');
+const EXAM = readFileSync(fixturePath('4bcf2b5b', 'sandbox-custom-exam.yaml'), 'utf8');
 /** Its first answer is [1, 3]. */
 const oldWork = (variant) =>
-  parseFragment(readFileSync(`${RELEASE}/work-custom-exam--${variant}.work`, 'utf8').trim()).work;
+  parseFragment(readFileSync(fixturePath('4bcf2b5b', `work-custom-exam--${variant}.work`), 'utf8').trim())
+    .work;
 
 /** `lessons` are the texts of the page by name, and `stored` stands for the browser's storage. */
 async function student(lessons, stored = new Map()) {

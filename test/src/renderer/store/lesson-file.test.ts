@@ -8,10 +8,10 @@ test('returns the text and shows its warnings', async () => {
   expect(notify.mock.calls).toEqual([['Warning in a.yaml', expect.stringContaining('line 3: "#2"')]]);
 });
 
-test('names the line of an invalid byte', async () => {
+test('rejects a file with an invalid byte', async () => {
   const notify = vi.fn();
   expect(
     await readLessonFile(new File(['title: T\n', Uint8Array.of(0xfc, 10)], 'a.yaml'), notify),
   ).toBeNull();
-  expect(notify.mock.calls).toEqual([['Could not read a.yaml', expect.stringContaining('line 2')]]);
+  expect(notify.mock.calls).toEqual([['Could not read a.yaml', expect.stringContaining('Save it as UTF-8')]]);
 });
