@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, type Page, type TestInfo, test } from '@playwright/test';
 import { encodeSandbox } from '../../../src/shared/link-format.ts';
+import { fixturePath } from '../../compatibility/fixture-files.ts';
 
 const CLI = resolve(import.meta.dirname, '../../../out/main/cli.js');
 const RELEASE = '4bcf2b5b';
@@ -158,7 +159,7 @@ test("a classmate's link opens beside the student's work, and a reload keeps cha
 
 test('work that 0.10.12 stored is adopted, or offered if its lesson has changed', async ({ page }, info) => {
   const { column, button, visit, publish } = course(page, info);
-  const read = (name: string) => readFileSync(`${RELEASE}/${name}`, 'utf8').trim();
+  const read = (name: string) => readFileSync(fixturePath(RELEASE, name), 'utf8').trim();
   const storage = JSON.parse(read('stored-work.local-storage.json'));
   const exam = ['exam', read('work-custom-exam--handout.work').replace(/.*work=/, '')];
   const records = JSON.stringify([exam, ...JSON.parse(storage['quorumlab:lesson-work'])]);
