@@ -29,14 +29,18 @@ export const COMMAND_NAMES: readonly string[] = Object.values(COMMAND_GROUPS)
 
 export const HELP_OR_VERSION_FLAG: RegExp = /^(-h|--help|-V|--version)$/;
 export const CLIENT_VALUE_FLAG: RegExp = /^(-e|--endpoints|-d|--deadline|--ca|--cert|--key|--key-file)$/;
-/** The panel's flags that take a value, and Electron's `--require`. Chromium's flags take theirs after "=". */
-const APP_VALUE_FLAG = /^(--port|--data-dir|--engine|--history|--history-mib|-r|--require)$/;
+/** The flags of the panel and the app that take a value, and Electron's `--require`. Chromium's take theirs after "=". */
+const APP_VALUE_FLAG = /^(--port|--(user-)?data-dir|--engine|--history|--history-mib|-r|--require)$/;
+const COMMAND_WORD = /^[a-z][\w-]*$/;
 
-/** Returns the first argument that is not a flag, a flag's value or the app's path, if it names a command. */
+/**
+ * Returns the first argument that is not a flag, a flag's value or the app's path, if it has the form of a command. An
+ * unknown command counts, because ignoring it would open the window on the user's own cluster.
+ */
 export function findSubcommand(args: readonly string[], hasAppPath = false): string | undefined {
   const operands = withoutFlagValues(args).filter((arg) => !arg.startsWith('-'));
   const first = operands[hasAppPath ? 1 : 0];
-  return COMMAND_NAMES.find((name) => name === first);
+  return first?.match(COMMAND_WORD)?.[0];
 }
 
 /** Returns whether the arguments ask for a subcommand, the help or the version, or have a flag that only clients take. */

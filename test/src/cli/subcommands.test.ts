@@ -11,7 +11,13 @@ test.each([
   ['-e HOST set a 1', 'set'],
   ['--data-dir=d cluster', 'cluster'],
   ['lesson x.yaml', 'lesson'],
+  ['sett a 1', 'sett'],
+  ['rehearse x.lesson.yaml', 'rehearse'],
+  ['--no-sandbox tape html x.tape.jsonl', 'tape'],
   ['--data-dir cluster', undefined],
+  ['--user-data-dir profile', undefined],
+  ['--remote-debugging-port 9222', undefined],
+  ['.', undefined],
   ['--data-dir -h', undefined],
   ['x.yaml', undefined],
   ['x.tape.jsonl status', undefined],
@@ -40,6 +46,7 @@ test.each([
 test("the names are the program's commands and aliases", () => {
   const names = program.commands.flatMap((command) => [command.name(), ...command.aliases()]);
   expect(COMMAND_NAMES.toSorted()).toEqual([...names, 'help'].sort());
+  expect(names.map((name) => findSubcommand([name]))).toEqual(names);
 });
 
 test('a flag of the panel or a client hides the next argument only if it takes a value', () => {
