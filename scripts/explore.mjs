@@ -55,7 +55,7 @@ function lessons(seed, ...more) {
 
 const documentedLessons = tests('lessons', {
   what: 'every built-in and documented lesson, each on its own cluster',
-  files: ['test/integration/cluster/rehearse.test.ts'],
+  files: ['test/integration/cluster/lesson-command.test.ts'],
   only: 'of the documentation is as expected',
   volume: 2,
 });

@@ -131,7 +131,7 @@ export interface ListedMember extends MemberStatus {
   behind: number | null;
   /** Whether the leader has heard from the member within an election timeout. */
   active: boolean | null;
-  /** Whether the member passes the test that `member_promote` applies. Absent for etcd and for older releases. */
+  /** Whether the member passes the test that `member_promote` applies. Absent for etcd. */
   caughtUp?: boolean | null;
 }
 

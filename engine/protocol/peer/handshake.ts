@@ -26,7 +26,7 @@ export const HANDSHAKE_HEAD_BYTES = 34;
 export const HANDSHAKE_BYTES_MAX = 1024;
 export const CLUSTER_ID_BYTES_MAX = 64;
 export const REFUSAL_BYTES_MAX = 512;
-/** The refusal for a former member. This exact text is part of the protocol: nodes compare it, and older ones log it. [M7] */
+/** The refusal for a former member. This exact text is part of the protocol, because nodes compare it. [M7] */
 export const REFUSAL_REMOVED = 'the connecting node was removed from the cluster';
 const AUTHENTICATION_BYTES_MAX = 255;
 /** No text protocol or TLS record begins like this, and anything that translates line endings changes it. */

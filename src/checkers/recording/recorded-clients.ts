@@ -1,5 +1,5 @@
 // Judges the clients of a recording while it is opened. The checker needs all their lines at once and nobody likes to wait, so it
-// takes only so many; `quorumlab tape judge` takes any number.
+// takes only so many; `quorumlab recording check` takes any number.
 
 import type { TapeHeader, TapeLine } from '../../analysis/model/recording-line.ts';
 import { TapeError } from '../../analysis/recording/parse-line.ts';

@@ -1,5 +1,5 @@
-// tape html, tape svg, tape open and check: show a tape in the window or as a drawing, without a cluster. The code for them is loaded only
-// when a command is used.
+// The commands `recording html`, `recording svg`, `recording open` and `check`, which need no cluster. Their code is loaded
+// only when a command is used.
 import { type Command, InvalidArgumentError } from 'commander';
 import { programFiles } from '../../backend/app-paths.ts';
 import { integer } from '../common/client-options.ts';

@@ -1,4 +1,4 @@
-// Finds the recording in a page that `quorumlab tape html` has made. Such a page has no host, so its bridge answers a few calls
+// Finds the recording in a page that `quorumlab recording html` has made. Such a page has no host, so its bridge answers a few calls
 // by itself.
 import { initialView } from '../../analysis/reducer/reduce.ts';
 import type { AppInfo, Bridge, CallChannel, CallResult } from '../../shared/contract.ts';

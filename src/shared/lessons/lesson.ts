@@ -1,4 +1,4 @@
-// A lesson as data. The window takes its reader through the steps, and `quorumlab rehearse` runs them as a test, both on a real
+// A lesson as data. The window takes its reader through the steps, and `quorumlab lesson` runs them as a test, both on a real
 // cluster.
 
 import type { SandboxKind, SandboxRule } from '../../../engine/protocol/control/stepping.ts';

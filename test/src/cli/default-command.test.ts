@@ -17,9 +17,7 @@ test.each([
   ['set k --json', 'set k --json'],
   ['lessons/leader-dies.lesson.yaml --json', 'lesson lessons/leader-dies.lesson.yaml --json'],
   ['lesson leader-dies', 'lesson leader-dies'],
-  ['rehearse leader-dies', 'rehearse leader-dies'],
   ['--json recording check a.jsonl', 'recording check a.jsonl --json'],
-  ['--json tape judge a.jsonl', 'tape judge a.jsonl --json'],
   ['not-there.yaml', 'not-there.yaml'],
 ])('quorumlab %s', (given, done) => {
   const words = given.split(' ').filter((word) => word !== '');

@@ -1,4 +1,4 @@
-// Lessons on real clusters, from the command line: a short one that comes along, and a file that fails.
+// Lessons on real clusters, from the command line: a short built-in one, and a file that fails.
 import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

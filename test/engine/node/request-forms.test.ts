@@ -1,4 +1,4 @@
-// Requests and client calls as programs written for earlier releases send them, against three nodes with a password.
+// Client IDs, base64 comparisons, unknown fields, SLOWLOG and forwarded membership changes, on three nodes with a password.
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../engine/client/client.ts';
