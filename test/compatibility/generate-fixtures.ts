@@ -56,7 +56,7 @@ import { OUTSIDE_FAULTS_RECORDING, recordOutsideFaults, replayOutsideFaults } fr
 import { clockInThePast } from './past-clock.ts';
 import { ReleaseCluster, readContents } from './release-cluster.ts';
 import { backendOf, importRelease } from './release-sandbox.ts';
-import { analysisOf, summarizeReplay } from './replay-summary.ts';
+import { analysisOf, playbackDirOf, summarizeReplay } from './replay-summary.ts';
 import { SCENARIOS, type Scenario, Workload } from './scenarios.ts';
 import { STORAGE_FILE, storageOver, storeWork } from './stored-work.ts';
 import { replayTypedWrites, TYPED_WRITES_RECORDING } from './typed-writes.ts';
@@ -173,7 +173,7 @@ async function recordSignals(directory: string): Promise<string> {
   const file = join(directory, 'recording.tape.jsonl');
   const trim = await importRelease<{ excerptOf: typeof excerptOf }>(
     checkout,
-    'src/playback/trim-recording.ts',
+    `${playbackDirOf(checkout)}/trim-recording.ts`,
   );
   const app = await appOf(checkout);
   const text = await withApp(
@@ -274,7 +274,7 @@ if (descendsFrom('6b199f9a')) await generate('failed-wipe', writeFailedWipe);
 delete process.env.NODE_OPTIONS;
 const help = await runCli(cli, '--help');
 if (/^ {2}backup /m.test(help)) await generate('backup', writeBackup);
-if (/^ {2}(lesson, )?rehearse /m.test(help)) {
+if (/^ {2}(lesson|rehearse)\b/m.test(help)) {
   await generate('lesson', () => writeLesson('leader-dies.lesson.yaml', 'lesson.yaml'));
   await generate('recording', writeRecording);
 }

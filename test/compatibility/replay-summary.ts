@@ -13,12 +13,18 @@ type Analysis = typeof CURRENT;
 const SAMPLE_INTERVAL_MS = 100;
 const REASON_TEXT = 'engine/protocol/control/reason-text.ts';
 
+/** Returns where a release keeps its playback code. */
+export function playbackDirOf(checkout: string): string {
+  const earlier = ['engine/analysis/playback', 'src/analysis/playback'];
+  return earlier.find((dir) => existsSync(join(checkout, dir, 'playback.ts'))) ?? 'src/playback';
+}
+
 /** Loads the same functions from the sources of a release. */
 export async function analysisOf(checkout: string): Promise<Analysis> {
   const hasTypedReasons = existsSync(join(checkout, REASON_TEXT));
   const area = existsSync(join(checkout, 'src/analysis')) ? 'src/analysis' : 'engine/analysis';
   const paths = [
-    `${area}/playback/playback.ts`,
+    `${playbackDirOf(checkout)}/playback.ts`,
     `${area}/recording/reader.ts`,
     `${area}/timeline/election-facts.ts`,
     `${area}/timeline/episodes.ts`,
