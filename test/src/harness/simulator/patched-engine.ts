@@ -107,6 +107,8 @@ async function bundle(files: readonly string[], plugins: Plugin[] = []) {
     ...BUILD,
     stdin: { contents, resolveDir: ENGINE },
     packages: 'external',
+    // It is an ES module, whose default export a CommonJS bundle cannot require.
+    alias: { tinyqueue: createRequire(import.meta.url).resolve('tinyqueue') },
     format: 'cjs',
     write: false,
     metafile: true,

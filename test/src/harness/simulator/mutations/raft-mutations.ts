@@ -11,6 +11,13 @@ const PROBES_FROM_THE_START = {
   to: 'const probed = 0;',
 };
 
+/** Removes the comparison of histories [L12] from heartbeats, which would hide a wrong commit index in them. */
+const HEARTBEAT_COMMITS_UNCOMPARED = {
+  file: 'raft/append-entries.ts',
+  from: 'if (leaderCommit > core.comparedIndex)',
+  to: 'if (false)',
+};
+
 export const RAFT_MUTATIONS: readonly Mutation[] = [
   {
     name: 'commits an entry of an earlier term by counting replicas',
@@ -227,6 +234,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         from: 'const leaderCommit = Math.min(progress.matchIndex, core.volatile.commitIndex);',
         to: 'const leaderCommit = core.volatile.commitIndex;',
       },
+      HEARTBEAT_COMMITS_UNCOMPARED,
     ],
     detections: [{ harness: 'simulator', checker: 'commitment', seed: 14 }],
   },
@@ -298,6 +306,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         from: 'if (!this.isRefetching) return this.log.lastIndex;',
         to: 'return this.log.lastIndex;',
       },
+      HEARTBEAT_COMMITS_UNCOMPARED,
     ],
     detections: [{ harness: 'simulator', checker: 'commitment', seed: 64, theme: 'rot' }],
   },
