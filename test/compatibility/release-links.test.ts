@@ -16,7 +16,7 @@ describe.each(findFixtures(LINK_SUFFIX))('$name of $release', ({ release, name, 
   // The fixture of an old link names each move and request by its line in the old syntax.
   const upgraded = (text: string): string =>
     /^[12]\./.test(link)
-      ? text.replace(/^(!?)(\w.*?)(?=: |$)/, (_, failed, line) => failed + upgradeLine(line))
+      ? text.replace(/^(!?)(\w.*?)(?=(?<! ): |$)/, (_, failed, line) => failed + upgradeLine(line))
       : text;
   const { scenario } = expected;
   const transcript = expected.transcript.map(upgraded);

@@ -75,6 +75,8 @@ test.each(CASES)(
         // The demo load pauses without a visible window.
         await (step === LOAD ? window.type('load 20') : window.click(remedies[0]));
       }
+      // No write can be read back while all nodes are down.
+      if (action.label === 'Cut the power of all nodes') await window.type('heal');
       await sleep(SETTLE_MS);
       const { headline, figures } = stripOf(window.view);
       expect(headline).not.toMatch(/ yet\.$/);

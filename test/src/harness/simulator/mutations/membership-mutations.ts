@@ -47,7 +47,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
       },
     ],
     detections: [
-      { harness: 'simulator', checker: 'commitment', seed: 10, theme: 'members' },
+      { harness: 'simulator', checker: 'commitment', seed: 20, theme: 'members' },
       { harness: 'core', checker: 'commitment', seed: 85, withChanges: true },
     ],
   },
@@ -99,7 +99,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
         to: 'rejoin.requestId =',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'convergence', seed: 157, isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'convergence', seed: 149, isRare: true }],
   },
   {
     name: 'a voter that is being removed never campaigns',

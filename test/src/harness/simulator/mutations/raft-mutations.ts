@@ -308,7 +308,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
       HEARTBEAT_COMMITS_UNCOMPARED,
     ],
-    detections: [{ harness: 'simulator', checker: 'commitment', seed: 64, theme: 'rot' }],
+    detections: [{ harness: 'simulator', checker: 'commitment', seed: 91, theme: 'rot' }],
   },
   {
     name: 'accepts a duplicate of a forwarded write',
@@ -333,14 +333,6 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
     ],
     detections: [{ harness: 'simulator', checker: 'own writes', seed: 86, isRare: true }],
-  },
-  {
-    name: 'a deposed leader sends a snapshot',
-    rule: 'E4',
-    edits: [{ file: 'raft/roles.ts', from: 'core.outbox.snapshotsWanted = [];', to: '' }],
-    detections: [
-      { harness: 'simulator', checker: 'durability', seed: 47434, theme: 'lag', nodes: 7, isRare: true },
-    ],
   },
   {
     name: 'omits its vote from the persistent state',

@@ -12,7 +12,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
         to: 'const known = resultIn(session, sequence); return known?.term === at.term ? known : null;',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'sessions', seed: 6 }],
+    detections: [{ harness: 'simulator', checker: 'sessions', seed: 11 }],
   },
   {
     name: 'treats an evicted session as a new one',
@@ -36,7 +36,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
         to: 'readResult(reader);',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'application', seed: 5 }],
+    detections: [{ harness: 'simulator', checker: 'application', seed: 6 }],
   },
   {
     name: 'evicts the record of a write together with its large reply',
@@ -61,7 +61,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
       },
       WITHOUT_PRE_VOTE_RETRY,
     ],
-    detections: [{ harness: 'simulator', checker: 'application', seed: 6, isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'application', seed: 256, isRare: true }],
   },
   {
     name: 'a snapshot includes writes made after it began',
@@ -73,13 +73,13 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
         to: 'return;',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'application', seed: 1 }],
+    detections: [{ harness: 'simulator', checker: 'application', seed: 3 }],
   },
   {
     name: 'omits the replicated time from a snapshot',
     rule: 'K7',
     edits: [{ file: 'kv/keyspace.ts', from: 'this.#store.time = state.time;', to: '' }],
-    detections: [{ harness: 'simulator', checker: 'application', seed: 5 }],
+    detections: [{ harness: 'simulator', checker: 'application', seed: 19 }],
   },
   {
     name: 'a slower clock moves the replicated time backward',

@@ -213,7 +213,8 @@ test('says at the end how much was foreseen, and what was not as expected', asyn
     answer: { option: 1, because: 'n2 has all votes.' },
   } as LessonLine;
   const end = stop(4, { kind: 'end' });
-  happen(lesson({ stop: end, lines: [answered], ended: { held: true, why: null } }));
+  const summary = { answers: [{ step: 1, chosen: 2, correct: 1, result: 'wrong' }], goals: [] };
+  happen(lesson({ stop: end, lines: [answered], summary, ended: { held: true, why: null } }));
   expect(stepText()).toMatch(/Lesson complete0 of 1 correct\..*n2\. n2 has all votes\./);
   happen(lesson({ stop: end, ended: { held: false, why: 'The cluster has no leader.' } }));
   expect(screen.getByTestId('lesson').textContent).toContain('The cluster has no leader.');
