@@ -179,7 +179,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
         to: '',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'convergence', seed: 2075, theme: 'lag', isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'convergence', seed: 514, theme: 'lag', isRare: true }],
   },
   {
     name: 'a request overtakes a write that is held back',
