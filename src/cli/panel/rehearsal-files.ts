@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { writePage } from '../recordings/tape-page.ts';
 
 export interface RehearsalFilesOptions {
-  tape?: string | undefined;
+  recording?: string | undefined;
   report?: string | undefined;
   /** The folder of the built window. */
   rendererDir: string;
@@ -21,15 +21,15 @@ export class RehearsalFiles {
 
   /** Whether a run that ended so would be written. */
   wants(held: boolean): boolean {
-    const { tape, report } = this.#options;
-    return (tape !== undefined || report !== undefined) && !(held && this.#hasFailure);
+    const { recording, report } = this.#options;
+    return (recording !== undefined || report !== undefined) && !(held && this.#hasFailure);
   }
 
   async write(text: string, held: boolean): Promise<void> {
     if (!this.wants(held)) return;
-    const { tape, report, rendererDir } = this.#options;
+    const { recording, report, rendererDir } = this.#options;
     this.#hasFailure ||= !held;
-    if (tape !== undefined) await writeFile(tape, text);
+    if (recording !== undefined) await writeFile(recording, text);
     if (report === undefined) return;
     const folder = await mkdtemp(join(tmpdir(), 'quorumlab-report-'));
     try {
