@@ -13,7 +13,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 it('keeps the last run that failed, and else the last', async () => {
   const tape = join(folder, 'run.tape.jsonl');
-  const files = new RehearsalFiles({ tape, rendererDir: folder });
+  const files = new RehearsalFiles({ recording: tape, rendererDir: folder });
   const kept: string[] = [];
   for (const [text, held] of [
     ['first', true],
