@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { _electron as electron, expect } from '@playwright/test';
 import { resolveElectronRuntime } from '../../scripts/electron-runtime.mjs';
-import { closeDesktop, test } from './fixtures.ts';
+import { closeDesktop, ignoreWindowBlur, test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
 
 test('with acceptDownloads, a saved recording arrives as a download and no dialog opens', async () => {
@@ -16,6 +16,7 @@ test('with acceptDownloads, a saved recording arrives as a download and no dialo
   try {
     const page = await app.firstWindow();
     await expect(page.getByTestId('health')).toHaveText('Healthy');
+    await page.evaluate(ignoreWindowBlur);
     await app.evaluate(({ dialog }) => {
       dialog.showSaveDialog = async () => ({ canceled: true, filePath: '' });
     });

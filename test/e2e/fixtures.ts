@@ -78,7 +78,7 @@ async function launchDesktop(dataDir: string, options: LaunchOptions = {}): Prom
 }
 
 /** The apps of parallel tests share a display. A new window takes the focus, which would close this window's menus. */
-function ignoreWindowBlur(): void {
+export function ignoreWindowBlur(): void {
   addEventListener('blur', (event) => event.target === window && event.stopImmediatePropagation(), true);
 }
 
