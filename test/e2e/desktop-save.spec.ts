@@ -9,13 +9,15 @@ test('with acceptDownloads, a saved recording arrives as a download and no dialo
   const { executable, args } = await resolveElectronRuntime();
   const app = await electron.launch({
     executablePath: executable,
-    args: [...args, '.', '--ephemeral'],
+    args: ['--disable-gpu', ...args, '.', '--ephemeral'],
     env: { ...process.env, QUORUMLAB_PORTS: 'any' },
     acceptDownloads: true,
   });
   try {
     const page = await app.firstWindow();
     await expect(page.getByTestId('health')).toHaveText('Healthy');
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    await page.setViewportSize({ width: 1440, height: 900 });
     await page.evaluate(ignoreWindowBlur);
     await app.evaluate(({ dialog }) => {
       dialog.showSaveDialog = async () => ({ canceled: true, filePath: '' });
