@@ -27,7 +27,7 @@ export interface ReadHistory extends ClientHistory {
   rows: readonly string[];
   /** What was not understood, if any verdict would depend on it. */
   doubt?: string | null;
-  /** Other interpretations that the file leaves open. A violation must hold under each, or `reason` is reported. */
+  /** Other interpretations that the file leaves open. The verdict must hold under each, or `reason` is reported. */
   alternatives?: readonly Alternative[];
 }
 
@@ -49,7 +49,8 @@ export async function readHistory(
 ): Promise<ReadHistory> {
   const head: Source[] = [];
   const limit = new SizeLimit();
-  let [start, line] = ['', 0];
+  let start = '';
+  let line = 0;
   let format: ReadHistory['format'] | null = null;
   while (format === null) {
     const { value: text, done } = await rows.next();
@@ -84,10 +85,10 @@ export function checkClients(read: ReadHistory, options: CheckOptions = {}): Che
     const verdict = { ...checked.verdict, result: 'undecided', reason } as const;
     return { ...checked, result: 'undecided', exitCode: 2, reason, verdict };
   }
-  if (checked.result !== 'violation') return checked;
+  if (checked.result !== 'violation' && checked.result !== 'ok') return checked;
   const open = alternatives.find((alternative) => {
     const other = alternative.read();
-    return other.ok && check(other).result !== 'violation';
+    return other.ok && check(other).result !== checked.result;
   });
   return open === undefined ? checked : undecided(open.reason);
 }
@@ -109,7 +110,6 @@ async function readEntries(
     const entries = values === 'keyed' ? splitTuples(plain) : plain;
     const candidates = findKeyCandidates(entries);
     const [key] = candidates;
-    if (key?.isLikely === false) notices.push(key.text);
     const parsed = historyFromLines(entries);
     const rows: string[] = [];
     if (options.keepsRows && parsed.ok) {
@@ -142,7 +142,7 @@ function readWithKey(entries: readonly Entry[], name: string): ParsedHistory {
   return historyFromLines(
     entries.map(({ line, fields }) => ({
       line,
-      fields: { ...fields, key: fields.type === 'invoke' ? fields[name] : undefined },
+      fields: { ...fields, key: fields.key ?? (fields.type === 'invoke' ? fields[name] : undefined) },
     })),
   );
 }
@@ -165,7 +165,8 @@ async function readRecording(forEachRow: ForEachRow, options: ReadOptions): Prom
   // Only lines about clients, and those that report missing lines.
   const lines: NumberedLine[] = [];
   const rows: string[] = [];
-  let [parsedRows, hasHeader] = [0, false];
+  let parsedRows = 0;
+  let hasHeader = false;
   try {
     await forEachRow((text, line) => {
       while (++parsedRows < line) parser.parse('');

@@ -63,7 +63,7 @@ export interface KeyCandidate {
   text: string;
 }
 
-/** Returns the likely candidates first. If some operations have `key`, only those are returned. */
+/** Returns the likely candidates first. */
 export function findKeyCandidates(entries: readonly Entry[]): KeyCandidate[] {
   const calls = entries.filter(({ fields }) => fields.type === 'invoke');
   const keyless = calls.filter(({ fields }) => (fields.key ?? null) === null);
@@ -73,12 +73,11 @@ export function findKeyCandidates(entries: readonly Entry[]): KeyCandidate[] {
     for (const name in fields) {
       if (candidates.has(name) || fields[name] === null || ANNOTATIONS.includes(nameOf(name) as string))
         continue;
-      const isLikely = KEY_LIKE.test(name);
       const problem = isAll
         ? 'no line has "key", so all operations apply to one register'
         : `line ${line} has no "key", so it applies to the unnamed register`;
-      const text = `${problem}. If ${quoted(name)} holds the key, rename it to "key"`;
-      if (isAll || isLikely) candidates.set(name, { name, isLikely, text });
+      const text = `${problem}. If ${quoted(name)} holds the key, rename it to "key". Otherwise remove it`;
+      candidates.set(name, { name, isLikely: KEY_LIKE.test(name), text });
     }
   }
   return [...candidates.values()].sort((a, b) => Number(b.isLikely) - Number(a.isLikely));

@@ -239,6 +239,9 @@ describe('a history that is only partly understood', () => {
       ...op('write', 2, 2, { [name]: 'y' }),
       ...op('read', null, 1, { [name]: 'x' }),
     );
+  // The read of "y" returns what was written to "x", which a single register would allow.
+  const crossRead = (name: string, readKey = 'y') =>
+    json(...op('write', 1, 1, { [name]: 'x' }), ...op('read', null, 1, { [name]: readKey }));
   const times = (first: number, second: number) =>
     json(
       ...op('read', null, null, { time: first }),
@@ -255,6 +258,14 @@ describe('a history that is only partly understood', () => {
       'undecided',
       '"account" holds the key',
     ],
+    ['an ignored field hides a violation', crossRead('account'), 'undecided', '"account" holds the key'],
+    [
+      'an ignored field hides a violation beside operations with a key',
+      `${crossRead('account')}\n${json(...op('write', 1, 1, { key: 'z' }))}`,
+      'undecided',
+      '"account" holds the key',
+    ],
+    ['an ignored field hides nothing', crossRead('account', 'x'), 'ok', ''],
     ['an ignored field explains no violation', json(...op('read', null, 5, { id: 1 })), 'violation', ''],
     ['some times contradict the file order', times(30, 10), 'undecided', 'contradicts the order'],
     ['some times agree with the file order', times(10, 30), 'ok', ''],
