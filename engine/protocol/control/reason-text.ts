@@ -2,9 +2,9 @@
 import type { CoreEvent, LogEnd, NodeId, RaftEvent, Reason } from '../../raft/types.ts';
 
 type Code = Reason['code'];
-type Texts = { [C in Code]: (reason: Reason & { code: C }) => string };
+export type ReasonTexts = { [C in Code]: (reason: Reason & { code: C }) => string };
 
-const DISPLAYED: Texts = {
+const TEXTS: ReasonTexts = {
   electionTimeout: () => 'its election timer expired',
   preVoteRoundTimeout: () => 'the previous PreVote round did not reach a majority',
   voteRoundTimeout: () => 'the previous election timed out',
@@ -58,50 +58,9 @@ const DISPLAYED: Texts = {
   nodeRemoved: () => 'this node is no longer a member',
 };
 
-/** The `reason` field is public output that programs may compare, so its wording is fixed where the display differs. */
-const RECORDED: Texts = {
-  ...DISPLAYED,
-  electionTimeout: () => 'heard from no leader for an election timeout',
-  preVoteRoundTimeout: () => 'no majority has said in time that it would vote',
-  voteRoundTimeout: () => 'the last election brought no majority in time',
-  campaignRequested: () => 'asked to campaign',
-  leaderConnectionClosed: ({ leaderId }) => `the connection to leader n${leaderId} broke`,
-  leadershipTransferred: () => 'the leader handed leadership over',
-  preVoteWon: () => 'a majority would vote for it',
-  laterTerm: ({ term, from }) => `heard of term ${term} from n${from}`,
-  leaderDiscovered: ({ leaderId, term }) => `n${leaderId} leads term ${term}`,
-  quorumLost: () => 'heard from no majority for an election timeout',
-  noSuccessor: () => 'asked to step down, and no successor is up',
-  rejectedByMajority: () => 'a majority refused its vote',
-  removalCommitted: () => 'the configuration without it is committed',
-  yielded: ({ to }) => `n${to} asks for votes too and goes first`,
-  diverged: ({ leaderId }) => `n${leaderId} leads with another history`,
-  preVoteGranted: () => 'its log is up-to-date and no leader is heard here',
-  voteGranted: () => 'first to ask in this term, with an up-to-date log',
-  staleTerm: (reason) =>
-    reason.term === undefined ? reasonText(reason) : `term ${reason.term} is not new here`,
-  logBehind: (reason) =>
-    reason.candidateLogEnd === undefined || reason.logEnd === undefined
-      ? reasonText(reason)
-      : `the candidate's log ends at ${position(reason.candidateLogEnd)}, behind ${position(reason.logEnd)} here`,
-  leaderActive: (reason) =>
-    reason.leaderId === undefined
-      ? reasonText(reason)
-      : `n${reason.leaderId} leads and was heard from just now`,
-  termHasLeader: ({ leaderId }) => `n${leaderId} already leads this term`,
-  candidateRemoved: ({ candidate }) => `n${candidate} is no member any more`,
-  entriesLost: ({ fromIndex, toIndex }) =>
-    `entries ${fromIndex} to ${toIndex} were lost here and are not back yet`,
-  stillLeader: () => 'it still leads',
-  leaseActive: () => 'it is promised to a leader',
-  voterNotMember: () => 'this node has not been taken in yet',
-  dataLost: () => 'this node lost its whole memory and has not caught up yet',
-  nodeRemoved: () => 'this node is no member any more',
-};
-
 /** Returns the display text of a reason, as a clause without a full stop. */
 export function reasonText(reason: Reason): string {
-  return textIn(DISPLAYED, reason);
+  return (TEXTS[reason.code] as (reason: Reason) => string)(reason);
 }
 
 /** Returns the display text of an event's reason. Text without a cause, such as a third party's, is unchanged. */
@@ -109,23 +68,14 @@ export function eventReasonText({ reason, cause }: { reason: string; cause?: Rea
   return cause === undefined ? reason : reasonText(cause);
 }
 
-/** Returns the text of the `reason` field in a Quorumlab node's events. */
-export function recordedReason(reason: Reason): string {
-  return textIn(RECORDED, reason);
-}
-
 /** Adds the `reason` field to an event of the core that has a cause. */
 export function withReasonText(event: CoreEvent): RaftEvent {
-  return 'cause' in event ? { ...event, reason: recordedReason(event.cause) } : event;
+  return 'cause' in event ? { ...event, reason: reasonText(event.cause) } : event;
 }
 
 /** Returns whether this release knows the code. */
 export function isReasonCode(code: unknown): code is Code {
-  return typeof code === 'string' && Object.hasOwn(DISPLAYED, code);
-}
-
-function textIn(texts: Texts, reason: Reason): string {
-  return (texts[reason.code] as (reason: Reason) => string)(reason);
+  return typeof code === 'string' && Object.hasOwn(TEXTS, code);
 }
 
 function position({ index, term }: LogEnd): string {

@@ -1,5 +1,5 @@
 // Gives a typed cause to the events of recordings that contain only the text of a reason. It is part of upgrade.ts.
-import { isReasonCode, reasonText, recordedReason } from '../../../engine/protocol/control/reason-text.ts';
+import { isReasonCode, type ReasonTexts, reasonText } from '../../../engine/protocol/control/reason-text.ts';
 import type { Reason } from '../../../engine/raft/types.ts';
 import type { Fields } from './row-object.ts';
 
@@ -9,6 +9,40 @@ const EVENTS_WITH_CAUSE: readonly unknown[] = [
   'voteCast',
   'configurationChanged',
 ];
+
+/** The texts that nodes wrote until 0.10.12, where they differ from the current ones. */
+const OLD_TEXTS: Partial<ReasonTexts> = {
+  electionTimeout: () => 'heard from no leader for an election timeout',
+  preVoteRoundTimeout: () => 'no majority has said in time that it would vote',
+  voteRoundTimeout: () => 'the last election brought no majority in time',
+  campaignRequested: () => 'asked to campaign',
+  leaderConnectionClosed: ({ leaderId }) => `the connection to leader n${leaderId} broke`,
+  leadershipTransferred: () => 'the leader handed leadership over',
+  preVoteWon: () => 'a majority would vote for it',
+  laterTerm: ({ term, from }) => `heard of term ${term} from n${from}`,
+  leaderDiscovered: ({ leaderId, term }) => `n${leaderId} leads term ${term}`,
+  quorumLost: () => 'heard from no majority for an election timeout',
+  noSuccessor: () => 'asked to step down, and no successor is up',
+  rejectedByMajority: () => 'a majority refused its vote',
+  removalCommitted: () => 'the configuration without it is committed',
+  yielded: ({ to }) => `n${to} asks for votes too and goes first`,
+  diverged: ({ leaderId }) => `n${leaderId} leads with another history`,
+  preVoteGranted: () => 'its log is up-to-date and no leader is heard here',
+  voteGranted: () => 'first to ask in this term, with an up-to-date log',
+  staleTerm: ({ term }) => `term ${term} is not new here`,
+  logBehind: ({ candidateLogEnd: own, logEnd: other }) =>
+    `the candidate's log ends at index ${own?.index} of term ${own?.term}, behind index ${other?.index} of term ${other?.term} here`,
+  leaderActive: ({ leaderId }) => `n${leaderId} leads and was heard from just now`,
+  termHasLeader: ({ leaderId }) => `n${leaderId} already leads this term`,
+  candidateRemoved: ({ candidate }) => `n${candidate} is no member any more`,
+  entriesLost: ({ fromIndex, toIndex }) =>
+    `entries ${fromIndex} to ${toIndex} were lost here and are not back yet`,
+  stillLeader: () => 'it still leads',
+  leaseActive: () => 'it is promised to a leader',
+  voterNotMember: () => 'this node has not been taken in yet',
+  dataLost: () => 'this node lost its whole memory and has not caught up yet',
+  nodeRemoved: () => 'this node is no member any more',
+};
 
 const WITHOUT_PARAMETERS = [
   'electionTimeout',
@@ -67,11 +101,13 @@ function candidatesFor(numbers: readonly number[], event: Fields): Reason[] {
   ];
 }
 
-/** Returns whether `cause` is a well-formed reason with this text. The events of etcd contain the display text. */
+/** Returns whether `cause` is a well-formed reason with this text. */
 function hasText(cause: unknown, text: string): boolean {
   if (!isReasonCode((cause as Fields | null | undefined)?.code)) return false;
   try {
-    return recordedReason(cause as Reason) === text || reasonText(cause as Reason) === text;
+    const reason = cause as Reason;
+    const oldText = OLD_TEXTS[reason.code] as ((reason: Reason) => string) | undefined;
+    return reasonText(reason) === text || oldText?.(reason) === text;
   } catch {
     // A parameter in the file has the wrong type.
     return false;

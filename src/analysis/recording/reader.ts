@@ -146,7 +146,7 @@ export class TapeReader {
     const known = this.#statuses.get(nodeId);
     const isOwn =
       line.status?.at !== undefined || (known !== undefined && !profileOf(known).isPartial && !line.life);
-    return isOwn ? [this.#status(nodeId, line, at)] : this.#foreignNode(nodeId, line, at);
+    return isOwn ? this.#upgrade.take(this.#status(nodeId, line, at)) : this.#foreignNode(nodeId, line, at);
   }
 
   /** The messages that are under way after the last line. They are written into the line of a `frame`. */

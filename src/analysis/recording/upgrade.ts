@@ -3,7 +3,7 @@
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterItem, ClusterView, FailoverGap } from '../model/cluster-view.ts';
+import type { ClusterItem, ClusterView, FailoverGap, RateSample } from '../model/cluster-view.ts';
 import { exitCause } from '../model/exit-cause.ts';
 import { foreignStatus } from '../model/external-nodes.ts';
 import type { FaultResult } from '../model/fault-result.ts';
@@ -13,6 +13,7 @@ import type { ResultSummary } from '../model/result-history.ts';
 import { type AnswerResult, gradeChoice } from '../model/work-summary.ts';
 import { initialView } from '../reducer/reduce.ts';
 import { addCause } from './old-reasons.ts';
+import { changedSilences } from './old-silences.ts';
 import type { Fields } from './row-object.ts';
 import { isTypedWrite } from './typed-write-shape.ts';
 
@@ -20,6 +21,17 @@ type OldDamage = { nodeId: NodeId; index: number; state: 'undetected' | 'repairi
 type OldResult = FaultResult & { needsWrites?: boolean; damage?: readonly OldDamage[] };
 
 const EMPTY = initialView({ clusterId: '', at: 0, processes: [] });
+/** Supplies the metrics that an earlier release did not sample. */
+const EMPTY_SAMPLE: RateSample = {
+  at: 0,
+  intervalMs: 0,
+  writesPerSecond: 0,
+  readsPerSecond: 0,
+  writeP50Ms: 0,
+  writeP99Ms: 0,
+  lag: [],
+  sync: [],
+};
 
 /** Upgrades the event and the frame of a line in place. Throws if the frame is not a cluster view. */
 export function upgradeLine(line: Fields): void {
@@ -32,6 +44,7 @@ export function upgradeLine(line: Fields): void {
       status ? withChanges(foreignStatus(status.nodeId, node.process, []), status) : null;
     return { ...node, status: complete(node.status), lastWords: complete(node.lastWords) };
   });
+  view.samples = view.samples.map((sample) => ({ ...EMPTY_SAMPLE, ...sample }));
   if (view.faultResult) view.faultResult = upgradeResult(view.faultResult);
   view.results &&= withFailoverIds(view.results, view.failovers);
   view.lesson &&= withSummary(view.lesson);
@@ -88,11 +101,17 @@ function upgradeResult(result: OldResult): OldResult {
 export class ItemUpgrade {
   /** As recorded. */
   readonly #processes = new Map<NodeId, ProcessView>();
+  readonly #statuses = new Map<NodeId, NodeStatus>();
   #damage: readonly OldDamage[] = [];
 
   /** Returns the items that complete the frame. */
   continueFrom({ nodes, faultResult }: ClusterView): ClusterItem[] {
-    for (const { process } of nodes) this.#processes.set(process.nodeId, process);
+    for (const { process, status } of nodes) {
+      // An old frame lacks the silence that has been inferred.
+      if (this.#processes.get(process.nodeId)?.silentSince === undefined)
+        this.#processes.set(process.nodeId, process);
+      if (status !== null) this.#statuses.set(process.nodeId, status);
+    }
     return this.#moveDamage(faultResult);
   }
 
@@ -102,6 +121,12 @@ export class ItemUpgrade {
       this.#processes.set(item.process.nodeId, item.process);
       return [this.#withDamage(item.process)];
     }
+    if (item.type === 'status') {
+      this.#statuses.set(item.status.nodeId, item.status);
+      const changed = changedSilences(item.status, this.#statuses, this.#processes.values());
+      return [item, ...changed.flatMap((process) => this.take({ type: 'process', process }))];
+    }
+    if (item.type === 'sample') return [{ ...item, sample: { ...EMPTY_SAMPLE, ...item.sample } }];
     if (item.type === 'lesson') return [{ ...item, lesson: item.lesson && withSummary(item.lesson) }];
     if (item.type !== 'faultResult') return [item];
     const faultResult = item.faultResult && upgradeResult(item.faultResult);

@@ -30,6 +30,8 @@ function clientFlagsOf(tls: Tls): string {
 export class ClusterOutput {
   /** All nodes have started. Before that, it is normal that they find empty folders and cannot reach each other. */
   isUp = false;
+  /** The processes whose start was printed. A running process is reported again when it becomes silent. */
+  readonly #pids = new Map<NodeId, number>();
   readonly #isQuiet: boolean;
   readonly #tls: Tls;
 
@@ -39,8 +41,9 @@ export class ClusterOutput {
   }
 
   process({ nodeId, state, pid, clientAddress }: ProcessView): void {
-    if (state === 'running')
-      this.#say(nodeId, `started, pid ${pid}, clients ${endpointOf(clientAddress, this.#tls)}`);
+    if (state !== 'running' || this.#pids.get(nodeId) === pid) return;
+    this.#pids.set(nodeId, pid);
+    this.#say(nodeId, `started, pid ${pid}, clients ${endpointOf(clientAddress, this.#tls)}`);
   }
 
   events(events: readonly NodeEvent[]): void {

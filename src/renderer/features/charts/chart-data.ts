@@ -25,17 +25,10 @@ export interface ChartRow {
 /** More points than this cannot be distinguished. */
 export const ROWS_MAX = 120;
 
-/** For recordings from before a figure was there. */
-const EMPTY_SAMPLE: RateSample = {
-  ...{ at: 0, intervalMs: 0, writesPerSecond: 0, readsPerSecond: 0, writeP50Ms: 0, writeP99Ms: 0 },
-  ...{ lag: [], sync: [] },
-};
-
 export function chartRows(samples: readonly RateSample[], since: number): ChartRow[] {
   const rows: ChartRow[] = [];
-  for (const recorded of samples) {
-    if (recorded.at < since) continue;
-    const sample = { ...EMPTY_SAMPLE, ...recorded };
+  for (const sample of samples) {
+    if (sample.at < since) continue;
     // It is that of the last second in which something was written.
     const wrote = sample.writeP50Ms > 0;
     const row: ChartRow = {

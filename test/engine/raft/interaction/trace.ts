@@ -1,5 +1,5 @@
 // How messages and events of the core stand in a trace: one line each, short, everything that decides.
-import { recordedReason } from '../../../../engine/protocol/control/reason-text.ts';
+import { reasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { CoreEvent, Message } from '../../../../engine/raft/types.ts';
 import { textOf } from '../core-cluster.ts';
 
@@ -53,11 +53,11 @@ function detailOf(message: Message): string {
 export function eventLine(id: number, event: CoreEvent): string | null {
   switch (event.type) {
     case 'roleChanged':
-      return `${id} ${event.from} -> ${event.to} in t${event.term}: ${recordedReason(event.cause)} [${event.rule}]`;
+      return `${id} ${event.from} -> ${event.to} in t${event.term}: ${reasonText(event.cause)} [${event.rule}]`;
     case 'voteCast': {
       const verb = event.granted ? 'grants' : 'refuses';
       const what = event.preVote ? 'pre-vote' : 'vote';
-      return `${id} ${verb} ${event.candidate} its ${what} for t${event.term}: ${recordedReason(event.cause)} [${event.rule}]`;
+      return `${id} ${verb} ${event.candidate} its ${what} for t${event.term}: ${reasonText(event.cause)} [${event.rule}]`;
     }
     case 'logTruncated':
       return `${id} cuts ${event.fromIndex} to ${event.toIndex} off its log [${event.rule}]`;
@@ -71,7 +71,7 @@ export function eventLine(id: number, event: CoreEvent): string | null {
       const { voters, votersOutgoing, learners } = event.configuration;
       const parts = [voters.join(' '), votersOutgoing.join(' '), learners.join(' ')].join(' / ');
       const how = event.committed ? 'has committed' : 'now has';
-      return `${id} ${how} the members ${parts} of ${event.index}: ${recordedReason(event.cause)} [${event.rule}]`;
+      return `${id} ${how} the members ${parts} of ${event.index}: ${reasonText(event.cause)} [${event.rule}]`;
     }
     case 'leaderElected':
     case 'leaderChanged':

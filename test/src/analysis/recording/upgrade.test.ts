@@ -2,7 +2,15 @@ import { expect, test } from 'vitest';
 import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { Playback } from '../../../../src/playback/playback.ts';
-import { failoverOf, processOf, START, viewAfter } from '../../renderer/sample-view.ts';
+import { healthOf } from '../../../../src/renderer/model/cluster/health.ts';
+import {
+  failoverOf,
+  processOf,
+  progressOf,
+  START,
+  statusItem,
+  viewAfter,
+} from '../../renderer/sample-view.ts';
 
 const verdict = {
   availability: { kind: 'gap', totalMs: 184, count: 1 },
@@ -82,4 +90,36 @@ test('a failover belongs to the last summarized incident that began before its e
   const failovers = [failoverOf({ id: 7, firstAcknowledgedAt: START + 200 })];
   const view = play({ results, failovers }).viewAt(START);
   expect(view.results.map(({ failoverIds }) => failoverIds)).toEqual([[], [7], []]);
+});
+
+test('a sample gains the metrics that it lacks', () => {
+  const playback = play({ samples: [{ at: START }] }, { t: 1, sample: { sample: { at: START + 1 } } });
+  expect(playback.viewAt(playback.to).samples).toMatchObject([{ sync: [] }, { sync: [] }]);
+});
+
+const statusLine = (t: number, nodeId: number, changes: object = {}) => ({
+  t,
+  n: String(nodeId),
+  status: statusItem(nodeId, { ...changes, at: START + t }).status,
+});
+const leading = (recentActive: boolean) => ({
+  raft: { role: 'leader', progress: [progressOf(2), progressOf(3, { recentActive })] },
+});
+const orphaned = { raft: { leaderId: 0 }, alarms: ['noQuorum'] };
+
+test.each([
+  ['Degraded: n3 is unresponsive', [statusLine(6000, 1, leading(false))]],
+  ['Healthy', [statusLine(300, 1, leading(false))]],
+  ['Healthy', [statusLine(6000, 1, leading(true))]],
+  ['Healthy', [statusLine(6000, 1, leading(false)), statusLine(6100, 3)]],
+  ['Degraded: n3 has no leader', [statusLine(300, 3, orphaned)]],
+])('without recorded silences, the health is "%s"', (words, lines) => {
+  const playback = play({}, ...lines);
+  expect(healthOf(playback.viewAt(playback.to)).words).toBe(words);
+});
+
+test('a leader that a follower misses is silent since its last status', () => {
+  const playback = play({}, statusLine(10, 1, leading(true)), statusLine(6000, 3, orphaned));
+  const silences = playback.viewAt(playback.to).nodes.map(({ process }) => process.silentSince);
+  expect(silences).toEqual([START + 10, undefined, undefined]);
 });

@@ -56,13 +56,6 @@ test('a series whose name begins like another one is not that one', () => {
   expect(nodesOfSeries(rows, 'lag')).toEqual([2]);
 });
 
-test('a recording from before a figure was there has no line for it', () => {
-  const { sync: _, ...older } = sample(START, 1);
-  const rows = chartRows([older as RateSample], START);
-  expect(rows).toHaveLength(1);
-  expect(nodesOfSeries(rows, 'sync')).toEqual([]);
-});
-
 test('without writes there is no latency: a gap, not a zero', () => {
   expect(chartRows([sample(START, 0)], 0)[0]).toMatchObject({ p50: null, p99: null });
 });

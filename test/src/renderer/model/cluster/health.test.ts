@@ -134,29 +134,6 @@ test('a follower that stays behind is catching up; one that is merely in flight 
   expect(healthOf(late(20)).words).toBe('Healthy');
 });
 
-test('a node that neither the panel nor its leader hears is not healthy, though its process is there', () => {
-  const wordsWith = (recentActive: boolean, afterMs: number) => {
-    const progress = [progressOf(2), progressOf(3, { recentActive })];
-    return healthOf(viewAfter(statusItem(1, { raft: { role: 'leader', progress }, at: START + afterMs })))
-      .words;
-  };
-  expect(wordsWith(false, 6000)).toBe('Degraded: n3 is unresponsive');
-  expect(wordsWith(false, 300)).toBe('Healthy');
-  expect(wordsWith(true, 6000)).toBe('Healthy');
-});
-
-test('a leader that has fallen silent is named before the follower that misses it', () => {
-  const wordsAfter = (afterMs: number) =>
-    healthOf(
-      viewAfter(
-        statusItem(1, { raft: { role: 'leader', progress: [progressOf(2), progressOf(3)] }, at: START + 1 }),
-        statusItem(3, { raft: { leaderId: 0 }, alarms: ['noQuorum'], at: START + afterMs }),
-      ),
-    ).words;
-  expect(wordsAfter(6000)).toBe('Degraded: n1 is unresponsive');
-  expect(wordsAfter(300)).toBe('Degraded: n3 has no leader');
-});
-
 const cutFrom = (...peers: number[]) => ({
   disk: [],
   links: peers.map((peer) => ({ id: `l${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const),
