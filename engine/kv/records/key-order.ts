@@ -1,7 +1,12 @@
 // The records in the order of their keys: a list of short sorted lists, the chunks. A binary search finds the chunk,
-// another one the place in it, and only that chunk has to be moved to insert a record.
+// another one the position in it, and only that chunk has to be moved to insert a record.
+//
+// Reading a record usually misses the CPU cache, so a search avoids it, as a B-tree does. Each chunk has a copy of its
+// lower bound. All keys between two bounds have a common prefix, and the chunk stores the four bytes that follow it in
+// each key, the key's head. A search reads a record only if the heads are equal.
+import { type ByteString, readByteString } from '../../protocol/bytes/byte-string.ts';
 import { type Address, type ByteArena, NO_ADDRESS } from './byte-arena.ts';
-import { compareKey } from './record-bytes.ts';
+import { compareKey, emptyFields, type RecordFields, readRecord } from './record-bytes.ts';
 
 const CHUNK_BITS = 9;
 const CHUNK_MAX = 1 << CHUNK_BITS;
@@ -11,16 +16,26 @@ const CHUNK_MIN = 16;
 const CHUNK_LOADED = 448;
 /** Two neighbouring chunks with no more records than this become one. */
 const CHUNK_MERGED = CHUNK_MAX / 2;
+const HEAD_BYTES = 4;
 
 /** A place in the order: the chunk's number times 2^9, plus the place in the chunk. Valid until the next change. */
 export type OrderPosition = number;
 
+interface Chunk {
+  /** The head and the address of each record, in turn. The array may have room for more. */
+  pairs: Int32Array;
+  /** The number of records, from 1 to CHUNK_MAX - 1 between changes. */
+  size: number;
+  /** The length of the prefix that the chunk's bound has in common with the next chunk's; 0 in the last chunk. */
+  prefixBytes: number;
+}
+
 export class KeyOrder {
   readonly #arena: ByteArena;
-  /** Addresses. An array may be longer than its chunk. */
-  readonly #chunks: Int32Array[] = [];
-  /** Number of records in each chunk. */
-  readonly #sizes: number[] = [];
+  readonly #chunks: Chunk[] = [];
+  /** A chunk's keys are not less than its bound, and less than the next chunk's. The first bound is empty. */
+  readonly #bounds: ByteString[] = [];
+  readonly #fields = emptyFields();
 
   constructor(arena: ByteArena) {
     this.#arena = arena;
@@ -28,26 +43,11 @@ export class KeyOrder {
 
   /** The first record whose key is not less than `key[start, end)`; the place after the last one when there is none. */
   lowerBound(key: Uint8Array, start: number, end: number): OrderPosition {
-    // It is in the last chunk whose first key is less, or the first one of the chunk after that.
-    let low = 0;
-    let high = this.#chunks.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#compare((this.#chunks[middle] as Int32Array)[0] as number, key, start, end) < 0)
-        low = middle + 1;
-      else high = middle;
-    }
-    if (low === 0) return 0;
-    const chunk = low - 1;
-    const addresses = this.#chunks[chunk] as Int32Array;
-    low = 1;
-    high = this.#sizes[chunk] as number;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#compare(addresses[middle] as number, key, start, end) < 0) low = middle + 1;
-      else high = middle;
-    }
-    return low === this.#sizes[chunk] ? (chunk + 1) << CHUNK_BITS : (chunk << CHUNK_BITS) | low;
+    if (this.#chunks.length === 0) return 0;
+    const number = this.#findChunk(key, start, end);
+    const chunk = this.#chunks[number] as Chunk;
+    const at = this.#findInChunk(chunk, key, start, end);
+    return at === chunk.size ? (number + 1) << CHUNK_BITS : (number << CHUNK_BITS) | at;
   }
 
   /** The first record whose key is greater than `key[start, end)`. */
@@ -61,140 +61,203 @@ export class KeyOrder {
 
   /** The record with the greatest key; NO_ADDRESS when there is none. */
   last(): Address {
-    const chunk = this.#chunks.length - 1;
-    return chunk < 0
-      ? NO_ADDRESS
-      : ((this.#chunks[chunk] as Int32Array)[(this.#sizes[chunk] as number) - 1] as number);
+    const chunk = this.#chunks.at(-1);
+    return chunk === undefined ? NO_ADDRESS : addressAt(chunk, chunk.size - 1);
   }
 
   /** NO_ADDRESS after the last record. */
   at(position: OrderPosition): Address {
-    const addresses = this.#chunks[position >>> CHUNK_BITS];
-    return addresses === undefined ? NO_ADDRESS : (addresses[position & CHUNK_MASK] as number);
+    const chunk = this.#chunks[position >>> CHUNK_BITS];
+    return chunk === undefined ? NO_ADDRESS : addressAt(chunk, position & CHUNK_MASK);
   }
 
   next(position: OrderPosition): OrderPosition {
-    const chunk = position >>> CHUNK_BITS;
-    return (position & CHUNK_MASK) + 1 < (this.#sizes[chunk] as number)
+    const number = position >>> CHUNK_BITS;
+    return (position & CHUNK_MASK) + 1 < (this.#chunks[number] as Chunk).size
       ? position + 1
-      : (chunk + 1) << CHUNK_BITS;
+      : (number + 1) << CHUNK_BITS;
   }
 
   /** `key[start, end)` is the key of the record, and must not be in the order yet. */
   add(address: Address, key: Uint8Array, start: number, end: number): void {
     const last = this.last();
-    // Keys are often added in order, which needs no search.
-    const isLast = last === NO_ADDRESS || this.#compare(last, key, start, end) < 0;
-    const position = isLast ? this.#chunks.length << CHUNK_BITS : this.lowerBound(key, start, end);
-    let chunk = position >>> CHUNK_BITS;
-    let at = position & CHUNK_MASK;
-    if (at === 0 && chunk > 0) {
-      // Prefers the end of the chunk before to the beginning of this one.
-      chunk--;
-      at = this.#sizes[chunk] as number;
+    // Keys are often added in order. That needs no search, and leaves full chunks behind.
+    if (last === NO_ADDRESS || this.#compare(last, key, start, end) < 0) {
+      this.#addLast(address, headOf(key, start, end), CHUNK_MAX - 1);
+      return;
     }
-    if (this.#chunks.length === 0 || (at === CHUNK_MAX && chunk === this.#chunks.length - 1)) {
-      // Behind a full last chunk, a new one begins: keys that are added in order then leave full chunks behind.
-      this.#insertChunk(
-        this.#chunks.length,
-        new Int32Array(this.#chunks.length === 0 ? CHUNK_MIN : CHUNK_MAX),
-        0,
-      );
-      chunk = this.#chunks.length - 1;
-      at = 0;
-    } else if (this.#sizes[chunk] === CHUNK_MAX) {
-      this.#split(chunk);
-      if (at > CHUNK_MAX / 2) {
-        chunk++;
-        at -= CHUNK_MAX / 2;
-      }
-    }
-    const size = this.#sizes[chunk] as number;
-    const addresses = this.#withRoom(chunk, size);
-    addresses.copyWithin(at + 1, at, size);
-    addresses[at] = address;
-    this.#sizes[chunk] = size + 1;
+    const number = this.#findChunk(key, start, end);
+    const chunk = this.#chunks[number] as Chunk;
+    const at = this.#findInChunk(chunk, key, start, end);
+    insert(chunk, at, headOf(key, start + chunk.prefixBytes, end), address);
+    if (chunk.size === CHUNK_MAX) this.#split(number, CHUNK_MAX / 2);
   }
 
-  /** Adds a record after all others. The caller has compared its key. */
-  append(address: Address): void {
-    const last = this.#chunks.length - 1;
-    if (last < 0) this.#insertChunk(0, new Int32Array(CHUNK_MIN), 0);
-    else if ((this.#sizes[last] as number) >= CHUNK_LOADED) {
-      this.#insertChunk(last + 1, new Int32Array(CHUNK_MAX), 0);
-    }
-    const chunk = this.#chunks.length - 1;
-    const size = this.#sizes[chunk] as number;
-    this.#withRoom(chunk, size)[size] = address;
-    this.#sizes[chunk] = size + 1;
+  /** Adds the record of `key[start, end)` after all others. The caller has compared its key. */
+  append(address: Address, key: Uint8Array, start: number, end: number): void {
+    this.#addLast(address, headOf(key, start, end), CHUNK_LOADED);
   }
 
   /** The record of this key has moved to another address. */
   replace(key: Uint8Array, start: number, end: number, address: Address): void {
     const position = this.lowerBound(key, start, end);
-    (this.#chunks[position >>> CHUNK_BITS] as Int32Array)[position & CHUNK_MASK] = address;
+    (this.#chunks[position >>> CHUNK_BITS] as Chunk).pairs[2 * (position & CHUNK_MASK) + 1] = address;
   }
 
   /** The key must be in the order, and its record still in the arena. */
   delete(key: Uint8Array, start: number, end: number): void {
     const position = this.lowerBound(key, start, end);
-    const chunk = position >>> CHUNK_BITS;
+    const number = position >>> CHUNK_BITS;
     const at = position & CHUNK_MASK;
-    const size = this.#sizes[chunk] as number;
-    const addresses = this.#chunks[chunk] as Int32Array;
-    addresses.copyWithin(at, at + 1, size);
-    this.#sizes[chunk] = size - 1;
-    if (size === 1) this.#removeChunk(chunk);
-    else if (chunk > 0 && (this.#sizes[chunk - 1] as number) + size - 1 <= CHUNK_MERGED)
-      this.#merge(chunk - 1);
-    else if (size - 1 + (this.#sizes[chunk + 1] ?? CHUNK_MAX) <= CHUNK_MERGED) this.#merge(chunk);
+    const chunk = this.#chunks[number] as Chunk;
+    chunk.pairs.copyWithin(2 * at, 2 * at + 2, 2 * chunk.size);
+    chunk.size--;
+    if (shouldMerge(this.#chunks[number - 1], chunk)) this.#merge(number - 1);
+    else if (shouldMerge(chunk, this.#chunks[number + 1])) this.#merge(number);
+    else if (chunk.size === 0) this.#removeChunk(number);
   }
 
   /** A random record, all with the same probability; or NO_ADDRESS: try again. `random`: like Math.random. */
   draw(random: () => number): Address {
-    const chunk = Math.floor(random() * this.#chunks.length);
+    const chunk = this.#chunks[Math.floor(random() * this.#chunks.length)];
     const at = Math.floor(random() * CHUNK_MAX);
-    return at < (this.#sizes[chunk] ?? 0) ? ((this.#chunks[chunk] as Int32Array)[at] as number) : NO_ADDRESS;
+    return chunk !== undefined && at < chunk.size ? addressAt(chunk, at) : NO_ADDRESS;
+  }
+
+  /** Returns the number of the last chunk whose bound is not greater than the key. */
+  #findChunk(key: Uint8Array, start: number, end: number): number {
+    const text = readByteString(key, start, end);
+    let low = 1;
+    let high = this.#bounds.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#bounds[middle] as ByteString) <= text) low = middle + 1;
+      else high = middle;
+    }
+    return low - 1;
+  }
+
+  /** Returns the number of the chunk's keys that are less than the key, which must be within the chunk's bounds. */
+  #findInChunk(chunk: Chunk, key: Uint8Array, start: number, end: number): number {
+    const head = headOf(key, start + chunk.prefixBytes, end);
+    let low = 0;
+    let high = chunk.size;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const other = chunk.pairs[2 * middle] as number;
+      const isLess =
+        other === head ? this.#compare(addressAt(chunk, middle), key, start, end) < 0 : other < head;
+      if (isLess) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 
   #compare(address: Address, key: Uint8Array, start: number, end: number): number {
     return compareKey(this.#arena.bytesOf(address), this.#arena.offsetOf(address), key, start, end);
   }
 
-  #withRoom(chunk: number, size: number): Int32Array {
-    const addresses = this.#chunks[chunk] as Int32Array;
-    if (size < addresses.length) return addresses;
-    const grown = new Int32Array(Math.min(CHUNK_MAX, 2 * size));
-    grown.set(addresses);
-    this.#chunks[chunk] = grown;
-    return grown;
+  /** Adds a record to the last chunk. If that fills the chunk, it keeps its first `keptWhenFull` records. */
+  #addLast(address: Address, head: number, keptWhenFull: number): void {
+    if (this.#chunks.length === 0) {
+      this.#chunks.push({ pairs: new Int32Array(2 * CHUNK_MIN), size: 0, prefixBytes: 0 });
+      this.#bounds.push('');
+    }
+    const number = this.#chunks.length - 1;
+    const chunk = this.#chunks[number] as Chunk;
+    insert(chunk, chunk.size, head, address);
+    if (chunk.size === CHUNK_MAX) this.#split(number, keptWhenFull);
   }
 
-  #split(chunk: number): void {
-    const upper = new Int32Array(CHUNK_MAX);
-    upper.set((this.#chunks[chunk] as Int32Array).subarray(CHUNK_MAX / 2));
-    this.#sizes[chunk] = CHUNK_MAX / 2;
-    this.#insertChunk(chunk + 1, upper, CHUNK_MAX / 2);
+  /** Moves all but the first `kept` records of a full chunk to a new one. */
+  #split(number: number, kept: number): void {
+    const lower = this.#chunks[number] as Chunk;
+    const pairs = new Int32Array(2 * CHUNK_MAX);
+    pairs.set(lower.pairs.subarray(2 * kept));
+    const upper: Chunk = { pairs, size: CHUNK_MAX - kept, prefixBytes: lower.prefixBytes };
+    lower.size = kept;
+    const below = this.#readRecord(lower, kept - 1);
+    const keyBelow = readByteString(below.bytes, below.keyStart, below.keyEnd);
+    const { bytes, keyStart, keyEnd } = this.#readRecord(upper, 0);
+    // The shortest bound that separates the two keys.
+    const boundBytes = commonPrefixBytes(keyBelow, readByteString(bytes, keyStart, keyEnd)) + 1;
+    this.#chunks.splice(number + 1, 0, upper);
+    this.#bounds.splice(number + 1, 0, readByteString(bytes, keyStart, keyStart + boundBytes));
+    this.#setPrefix(lower, this.#prefixBytesOf(number, number));
+    this.#setPrefix(upper, this.#prefixBytesOf(number + 1, number + 1));
   }
 
-  /** Adds the next chunk to this one. */
-  #merge(chunk: number): void {
-    const [size, added] = [this.#sizes[chunk] as number, this.#sizes[chunk + 1] as number];
-    const merged = new Int32Array(CHUNK_MAX);
-    merged.set((this.#chunks[chunk] as Int32Array).subarray(0, size));
-    merged.set((this.#chunks[chunk + 1] as Int32Array).subarray(0, added), size);
-    this.#chunks[chunk] = merged;
-    this.#sizes[chunk] = size + added;
-    this.#removeChunk(chunk + 1);
+  /** Adds the next chunk to this one. Both have been through a split, so their arrays have the full size. */
+  #merge(number: number): void {
+    const lower = this.#chunks[number] as Chunk;
+    const upper = this.#chunks[number + 1] as Chunk;
+    const prefixBytes = this.#prefixBytesOf(number, number + 1);
+    this.#setPrefix(lower, prefixBytes);
+    this.#setPrefix(upper, prefixBytes);
+    lower.pairs.set(upper.pairs.subarray(0, 2 * upper.size), 2 * lower.size);
+    lower.size += upper.size;
+    this.#removeChunk(number + 1);
   }
 
-  #insertChunk(at: number, addresses: Int32Array, size: number): void {
-    this.#chunks.splice(at, 0, addresses);
-    this.#sizes.splice(at, 0, size);
+  #removeChunk(number: number): void {
+    this.#chunks.splice(number, 1);
+    this.#bounds.splice(number, 1);
   }
 
-  #removeChunk(at: number): void {
-    this.#chunks.splice(at, 1);
-    this.#sizes.splice(at, 1);
+  /** Returns the length of the prefix that the bounds guarantee for all keys of the chunks `first` to `last`. */
+  #prefixBytesOf(first: number, last: number): number {
+    return commonPrefixBytes(this.#bounds[first] as ByteString, this.#bounds[last + 1] ?? '');
   }
+
+  #setPrefix(chunk: Chunk, prefixBytes: number): void {
+    if (chunk.prefixBytes === prefixBytes) return;
+    chunk.prefixBytes = prefixBytes;
+    for (let at = 0; at < chunk.size; at++) {
+      const { bytes, keyStart, keyEnd } = this.#readRecord(chunk, at);
+      chunk.pairs[2 * at] = headOf(bytes, keyStart + prefixBytes, keyEnd);
+    }
+  }
+
+  /** The result is valid until the next call. */
+  #readRecord(chunk: Chunk, at: number): RecordFields {
+    const address = addressAt(chunk, at);
+    readRecord(this.#arena.bytesOf(address), this.#arena.offsetOf(address), this.#fields);
+    return this.#fields;
+  }
+}
+
+function addressAt(chunk: Chunk, at: number): Address {
+  return chunk.pairs[2 * at + 1] as number;
+}
+
+function insert(chunk: Chunk, at: number, head: number, address: Address): void {
+  if (2 * chunk.size === chunk.pairs.length) {
+    const grown = new Int32Array(2 * chunk.pairs.length);
+    grown.set(chunk.pairs);
+    chunk.pairs = grown;
+  }
+  if (at < chunk.size) chunk.pairs.copyWithin(2 * at + 2, 2 * at, 2 * chunk.size);
+  chunk.pairs[2 * at] = head;
+  chunk.pairs[2 * at + 1] = address;
+  chunk.size++;
+}
+
+function shouldMerge(lower: Chunk | undefined, upper: Chunk | undefined): boolean {
+  if (lower === undefined || upper === undefined) return false;
+  return lower.size === 0 || upper.size === 0 || lower.size + upper.size <= CHUNK_MERGED;
+}
+
+/** Returns the first bytes of `key[start, end)`, padded with zeros, as a signed 32-bit number with the same order. */
+function headOf(key: Uint8Array, start: number, end: number): number {
+  let head = 0;
+  for (let at = start; at < start + HEAD_BYTES; at++)
+    head = (head << 8) | (at < end ? (key[at] as number) : 0);
+  return head ^ (1 << 31);
+}
+
+function commonPrefixBytes(left: ByteString, right: ByteString): number {
+  const lengthMax = Math.min(left.length, right.length);
+  let length = 0;
+  while (length < lengthMax && left.charCodeAt(length) === right.charCodeAt(length)) length++;
+  return length;
 }

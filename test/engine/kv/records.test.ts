@@ -11,9 +11,11 @@ import {
   writeRecord,
 } from '../../../engine/kv/records/record-bytes.ts';
 import { Records } from '../../../engine/kv/records/records.ts';
+import { Random } from '../../../engine/platform/random.ts';
 import { writeVarint } from '../../../engine/protocol/bytes/byte-reader.ts';
 import { bytesFromByteString, writeByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import { property } from '../../support/property.ts';
+import { SEED } from '../../support/randomised.ts';
 
 interface Stored {
   value: string;
@@ -124,6 +126,39 @@ describe('records', () => {
       expect([records.size, records.bytes]).toEqual([0, 0]);
       // One page of the one size that there was stays for the next record.
       expect(records.reservedBytes).toBeLessThanOrEqual(1024 * 1024);
+    }
+  });
+
+  it('keep their order while chunks with shared prefixes split and merge', () => {
+    const random = new Random(SEED);
+    const part = (length: number) =>
+      Array.from({ length }, () => random.pick(['\0', 'a', '\x80', '\xff'])).join('');
+    const newKey = () =>
+      random.pick(['', 'user:', 'user:\0\0\0\0', 'a prefix that is longer than a head:']) +
+      part(random.below(9));
+    const records = new Records();
+    const model = new Set<string>();
+    for (let round = 0; round < 6; round++) {
+      for (const key of Array.from({ length: 6000 }, newKey)) {
+        // Another length moves the record.
+        records.put(fieldsOf(key, { value: 'v'.repeat(20 * round), kind: 0, revision: 1 }));
+        model.add(key);
+      }
+      // Empties one range of chunks, and thins the others.
+      const emptied = newKey().slice(0, 5);
+      for (const key of [...model].filter(
+        (each) => each.startsWith(emptied) || random.chance(0.15 * round),
+      )) {
+        remove(records, key);
+        model.delete(key);
+      }
+      const keys = [...model].sort();
+      expect(contentOf(records).map(([key]) => key)).toEqual(keys);
+      const sought = Array.from({ length: 300 }, newKey);
+      const found = sought.map((key) => records.at(records.seek(key)));
+      expect(found.map((address) => (address === NO_ADDRESS ? undefined : records.keyAt(address)))).toEqual(
+        sought.map((key) => keys.find((each) => each >= key)),
+      );
     }
   });
 
