@@ -106,11 +106,13 @@ interface ListedItem extends KeyValue {
  * server/requests/cluster-time.ts.
  */
 function itemsMember(items: readonly ListedItem[], datesAhead: number, valueBytesMax = Infinity): string {
-  const listed = items.map((item) => {
+  // Appending copies each piece once, when the reply is sent. A join would copy it twice.
+  let listed = '';
+  for (const item of items) {
     const end = item.expiresAt === undefined ? '' : `,"expires_at":${item.expiresAt + datesAhead}`;
-    return `{${keyMembers(item.key)},${truncatedValueFields(item, valueBytesMax)},"revision":${item.revision}${end}}`;
-  });
-  return `"items":[${listed.join(',')}]`;
+    listed += `${listed === '' ? '{' : ',{'}${keyMembers(item.key)},${truncatedValueFields(item, valueBytesMax)},"revision":${item.revision}${end}}`;
+  }
+  return `"items":[${listed}]`;
 }
 
 /** A truncated value is sent as bytes, because a prefix of a JSON value is not that value. */

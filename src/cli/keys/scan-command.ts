@@ -1,4 +1,5 @@
 // scan: lists keys in order.
+import { setImmediate } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { itemLine } from '../../../engine/client/backup-file.ts';
 import type { Client } from '../../../engine/client/client.ts';
@@ -16,6 +17,8 @@ type ScanFlags = ReadFlags &
   ValuesOf<typeof SCAN_OPTIONS> & { all?: true; cursor?: string; keys?: true; lines?: true };
 
 const PAGE_ITEMS = 1000;
+/** Printing a page takes longer than this only if the output is paused. */
+const PAUSE_MS_MIN = 100;
 
 export function addScan(program: Command): void {
   const command = program
@@ -52,6 +55,7 @@ ${EXIT_CODES_HELP}`,
 
 type Page = Awaited<ReturnType<Client['scanPage']>>;
 
+/** Requests each page before the preceding one is printed, so that the node and this process work concurrently. */
 async function* readPages(
   client: Client,
   prefix: string | undefined,
@@ -60,13 +64,23 @@ async function* readPages(
   // The lines are a copy for bulk-set, which must not be cut short by a default.
   const limitDefault = flags.lines ? Number.POSITIVE_INFINITY : SCAN_LIMIT_DEFAULT;
   let left = flags.all ? Number.POSITIVE_INFINITY : (flags.limit ?? limitDefault);
-  let cursor = flags.cursor;
-  do {
-    const page = await readPage(client, pageOptions(prefix, flags, { cursor, left }));
-    left -= page.items.length;
-    cursor = page.cursor ?? undefined;
+  const read = (cursor: string | undefined): Promise<Page> =>
+    readPage(client, pageOptions(prefix, flags, { cursor, left }));
+  let page = await read(flags.cursor);
+  for (left -= page.items.length; page.cursor !== null && left > 0; left -= page.items.length) {
+    const { cursor } = page;
+    const next = read(cursor);
+    // A failure is thrown when the page is awaited.
+    next.catch(() => {});
+    // The client sends the request at the end of this event-loop iteration.
+    await setImmediate();
+    const printedFrom = performance.now();
     yield page;
-  } while (cursor !== undefined && left > 0);
+    // A paused terminal blocks the event loop, so the request can time out although the node has replied.
+    const wasPaused = performance.now() - printedFrom > PAUSE_MS_MIN;
+    page = await (wasPaused ? next.catch(() => read(cursor)) : next);
+  }
+  yield page;
 }
 
 async function printLines(pages: AsyncIterable<Page>, flags: ScanFlags): Promise<void> {
