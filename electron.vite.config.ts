@@ -112,6 +112,7 @@ const main: UserConfig['main'] = {
     library(mainSources),
     programBundle(resolve(root, 'src/main/app.ts'), 'app.cjs', mainSources),
     programBundle(resolve(root, 'engine/node/main.ts'), 'engine-node.cjs', mainSources),
+    programBundle(resolve(root, 'src/cli/client-main.ts'), 'cli-client.cjs', mainSources),
     licenses(mainSources),
   ],
   build: {
@@ -131,14 +132,6 @@ const main: UserConfig['main'] = {
         entryFileNames: '[name].js',
         // Chunks are beside the entries, so that `import.meta.dirname` is the same in every module.
         chunkFileNames: 'chunk-[name]-[hash].js',
-        codeSplitting: {
-          groups: [
-            // The desktop app's entry imports this module, and must not load the client commands with it.
-            { name: 'printable', test: /bytes[\\/]printable\.ts$/, priority: 1 },
-            // A group includes its dependencies, so `quorumlab get` loads them as one file instead of 40.
-            { name: 'client-commands', test: /cli[\\/]keys[\\/]key-commands\.ts$|commander/ },
-          ],
-        },
         banner: (chunk) => (chunk.isEntry && chunk.name === 'cli' ? '#!/usr/bin/env node' : ''),
       },
     },

@@ -26,6 +26,7 @@ const BUILD_OUTPUTS = [
   'out/main/engine-node.js',
   'out/main/engine-node.cjs',
   'out/main/cli.js',
+  'out/main/cli-client.cjs',
   'out/main/search.js',
   'out/main/client.cjs',
   'out/client/client.d.mts',

@@ -1,39 +1,12 @@
 // Maps the commands to their modules, so that a command loads only its own code.
 import type { Command } from 'commander';
+import { CLIENT_LOADERS, type CommandLoader, selectLoaders } from './client-loaders.ts';
+import { assembleProgram } from './program.ts';
 
-type AddCommands = (program: Command) => void;
-
-/** The names and aliases of the commands that each function adds. */
-const LOADERS: readonly (readonly [names: readonly string[], load: () => Promise<AddCommands>])[] = [
+const LOADERS: readonly CommandLoader[] = [
   [['cluster'], async () => (await import('./cluster/cluster-command.ts')).addCluster],
   [['serve'], async () => (await import('./cluster/serve-command.ts')).addServe],
-  [['status'], async () => (await import('./cluster/status-command.ts')).addStatus],
-  [['member'], async () => (await import('./cluster/member-command.ts')).addMember],
-  [
-    [
-      'get',
-      'set',
-      'put',
-      'delete',
-      'del',
-      'cas',
-      'incr',
-      'append',
-      'getrange',
-      'strlen',
-      'expire',
-      'ttl',
-      'persist',
-    ],
-    async () => (await import('./keys/key-commands.ts')).addKeyCommands,
-  ],
-  [['txn'], async () => (await import('./keys/txn-command.ts')).addTxn],
-  [['session'], async () => (await import('./keys/session-command.ts')).addSession],
-  [['bulk-set', 'bulk_set', 'mset'], async () => (await import('./keys/bulk-set-command.ts')).addBulkSet],
-  [['scan'], async () => (await import('./keys/scan-command.ts')).addScan],
-  [['backup'], async () => (await import('./keys/backup-command.ts')).addBackup],
-  [['restore'], async () => (await import('./keys/backup-command.ts')).addRestore],
-  [['watch'], async () => (await import('./keys/watch-command.ts')).addWatch],
+  ...CLIENT_LOADERS,
   [['recording', 'check'], async () => (await import('./recordings/tape-command.ts')).addTape],
   [['testbed'], async () => (await import('./cluster/testbed-command.ts')).addTestbed],
   [['bench'], async () => (await import('./cluster/bench-command.ts')).addBench],
@@ -52,11 +25,9 @@ const LOADERS: readonly (readonly [names: readonly string[], load: () => Promise
 ];
 
 /**
- * Loads the commands that a command line with this first argument needs. Any other argument gets all commands, for the
- * help and for suggestions.
+ * Creates the program with the commands that a command line with this first argument needs. Any other argument gets all
+ * commands, for the help and for suggestions.
  */
-export function loadCommands(firstArgument: string): Promise<AddCommands[]> {
-  if (firstArgument === '-V' || firstArgument === '--version') return Promise.resolve([]);
-  const needed = LOADERS.filter(([names]) => names.includes(firstArgument));
-  return Promise.all((needed.length > 0 ? needed : LOADERS).map(([, load]) => load()));
+export function createProgram(firstArgument: string = 'help'): Promise<Command> {
+  return assembleProgram(selectLoaders(LOADERS, firstArgument) ?? LOADERS);
 }

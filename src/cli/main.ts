@@ -1,9 +1,17 @@
 // The program `quorumlab`.
-
-import { tolerateClosedPipes } from './common/terminal.ts';
+import { join } from 'node:path';
+import { cacheDirectory, loadBundle } from '../../engine/node/disk/code-cache.ts';
+import { CLIENT_LOADERS, selectLoaders } from './client-loaders.ts';
 import { withCommand } from './default-command.ts';
-import { createProgram, run } from './program.ts';
 
-tolerateClosedPipes();
 const args = withCommand(process.argv.slice(2));
-await run(await createProgram(args[0]), args);
+if (selectLoaders(CLIENT_LOADERS, args[0] ?? '') === null) {
+  (await import('./common/terminal.ts')).tolerateClosedPipes();
+  const { createProgram } = await import('./command-loaders.ts');
+  const { run } = await import('./program.ts');
+  await run(await createProgram(args[0]), args);
+} else {
+  const bundle = loadBundle(join(import.meta.dirname, 'cli-client.cjs'), cacheDirectory(process.env));
+  await (bundle.exports as typeof import('./client-main.ts')).runClientCommand(args);
+  if (!bundle.isCached) await bundle.saveCache();
+}

@@ -2,13 +2,13 @@
 import { Command, CommanderError } from 'commander';
 import { VERSION } from '../../engine/protocol/control/version.ts';
 import { UsageError } from '../shared/usage-error.ts';
+import type { CommandLoader } from './client-loaders.ts';
 import { groupCommands } from './command-groups.ts';
-import { loadCommands } from './command-loaders.ts';
 import { CliExitCode, EXIT_CODES_HELP, reportError } from './common/exit-code.ts';
 import { printError, writeError } from './common/terminal.ts';
 
-/** Creates the program with the commands that `firstArgument` needs, or by default with all commands. */
-export async function createProgram(firstArgument: string = 'help'): Promise<Command> {
+/** Creates the program with the commands of `loaders`. */
+export async function assembleProgram(loaders: readonly CommandLoader[]): Promise<Command> {
   const program = new Command('quorumlab')
     .description('Run a Raft key-value store, watch it work, and inject faults.')
     .version(VERSION, '-V, --version', 'print the version')
@@ -38,7 +38,7 @@ Environment:
   QUORUMLAB_KEY        for tls:// endpoints: the file of its private key, like --key
 ${EXIT_CODES_HELP}`,
     );
-  for (const add of await loadCommands(firstArgument)) add(program);
+  for (const add of await Promise.all(loaders.map(([, load]) => load()))) add(program);
   groupCommands(program);
   return program;
 }

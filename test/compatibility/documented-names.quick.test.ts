@@ -6,7 +6,7 @@ import { z } from 'zod';
 import * as client from '../../engine/client/public.ts';
 import { nodeConfigSchema } from '../../engine/protocol/control/node-config.ts';
 import { RESP_COMMANDS } from '../../engine/protocol/redis/command-table.ts';
-import { createProgram } from '../../src/cli/program.ts';
+import { createProgram } from '../../src/cli/command-loaders.ts';
 import * as testing from '../../src/cluster/testing/testing.ts';
 
 const CONNECTION = '--ca --cert --deadline --endpoints --json --key --key-file -d -e';

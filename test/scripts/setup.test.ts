@@ -97,6 +97,7 @@ test('a build whose programs were overwritten is not current', () => {
     'engine-node.js',
     'engine-node.cjs',
     'cli.js',
+    'cli-client.cjs',
     'search.js',
     'client.cjs',
   ];

@@ -5,7 +5,8 @@ import type { Finished } from './run-cli.ts';
 
 // Colours are chosen when the program is loaded.
 process.env.NO_COLOR = '1';
-const { createProgram, run } = await import('../../../src/cli/program.ts');
+const { createProgram } = await import('../../../src/cli/command-loaders.ts');
+const { run } = await import('../../../src/cli/program.ts');
 
 class Kept extends Writable {
   readonly #chunks: Buffer[] = [];

@@ -1,8 +1,8 @@
 // Generates docs/reference/cli.md from the command definitions, and fails if it is stale. `npm run docs:cli` updates it.
 import { type Command, Help, type Option } from 'commander';
 import { expect, test } from 'vitest';
+import { createProgram } from '../../../src/cli/command-loaders.ts';
 import { EXIT_CODES_HELP } from '../../../src/cli/common/exit-code.ts';
-import { createProgram } from '../../../src/cli/program.ts';
 
 const HELP_COLUMNS = 100;
 const program = await createProgram();

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
+import { createProgram } from '../../../src/cli/command-loaders.ts';
 import { completionScript } from '../../../src/cli/completion-command.ts';
-import { createProgram } from '../../../src/cli/program.ts';
 
 const run = promisify(execFile);
 const program = await createProgram();

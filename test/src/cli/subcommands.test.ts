@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
+import { createProgram } from '../../../src/cli/command-loaders.ts';
 import { withReadOptions } from '../../../src/cli/common/client-options.ts';
-import { createProgram } from '../../../src/cli/program.ts';
 import { COMMAND_NAMES, findSubcommand, needsCommandLine } from '../../../src/shared/subcommands.ts';
 
 const program = await createProgram();
