@@ -10,22 +10,27 @@ import {
   joinBuffers,
   type OpenMode,
 } from './file-system.ts';
-import { type Random, SECTOR_BYTES, tearMask } from './torn-write.ts';
+import { type Random, tearMask } from './torn-write.ts';
 
 interface UnsyncedWrite {
   position: number;
   bytes: Uint8Array;
 }
 
+const NO_BYTES = new Uint8Array(0);
+
 /** The content of a file, independent of its names. */
 class Inode {
   /** The content at the last sync. */
-  durable = new Uint8Array(0);
+  durable = NO_BYTES;
   /** The present content, in the first `sizeBytes`. The rest is room to grow. */
-  volatile = new Uint8Array(0);
+  volatile = NO_BYTES;
   sizeBytes = 0;
   /** Changes since the last sync, oldest first. */
   unsynced: (UnsyncedWrite | { truncatedTo: number })[] = [];
+  /** Copies of a file share each buffer until they change it. */
+  #isDurableShared = false;
+  #isVolatileShared = false;
 
   write(bytes: Uint8Array, position: number): void {
     const end = position + bytes.length;
@@ -44,10 +49,11 @@ class Inode {
 
   /** Applies only the pending changes, so bytes whose writeback failed remain volatile. */
   sync(): void {
-    if (this.durable.length !== this.sizeBytes) {
+    if (this.durable.length !== this.sizeBytes || (this.#isDurableShared && this.unsynced.length > 0)) {
       const resized = new Uint8Array(this.sizeBytes);
       resized.set(this.durable.subarray(0, this.sizeBytes));
       this.durable = resized;
+      this.#isDurableShared = false;
     }
     for (const change of this.unsynced) {
       if ('truncatedTo' in change) this.durable.fill(0, change.truncatedTo);
@@ -59,8 +65,10 @@ class Inode {
 
   /** The durable content, with the parts of later writes that `random` selects. */
   afterPowerCut(random: Random): Inode {
-    const survivor = new Inode();
-    survivor.#adopt(this.durable);
+    const survivor = this.copy();
+    survivor.volatile = this.durable;
+    survivor.sizeBytes = this.durable.length;
+    survivor.unsynced = [];
     for (const change of this.unsynced) {
       if ('truncatedTo' in change) {
         if (random() < 0.5) survivor.truncate(change.truncatedTo);
@@ -72,32 +80,31 @@ class Inode {
         survivor.write(bytes.subarray(range.start - position, range.end - position), range.start);
       }
     }
-    survivor.durable = survivor.volatile.slice(0, survivor.sizeBytes);
-    survivor.unsynced = [];
+    survivor.sync();
     return survivor;
   }
 
   copy(): Inode {
     const twin = new Inode();
-    twin.durable = this.durable.slice();
-    twin.volatile = this.volatile.slice(0, this.sizeBytes);
+    twin.durable = this.durable;
+    twin.volatile = this.volatile;
     twin.sizeBytes = this.sizeBytes;
     twin.unsynced = [...this.unsynced];
+    twin.#isDurableShared = this.#isDurableShared = true;
+    twin.#isVolatileShared = this.#isVolatileShared = true;
     return twin;
   }
 
-  #adopt(bytes: Uint8Array): void {
-    this.volatile = bytes.slice();
-    this.sizeBytes = bytes.length;
-  }
-
+  /** Makes `volatile` writable up to `sizeBytes`. */
   #reserve(sizeBytes: number): void {
-    if (sizeBytes <= this.volatile.length) return;
+    const { length } = this.volatile;
+    if (sizeBytes <= length && !this.#isVolatileShared) return;
     // At least doubles, so that many small writes do not copy the file each time.
-    const room = Math.ceil(Math.max(sizeBytes, this.volatile.length * 2) / SECTOR_BYTES) * SECTOR_BYTES;
+    const room = sizeBytes <= length ? length : Math.max(sizeBytes, length * 2);
     const grown = new Uint8Array(room);
     grown.set(this.volatile.subarray(0, this.sizeBytes));
     this.volatile = grown;
+    this.#isVolatileShared = false;
   }
 }
 

@@ -124,7 +124,8 @@ const STAGING_BYTES = 512 * 1024;
  * together. One write at a time, because the next one uses the same memory.
  */
 export class WriteLayout {
-  readonly #staging = new Uint8Array(STAGING_BYTES);
+  /** Small until a write needs more, because many logs are opened only briefly. */
+  #staging = new Uint8Array(COPIED_BYTES_MAX);
 
   /** The caller fills `head`, which is the beginning of `buffers[0]`. */
   lay(
@@ -149,6 +150,7 @@ export class WriteLayout {
       if (end + chunk.length > staging.length) {
         // Goes on in new memory, because a system call takes only about a thousand buffers.
         staging = new Uint8Array(STAGING_BYTES);
+        this.#staging = staging;
         start = 0;
         end = 0;
       }

@@ -101,9 +101,11 @@ export function matchCase<Facts extends object, Name extends string>(
   table: Readonly<Record<Name, Partial<NoInfer<Facts>>>>,
   facts: Facts,
 ): Name {
-  const matches = (Object.keys(table) as Name[]).filter((name) =>
-    Object.entries(table[name]).every(([fact, value]) => facts[fact as keyof Facts] === value),
-  );
+  const matches = (Object.keys(table) as Name[]).filter((name) => {
+    const row = table[name];
+    for (const fact in row) if (row[fact] !== facts[fact as keyof Facts]) return false;
+    return true;
+  });
   const [match] = matches;
   assert(match !== undefined && matches.length === 1, `recovery matched the cases [${matches.join(', ')}]`);
   return match;

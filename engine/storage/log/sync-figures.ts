@@ -5,8 +5,8 @@ const RING_LENGTH = 2048;
 const WINDOW_MS = 3000;
 
 export class SyncFigures {
-  readonly #durationsMs = new Float64Array(RING_LENGTH);
-  readonly #endedAt = new Float64Array(RING_LENGTH);
+  readonly #durationsMs: number[] = [];
+  readonly #endedAt: number[] = [];
   #count = 0;
   #percentiles: { p50Ms: number; p99Ms: number } | null = null;
 
@@ -24,7 +24,7 @@ export class SyncFigures {
     if (now - lastEndedAt > WINDOW_MS) return { p50Ms: 0, p99Ms: 0 };
     if (this.#percentiles !== null) return this.#percentiles;
     const since = lastEndedAt - WINDOW_MS;
-    const recent = this.#durationsMs.slice(0, this.#count);
+    const recent = Float64Array.from(this.#durationsMs);
     let length = 0;
     for (let place = 0; place < recent.length; place++)
       if ((this.#endedAt[place] ?? 0) >= since) recent[length++] = recent[place] ?? 0;
