@@ -24,9 +24,12 @@ const CHANGES: Record<string, (bytes: Uint8Array, at: number) => Uint8Array | nu
   deleted: () => null,
 };
 
+const lastBatches = new WeakMap();
+
 /** Returns a copy with up to three kinds of damage, or null if the manual lists that damage as undetectable. */
 export async function damaged(image: Image, earlier: Image, random: Random): Promise<Image | null> {
-  const lastBatch = await findLastBatch(image.fs);
+  if (!lastBatches.has(image)) lastBatches.set(image, await findLastBatch(image.fs));
+  const lastBatch = lastBatches.get(image);
   if (lastBatch === undefined) return null;
   const fs = image.fs.afterKill();
   const steps = [...image.steps];

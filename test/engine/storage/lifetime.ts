@@ -1,5 +1,5 @@
 // Runs one lifetime of a follower's storage, and copies its directory as crashes at random file operations would leave it.
-import { expect } from 'vitest';
+import assert from 'node:assert/strict';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import type { Random } from '../../../engine/platform/random.ts';
 import type { MemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
@@ -35,7 +35,7 @@ export interface Image {
 export function open(fs: MemoryFileSystem, random: Random): Promise<OpenedStorage> {
   return openStorage({
     ...logOptions(fs, random),
-    onFatal: (error) => expect.fail(error.message),
+    onFatal: (error) => assert.fail(error),
     load: async (_snapshot, reader) => {
       while ((await reader.read()) !== null);
     },
@@ -70,10 +70,23 @@ function submit<Value>(list: Value[], value: Value): () => void {
   return () => void list.splice(0, list.indexOf(value));
 }
 
+/** The values in the lists never change, so copies share them. */
+function copyOf({ logs, votes, hasLostMemory, leader, damage }: Model): Model {
+  return {
+    logs: [...logs],
+    votes: [...votes],
+    hasLostMemory: [...hasLostMemory],
+    leader: { ...leader, terms: [...leader.terms] },
+    damage,
+  };
+}
+
 function lacksOneBit(torn: MemoryFileSystem, written: MemoryFileSystem): boolean {
   return torn.paths().some((path) => {
-    const [bytes, whole] = [torn.contentOf(path), written.contentOf(path)];
-    if (!path.endsWith('.log') || whole === null) return false;
+    const whole = path.endsWith('.log') ? written.contentOf(path) : null;
+    if (whole === null) return false;
+    const bytes = torn.contentOf(path);
+    if (Buffer.compare(bytes, whole) === 0) return false;
     const changes = bytes.map((byte, at) => byte ^ whole[at]).filter((change) => change !== 0);
     return changes.length === 1 && (changes[0] & (changes[0] - 1)) === 0;
   });
@@ -94,7 +107,7 @@ export class Lifetime {
 
   constructor(image: Image, random: Random) {
     this.#fs = image.fs.afterKill();
-    this.#model = structuredClone(image.model);
+    this.#model = copyOf(image.model);
     this.#steps = [...image.steps];
     this.#random = random;
     this.#fs.onStep((operation, path) => {
@@ -284,6 +297,6 @@ export class Lifetime {
   }
 
   #keep(fs: MemoryFileSystem, step: string, isClosed = false): void {
-    this.images.push({ fs, model: structuredClone(this.#model), isClosed, steps: [...this.#steps, step] });
+    this.images.push({ fs, model: copyOf(this.#model), isClosed, steps: [...this.#steps, step] });
   }
 }
