@@ -1,13 +1,9 @@
 // Examines the damaged end of a segment. A segment reads as zeros before it is written, so an interrupted write can only leave
 // zeros: a missing end, or missing sectors. Any other damage happened to a write that may have been acknowledged. [W7] [W8]
 import { crc32 } from '../../protocol/bytes/crc32.ts';
-import { readU32, readU48, writeU48 } from '../../protocol/bytes/little-endian.ts';
-import {
-  FRAME_BYTES_MAX,
-  FRAME_HEADER_BYTES,
-  FRAME_VERSION,
-  RecordKind,
-} from '../../protocol/operations/entry-frame.ts';
+import { readU32, readU48 } from '../../protocol/bytes/little-endian.ts';
+import { NODE_ID_MAX } from '../../protocol/control/member-address.ts';
+import { FRAME_BYTES_MAX, FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { SECTOR_BYTES } from '../files/torn-write.ts';
 import { type ClosingMark, closesSegment } from './closing-mark.ts';
@@ -19,6 +15,7 @@ import {
   isZero,
   lastNonZero,
   readBatchHead,
+  readSegmentHeader,
   SEGMENT_HEADER_BYTES,
   sameBytes,
   writeBatchHead,
@@ -60,6 +57,9 @@ interface ExaminedBatch extends DamagedWrite {
   hasOnlyFlips: boolean;
 }
 
+/** The fields of a head that follow from the records before it. */
+type HeadPlace = Pick<BatchHead, 'logId' | 'batchSequence' | 'lastIndexBefore'>;
+
 /** `missing`: zeros explain the damage. `garbled`: neither zeros nor one flipped bit do. */
 type RecordState = 'valid' | 'flipped' | 'missing' | 'garbled';
 
@@ -67,7 +67,9 @@ type RecordState = 'valid' | 'flipped' | 'missing' | 'garbled';
 const COMMIT_INDEX_END = 58;
 const REFETCH_INDEX_END = 66;
 const BATCH_BYTES_OFFSET = 44;
-/** The ranges of a batch head that follow from the batch before it: the index, and the kind up to the batch number. */
+const VOTED_FOR_OFFSET = 48;
+const COMMIT_INDEX_OFFSET = 54;
+/** The ranges of a batch head that follow from its place: the index, and the kind up to the batch number. */
 const PREDICTABLE_RANGES = [
   [8, 14],
   [20, BATCH_BYTES_OFFSET],
@@ -104,11 +106,13 @@ export function emptyHeadOf(write: DamagedWrite | null): BatchHead | null {
   return write?.head?.batchBytes === BATCH_HEAD_BYTES && write.isOneBatch ? write.head : null;
 }
 
-function examineBatch(write: Write, { head: previous, maxIndex: indexBefore }: Preceding): ExaminedBatch {
+function examineBatch(write: Write, preceding: Preceding): ExaminedBatch {
+  const { head: previous, maxIndex: indexBefore } = preceding;
   const { bytes, start, usedBytes, closingMark: mark } = write;
   const headAt = Math.max(start, SEGMENT_HEADER_BYTES);
   const entriesAt = headAt + BATCH_HEAD_BYTES;
-  const states = start === 0 ? [examineRecord(write, 0, headAt, headAt).state] : [];
+  const header = start === 0 ? examineRecord(write, 0, headAt, headAt) : null;
+  const states = header === null ? [] : [header.state];
   // A batch sets no new refetch index within a segment, so those bytes are zeros in the complete head too.
   const isShort = previous?.refetchIndex === 0 && previous.lastIndexBefore < 2 ** 31;
   const fieldsEnd = headAt + (isShort ? COMMIT_INDEX_END : REFETCH_INDEX_END);
@@ -117,7 +121,8 @@ function examineBatch(write: Write, { head: previous, maxIndex: indexBefore }: P
   // Erasing a torn write can itself be interrupted, which leaves zeros at its start.
   const isErased = bytes[start] === 0;
   if (head === null) {
-    const isPartial = record.state === 'missing' && canBeHead(write, headAt, previous, indexBefore);
+    const place = placeOfHead(preceding, restore(bytes, 0, SEGMENT_HEADER_BYTES, header?.bit ?? null));
+    const isPartial = record.state === 'missing' && canBeHead(write, headAt, place);
     states.push(isPartial ? 'missing' : 'garbled');
     const isTorn = isErased || isExplainedByZeros(states);
     // The closing mark is a copy of a head. A torn write may have replaced that head after an earlier erasure.
@@ -161,38 +166,41 @@ function isExplainedByZeros(states: readonly RecordState[]): boolean {
 }
 
 /**
- * Returns true if the bytes of an invalid head are zeros or have their predictable values. A head ends in zeros even if it is
- * complete, so its CRC often cannot distinguish a tear from other damage.
+ * Returns true if the bytes of an invalid head are zeros or have possible values. A head ends in zeros even if it is complete,
+ * so its CRC often cannot distinguish a tear from other damage.
  */
-function canBeHead(
-  { bytes, logId, sequence }: Write,
-  at: number,
-  previous: BatchHead | null,
-  indexBefore: number,
-): boolean {
-  if (previous === null || logId === null) return hasOwnKindAndSegment(bytes.subarray(at), sequence);
+function canBeHead({ bytes, sequence }: Write, at: number, place: HeadPlace | null): boolean {
+  if (place === null) return true;
   const expected = new Uint8Array(BATCH_HEAD_BYTES);
-  const batchSequence = previous.batchSequence + 1;
+  const hardState = { currentTerm: 0, votedFor: 0, commitIndex: 0 };
   writeBatchHead(expected, 0, {
-    ...previous,
-    logId,
+    ...place,
     segmentSequence: sequence,
-    batchSequence,
-    lastIndexBefore: indexBefore,
+    batchBytes: 0,
+    hardState,
+    refetchIndex: 0,
   });
-  const found = restore(bytes, at, BATCH_HEAD_BYTES, null);
+  const found = new Uint8Array(BATCH_HEAD_BYTES);
+  found.set(bytes.subarray(at, at + BATCH_HEAD_BYTES));
   const isExpected = ([start, end]: readonly [number, number]): boolean =>
     found.subarray(start, end).every((byte, offset) => byte === 0 || byte === expected[start + offset]);
-  const batchBytes = found.length < BATCH_HEAD_BYTES ? 0 : readU32(found, BATCH_BYTES_OFFSET);
-  return PREDICTABLE_RANGES.every(isExpected) && batchBytes <= bytes.length;
+  // Missing bytes can only lower a number.
+  return (
+    PREDICTABLE_RANGES.every(isExpected) &&
+    readU32(found, BATCH_BYTES_OFFSET) <= bytes.length &&
+    readU48(found, VOTED_FOR_OFFSET) <= NODE_ID_MAX &&
+    readU48(found, COMMIT_INDEX_OFFSET) < place.lastIndexBefore + 2 ** 32
+  );
 }
 
-/** Checks the fields that are predictable without an earlier batch. */
-function hasOwnKindAndSegment(head: Uint8Array, sequence: number): boolean {
-  const expected = new Uint8Array(BATCH_HEAD_BYTES);
-  expected.set([RecordKind.hardState, FRAME_VERSION], 20);
-  writeU48(expected, 32, sequence);
-  return [20, 21, 22, 23, 32, 33, 34, 35, 36, 37].every((at) => !head[at] || head[at] === expected[at]);
+/** Derives the place of a head from the batch before it or, for the first one, from the segment's header. */
+function placeOfHead({ head, maxIndex }: Preceding, headerBytes: Uint8Array): HeadPlace | null {
+  if (head !== null)
+    return { logId: head.logId, batchSequence: head.batchSequence + 1, lastIndexBefore: maxIndex };
+  const reading = readSegmentHeader(headerBytes);
+  if (reading.status !== 'whole') return null;
+  const { logId, firstBatch, baseIndex } = reading.header;
+  return { logId, batchSequence: firstBatch, lastIndexBefore: baseIndex };
 }
 
 /** Returns the head in `record` if it continues this segment. */

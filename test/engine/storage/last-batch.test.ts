@@ -150,13 +150,20 @@ describe('[W8] overwritten bytes are corruption', () => {
   });
 });
 
-it('[E14] an overwritten head is not taken for a torn one although it ends in many zeros', async () => {
-  const damaged = await logEndingIn([], { hardState: { currentTerm: 2, votedFor: 0, commitIndex: 0 } });
-  for (const at of [8, 24, 35]) {
-    const { recovered } = await open(damaged(fill(0xa5, START + at, START + at + 8)));
-    expect(recovered.hasLostMemory, `byte ${at}`).toBe(true);
-  }
-});
+it.each([
+  ['a later batch', {}, START],
+  ["a segment's first batch", { segmentBytes: START + 10, sequence: 2 }, 88],
+])(
+  '[E14] an overwritten head of %s is not torn, although it ends in many zeros',
+  async (_, options, start) => {
+    const hardState = { currentTerm: 2, votedFor: 2, commitIndex: 0 };
+    const damaged = await logEndingIn([], { ...options, hardState });
+    for (let at = start; at < start + 72; at++) {
+      const { recovered } = await open(damaged(fill(0xa5, at, at + 8)));
+      expect(recovered.hasLostMemory, `byte ${at - start}`).toBe(true);
+    }
+  },
+);
 
 describe('[W7] a tear needs no repair', () => {
   async function expectTorn(fs, label = '') {

@@ -18,7 +18,7 @@ it('[W15] recover also counts the committed entries of a torn batch after the da
 });
 
 it("[E14] an overwritten head of a segment's only batch is not a torn write", async () => {
-  for (const seed of [3_000_429, 3_001_555]) await checkLifetimes(seed, DAMAGES_PER_LIFETIME);
+  for (const seed of [564, 3_000_429, 3_001_555]) await checkLifetimes(seed, DAMAGES_PER_LIFETIME);
 });
 
 it('[W7] a torn write in the place of an erased closing batch raises no alarm', async () => {
