@@ -13,7 +13,8 @@ async function respell(path: string): Promise<string> {
   if (dirname(path) === path) return path;
   const parent = await respell(dirname(path));
   const name = basename(path);
-  const [lower, upper] = [name.toLowerCase(), name.toUpperCase()];
+  const lower = name.toLowerCase();
+  const upper = name.toUpperCase();
   const ignoresCase = lower !== upper && existsSync(join(parent, name === lower ? upper : lower));
   // A parent may grant access to its entries and still forbid listing them.
   const names = ignoresCase ? await readdir(parent).catch((): string[] => []) : [];
