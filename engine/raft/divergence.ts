@@ -7,10 +7,11 @@
 //
 // Neither side of a mismatch knows which history is right, so the follower only fences itself: it ignores that leader,
 // serves no reads and does not campaign. It votes for other nodes, and lifts the fence when a leader's history matches.
-// If a majority is fenced, no leader can commit, so fenced nodes grant pre-votes to each other.
+// If a majority is fenced, no leader can commit, so fenced nodes grant pre-votes to each other. A fenced node also requests
+// the pre-vote of a candidate with the same history, because a candidate with a shorter log cannot get its vote.
 import type { Core } from './core.ts';
 import { becomeFollower } from './roles.ts';
-import type { AppendEntries, Entry, Message, NodeId, TransitionReason } from './types.ts';
+import type { AppendEntries, Entry, Message, NodeId, PreVote, TransitionReason } from './types.ts';
 
 /** Fences this node, whose history differs from that of its leader. */
 export function divergeFrom(core: Core, leader: NodeId): void {
@@ -22,6 +23,7 @@ export function divergeFrom(core: Core, leader: NodeId): void {
   }
   core.divergence.leaderId = leader;
   core.divergence.term = core.persistent.currentTerm;
+  core.divergence.agreeingPeers.clear();
   // Saves the commit index, so that no later leader replaces committed entries after a restart.
   core.disk.hardStateDirty = true;
   becomeFollower(core, 0, divergedFrom(leader));
@@ -89,10 +91,24 @@ function checksumDiffers(core: Core, { prevLogIndex, prevLogChecksum = null }: A
 function dataDiffers({ log }: Core, entry: Entry): boolean {
   const own = entry.index > log.lastIndex ? undefined : log.entryAt(entry.index);
   if (own?.term !== entry.term) return false;
-  const [ours, theirs] = [own.data, entry.data];
+  const ours = own.data;
+  const theirs = entry.data;
   if (ours.length !== theirs.length) return true;
   for (let at = 0; at < ours.length; at++) if (ours[at] !== theirs[at]) return true;
   return false;
+}
+
+/** Returns the fields with which a PreVote to `peer` describes this node's history. */
+export function describeHistory(core: Core, peer: NodeId): Pick<PreVote, 'isFenced' | 'lastLogChecksum'> {
+  const { divergence } = core;
+  if (divergence.isFenced) return divergence.agreeingPeers.delete(peer) ? {} : { isFenced: true };
+  const lastLogChecksum = core.comparesHistory ? core.checksumAt(core.log.lastIndex) : null;
+  return lastLogChecksum === null ? {} : { lastLogChecksum };
+}
+
+/** Returns whether the candidate's whole log is known to be a prefix of this node's. */
+function isPrefix(core: Core, { lastLogIndex, lastLogTerm, lastLogChecksum }: PreVote): boolean {
+  return core.log.termAt(lastLogIndex) === lastLogTerm && core.checksumAt(lastLogIndex) === lastLogChecksum;
 }
 
 /** Applies the fence to a message. Returns true if the message needs no further processing. */
@@ -100,6 +116,8 @@ export function stepDiverged(core: Core, message: Message): boolean {
   const { type, from, term } = message;
   const { divergence } = core;
   if (type === 'PreVote' && message.isFenced && !divergence.isFenced) return true;
+  if (type === 'PreVote' && divergence.isFenced && isPrefix(core, message))
+    divergence.agreeingPeers.add(from);
   if (from !== divergence.leaderId) return false;
   if (type === 'PreVote' || type === 'RequestVote') return true;
   if (type !== 'AppendEntries' && type !== 'Heartbeat' && type !== 'InstallSnapshot') return false;

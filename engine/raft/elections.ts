@@ -1,6 +1,7 @@
 // The candidate's side of an election: the timeout, requesting votes and counting them. Raft paper §5.2, with a pre-vote
 // round first (thesis §9.6). The voter's side is in request-vote.ts and pre-vote.ts.
 import type { Core } from './core.ts';
+import { describeHistory } from './divergence.ts';
 import { sendHeartbeats } from './heartbeats.ts';
 import { isPromised } from './lease.ts';
 import { isVoter, voteResult } from './quorum.ts';
@@ -37,7 +38,7 @@ export function tickElection(core: Core): void {
 /** Asks the voters whether they would vote for this node, before it raises its term. [E6] */
 export function startPreVote(core: Core, why: TransitionReason): void {
   if (!core.mayCampaign || isPromised(core, core.id)) return;
-  // Only the pre-votes of a fenced majority let a fenced node campaign. [L12]
+  // A fenced node campaigns only with the pre-votes of nodes that are fenced too or share its history. [L12]
   if (!core.options.extensions.preVote && !core.divergence.isFenced) {
     startElection(core, false, why);
     return;
@@ -99,8 +100,7 @@ export function requestVote(core: Core, to: NodeId): void {
   const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = core.log;
   if (core.role === 'preCandidate') {
     const term = core.persistent.currentTerm + 1;
-    const fence = core.divergence.isFenced && { isFenced: true as const };
-    core.send({ type: 'PreVote', to, term, lastLogIndex, lastLogTerm, ...fence });
+    core.send({ type: 'PreVote', to, term, lastLogIndex, lastLogTerm, ...describeHistory(core, to) });
     return;
   }
   const leadershipTransfer = core.transfer.isSuccessor;

@@ -28,6 +28,8 @@ export interface Extensions {
   readonly termOrderCheck: boolean;
   /** A follower whose committed entries differ from the leader's fences itself instead of reporting a violation. [L12] */
   readonly divergenceFence: boolean;
+  /** A node that repairs its log requests the leader's last index, and does not wait for entries beyond it. [E11] */
+  readonly lastIndexRequest: boolean;
   /**
    * A leader probes a follower with one request at a time, then advances `nextIndex` as it sends. Otherwise only a reply
    * changes `nextIndex`, and every request carries the entries from there on. Thesis §10.2.2 [L6]
@@ -56,6 +58,7 @@ export const ALL_EXTENSIONS: Extensions = Object.freeze({
   committedPrefixShortcut: true,
   termOrderCheck: true,
   divergenceFence: true,
+  lastIndexRequest: true,
   pipelining: true,
   heartbeatMessages: true,
   emptyHeartbeats: true,

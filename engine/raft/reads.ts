@@ -3,6 +3,7 @@
 import type { Core } from './core.ts';
 import { sendHeartbeats } from './heartbeats.ts';
 import { leaseHolds } from './lease.ts';
+import { takeLastIndex } from './log-repair.ts';
 import { quorumValue } from './quorum.ts';
 import { takeGoal } from './rejoin.ts';
 import type { ReadOrigin } from './state/reads.ts';
@@ -94,15 +95,14 @@ function confirmRounds(core: Core): void {
 
 /** Leader: handles a follower's request for a read index. [R4] */
 export function handleReadIndex(core: Core, message: ReadIndex): void {
-  if (core.role !== 'leader') {
-    core.send({ type: 'ReadIndexResponse', to: message.from, requestId: message.requestId, readIndex: 0 });
-    return;
-  }
-  take(core, { from: message.from, requestId: message.requestId });
+  const origin = { from: message.from, requestId: message.requestId };
+  if (core.role !== 'leader') answer(core, origin, 0);
+  else if (message.wantsLastIndex) answer(core, origin, core.log.lastIndex);
+  else take(core, origin);
 }
 
 export function handleReadIndexResponse(core: Core, message: ReadIndexResponse): void {
-  if (takeGoal(core, message)) return;
+  if (takeGoal(core, message) || takeLastIndex(core, message)) return;
   const forwarded = core.reads.forwarded.get(message.requestId);
   if (forwarded === undefined) return;
   core.reads.forwarded.delete(message.requestId);

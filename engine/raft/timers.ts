@@ -3,6 +3,7 @@ import { checkQuorum } from './check-quorum.ts';
 import type { Core } from './core.ts';
 import { tickElection } from './elections.ts';
 import { heartbeatIntervalTicks, sendHeartbeats } from './heartbeats.ts';
+import { tickRepair } from './log-repair.ts';
 import { dismissDeparted } from './membership.ts';
 import { tickPreVoteRetry } from './pre-vote.ts';
 import { tickPassedOn } from './proposals.ts';
@@ -15,6 +16,7 @@ export function tick(core: Core): void {
   core.backlog.tick();
   repeatForwardedReads(core);
   tickRejoin(core);
+  tickRepair(core);
   tickPassedOn(core);
   if (core.role === 'leader') tickLeader(core);
   else tickElection(core);

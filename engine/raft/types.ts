@@ -81,7 +81,9 @@ export interface PreVote extends Addressed {
   lastLogTerm: number;
   /** Set if the sender lost its data directory. It requests the receiver's term and members instead of a vote. [E14] */
   hasLostMemory?: boolean;
-  /** Set if the sender is fenced. Only another fenced node responds. [L12] */
+  /** The checksum of the sender's commands up to `lastLogIndex`, if it is known. [L12] */
+  lastLogChecksum?: number;
+  /** Set if the sender is fenced and may have another history than the receiver. Only a fenced node responds. [L12] */
   isFenced?: true;
 }
 
@@ -227,6 +229,8 @@ export interface ReadIndex extends Addressed {
   type: 'ReadIndex';
   /** Chosen by the follower, echoed in the response. */
   requestId: number;
+  /** Set if the sender is repairing its log. It requests the leader's last index instead of a read index. [E11] */
+  wantsLastIndex?: true;
 }
 
 export interface ReadIndexResponse extends Addressed {

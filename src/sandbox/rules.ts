@@ -172,6 +172,7 @@ function switchedExtensions(rules: () => SandboxRules): Extensions {
     committedPrefixShortcut: false,
     termOrderCheck: false,
     divergenceFence: false,
+    lastIndexRequest: false,
   };
 }
 

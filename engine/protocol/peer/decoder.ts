@@ -259,7 +259,8 @@ function decodePlain({ from, to, term }: Prefix, code: number, flag: boolean, re
   switch (code) {
     case MessageCode.PreVote: {
       const last = { lastLogIndex: reader.u48(), lastLogTerm: reader.u48() };
-      return { type: 'PreVote', from, to, term, ...last, ...(flag && { hasLostMemory: true }) };
+      const checksum = reader.left > 0 && { lastLogChecksum: reader.u48() };
+      return { type: 'PreVote', from, to, term, ...last, ...checksum, ...(flag && { hasLostMemory: true }) };
     }
     case MessageCode.PreVoteResponse: {
       if (reader.left === 0) return { type: 'PreVoteResponse', from, to, term, voteGranted: flag };
@@ -311,8 +312,14 @@ function decodePlain({ from, to, term }: Prefix, code: number, flag: boolean, re
       unflagged(flag, reader);
       return { type: 'TimeoutNow', from, to, term };
     case MessageCode.ReadIndex:
-      unflagged(flag, reader);
-      return { type: 'ReadIndex', from, to, term, requestId: reader.u48() };
+      return {
+        type: 'ReadIndex',
+        from,
+        to,
+        term,
+        requestId: reader.u48(),
+        ...(flag && { wantsLastIndex: true }),
+      };
     case MessageCode.ReadIndexResponse:
       unflagged(flag, reader);
       return { type: 'ReadIndexResponse', from, to, term, requestId: reader.u48(), readIndex: reader.u48() };

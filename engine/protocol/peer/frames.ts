@@ -12,7 +12,7 @@
 //  24       the message's numbers, below; then what follows on them
 //
 //   code  message                  flag 1            numbers (u48 unless said otherwise)
-//    1    PreVote                  hasLostMemory     lastLogIndex, lastLogTerm
+//    1    PreVote                  hasLostMemory     lastLogIndex, lastLogTerm; then nothing, or lastLogChecksum
 //    2    PreVoteResponse          voteGranted       none; then nothing, or a committed index (u48) and the
 //                                                    configuration as of there (configuration-codec.ts)
 //    3    RequestVote              transfer          lastLogIndex, lastLogTerm
@@ -29,7 +29,7 @@
 //                                                    then the ids (u32 each), then the data
 //   10    InstallSnapshotResponse  installed         lastIncludedIndex, offset
 //   11    TimeoutNow
-//   12    ReadIndex                                  requestId
+//   12    ReadIndex                wantsLastIndex    requestId
 //   13    ReadIndexResponse                          requestId, readIndex
 //   14    Propose                                    requestId, u32 count; then `count` entry frames, numbered from 1
 //   15    ProposeResponse                            requestId, firstIndex
@@ -182,8 +182,11 @@ function encodeInstallSnapshot(message: InstallSnapshot, chunks: Uint8Array[]): 
 
 function encodePlain(message: Exclude<Message, AppendEntries | InstallSnapshot | Propose>): Uint8Array {
   switch (message.type) {
-    case 'PreVote':
-      return plain(message, message.hasLostMemory === true, [message.lastLogIndex, message.lastLogTerm]);
+    case 'PreVote': {
+      const { hasLostMemory, lastLogIndex, lastLogTerm, lastLogChecksum } = message;
+      const checksum = lastLogChecksum === undefined ? [] : [lastLogChecksum];
+      return plain(message, hasLostMemory === true, [lastLogIndex, lastLogTerm, ...checksum]);
+    }
     case 'PreVoteResponse':
       return preVoteResponse(message);
     case 'RequestVote':
@@ -210,7 +213,7 @@ function encodePlain(message: Exclude<Message, AppendEntries | InstallSnapshot |
     case 'TimeoutNow':
       return plain(message, false, []);
     case 'ReadIndex':
-      return plain(message, false, [message.requestId]);
+      return plain(message, message.wantsLastIndex === true, [message.requestId]);
     case 'ReadIndexResponse':
       return plain(message, false, [message.requestId, message.readIndex]);
     case 'ProposeResponse':

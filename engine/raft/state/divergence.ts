@@ -6,6 +6,8 @@ export class Divergence {
   leaderId: NodeId;
   /** The term in which that leader differed. 0 if its files may have changed since, so that it is compared again. */
   term = 0;
+  /** The candidates whose whole log was a prefix of this fenced node's, since it last requested their pre-votes. */
+  readonly agreeingPeers = new Set<NodeId>();
   /** The log is known to equal that of this leader of this term up to `index`. */
   #match = { leaderId: 0, term: 0, index: 0 };
 
@@ -30,5 +32,6 @@ export class Divergence {
   resetComparison(peer: NodeId): void {
     if (this.#match.leaderId === peer) this.#match.index = 0;
     if (this.leaderId === peer) this.term = 0;
+    this.agreeingPeers.delete(peer);
   }
 }

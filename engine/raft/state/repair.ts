@@ -7,6 +7,8 @@ export class Repair {
   refetchIndex: number;
   /** The durable commit index before the loss. It is valid again once the entries are recovered. [C7] */
   commitIndexBeforeLoss: number;
+  /** The ID of the request for the leader's last index; 0 before it is sent. See log-repair.ts. */
+  requestId = 0;
   /** No lost entry is of a later term. */
   readonly #termAtStart: number;
   /** Up to this index, the log is known to match that of the leader of `#comparedTerm`. [C5] */
@@ -28,9 +30,14 @@ export class Repair {
     if (this.refetchIndex === 0) return;
     const { stableIndex } = log;
     if (stableIndex < this.refetchIndex && (log.termAt(stableIndex) ?? 0) <= this.#termAtStart) return;
+    this.end(log);
+  }
+
+  /** Ends the repair. The log must hold every entry that this node acknowledged and that can be committed. */
+  end(log: RaftLog): void {
     this.refetchIndex = 0;
     // These entries came from a leader, and a leader has everything that was committed before it. [C7]
-    log.commitTo(Math.min(this.commitIndexBeforeLoss, stableIndex));
+    log.commitTo(Math.min(this.commitIndexBeforeLoss, log.stableIndex));
     this.commitIndexBeforeLoss = 0;
   }
 

@@ -89,6 +89,24 @@ describe('[L12] a node that has diverged', () => {
     expect(comparing({ nodeId: 3, divergedFrom: 2 }).say(request)).toMatchObject([{ voteGranted: true }]);
   });
 
+  test.each([
+    ['the same history', {}, [{ voteGranted: true }]],
+    ['another checksum', { raft: { checksumAt: () => 1 } }, []],
+    ['no checksum', { raft: { checksumAt: () => null } }, []],
+    ['another term', { logTerms: [1, 1, 2] }, []],
+  ])('with the longest log is elected by a leaderless node only if they agree: %s', (_, start, responses) => {
+    const fenced = comparing({ divergedFrom: 2, logTerms: [1, 1, 1, 2], hardState: { currentTerm: 2 } });
+    const behind = comparing({ nodeId: 3, logTerms: [1, 1, 1], hardState: { currentTerm: 2 }, ...start });
+    const requestOf = (node, peer) => {
+      node.raft.campaign();
+      return node.settle().find(({ to }) => to === peer);
+    };
+    expect(fenced.say(requestOf(behind, 1))).toMatchObject([{ voteGranted: false }]);
+    expect(behind.say(requestOf(fenced, 3))).toMatchObject(responses);
+    // The other node's log may have changed before the next round.
+    expect(behind.say(requestOf(fenced, 3))).toEqual([]);
+  });
+
   test('lifts its fence as a leader when a majority has acknowledged its history', () => {
     const node = comparing({ divergedFrom: 2 });
     node.raft.campaign();

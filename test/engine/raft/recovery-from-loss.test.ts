@@ -121,6 +121,35 @@ describe('a log that lost entries', () => {
     expect(node.raft.isRefetching).toBe(true);
   });
 
+  test('[E11] a refetch index beyond the log of an idle leader does not keep a node from voting', () => {
+    const cluster = new CoreCluster({ seed: 3 });
+    const leader = cluster.elect();
+    cluster.tick(6);
+    const node = cluster.node(leader.id === 1 ? 2 : 1);
+    node.disk.refetchIndex = 1000;
+    node.restart();
+    leader.raft.peerConnected(node.id);
+    expect(node.raft.isRefetching).toBe(true);
+    cluster.tick(3 * heartbeatTicks);
+    cluster.down.add(leader.id);
+    cluster.tick(4 * MAX_TICKS);
+    expect(cluster.leader()?.raft.currentTerm).toBeGreaterThan(leader.raft.currentTerm);
+  });
+
+  test("[E11] the leader's last index ends a repair only if it was requested and the log matches up to it", () => {
+    const node = new SingleNode({ hardState: { currentTerm: 2 }, logTerms: [1], refetchIndex: 16 });
+    expect(node.tick(heartbeatTicks)).toEqual([]);
+    node.say({ ...append, term: 2, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 2)] });
+    const [{ requestId }] = ofType(node.tick(heartbeatTicks), 'ReadIndex');
+    const response = { type: 'ReadIndexResponse', from: 2, term: 2, requestId, readIndex: 2 };
+    for (const other of [{ readIndex: 3 }, { readIndex: 0 }, { requestId: requestId + 1 }, { term: 1 }]) {
+      node.say({ ...response, ...other });
+      expect(node.raft.isRefetching, JSON.stringify(other)).toBe(true);
+    }
+    node.say(response);
+    expect(node.raft.isRefetching).toBe(false);
+  });
+
   test('[E11] an entry that is not yet on disk is not back', () => {
     const node = new SingleNode({ hardState: { currentTerm: 1 }, logTerms: [1], refetchIndex: 2 });
     node.raft.step({ ...append, to: 1, term: 1, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 1)] });

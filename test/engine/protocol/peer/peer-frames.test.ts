@@ -114,6 +114,8 @@ function append(prevLogIndex: number, terms: readonly number[], term = 9): Appen
 describe('peer frames', () => {
   it.each([
     { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 4, lastLogTerm: 2, isFenced: true },
+    { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 4, lastLogTerm: 2, lastLogChecksum: 0 },
+    { type: 'ReadIndex', from: 1, to: 2, term: 3, requestId: 7, wantsLastIndex: true },
     { type: 'RequestVoteResponse', from: 1, to: 2, term: 3, voteGranted: true, lostIndex: 9 },
     ...[null, 0, 0xffff_ffff].map((prevLogChecksum) => ({ ...append(4, []), prevLogChecksum })),
   ])('the optional fields of $type are decoded', (message) => {
