@@ -9,8 +9,8 @@ import { removeTree } from '../../engine/node/disk/remove-path.ts';
 import type { SavedFile } from '../shared/contract.ts';
 import { replaceFile } from './replace-file.ts';
 
-/** Backups and recordings. */
-const PRIVATE_NAME = /\.jsonl(\.gz)?$/;
+/** Backups, recordings and their diagrams. */
+const PRIVATE_NAME = /\.(jsonl(\.gz)?|svg)$/;
 
 let lastDirectory: string | null = null;
 

@@ -39,7 +39,7 @@ export async function writePlayground(flags: PlaygroundFlags): Promise<void> {
     lessons.push(lesson);
   }
   const page = await playgroundPage((name) => readFile(join(rendererDir, name), 'utf8'), { lessons });
-  await writeOutput('', out, page);
+  await writeOutput('', out, page, 0o666);
   remark(`${out}, ${Math.ceil(Buffer.byteLength(page) / 1024)} KiB, ${lessons.length} lessons`);
   if (!solutions) remark('Warning: hints and later steps remain in the page and can reveal an answer.');
   if (lessons.some((lesson) => lesson.solutions === false))

@@ -79,11 +79,9 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
     if (await isSameFile(name ?? '', file))
       throw new UsageError(`cannot write ${file}: it is the lesson file. Choose another output file.`);
     // Tried before anything runs, because a wrong path would cost the verdict. Nothing is overwritten yet.
-    await writeFile(file, '', { flag: 'a', mode: file === flags.report ? 0o666 : 0o600 }).catch(
-      (error: Error) => {
-        throw new UsageError(`cannot write ${file}: ${error.message}`);
-      },
-    );
+    await writeFile(file, '', { flag: 'a', mode: 0o600 }).catch((error: Error) => {
+      throw new UsageError(`cannot write ${file}: ${error.message}`);
+    });
   }
   if (await isSameFile(flags.recording ?? '', flags.report ?? ''))
     throw new UsageError('--recording and --report name the same file. Use a different file for each.');

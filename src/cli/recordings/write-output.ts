@@ -2,12 +2,15 @@
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { UsageError } from '../../shared/usage-error.ts';
 
-/** Throws a UsageError when the file cannot be written, or is the tape itself. */
-export async function writeOutput(tape: string, output: string, text: string): Promise<void> {
+/**
+ * Throws a UsageError if the file cannot be written, or is the recording itself. By default, a new file is private, like the
+ * recording whose keys and values it shows.
+ */
+export async function writeOutput(tape: string, output: string, text: string, mode = 0o600): Promise<void> {
   if (await isSameFile(tape, output)) {
     throw new UsageError(`cannot write ${output}: it is the input file. Choose another output file.`);
   }
-  await writeFile(output, text).catch((error: Error) => {
+  await writeFile(output, text, { mode }).catch((error: Error) => {
     throw new UsageError(`cannot write ${output}: ${error.message}`);
   });
 }

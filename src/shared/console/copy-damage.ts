@@ -10,7 +10,7 @@ export function curlyQuoteIn(typed: string): string | null {
     const character = typed.charAt(at);
     const mayOpen = at === 0 || typed[at - 1] === '=';
     if (straight !== null) {
-      if (character === '\\') at++;
+      if (character === '\\' && straight === '"') at++;
       else if (character === straight) straight = null;
     } else if (character === '"' || (mayOpen && character === "'")) straight = character;
     else if ('“„‟'.includes(character)) return character;

@@ -59,7 +59,7 @@ export function shownKey(key: string | Uint8Array): string {
   if (key instanceof Uint8Array) return bytesText(key);
   const isPlain =
     PLAIN_KEY.test(key) &&
-    !/;|,$|\('/.test(key) &&
+    !/;|[,']$|\('/.test(key) &&
     !CLI_SYNTAX.test(key) &&
     !isSyntax(key) &&
     escapeInvisible(key) === key;

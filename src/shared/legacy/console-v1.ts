@@ -85,7 +85,9 @@ function isValid(line: string, words: readonly Argument[]): boolean {
       before?.end === word.start &&
       (before.quoted || before.text !== ';') &&
       (word.quoted || !word.text.startsWith(';'));
-    return word.open === true || isGlued || curlyQuoteIn(line.slice(word.start, word.end)) !== null;
+    // Single quotes also had the escapes \' and \\.
+    const unescaped = line.slice(word.start, word.end).replace(/\\[\\']/g, '_');
+    return word.open === true || isGlued || curlyQuoteIn(unescaped) !== null;
   };
   if (words.some(isMalformed)) return false;
   try {
@@ -133,7 +135,8 @@ function upgradeWord(word: Argument, written: string, isPair: boolean): string {
     if (word.isJson) return equals < 0 && escapeInvisible(text) === text ? text : quote(text);
     return quoted || isNowSyntax(word) || !isPlain(text) ? requote(written, text) : text;
   }
-  const [key, value] = [text.slice(0, equals), text.slice(equals + 1)];
+  const key = text.slice(0, equals);
+  const value = text.slice(equals + 1);
   const isKeyPlain = isPlain(key) && !/[=;]/.test(key) && (word.command === 'scan' || !key.startsWith('--'));
   const isValuePlain = isPlain(value) && written.endsWith(`=${value}`) && !(quoted && value.includes(';'));
   return `${isKeyPlain ? key : quote(key)}=${isValuePlain ? value : quote(value)}`;
@@ -151,7 +154,12 @@ function isPlain(text: string): boolean {
   if (end === null) return false;
   const rest = text.slice(end);
   const isUnpaired = (quote: string): boolean => rest.split(quote).length % 2 === 0;
-  return !/^["'[{]/.test(rest) && !isUnpaired('"') && !(/[=(]'/.test(rest) && isUnpaired("'"));
+  return (
+    !/^["'[{]/.test(rest) &&
+    !isUnpaired('"') &&
+    !(/[=(]'/.test(rest) && isUnpaired("'")) &&
+    !text.endsWith("'")
+  );
 }
 
 /** Returns the quoted word as it was written, if it still stands for the text. */

@@ -25,6 +25,12 @@ test.each([
   expect(parseConsoleLine(`set a ${typed}`)).toMatchObject({ command: { operations: [{ value }] } });
 });
 
+test('a backslash does not escape the single quote that closes a key', () => {
+  expect(parseConsoleLine(String.raw`mset 'C:\'='“b”'`)).toMatchObject({
+    command: { operations: [{ items: [{ key: 'C:\\', value: '“b”' }] }] },
+  });
+});
+
 test.each(['NIL', 'null'])('a condition on %s needs quotes', (value) => {
   expect(parseConsoleLine(`txn if a = ${value} then get a`)).toMatchObject({
     message: expect.stringContaining('Write nil'),

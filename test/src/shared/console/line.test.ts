@@ -88,6 +88,9 @@ test.each([
   ['set "a";', 'Expected a space'],
   ['txn set job {"steps":"build; delete cache now"', 'not valid JSON'],
   ['txn set q name="a; delete b"', 'does not group text'],
+  ["txn set k a'b;delete cache'", "The quote in a'b does not start its word"],
+  ["delete a'b c d'", 'the whole key or value in quotes'],
+  ["mset k=a'b c=d'", 'does not group text'],
   ["mset a {'x': 1} b {'x': 2}", 'put it in single quotes'],
   ['mset a {x: 1 b', 'put it in single quotes'],
   ['mset a { x:1 b', 'put it in single quotes'],
@@ -100,6 +103,15 @@ test.each([
   ['mset --file="prices.csv"', 'quorumlab bulk-set --file'],
 ])('%s is rejected', (line, message) => {
   expect(typed(line).message).toContain(message);
+});
+
+test.each([
+  ["txn set a it's; set b o'clock", ["it's", "o'clock"]],
+  ["txn set a dogs'; set b 'x y'", ["dogs'", 'x y']],
+  [`txn set a "it's"; set b dogs'`, ["it's", "dogs'"]],
+  [`txn set a it's; set b ${shownKey("dogs'")}`, ["it's", "dogs'"]],
+])('%s keeps its apostrophes', (line, values) => {
+  expect(typed(line).command.request.success.map((each) => each.value)).toEqual(values);
 });
 
 test('a long dash among the keys of a delete is rejected on the command line and in a transaction', () => {
