@@ -9,8 +9,8 @@ import { removeTree } from '../../engine/node/disk/remove-path.ts';
 import type { SavedFile } from '../shared/contract.ts';
 import { replaceFile } from './replace-file.ts';
 
-/** Backups, recordings and their diagrams. */
-const PRIVATE_NAME = /\.(jsonl(\.gz)?|svg)$/;
+/** Backups, recordings and their exports. The page of a sandbox is meant to be published. */
+const PRIVATE_NAME = /^(?!quorumlab-sandbox.*\.html$).*\.(jsonl(\.gz)?|svg|html)$/s;
 
 let lastDirectory: string | null = null;
 
