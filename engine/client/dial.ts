@@ -19,6 +19,8 @@ export interface Connection {
 
 /** No method is called before `Dial` has returned. `closed` may be called more than once, also after `destroy`. */
 export interface ConnectionListener {
+  /** If set, `received` gets one character for each byte instead of decoded UTF-8. */
+  readonly isBinary?: true;
   opened(): void;
   received(text: string): void;
   drained?(): void;

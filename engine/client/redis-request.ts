@@ -1,9 +1,11 @@
 // Sends one command to a node's Redis API. It is never retried, because that API has no sessions.
+
+import type { ByteString } from '../protocol/bytes/byte-string.ts';
 import { type Dial, dialRouted } from './dial.ts';
 import type { Route } from './route.ts';
 
 /** Resolves to the RESP2 reply without its final line break. */
-export type SendRedis = (address: string, argv: readonly string[]) => Promise<string>;
+export type SendRedis = (address: string, argv: readonly string[]) => Promise<ByteString>;
 
 interface RedisOptions {
   dial: Dial;
@@ -14,12 +16,12 @@ interface RedisOptions {
 
 const QUIT_REPLY = '\r\n+OK\r\n';
 
-/** A connection decodes UTF-8, so byte counts cannot delimit the reply. QUIT and the end of the connection do. */
+/** QUIT and the end of the connection delimit the reply, so it need not be parsed. */
 export function sendRedis(
   address: string,
   argv: readonly string[],
   { dial, deadlineMs, route = (same) => same, password = dial.password }: RedisOptions,
-): Promise<string> {
+): Promise<ByteString> {
   return new Promise((resolve, reject) => {
     let reply = '';
     let isSent = false;
@@ -31,7 +33,7 @@ export function sendRedis(
     const closed = (reason: string): void => {
       clearTimeout(timer);
       const outcome = isSent
-        ? 'The outcome is unknown; read the key before you retry'
+        ? 'The outcome is unknown; check it before you retry'
         : 'The command was not sent';
       if (reply.startsWith('-')) resolve(reply.replace(/\r\n.*/s, ''));
       else if (reply.endsWith(QUIT_REPLY)) resolve(reply.slice(0, -QUIT_REPLY.length));
@@ -42,6 +44,7 @@ export function sendRedis(
       address,
       { dial, route },
       {
+        isBinary: true,
         opened: () => (password ? connection.write(encode(['AUTH', password])) : send()),
         received: (text) => {
           reply += text;

@@ -26,7 +26,7 @@ function connectionOver(
 ): Connection {
   let isOpen = false;
   let hasReceived = false;
-  socket.setEncoding('utf8');
+  socket.setEncoding(listener.isBinary ? 'latin1' : 'utf8');
   socket.on(openEvent, () => {
     isOpen = true;
     // Under Wine, a socket fails to connect if keep-alive is enabled earlier.

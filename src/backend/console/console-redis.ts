@@ -2,6 +2,11 @@
 
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { SendRedis } from '../../../engine/client/redis-request.ts';
+import {
+  type ByteString,
+  bytesFromByteString,
+  textFromByteString,
+} from '../../../engine/protocol/bytes/byte-string.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { shownValue } from '../../shared/console/quoting.ts';
 import type { Answer } from './console-keys.ts';
@@ -22,18 +27,23 @@ export async function answerRedisCommand(
   };
 }
 
-function replyLines(reply: string): ConsoleLine[] {
-  if (reply.startsWith('-')) return [{ tone: 'error', text: reply.slice(1) }];
-  if (reply.startsWith('+')) return [{ tone: 'ok', text: reply.slice(1) }];
+function replyLines(reply: ByteString): ConsoleLine[] {
+  if (/^[-+]/.test(reply)) {
+    const text = new TextDecoder().decode(bytesFromByteString(reply.slice(1)));
+    return [{ tone: reply.startsWith('-') ? 'error' : 'ok', text }];
+  }
   // Only a top-level string holds user data, which may contain line breaks.
   const parts = /^(\$\d+)\r\n(.*)$/s.exec(reply)?.slice(1) ?? reply.split('\r\n');
   return [{ tone: 'value', text: nextValue(parts.values()) }];
 }
 
-function nextValue(parts: Iterator<string, undefined>): string {
+function nextValue(parts: Iterator<ByteString, undefined>): string {
   const header = parts.next().value ?? '';
   if (header === '$-1') return '(nil)';
-  if (header.startsWith('$')) return shownValue(parts.next().value ?? '');
+  if (header.startsWith('$')) {
+    const bytes = parts.next().value ?? '';
+    return shownValue(textFromByteString(bytes) ?? bytesFromByteString(bytes));
+  }
   if (!header.startsWith('*')) return header.slice(1);
   return `[${Array.from({ length: Number(header.slice(1)) }, () => nextValue(parts)).join(', ')}]`;
 }

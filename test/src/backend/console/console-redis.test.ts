@@ -10,6 +10,8 @@ test("Redis commands show the node's results and cause no violation", async () =
   await host.started;
   for (const [line, text] of [
     ['randomkey', '(nil)'],
+    ['set "\\xff" "\\xfe\\x80"', 'OK'],
+    ['randomkey', '"\\xff"'],
     ['set a "é\\r\\n+OK"', 'OK'],
     ['set b newer', 'OK'],
     ['RENAME a b', 'OK'],
@@ -22,6 +24,10 @@ test("Redis commands show the node's results and cause no violation", async () =
     ['renamenx b c', '0'],
     ['lcs b c', '"é\\r\\n+OK"'],
     ['lcs b c IDX', '["matches", [[[0, 6], [0, 6]]], "len", 7]'],
+    ['set d é', 'OK'],
+    ['set e ä', 'OK'],
+    ['lcs d e', '"\\xc3"'],
+    ['object é', "ERR unknown subcommand 'é'. Try OBJECT HELP."],
     ['setrange c 7 é', '9'],
     ['incrbyfloat n 0.5', '"0.5"'],
     ['object encoding b', '"embstr"'],
