@@ -1,20 +1,15 @@
 // What scripts say to a person: one line per step, with the time it took; plain text when piped.
+import util from 'node:util';
 
-const colour = process.stderr.isTTY && !process.env.NO_COLOR;
+/** @param {'bold' | 'red' | 'green' | 'yellow' | 'dim'} format */
+const styled = (format) => (/** @type {string} */ text) =>
+  util.styleText(format, text, { stream: process.stderr });
 
-/** @param {number} code @param {string} text */
-const paint = (code, text) => (colour ? `\u001b[${code}m${text}\u001b[0m` : text);
-
-/** @param {string} text */
-export const bold = (text) => paint(1, text);
-/** @param {string} text */
-export const red = (text) => paint(31, text);
-/** @param {string} text */
-export const green = (text) => paint(32, text);
-/** @param {string} text */
-export const yellow = (text) => paint(33, text);
-/** @param {string} text */
-export const dim = (text) => paint(2, text);
+export const bold = styled('bold');
+export const red = styled('red');
+export const green = styled('green');
+export const yellow = styled('yellow');
+export const dim = styled('dim');
 
 /** Progress goes to stderr, so that the output of the program itself stays clean. @param {string} text */
 export function say(text) {
@@ -65,7 +60,8 @@ export function runMain(main) {
   main().then(
     (code) => exit(code ?? 0),
     (error) => {
-      say(red(error instanceof PlainError ? error.message : (error?.stack ?? String(error))));
+      // The error can be that Node.js is too old, and so lacks `styleText`.
+      say(error instanceof PlainError ? error.message : (error?.stack ?? String(error)));
       exit(1);
     },
   );
