@@ -1,6 +1,7 @@
 // A stretch of tape, and the picture at any moment of it. Pictures on the way are kept, so that going back costs no
 // more than going on.
 import type { ClusterView } from '../analysis/model/cluster-view.ts';
+import { firstWhere } from '../analysis/model/first-where.ts';
 import { measuredMoment, type TimedItem } from '../analysis/model/recording-line.ts';
 import { type Tape, TapeReader } from '../analysis/recording/reader.ts';
 import { reduceBatch } from '../analysis/reducer/reduce.ts';
@@ -77,12 +78,6 @@ export class Playback {
   }
 
   #countUpTo(at: number): number {
-    let [low, high] = [0, this.items.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.items[middle]?.at ?? 0) <= at) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstWhere(this.items, (item) => item.at > at);
   }
 }

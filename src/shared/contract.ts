@@ -8,6 +8,7 @@ import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
 import type { RecoveryReport } from '../../engine/protocol/control/recovery-report.ts';
 import type { ReplayProgress } from '../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
+import type { AttachRequest } from '../analysis/model/attach-request.ts';
 import type { Choice } from '../analysis/model/choice.ts';
 import type { ClusterBatch, ClusterView } from '../analysis/model/cluster-view.ts';
 import type { ConsoleLine, ConsoleReceipt } from '../analysis/model/console-line.ts';
@@ -35,6 +36,8 @@ export interface ConsoleReply {
   /** Null unless the command is on keys. */
   receipt: ConsoleReceipt | null;
 }
+
+export type { AttachRequest };
 
 export interface WorkloadRequest {
   /** 0: as fast as the clients can. */
@@ -80,19 +83,6 @@ export interface AttachedTo {
   canDetach: boolean;
   /** The paths of the certificate files. Present only for `tls://` addresses. */
   tls?: Pick<AttachRequest, 'ca' | 'certificate' | 'key'>;
-}
-
-export interface AttachRequest {
-  /** Comma-separated addresses: `host:port` or `tls://host:port` for Quorumlab, or URLs for etcd. */
-  target: string;
-  /** Files in PEM: whom to trust, and this client's certificate with its key. Only their paths are ever kept. */
-  ca?: string | undefined;
-  certificate?: string | undefined;
-  key?: string | undefined;
-  /** Of etcd. */
-  user?: string | undefined;
-  /** Of the user, or of the client ports of our own nodes. Never kept on disk. */
-  password?: string | undefined;
 }
 
 /** Allows a call to change a cluster that somebody else has started: a person has seen what it does. */

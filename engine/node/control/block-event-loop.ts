@@ -2,6 +2,7 @@
 // served, while the operating system keeps its connections open. A blocked node cannot receive messages. It therefore
 // polls a marker file, which its parent process deletes to resume it.
 import { existsSync } from 'node:fs';
+import { processExists } from '../process/process-exists.ts';
 
 const POLL_MS = 5;
 /** The parent at startup. Windows never assigns a new parent to an orphan, so the value is not used there. */
@@ -19,10 +20,5 @@ export function blockEventLoop({ markerPath, parentPid }: { markerPath: string; 
 function hasExited(parentPid: number): boolean {
   // A zombie still accepts signals, but its children already have a new parent.
   if (FIRST_PARENT_PID !== null && process.ppid !== FIRST_PARENT_PID) return true;
-  try {
-    process.kill(parentPid, 0);
-    return false;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ESRCH';
-  }
+  return !processExists(parentPid);
 }

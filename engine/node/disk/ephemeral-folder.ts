@@ -4,6 +4,7 @@ import { mkdtempSync, readlinkSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { processExists } from '../process/process-exists.ts';
 
 const OWN = `quorumlab-${processSpace()}-`;
 
@@ -17,7 +18,7 @@ export async function removeAbandonedFolders(parent = tmpdir()): Promise<void> {
   const names = await readdir(parent).catch(() => []);
   for (const name of names) {
     const pid = name.startsWith(OWN) ? Number(/^(\d+)-\w+$/.exec(name.slice(OWN.length))?.[1]) : Number.NaN;
-    if (Number.isNaN(pid) || isAlive(pid)) continue;
+    if (Number.isNaN(pid) || processExists(pid)) continue;
     // It belongs to another user, or another process is removing it just now.
     await rm(join(parent, name), { recursive: true, force: true }).catch(() => {});
   }
@@ -29,14 +30,5 @@ function processSpace(): string {
     return /\d+/.exec(readlinkSync('/proc/self/ns/pid'))?.[0] ?? '0';
   } catch {
     return '0';
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
 }

@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { FileSystemError, type FolderLock } from '../../storage/files/file-system.ts';
+import { processExists } from '../process/process-exists.ts';
 import { listedPath } from './listed-path.ts';
 import { isListeningIn, listenIn, takeNameOf } from './lock-socket.ts';
 import { isIdentityPipeGone, openIdentityPipe, startTimeOf, ZOMBIE } from './process-identity.ts';
@@ -226,12 +227,7 @@ function inodeOf(folder: string): string {
 function isRunning(holder: Holder): boolean {
   const hasOnlyPid = holder.startedAt === '' && !holder.hasPipe;
   if (hasOnlyPid && holder.pid === process.pid) return ownSockets.has(holder.socket);
-  try {
-    process.kill(holder.pid, 0);
-  } catch (error) {
-    // EPERM: the process runs, but belongs to another user.
-    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false;
-  }
+  if (!processExists(holder.pid)) return false;
   const startedAt = startTimeOf(holder.pid);
   if (startedAt === ZOMBIE) return false;
   return startedAt === '' || holder.startedAt === '' || startedAt === holder.startedAt;

@@ -46,7 +46,7 @@ export function createNodeFileSystem(options: NodeFileSystemOptions = {}): FileS
       watch?.remove(path);
       return retryWhileBusy(() => settle('unlink', path, (done) => fs.unlink(path, done)));
     },
-    readdir: (folder) => valued('readdir', folder, (done) => fs.readdir(folder, done)),
+    readdir: (folder) => settle('readdir', folder, (done) => fs.readdir(folder, done)),
     mkdir: (folder) =>
       makeFolder(folder).catch((error: NodeJS.ErrnoException) => {
         throw wrap('mkdir', folder, error);
@@ -66,13 +66,7 @@ function wrap(operation: FileSystemOperation, path: string, error: NodeJS.ErrnoE
 
 type NodeDone = (error: NodeJS.ErrnoException | null) => void;
 
-function settle(operation: FileSystemOperation, path: string, run: (done: NodeDone) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    run((error) => (error ? reject(wrap(operation, path, error)) : resolve()));
-  });
-}
-
-function valued<Value>(
+function settle<Value = void>(
   operation: FileSystemOperation,
   path: string,
   run: (done: (error: NodeJS.ErrnoException | null, value: Value) => void) => void,
@@ -84,7 +78,7 @@ function valued<Value>(
 
 async function stat(path: string): Promise<{ sizeBytes: number } | null> {
   try {
-    const stats = await valued<fs.Stats>('stat', path, (done) => fs.stat(path, done));
+    const stats = await settle<fs.Stats>('stat', path, (done) => fs.stat(path, done));
     return { sizeBytes: stats.size };
   } catch (error) {
     if (error instanceof FileSystemError && error.code === 'ENOENT') return null;
@@ -95,7 +89,7 @@ async function stat(path: string): Promise<{ sizeBytes: number } | null> {
 async function syncFolder(folder: string): Promise<void> {
   // Windows cannot sync a folder, and does not need it: its file system keeps a journal of names.
   if (process.platform === 'win32') return;
-  const fd = await valued<number>('syncFolder', folder, (done) => fs.open(folder, 'r', done));
+  const fd = await settle<number>('syncFolder', folder, (done) => fs.open(folder, 'r', done));
   try {
     await settle('syncFolder', folder, (done) => fs.fsync(fd, done));
   } finally {
@@ -115,13 +109,13 @@ async function openFile(
   durableWrite: 'dsync' | 'fdatasync',
 ): Promise<NodeFileHandle> {
   const fd = await retryWhileBusy(() =>
-    valued<number>('open', path, (done) => fs.open(path, FLAGS[mode], FILE_MODE, done)),
+    settle<number>('open', path, (done) => fs.open(path, FLAGS[mode], FILE_MODE, done)),
   );
   if (durableWrite === 'fdatasync') return new NodeFileHandle(path, fd, fd);
   // A second descriptor, so that writes that need not be durable do not wait for a sync.
   const flags = fs.constants.O_WRONLY | fs.constants.O_DSYNC;
   try {
-    const durableFd = await valued<number>('open', path, (done) => fs.open(path, flags, done));
+    const durableFd = await settle<number>('open', path, (done) => fs.open(path, flags, done));
     return new NodeFileHandle(path, fd, durableFd);
   } catch (error) {
     await settle('close', path, (done) => fs.close(fd, done));

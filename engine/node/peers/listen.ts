@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 
 export interface ListenOptions {
@@ -32,22 +33,15 @@ export function formatAddress(host: string, port: number): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-function listenOnce(server: Server, host: string, port: number): Promise<Omit<Listening, 'portReplaced'>> {
-  return new Promise((resolve, reject) => {
-    const onError = (error: Error): void => {
-      server.off('listening', onListening);
-      reject(error);
-    };
-    const onListening = (): void => {
-      server.off('error', onError);
-      const bound = (server.address() as AddressInfo).port;
-      resolve({ host, port: bound, address: formatAddress(host, bound) });
-    };
-    server.once('error', onError);
-    server.once('listening', onListening);
-    // `exclusive`: in a worker of node:cluster, a taken port would otherwise be shared instead of refused.
-    server.listen({ host, port, exclusive: true });
-  });
+async function listenOnce(
+  server: Server,
+  host: string,
+  port: number,
+): Promise<Omit<Listening, 'portReplaced'>> {
+  // `exclusive`: in a worker of node:cluster, a taken port would otherwise be shared instead of refused.
+  await once(server.listen({ host, port, exclusive: true }), 'listening');
+  const bound = (server.address() as AddressInfo).port;
+  return { host, port: bound, address: formatAddress(host, bound) };
 }
 
 function isPortTaken(error: unknown): boolean {

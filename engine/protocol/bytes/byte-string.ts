@@ -73,6 +73,11 @@ function readSlices(source: Uint8Array, start: number, end: number): ByteString 
 function toTextPure(value: ByteString): string | null {
   const bytes = new Uint8Array(value.length);
   writeLoop(bytes, 0, value);
+  return decodeUtf8(bytes);
+}
+
+/** Returns null if the bytes are not UTF-8. A leading U+FEFF is kept. */
+export function decodeUtf8(bytes: Uint8Array): string | null {
   try {
     return decoder.decode(bytes);
   } catch {

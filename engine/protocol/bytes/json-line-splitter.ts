@@ -1,4 +1,5 @@
 // Splits the bytes of a connection into lines of text. Lines may span chunks, and are limited in length.
+import { decodeUtf8 } from './byte-string.ts';
 
 /** Reports a line over the limit. No more lines follow; the caller replies TOO_LARGE and closes the connection. */
 export const LINE_TOO_LONG = { fault: 'tooLong' } as const;
@@ -13,17 +14,6 @@ const RETURN = 0x0d;
 const PENDING_BYTES_MIN = 256;
 /** A larger buffer is freed once its line is whole; a smaller one is kept for the next. */
 const PENDING_BYTES_KEPT = 64 * 1024;
-
-// ignoreBOM keeps U+FEFF at the beginning, so that the JSON parser refuses it.
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-
-function decode(bytes: Uint8Array): string | null {
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    return null; // `fatal` throws on exactly one thing: bytes that are not UTF-8.
-  }
-}
 
 export class JsonLineSplitter {
   /** The maximum line length, excluding the line ending. */
@@ -68,7 +58,7 @@ export class JsonLineSplitter {
 
   /** `bytes`: whole lines, without the last `\n`. Decodes them at once if all are valid UTF-8, else one by one. */
   #emitWhole(bytes: Uint8Array, lines: SplitLine[]): void {
-    const text = bytes.length <= this.lineBytesMax ? decode(bytes) : null;
+    const text = bytes.length <= this.lineBytesMax ? decodeUtf8(bytes) : null;
     if (text !== null) {
       let start = 0;
       for (let end = text.indexOf('\n'); end !== -1; end = text.indexOf('\n', start)) {
@@ -94,7 +84,7 @@ export class JsonLineSplitter {
       this.#overflow(lines);
       return;
     }
-    const text = decode(line);
+    const text = decodeUtf8(line);
     if (text === null) lines.push(LINE_NOT_UTF8);
     else pushLine(text, lines);
   }

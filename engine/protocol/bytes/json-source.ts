@@ -59,30 +59,42 @@ const VALUES_A_NAME = 4;
 /** Each is compared with all others of its length. */
 const LONG_NAMES_MAX = 100;
 
+/** `containerValues` is the number of values that an object or an array adds to the count. */
+type ParseLimits = Record<'valuesMax' | 'containerValues' | 'longNamesMax', number>;
+const REQUEST_LIMITS: ParseLimits = {
+  valuesMax: VALUES_MAX,
+  containerValues: 1,
+  longNamesMax: LONG_NAMES_MAX,
+};
+
 /** Limits the total work that JSON.parse would do for several texts. */
 export class ParseBudget {
+  readonly #limits: ParseLimits;
   #values: number;
   #longNames = 0;
 
   /** `freeFields` is the number of object fields that do not count, such as those that enclose a value. */
-  constructor(freeFields: number = 0) {
+  constructor(freeFields: number = 0, limits: ParseLimits = REQUEST_LIMITS) {
+    this.#limits = limits;
     this.#values = -freeFields * (VALUES_A_NAME + 1);
   }
 
   /** Returns an error message if `json` exceeds the remaining budget, or null. `json` may be invalid JSON. */
   refusal(json: string): string | null {
+    const { valuesMax, containerValues, longNamesMax } = this.#limits;
     for (let at = 0; at < json.length; at++) {
       const unit = json.charCodeAt(at);
       if (unit === 0x22) {
         const end = skipString(json, at);
         const isLongName = end - at > HASHED_CHARS_MAX && json[skipSpace(json, end)] === ':';
-        if (isLongName && ++this.#longNames > LONG_NAMES_MAX)
-          return over(`${LONG_NAMES_MAX} field names longer than ${HASHED_CHARS_MAX} characters`);
+        if (isLongName && ++this.#longNames > longNamesMax)
+          return over(`${longNamesMax} field names longer than ${HASHED_CHARS_MAX} characters`);
         at = end - 1;
       } else if (unit === 0x3a) this.#values += VALUES_A_NAME;
-      else if (unit === 0x2c || unit === 0x5b || unit === 0x7b) this.#values += 1;
-      if (this.#values > VALUES_MAX)
-        return over(`${VALUES_MAX} JSON values (each object field counts as ${VALUES_A_NAME + 1})`);
+      else if (unit === 0x2c) this.#values += 1;
+      else if (unit === 0x5b || unit === 0x7b) this.#values += containerValues;
+      if (this.#values > valuesMax)
+        return over(`${valuesMax} JSON values (each object field counts as ${VALUES_A_NAME + 1})`);
     }
     return null;
   }

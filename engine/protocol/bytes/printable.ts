@@ -57,3 +57,8 @@ export function printableLines(text: string): string {
 export function shortened(text: string, lengthMax: number): string {
   return text.length > lengthMax ? `${text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')}…` : text;
 }
+
+/** Returns the first line of the text, shortened. An ellipsis marks any omission. */
+export function firstLine(text: string, lengthMax: number): string {
+  return shortened(text, lengthMax).replace(/[\n\r].*/s, '…');
+}

@@ -4,6 +4,7 @@
 import type { ByteString } from '../bytes/byte-string.ts';
 import { compact, elementSources, memberSource, ParseBudget } from '../bytes/json-source.ts';
 import { U48_MAX } from '../bytes/little-endian.ts';
+import { parseJson } from '../bytes/parse-json.ts';
 import type { Expiry, StoredValue } from '../operations/command.ts';
 import { ValueKind } from '../operations/command.ts';
 import {
@@ -154,12 +155,8 @@ function storedFromText(text: unknown, name: string, budget: ParseBudget): Store
   if (typeof text !== 'string') invalid(`"${name}" must be a string when an encoding is given`);
   const refusal = budget.refusal(text);
   if (refusal !== null) throw new Refusal('TOO_LARGE', refusal);
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    invalid(`"${name}" must contain valid JSON when its encoding is "json"`);
-  }
+  const value = parseJson(text);
+  if (value === undefined) invalid(`"${name}" must contain valid JSON when its encoding is "json"`);
   if (typeof value === 'string') return { value: stringBytes(value, undefined, name), kind: ValueKind.bytes };
   return { value: stringBytes(compact(text), undefined, name), kind: ValueKind.json };
 }
@@ -170,12 +167,8 @@ export function jsonFormOf(text: string, { budget }: ParseContext): ByteString {
   if (!/^\s*(?:[-0-9[{]|true|false|null)/.test(text)) return '';
   const refusal = budget.refusal(text);
   if (refusal !== null) throw new Refusal('TOO_LARGE', refusal);
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return '';
-  }
+  const value = parseJson(text);
+  if (value === undefined) return '';
   return storedFromJson(value, hasRiskyNumber(text) ? compact(text) : null, () => compact(text)).value;
 }
 

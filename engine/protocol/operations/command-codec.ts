@@ -98,7 +98,8 @@ function versionOf({ session, client, isLegacy }: Proposal): number {
 
 /** Returns true if the header of an encoded proposal rules out both a client ID and the legacy rules. */
 export function hasPlainOrSessionVersion(data: Uint8Array): boolean {
-  const [version = 0, code = 0] = [data[0], data[1]];
+  const version = data[0] ?? 0;
+  const code = data[1] ?? 0;
   return version < Version.session ? (code & SESSION_FLAG) === 0 : version < Version.client;
 }
 

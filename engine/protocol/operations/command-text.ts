@@ -2,6 +2,8 @@
 
 import { type ByteString, textFromByteString } from '../bytes/byte-string.ts';
 import { JsonText } from '../bytes/json-text.ts';
+import { parseJson } from '../bytes/parse-json.ts';
+import { shortened } from '../bytes/printable.ts';
 import {
   type Command,
   type Expiry,
@@ -48,7 +50,7 @@ export function describeCommand(command: Command): string {
       const [then, otherwise] = [command.success, command.failure].map((side) => side.map(describeCommand));
       const clauses = { if: command.compare.map(describeGuard).join(' and '), else: otherwise?.join('; ') };
       const clause = (word: 'if' | 'else') => (clauses[word] ? ` ${word} ${clauses[word]}` : '');
-      return cut(
+      return shortened(
         `txn${clause('if')} then ${then?.join('; ') || 'nothing'}${clause('else')}`,
         TRANSACTION_CHARACTERS_MAX,
       );
@@ -59,7 +61,7 @@ export function describeCommand(command: Command): string {
       return 'advance the clock and remove expired keys';
     default: {
       const { type, ...rest } = plainMembers(command);
-      return cut(`${type} ${JSON.stringify(rest)}`);
+      return shortened(`${type} ${JSON.stringify(rest)}`, SHOWN_CHARACTERS_MAX);
     }
   }
 }
@@ -166,10 +168,6 @@ function abridged(value: ByteString, write: (text: string) => string): string {
   return isLong ? `${words} (${value.length} bytes)` : words;
 }
 
-function cut(text: string, charactersMax = SHOWN_CHARACTERS_MAX): string {
-  return text.length <= charactersMax ? text : `${text.slice(0, charactersMax)}…`;
-}
-
 function keyMembers(key: ByteString): Record<string, unknown> {
   const text = textFromByteString(key);
   return text === null ? { key: btoa(key), key_encoding: 'base64' } : { key: text };
@@ -183,10 +181,5 @@ function storedMembers({ value, kind }: StoredValue): Record<string, unknown> {
 
 /** As it is stored: numbers keep all their digits, however deep they lie. */
 function jsonOf(text: string): JsonText | string {
-  try {
-    JSON.parse(text);
-    return new JsonText(text);
-  } catch {
-    return text;
-  }
+  return parseJson(text) === undefined ? text : new JsonText(text);
 }

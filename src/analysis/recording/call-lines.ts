@@ -1,4 +1,6 @@
 // Extracts the details of a call from the lines about it.
+
+import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { Call, CallField, CallUpdate, StateSummary } from '../model/call.ts';
 import type { LogRun } from '../model/log-runs.ts';
@@ -33,16 +35,14 @@ export function summaryOf(status: NodeStatus | undefined): StateSummary | undefi
 
 function fieldsOf({ fields, body = {} }: TapeLine): CallField[] {
   const entries = Object.entries(fields ?? body).filter(([name]) => name !== 'entryTerms');
-  return entries.slice(0, FIELDS_MAX).map(([name, value]) => [shortened(name), shortened(textOf(value))]);
+  return entries
+    .slice(0, FIELDS_MAX)
+    .map(([name, value]) => [shortened(name, VALUE_CHARS_MAX), shortened(textOf(value), VALUE_CHARS_MAX)]);
 }
 
 function textOf(value: unknown): string {
   if (Array.isArray(value)) return value.length === 1 ? '1 entry' : `${value.length} entries`;
   return typeof value === 'string' && value !== '' ? value : JSON.stringify(value);
-}
-
-function shortened(text: string): string {
-  return text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX - 1)}…` : text;
 }
 
 function indexesOf(body: unknown): Call['indexes'] {

@@ -1,4 +1,6 @@
 // Splits the rows of a file into the header and the records of a recording, and skips other program output.
+
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type { TapeHeader, TapeLine } from '../model/recording-line.ts';
 import { inCausalOrder } from './causal-order.ts';
 import { hasTooManyValues } from './json-size.ts';
@@ -52,11 +54,7 @@ function headerIn(row: string): number {
 /** Whether the line holds the header of a recording of any version, also behind a prefix. */
 export function startsRecording(line: string): boolean {
   if (!line.includes('"tape"') || hasTooManyValues(line)) return false;
-  try {
-    return (JSON.parse(objectIn(line)?.text ?? '').tape ?? null) !== null;
-  } catch {
-    return false;
-  }
+  return (parseJson<{ tape?: unknown } | null>(objectIn(line)?.text ?? '')?.tape ?? null) !== null;
 }
 
 /** Counts the lines of one kind, for a notice. */

@@ -1,5 +1,5 @@
 // The errors and limits of reading a recording. docs/reference/recording-format.md states the limits.
-import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { printable, shortened } from '../../../engine/protocol/bytes/printable.ts';
 
 export const RECORDING_LIMITS = {
   lines: 20_000_000,
@@ -43,6 +43,5 @@ const QUOTED_MAX = 60;
 
 /** Formats a value from the file for a message. */
 export function quoted(value: unknown): string {
-  const text = printable(JSON.stringify(value));
-  return text.length > QUOTED_MAX ? `${text.slice(0, QUOTED_MAX)}…` : text;
+  return shortened(printable(JSON.stringify(value)), QUOTED_MAX);
 }

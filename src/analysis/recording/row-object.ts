@@ -1,5 +1,5 @@
 // Finds the JSON object in a line of program output, which may also be a log line or start with a logger's prefix.
-import { hasTooManyValues, tooManyValuesText } from './json-size.ts';
+import { hasTooManyValues, TOO_MANY_VALUES } from './json-size.ts';
 import { RECORDING_LIMITS, TapeError } from './recording-error.ts';
 
 export type Fields = Record<string, unknown>;
@@ -67,7 +67,7 @@ export function syntaxAdvice(text: string): string {
 }
 
 export function parseObject(text: string, number: number): Fields {
-  if (hasTooManyValues(text)) throw new TapeError(number, tooManyValuesText());
+  if (hasTooManyValues(text)) throw new TapeError(number, TOO_MANY_VALUES);
   let value: unknown;
   try {
     value = JSON.parse(text);

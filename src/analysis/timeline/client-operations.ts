@@ -1,4 +1,6 @@
 // What clients asked for on a tape, and what came of it: joins the line of each call with the one of its reply.
+
+import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { ClientOperation } from '../model/cluster-view.ts';
 import type { TapeLine, TimedItem } from '../model/recording-line.ts';
 
@@ -55,8 +57,10 @@ function wordsOf({ f, key, value }: Fields, read: unknown): string {
 }
 
 function wordOf(value: unknown): string {
-  const text = typeof value === 'string' && value !== '' ? value : (JSON.stringify(value) ?? '');
-  return text.length > WORD_CHARS_MAX ? `${text.slice(0, WORD_CHARS_MAX)}…` : text;
+  return shortened(
+    typeof value === 'string' && value !== '' ? value : (JSON.stringify(value) ?? ''),
+    WORD_CHARS_MAX,
+  );
 }
 
 const OPERATIONS_MAX = 50_000;

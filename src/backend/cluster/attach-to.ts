@@ -1,8 +1,10 @@
 // Attaches to a running cluster, and reads its certificate files with the shared text reader.
-import { type Attached, type AttachTarget, openAttached } from '../../cluster/attach/open-attached.ts';
+
+import type { AttachRequest } from '../../analysis/model/attach-request.ts';
+import { type Attached, openAttached } from '../../cluster/attach/open-attached.ts';
 import { readPemText, rethrowFileError } from './certificate-files.ts';
 
 /** Like `openAttached`, but rejects with a UsageError if a certificate or key file is unusable. */
-export function attachTo(target: AttachTarget): Promise<Attached> {
+export function attachTo(target: AttachRequest): Promise<Attached> {
   return openAttached(target, readPemText).catch(rethrowFileError);
 }

@@ -2,8 +2,9 @@
 
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
-import type { Timer } from '../../../engine/client/timer.ts';
+import { sleep, type Timer } from '../../../engine/client/timer.ts';
 import type { Watch, WatchEvent } from '../../../engine/client/watch.ts';
+import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { APP_PREFIX } from '../../shared/app-prefix.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
@@ -61,7 +62,7 @@ export class ConsoleWatches {
     const running: Running = { watch, waiting: [], hasEnded: false, timer: null };
     this.#running.set(watchId, running);
     try {
-      const from = await within(START_MS_MAX, watch.started);
+      const from = await Promise.race([watch.started, sleep(START_MS_MAX, { ref: false }).then(() => null)]);
       if (from === null) this.#tellStart(watchId, watch);
       void this.#read(watchId, running, prefix === null && key === null);
       return { watchId, from };
@@ -141,15 +142,6 @@ export class ConsoleWatches {
   }
 }
 
-/** Null when it takes longer. */
-async function within<Result>(timeoutMs: number, work: Promise<Result>): Promise<Result | null> {
-  let timer: Timer | undefined;
-  const late = new Promise<null>((resolve) => {
-    timer = setTimeout(() => resolve(null), timeoutMs);
-  });
-  return Promise.race([work, late]).finally(() => clearTimeout(timer));
-}
-
 function fellBehind(revision: number): ConsoleLine {
   const text = `The watch has ended because the console fell ${counted(WAITING_LINES_MAX, 'event')} behind. To resume, run it again with --from ${revision}.`;
   return { tone: 'error', text };
@@ -160,7 +152,7 @@ function eventText({ type, key, value, revision, expiresAt, expired }: WatchEven
   if (type === 'flush') return `${at}  flush   all keys deleted`;
   if (type === 'delete') return `${at}  delete  ${shownKey(key)}${expired ? '  (expired)' : ''}`;
   const text = shownValue(value);
-  const shown = text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text;
+  const shown = shortened(text, VALUE_CHARS_MAX);
   const end =
     expiresAt === null
       ? ''

@@ -131,15 +131,7 @@ export class WriteTracker {
       if (event.type !== 'writeAccepted') continue;
       const { traceId, leaderId, index, term, voters } = event;
       const tracked = this.#tracked.find(({ write }) => write.id === traceId);
-      const attempt: AcceptedAttempt = {
-        type: 'accepted',
-        nodeId: leaderId || null,
-        at,
-        index,
-        term,
-        voters,
-        lives: [],
-      };
+      const attempt = acceptedAttempt({ nodeId: leaderId || null, at, index, term, voters });
       const route = { nodeId: attempt.nodeId, ...(nodeId !== leaderId && { forwarder: { nodeId } }) };
       if (tracked) this.#updateEntry(tracked, attempt, () => ({ ...route, at, voters }));
     }
@@ -187,15 +179,7 @@ export class WriteTracker {
     if (index === null || term === null || !status || profileOf(status).replyIndex !== 'index') return;
     const leaderId = inTerm?.raft.leaderId ?? null;
     const { voters } = status.raft.configuration;
-    const attempt: AcceptedAttempt = {
-      type: 'accepted',
-      nodeId: leaderId,
-      at,
-      index,
-      term,
-      voters,
-      lives: [],
-    };
+    const attempt = acceptedAttempt({ nodeId: leaderId, at, index, term, voters });
     // The next command may kill the leader before its next status.
     await this.#recordFate(tracked, attempt, 'committed');
   }
@@ -251,4 +235,8 @@ export class WriteTracker {
     tracked.write = write;
     this.#recorder.add({ type: 'typedWrite', write });
   }
+}
+
+function acceptedAttempt(entry: Omit<AcceptedAttempt, 'type' | 'lives'>): AcceptedAttempt {
+  return { type: 'accepted', ...entry, lives: [] };
 }

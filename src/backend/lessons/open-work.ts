@@ -127,7 +127,8 @@ async function unclaimedRecords(
   );
   const others = unclaimed.length > 0 ? await otherLessons() : [];
   return unclaimed.flatMap((record) => {
-    const [isOwn, isOthers] = [record.matches(lesson), others.some(record.matches)];
+    const isOwn = record.matches(lesson);
+    const isOthers = others.some(record.matches);
     return isOwn || !isOthers ? { ...record, isExact: isOwn && !isOthers } : [];
   });
 }

@@ -1,6 +1,7 @@
 // Checks whether the operations of the panel's own clients are linearizable (Herlihy and Wing 1990). Every reply names the log
 // index at which it was served, so the order of all operations is known and need not be searched for. An operation must not
 // come before another one that had ended when it began, and a read must see the last write before it.
+import { firstWhere } from '../../analysis/model/first-where.ts';
 
 /** An operation that was answered. */
 export interface AnsweredOperation {
@@ -89,13 +90,7 @@ export class ClientJudge {
   }
 
   #lastBefore(moment: number): AnsweredOperation | null {
-    let [low, high] = [0, this.#answered.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#answered[middle]?.at ?? 0) < moment) low = middle + 1;
-      else high = middle;
-    }
-    return this.#answered[low - 1] ?? null;
+    return this.#answered[firstWhere(this.#answered, ({ at }) => at >= moment) - 1] ?? null;
   }
 
   #remember(operation: AnsweredOperation): void {

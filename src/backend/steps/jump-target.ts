@@ -1,5 +1,6 @@
 // Resolves `undo`, `redo` and `jump` to a position in the list of moves.
 
+import { firstLine } from '../../../engine/protocol/bytes/printable.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
@@ -36,11 +37,8 @@ export function jumpTarget(
   const target = isUndo ? position - count : position + count;
   const verb = isUndo ? 'Undid' : 'Redid';
   const only = count === 1 ? moves[Math.min(position, target)] : undefined;
-  return { target, summary: only ? `${verb}: ${shortened(only.line)}` : `${verb} ${counted(count, 'move')}` };
-}
-
-/** A move can contain a value of any length. */
-function shortened(line: string): string {
-  const [start = ''] = line.slice(0, SHOWN_CHARS_MAX).split('\n');
-  return start === line ? line : `${start}…`;
+  return {
+    target,
+    summary: only ? `${verb}: ${firstLine(only.line, SHOWN_CHARS_MAX)}` : `${verb} ${counted(count, 'move')}`,
+  };
 }

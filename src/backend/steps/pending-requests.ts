@@ -2,6 +2,7 @@
 
 import type { Dial } from '../../../engine/client/dial.ts';
 import { sleep } from '../../../engine/client/timer.ts';
+import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type {
   ClientRequest,
   FinishedRequest,
@@ -104,7 +105,7 @@ export class PendingRequests {
       this.#sent += 1;
     });
     await (this.#options.host.isInMemory ? connection.connected : roundTrip(connection));
-    const text = line.length > SHOWN_CHARS_MAX ? `${line.slice(0, SHOWN_CHARS_MAX)}…` : line;
+    const text = shortened(line, SHOWN_CHARS_MAX);
     const request: Request = { text: text.trim(), connection, id: null, reply: null };
     this.#open.add(request);
     const replied = execute(connection);
@@ -221,8 +222,7 @@ export class PendingRequests {
 }
 
 function textOf({ lines }: ConsoleReply): string {
-  const whole = lines.map(({ text }) => text).join(' ');
-  return whole.length > RESULT_CHARS_MAX ? `${whole.slice(0, RESULT_CHARS_MAX)}…` : whole;
+  return shortened(lines.map(({ text }) => text).join(' '), RESULT_CHARS_MAX);
 }
 
 /** A failure is ignored here, because the request itself then fails with the reason. */

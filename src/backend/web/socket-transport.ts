@@ -1,6 +1,7 @@
 // Carries the calls of src/shared/contract.ts over one WebSocket.
 import type { RawData, WebSocket } from 'ws';
 import { z } from 'zod';
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type { AnswerMessage, PushMessage } from '../../shared/wire-messages.ts';
 import { answerRequest, type WindowHost } from '../backend.ts';
 
@@ -56,10 +57,5 @@ export function serveOverSocket(socket: WebSocket, host: WindowHost): void {
 }
 
 function parseCall(data: RawData): z.infer<typeof callMessage> | null {
-  try {
-    const parsed = callMessage.safeParse(JSON.parse(data.toString()));
-    return parsed.success ? parsed.data : null;
-  } catch {
-    return null;
-  }
+  return callMessage.safeParse(parseJson(data.toString())).data ?? null;
 }

@@ -1,5 +1,7 @@
 // Makes a violation small enough to read: takes the shortest beginning of the history that still fails, then leaves out
 // operations. It leaves out only what could not hide a violation of the whole: if the rest fails, the whole fails too.
+
+import { firstWhere } from '../../analysis/model/first-where.ts';
 import { addToGroup } from './groups.ts';
 import { madeValue, type Operation, seenValue } from './history.ts';
 import { canonicalJson, isJsonList, type JsonValue, ValueTable } from './json-values.ts';
@@ -202,14 +204,7 @@ function findLastMakers(
 }
 
 function firstCalledAfter(operations: readonly Operation[], position: number): number {
-  let low = 0;
-  let high = operations.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((operations[middle]?.callPosition ?? 0) <= position) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(operations, ({ callPosition }) => callPosition > position);
 }
 
 /**

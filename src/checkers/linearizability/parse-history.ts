@@ -1,6 +1,7 @@
 // Reads a history from JSON Lines or from objects: checks each line, sorts them by time, and joins each call with its reply.
 // Errors are returned with their line numbers, never thrown.
 
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import { isRecord } from '../../analysis/model/message-body.ts';
 import {
@@ -236,15 +237,6 @@ function join(call: OpenCall, reply: OperationLine | null, position: number): Om
     callLine: line.line,
     returnLine: reply?.line ?? null,
   };
-}
-
-/** Undefined when the text is no JSON. */
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Lists and objects are only named, because they may be nested too deeply for JSON.stringify. */

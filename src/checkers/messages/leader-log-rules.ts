@@ -1,6 +1,7 @@
 // Checks that the requests of one leader describe one log: Raft Figure 3, Leader Append-Only.
+
+import { firstWhere } from '../../analysis/model/first-where.ts';
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
-import { firstWhere } from '../recording/node-log.ts';
 import { termAt } from './calls.ts';
 import type { Call, ClusterFacts, EntryRun, MessageRules, Moment, TermFacts } from './facts.ts';
 import { secondsOf } from './sentences.ts';

@@ -12,7 +12,7 @@ export function entryName(index: number, term: number | undefined): string {
 
 /** Joins names as in "S0, S1 and S2". */
 export function listed(names: readonly string[]): string {
-  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+  return new Intl.ListFormat('en-GB').format(names);
 }
 
 /** Describes an acknowledgment and the later events that may have removed the entry. */

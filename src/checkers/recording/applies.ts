@@ -3,6 +3,7 @@ import type { AppliedEntry } from '../../analysis/model/recording-line.ts';
 import type { NumberedLine } from '../../analysis/recording/reader.ts';
 import { secondsOf } from '../messages/sentences.ts';
 import { type APPLY_RULES, type Finding, nameOf } from './rules.ts';
+import type { Place } from './snapshots.ts';
 
 export type ApplyBreach = Finding & {
   rule: keyof typeof APPLY_RULES;
@@ -11,11 +12,7 @@ export type ApplyBreach = Finding & {
   at: number;
 };
 
-interface Applied extends AppliedEntry {
-  node: string;
-  line: number;
-  t: number;
-}
+type Applied = AppliedEntry & Place;
 
 /** What a node has applied since it last started. */
 interface Progress {

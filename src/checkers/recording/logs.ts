@@ -1,6 +1,8 @@
 // Log matching, committed entries, and equal states: Raft §5.3 and §5.4. [L] [C]
+
+import { firstWhere } from '../../analysis/model/first-where.ts';
 import type { LogRun } from '../../analysis/model/log-runs.ts';
-import { firstWhere, type Stretch } from './node-log.ts';
+import type { Stretch } from './node-log.ts';
 import type { StateReport } from './node-states.ts';
 import { type Finding, type Judge, nameOf } from './rules.ts';
 

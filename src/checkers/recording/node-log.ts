@@ -1,4 +1,6 @@
 // The terms of one node's log, as its lines tell them. Changed in place: a log may have hundreds of thousands of terms.
+
+import { firstWhere } from '../../analysis/model/first-where.ts';
 import { type LogRun, TERM_UNTOLD } from '../../analysis/model/log-runs.ts';
 
 /** The entries from `from` to `end` of a node's log, all of one term. `before`: the term of the entry before, if known. */
@@ -48,15 +50,4 @@ export class NodeLog {
   #cut(from: number): void {
     while ((this.#runs.at(-1)?.from ?? Number.NEGATIVE_INFINITY) >= from) this.#runs.pop();
   }
-}
-
-/** The place of the first item for which `is` holds, in a list where it holds for all after it; else the list's length. */
-export function firstWhere<T>(items: readonly T[], is: (item: T) => boolean): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (is(items[middle] as T)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

@@ -7,7 +7,7 @@ import type { NumberedLine } from '../../analysis/recording/reader.ts';
 import { secondsOf } from '../messages/sentences.ts';
 import { type Finding, nameOf, type Rule } from './rules.ts';
 
-interface Place {
+export interface Place {
   node: string;
   line: number;
   t: number;

@@ -1,6 +1,7 @@
 // Builds the commands that start a recovered cluster and add its members.
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { shellWord } from '../../../engine/protocol/bytes/shell-word.ts';
 import { addressParts } from '../../../engine/protocol/control/member-address.ts';
 import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
 import type { Plan } from './recover-plan.ts';
@@ -122,9 +123,5 @@ function defaultAddress(id: NodeId): MemberAddress {
 
 /** Quotes each argument that a shell would otherwise interpret. */
 function command(...words: string[]): string {
-  const quote = (word: string): string => {
-    if (process.platform === 'win32') return /^[\w:./\\-]+$/.test(word) ? word : `"${word}"`;
-    return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-  };
-  return ['quorumlab', ...words.map(quote)].join(' ');
+  return ['quorumlab', ...words.map((word) => shellWord(word, process.platform === 'win32'))].join(' ');
 }

@@ -1,6 +1,7 @@
 // The parts that the reports for Go labs and for Maelstrom nodes share.
 
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { shellWord } from '../../../engine/protocol/bytes/shell-word.ts';
 import type { Finding, Rule } from '../../checkers/recording/rules.ts';
 import { counted } from '../../shared/console/counted.ts';
 
@@ -74,10 +75,7 @@ export function findingSentences(
 /** Returns the command that opens a recording, quoted for the platform's shell. */
 export function openCommand(path: string): string {
   const argument = path.startsWith('-') ? `./${path}` : path;
-  const isWindows = process.platform === 'win32';
-  const isPlain = (isWindows ? /^[\w./:\\-]+$/ : /^[\w./:-]+$/).test(argument);
-  const quoted = isWindows ? `"${argument}"` : `'${argument.replaceAll("'", "'\\''")}'`;
-  return `quorumlab recording open ${isPlain ? argument : quoted}`;
+  return `quorumlab recording open ${shellWord(argument, process.platform === 'win32')}`;
 }
 
 export function openCommands(examples: readonly { recording: string | null }[]): string[] {

@@ -1,4 +1,6 @@
 // Describes a hang or a panic by the user's own goroutines.
+
+import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { Explanation, NodeMessage } from '../../lab/go/explain-test.ts';
 import {
   ACTIVITIES,
@@ -114,6 +116,6 @@ function describeMessage({ at, action, type, peer, fields }: NodeMessage): strin
   const values = Object.entries(fields)
     .map(([field, value]) => `${field}=${value}`)
     .join(' ');
-  const shown = values.length > FIELDS_LENGTH_MAX ? `${values.slice(0, FIELDS_LENGTH_MAX)}…` : values;
+  const shown = shortened(values, FIELDS_LENGTH_MAX);
   return `${(at / 1000).toFixed(3)} s  ${event}${shown === '' ? '' : `: ${shown}`}`;
 }

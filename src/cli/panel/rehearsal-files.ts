@@ -1,8 +1,6 @@
 // Writes the recording of a rehearsal, as a tape and as an HTML page. Of several runs it keeps the last that failed, or else the last.
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { writePage } from '../recordings/tape-page.ts';
+import { writeFile } from 'node:fs/promises';
+import { writeTextPage } from '../recordings/tape-page.ts';
 
 export interface RehearsalFilesOptions {
   recording?: string | undefined;
@@ -31,13 +29,6 @@ export class RehearsalFiles {
     this.#hasFailure ||= !held;
     if (recording !== undefined) await writeFile(recording, text);
     if (report === undefined) return;
-    const folder = await mkdtemp(join(tmpdir(), 'quorumlab-report-'));
-    try {
-      const file = join(folder, 'rehearsal.tape.jsonl');
-      await writeFile(file, text);
-      await writePage({ file, rendererDir, output: report });
-    } finally {
-      await rm(folder, { recursive: true, force: true });
-    }
+    await writeTextPage([text], { file: 'rehearsal.tape.jsonl', rendererDir, output: report });
   }
 }

@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { basename } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { checkToJson, describeCheck } from '../../checkers/linearizability/check-text.ts';
 import { findUnsafePart, type JsonValue } from '../../checkers/linearizability/json-values.ts';
@@ -115,11 +116,7 @@ async function readFile(file: string, options: ReadOptions): Promise<ReadHistory
 
 /** Wraps the value, because commander replaces a null result. */
 function initialValue(text: string): { value: JsonValue } {
-  try {
-    const value: JsonValue = text === 'nil' ? null : JSON.parse(text);
-    if (findUnsafePart(value) === null) return { value };
-  } catch {
-    // The error below covers invalid JSON too.
-  }
+  const value = text === 'nil' ? null : parseJson<JsonValue>(text);
+  if (value !== undefined && findUnsafePart(value) === null) return { value };
   throw new InvalidArgumentError(`Expected a JSON value, such as 0, null or '"text"'.`);
 }

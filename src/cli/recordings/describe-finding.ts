@@ -1,5 +1,6 @@
 // Prints a finding of `recording check` with the lines that show it.
 
+import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
 import { secondsOf } from '../../checkers/messages/sentences.ts';
 import { type Finding, type Hint, nameOf, RULE_TEXTS } from '../../checkers/recording/rules.ts';
@@ -13,7 +14,7 @@ export function describeFinding(finding: Finding | Hint, lines: ReadonlyMap<numb
   const shown = witnesses.slice(0, WITNESSES_SHOWN_MAX).map((number) => {
     const line = lines.get(number);
     const text = at === undefined || line === undefined ? JSON.stringify(line ?? null) : describeLine(line);
-    return `  line ${number}  ${text.length > LINE_SHOWN_MAX ? `${text.slice(0, LINE_SHOWN_MAX)}…` : text}`;
+    return `  line ${number}  ${shortened(text, LINE_SHOWN_MAX)}`;
   });
   if (witnesses.length > shown.length) shown.push(`  and ${witnesses.length - shown.length} more`);
   if (at === undefined) return [`${rule}: ${message}`, ...shown];

@@ -1,6 +1,6 @@
 // snapshot inspect: checks the snapshots of a stopped node, and tells what they contain.
 import type { Command } from 'commander';
-import { type FileSystem, joinPath } from '../../../engine/storage/files/file-system.ts';
+import { joinPath, readInto } from '../../../engine/storage/files/file-system.ts';
 import { hexView } from '../../../engine/storage/log/log-inspect.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
@@ -68,20 +68,15 @@ async function inspect(folder: NodeFolder, name: string | null): Promise<ShownSn
     const badBytes =
       each.problem === null
         ? null
-        : await readAt(folder.fs, joinPath(folder.path, each.name), each.problem.offsetBytes);
+        : await readInto(
+            folder.fs,
+            joinPath(folder.path, each.name),
+            new Uint8Array(BAD_BYTES_SHOWN),
+            each.problem.offsetBytes,
+          );
     shown.push({ ...each, badBytes });
   }
   return shown;
-}
-
-async function readAt(fs: FileSystem, path: string, offset: number): Promise<Uint8Array> {
-  const bytes = new Uint8Array(BAD_BYTES_SHOWN);
-  const handle = await fs.open(path, 'read');
-  try {
-    return bytes.subarray(0, await handle.read(bytes, offset));
-  } finally {
-    await handle.close();
-  }
 }
 
 function asJson({

@@ -1,5 +1,6 @@
 // Parses and prints the range of entries that a repair would lose: `41..97`, with both ends.
 import { InvalidArgumentError } from 'commander';
+import { shellWord } from '../../../engine/protocol/bytes/shell-word.ts';
 
 /** `to` is the first index after the range. */
 export interface HalfOpenRange {
@@ -21,6 +22,5 @@ export function parseIndexRange(text: string): HalfOpenRange {
 
 /** The command that the user can copy, with the folder in quotes if the shell needs them. */
 export function repairCommand(folder: string, lost?: HalfOpenRange): string {
-  const quoted = /^[\w@%+=:,./-]+$/.test(folder) ? folder : `'${folder.replaceAll("'", "'\\''")}'`;
-  return `quorumlab wal repair ${quoted}${lost === undefined ? '' : ` --accept-loss-of ${indexRange(lost)}`}`;
+  return `quorumlab wal repair ${shellWord(folder, process.platform === 'win32')}${lost === undefined ? '' : ` --accept-loss-of ${indexRange(lost)}`}`;
 }

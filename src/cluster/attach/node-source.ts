@@ -2,12 +2,16 @@
 // ports.
 
 import type { ClientRequestArgs, IncomingMessage } from 'node:http';
-import { connect, isIPv6, type Socket } from 'node:net';
+import { isIPv6 } from 'node:net';
 import { failureOfError, failureOfRejection } from '../../../engine/client/connection-failure.ts';
-import { splitAddress } from '../../../engine/client/dial.ts';
+import { type Dial, splitAddress } from '../../../engine/client/dial.ts';
 import { lookup } from '../../../engine/client/dns-lookup.ts';
 import { plainReason } from '../../../engine/client/node-link.ts';
-import type { TlsConnector } from '../../../engine/client/tls-connector.ts';
+import { sendRedis } from '../../../engine/client/redis-request.ts';
+import { createTlsDial, tcpDial } from '../../../engine/client/tcp-dial.ts';
+import type { TlsOptions } from '../../../engine/client/tls/tls-options.ts';
+import { createTlsConnector } from '../../../engine/client/tls-connector.ts';
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import { NODE_STATUS_VERSION, type NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { type Leader, type MemberSource, OtherCluster } from './member-source.ts';
@@ -25,7 +29,7 @@ export class NodeSource implements MemberSource {
   /** Not imported, because the app loads this file at startup and rarely creates a source. */
   readonly #http = process.getBuiltinModule('node:http');
   readonly #agent = new this.#http.Agent({ keepAlive: true, lookup });
-  readonly #connectTls: TlsConnector | null;
+  readonly #dial: Dial;
   readonly #named: ReadonlySet<string>;
   /** The addresses that have requested the password. A node that requires TLS never does so on a plain connection. */
   readonly #challengers = new Set<string>();
@@ -35,16 +39,17 @@ export class NodeSource implements MemberSource {
 
   /**
    * `password`: of the client ports; null when they have none. `named`: addresses that tell which cluster is meant, unless
-   * `clusterId` does. With `connectTls`, every connection uses TLS.
+   * `clusterId` does. With `tls`, every connection uses TLS.
    */
   constructor(
     password: string | null,
     named: readonly string[],
     clusterId: string | null = null,
-    connectTls: TlsConnector | null = null,
+    tls: TlsOptions | null = null,
   ) {
-    this.#connectTls = connectTls;
-    if (connectTls !== null) {
+    this.#dial = tls === null ? tcpDial : createTlsDial(tls);
+    if (tls !== null) {
+      const connectTls = createTlsConnector(tls);
       const createConnection = ({ host, port }: ClientRequestArgs) =>
         connectTls(isIPv6(host ?? '') ? `[${host}]:${port}` : `${host}:${port}`);
       Object.assign(this.#agent, { createConnection });
@@ -94,11 +99,9 @@ export class NodeSource implements MemberSource {
   }
 
   async moveLeadership({ address }: Leader, to: NodeId): Promise<void> {
-    const login = this.#password === null ? [] : [['AUTH', this.#password]];
-    const socket = this.#connectTls?.(address) ?? connect({ ...splitAddress(address), lookup });
-    for (const reply of await exchange(socket, address, [...login, ['RAFT', 'TRANSFER', String(to)]])) {
-      if (reply.startsWith('-')) throw new Error(`${address}: ${reply.replace(/^-(ERR )?/, '')}`);
-    }
+    const options = { dial: this.#dial, deadlineMs: TRANSFER_MS_MAX, password: this.#password ?? undefined };
+    const reply = await sendRedis(address, ['RAFT', 'TRANSFER', String(to)], options);
+    if (reply.startsWith('-')) throw new Error(`${address}: ${reply.replace(/^-(ERR )?/, '')}`);
   }
 
   close(): void {
@@ -151,37 +154,6 @@ function basic(password: string): string {
 
 /** Null when it is no status. */
 function statusIn(text: string): NodeStatus | null {
-  try {
-    const status = JSON.parse(text) as NodeStatus | null;
-    return typeof status?.version === 'number' && typeof status.nodeId === 'number' ? status : null;
-  } catch {
-    return null; // no JSON
-  }
-}
-
-/** Sends Redis commands on a new connection. Resolves to the first line of each reply. */
-function exchange(
-  socket: Socket,
-  address: string,
-  commands: readonly (readonly string[])[],
-): Promise<string[]> {
-  return new Promise((resolve, reject) => {
-    let text = '';
-    socket.setTimeout(TRANSFER_MS_MAX, () => socket.destroy(new Error('no response')));
-    socket.write(commands.map(redisCommand).join(''));
-    socket.on('data', (chunk) => {
-      text += chunk.toString();
-      const replies = text.split('\r\n').slice(0, -1);
-      if (replies.length < commands.length) return;
-      socket.end();
-      resolve(replies);
-    });
-    socket.on('error', (error) => reject(new Error(`${address}: ${failureOfError(error, false).reason}`)));
-    socket.on('close', () => reject(new Error(`${address}: the connection was closed`)));
-  });
-}
-
-function redisCommand(words: readonly string[]): string {
-  const parts = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
-  return `*${words.length}\r\n${parts.join('')}`;
+  const status = parseJson<NodeStatus | null>(text);
+  return typeof status?.version === 'number' && typeof status.nodeId === 'number' ? status : null;
 }

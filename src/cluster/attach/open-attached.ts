@@ -18,28 +18,15 @@ import {
   type TlsOptions,
   withoutTlsScheme,
 } from '../../../engine/client/tls/tls-options.ts';
-import { createTlsConnector } from '../../../engine/client/tls-connector.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { AttachRequest } from '../../analysis/model/attach-request.ts';
 import type { TlsCredentials } from '../etcd/connection-errors.ts';
 import { addressIn, EtcdError } from '../etcd/gateway.ts';
 import { AttachedCluster } from './attached-cluster.ts';
 import { diagnoseAddress, diagnoseTlsAddress } from './diagnose-address.ts';
 import { EtcdSource } from './etcd-source.ts';
 import { NodeSource } from './node-source.ts';
-
-export interface AttachTarget {
-  /** Comma-separated addresses: `host:port`, `tls://host:port` or a local port for Quorumlab, or URLs for etcd. */
-  target: string;
-  /** The paths of PEM files. Ignored for Quorumlab addresses without tls://. */
-  ca?: string | undefined;
-  certificate?: string | undefined;
-  key?: string | undefined;
-  /** Of etcd. */
-  user?: string | undefined;
-  /** Of the user, or of the client ports of our own nodes. */
-  password?: string | undefined;
-}
 
 export interface Attached {
   engine: ClusterEngine;
@@ -59,7 +46,7 @@ const NOT_A_NODE = /not a Quorumlab node|connection reset/;
 
 /** Rejects with a sentence when the target cannot be understood, or when none of its addresses answers. */
 export async function openAttached(
-  asked: AttachTarget,
+  asked: AttachRequest,
   readText: ReadText = (path) => readFile(path, 'utf8'),
 ): Promise<Attached> {
   const addresses = listedAddresses(asked.target);
@@ -74,7 +61,7 @@ export async function openAttached(
 
 async function openNodes(
   listed: readonly string[],
-  asked: AttachTarget,
+  asked: AttachRequest,
   readText: ReadText,
 ): Promise<Attached> {
   const addresses = listed.map(withoutTlsScheme);
@@ -83,8 +70,7 @@ async function openNodes(
   const files = areTlsAddresses(listed) ? await readClientFiles(asked, readText) : null;
   const tls = files === null ? undefined : { ca: files.ca, cert: files.certificate, key: files.key };
   const { password } = asked;
-  const connectTls = tls === undefined ? null : createTlsConnector(tls);
-  const source = new NodeSource(password ?? null, addresses, null, connectTls);
+  const source = new NodeSource(password ?? null, addresses, null, tls);
   const cluster = await AttachedCluster.open(source, addresses, (address, error) =>
     files === null ? explainNodeFailure(address, error) : explainTlsNodeFailure(address, error, files),
   );
@@ -109,7 +95,11 @@ async function explainNodeFailure(address: string, { message }: Error): Promise<
   return `${message}. For etcd, use https://host:port, or http://host:port without TLS`;
 }
 
-async function openEtcd(urls: readonly string[], asked: AttachTarget, readText: ReadText): Promise<Attached> {
+async function openEtcd(
+  urls: readonly string[],
+  asked: AttachRequest,
+  readText: ReadText,
+): Promise<Attached> {
   const [first = ''] = urls;
   if (!urls.every((url) => URL.canParse(url)))
     throw new Error('Invalid etcd URL. Use https://host:port or http://host:port.');

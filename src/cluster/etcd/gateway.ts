@@ -14,6 +14,7 @@ import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { StringDecoder } from 'node:string_decoder';
 import { lookup } from '../../../engine/client/dns-lookup.ts';
 import { contextDefaults } from '../../../engine/client/tls/context-defaults.ts';
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import { classifyFailure, type TlsCredentials } from './connection-errors.ts';
 
 export interface EtcdEndpoint extends TlsCredentials {
@@ -141,12 +142,8 @@ export class EtcdGateway {
 
   async #call<Answer>(path: string, body: object, deadlineMs: number): Promise<Answer> {
     const { status, text } = await this.#exchange({ path, body: JSON.stringify(body) }, deadlineMs);
-    let answer: unknown;
-    try {
-      answer = JSON.parse(text);
-    } catch {
-      throw this.#noGateway(status, text);
-    }
+    const answer = parseJson(text);
+    if (answer === undefined) throw this.#noGateway(status, text);
     if (status === 200) return answer as Answer;
     throw errorIn(answer) ?? this.#noGateway(status, text);
   }
@@ -187,13 +184,13 @@ export class EtcdGateway {
         rest = lines.pop() ?? '';
         for (const line of lines) {
           if (isOver || line === '') continue;
-          const message = parsed(line);
+          const message = parseJson<Line | null>(line) ?? null;
           if (message?.result === undefined)
             end(errorIn(message) ?? this.#noGateway(response.statusCode, line));
           else onMessage(message.result);
         }
       });
-      response.on('close', () => end(errorIn(parsed(rest)) ?? this.#lost('the connection was closed')));
+      response.on('close', () => end(errorIn(parseJson(rest)) ?? this.#lost('the connection was closed')));
     });
     const timer = setTimeout(() => request.end(), WHOLE_REQUEST_MS);
     request.on('error', (error) => end(this.#failure(error)));
@@ -296,14 +293,6 @@ interface Line {
   error?: unknown;
   message?: unknown;
   code?: unknown;
-}
-
-function parsed(text: string): Line | null {
-  try {
-    return JSON.parse(text) as Line;
-  } catch {
-    return null;
-  }
 }
 
 /** Of a call `{error, message, code}`, of a stream `{error: {grpc_code, message}}`; null when there is none. */

@@ -4,6 +4,7 @@
 // by the member that is called, so each gate tells the others which faults it has. A cut link is not read, and its
 // connection is closed when the link is healed, so that etcd opens another one.
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
@@ -165,12 +166,8 @@ export class PeerGate {
 
 /** Null for what no other gate has written. */
 function toldIn(line: string): ToldFault | null {
-  try {
-    const told = JSON.parse(line) as Partial<ToldFault>;
-    return typeof told.from === 'number' && Array.isArray(told.links) ? (told as ToldFault) : null;
-  } catch {
-    return null;
-  }
+  const told = parseJson<Partial<ToldFault> | null>(line);
+  return typeof told?.from === 'number' && Array.isArray(told.links) ? (told as ToldFault) : null;
 }
 
 interface PipeOptions {

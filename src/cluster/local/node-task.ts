@@ -1,4 +1,7 @@
 // Waits for a process that runs a single task, and collects its output.
+
+import { FOREGROUND_CLOCK } from '../../../engine/node/process/process-clock.ts';
+import { inTime } from '../../../engine/replica/runtime/with-timeout.ts';
 import { exitReason, lastErrorLine } from './exit-reason.ts';
 
 /** The last output may arrive after the process has ended, on a busy machine even seconds later. */
@@ -20,12 +23,7 @@ export async function finishTask(
   signal?.throwIfAborted();
   output.listen();
   errorText.listen();
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<void>((resolve) => {
-    timer = setTimeout(resolve, OUTPUT_MS_MAX);
-  });
-  await Promise.race([(code === 0 ? output : errorText).hasLine, late]);
-  clearTimeout(timer);
+  await inTime((code === 0 ? output : errorText).hasLine, OUTPUT_MS_MAX, FOREGROUND_CLOCK);
   if (code === 0) return output.text();
   const errorTail = errorText.text();
   throw new Error(lastErrorLine(errorTail) || exitReason({ code, signal: null, errorTail }));

@@ -1,5 +1,6 @@
 // Reads the report that a node logs as its last line when its power is cut.
 import { z } from 'zod';
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import { lastErrorLine } from './exit-reason.ts';
 
 const report = z.object({
@@ -21,13 +22,9 @@ export interface PowerCutLoss {
 /** Returns null if the output has no report. */
 export function powerCutLoss(errorTail: string): PowerCutLoss | null {
   const line = lastErrorLine(errorTail);
-  try {
-    const { bytesLost, namesLost, lastIndex, syncedIndex } = report.parse(
-      JSON.parse(line.slice(line.indexOf('{'))),
-    );
-    const isLossless = bytesLost === 0 && namesLost.length === 0 && syncedIndex >= lastIndex;
-    return { lastIndex, bytes: bytesLost, isLossless };
-  } catch {
-    return null;
-  }
+  const { data } = report.safeParse(parseJson(line.slice(line.indexOf('{'))));
+  if (data === undefined) return null;
+  const { bytesLost, namesLost, lastIndex, syncedIndex } = data;
+  const isLossless = bytesLost === 0 && namesLost.length === 0 && syncedIndex >= lastIndex;
+  return { lastIndex, bytes: bytesLost, isLossless };
 }

@@ -1,6 +1,8 @@
 // Writes what a node's process prints to a file, and keeps the last lines of its standard error for the exit reason.
 import { createWriteStream, mkdirSync, renameSync, statSync, type WriteStream } from 'node:fs';
 import { dirname } from 'node:path';
+import { FOREGROUND_CLOCK } from '../../../engine/node/process/process-clock.ts';
+import { inTime } from '../../../engine/replica/runtime/with-timeout.ts';
 import { lastErrorLine } from './exit-reason.ts';
 
 const LOG_BYTES_MAX = 8 * 1024 * 1024;
@@ -58,12 +60,12 @@ export function logProcess(
       // Electron removes the stream's listeners right after its exit event.
       await Promise.resolve();
       if (!streams.error?.readable) return;
-      let timer: NodeJS.Timeout | undefined;
-      await new Promise((resolve) => {
-        timer = setTimeout(resolve, DRAIN_MS_MAX);
-        streams.error?.off('data', readError).on('data', readError).once('end', resolve).resume();
-      });
-      clearTimeout(timer);
+      const stream = streams.error.off('data', readError).on('data', readError);
+      await inTime(
+        new Promise((resolve) => stream.once('end', resolve).resume()),
+        DRAIN_MS_MAX,
+        FOREGROUND_CLOCK,
+      );
     },
     tail: () => tail.trim(),
     close: () => file.end(),

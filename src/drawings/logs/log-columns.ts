@@ -1,9 +1,9 @@
 // Lays out the logs as runs of entries, in columns that all nodes share. A column ends where something differs.
 
+import type { IndexRange } from '../../../engine/protocol/control/node-status.ts';
 import type { RiskKind } from './durability.ts';
 import {
   contains,
-  type EntryRange,
   type LogComparison,
   type LogDifference,
   type NamedEntry,
@@ -12,13 +12,13 @@ import {
 } from './log-differences.ts';
 import { firstConflict } from './node-logs.ts';
 
-export interface LogColumn extends EntryRange {
+export interface LogColumn extends IndexRange {
   /** The relative width, which depends on the labels and not on the number of entries. */
   width: number;
 }
 
 /** The entries that a node holds in one column, or in adjacent columns in which they look alike. */
-export interface LogRun extends EntryRange {
+export interface LogRun extends IndexRange {
   /** The position of its first column. The position after the last column is for the entries in flight. */
   column: number;
   span: number;
@@ -47,7 +47,7 @@ export interface LogLayout {
 const HISTORY_COLUMNS_MAX = 12;
 const WIDTHS = { plain: 1, marked: 1.35, long: 1.8, replaced: 2.2, replacedWrite: 3.4 } as const;
 
-type LabelWidth = (range: EntryRange) => number;
+type LabelWidth = (range: IndexRange) => number;
 
 /**
  * Folds columns until their widths add up to at most `widthMax`. The entry `focus` gets a column of its own. A column is at
@@ -97,7 +97,7 @@ function withoutLoneAttempts(
  */
 function columnEnds(logs: LogComparison, focus: number | null): number[][] {
   const { nodes, differences, commitIndex } = logs;
-  const around = (range: EntryRange | null): number[] => (range ? [range.first - 1, range.last] : []);
+  const around = (range: IndexRange | null): number[] => (range ? [range.first - 1, range.last] : []);
   // Nodes compact at different times. One column for all snapshots keeps the others in place.
   const compacted = Math.max(0, ...nodes.map(({ firstIndex }) => firstIndex - 1));
   const termEnds = nodes.flatMap(({ runs }) => runs.map(({ first }) => first - 1));
@@ -163,11 +163,11 @@ function columnsEndingAt(
 }
 
 /** Returns the part of the log in a column, or nothing if the log ends before it. */
-function runIn(own: LogDifference, range: EntryRange, column: number): LogRun[] {
+function runIn(own: LogDifference, range: IndexRange, column: number): LogRun[] {
   const { log, replaced, writes } = own;
   const held = rangeOf(range.first, Math.min(range.last, log.lastIndex));
   if (held === null) return [];
-  const overlaps = ({ first, last }: EntryRange): boolean => first <= held.last && held.first <= last;
+  const overlaps = ({ first, last }: IndexRange): boolean => first <= held.last && held.first <= last;
   const run: LogRun = {
     ...held,
     column,
@@ -183,7 +183,7 @@ function runIn(own: LogDifference, range: EntryRange, column: number): LogRun[] 
   return [run];
 }
 
-function stateOf({ log, doomed }: LogDifference, { first, last }: EntryRange): LogRun['state'] {
+function stateOf({ log, doomed }: LogDifference, { first, last }: IndexRange): LogRun['state'] {
   if (last < log.firstIndex) return 'snapshot';
   if (last <= log.committedUpTo) return 'committed';
   return contains(doomed, first) ? 'doomed' : 'uncommitted';

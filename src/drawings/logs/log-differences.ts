@@ -1,6 +1,7 @@
 // Determines how each node's log differs from the committed log, and why.
 
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
+import type { IndexRange } from '../../../engine/protocol/control/node-status.ts';
 import { SAFETY_SWITCHES } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
@@ -12,12 +13,6 @@ import { quorumState, reaches } from '../../analysis/model/quorum.ts';
 import { profilesIn } from '../../analysis/model/reported.ts';
 import type { AcceptedAttempt, TypedWrite } from '../../analysis/model/typed-write.ts';
 import { type Logs, logsOf, type NodeLog, termAt } from './node-logs.ts';
-
-/** The entries from `first` to `last`, both included. */
-export interface EntryRange {
-  first: number;
-  last: number;
-}
 
 /** An entry that a typed write created. A retried write can have several. */
 export interface NamedEntry extends Pick<TypedWrite, 'id' | 'command' | 'key' | 'keyCount'> {
@@ -32,7 +27,7 @@ export interface NamedEntry extends Pick<TypedWrite, 'id' | 'command' | 'key' | 
 }
 
 /** Entries that a node removed because they conflicted with the leader's log. */
-export interface Replacement extends EntryRange {
+export interface Replacement extends IndexRange {
   writes: readonly NamedEntry[];
 }
 
@@ -54,15 +49,15 @@ export interface LogDifference {
   /** What hinders replication to this node, if that is known. */
   cause: LagCause | null;
   /** The committed entries after the end of this log. Null if there are none, or if they are merely in flight. */
-  gap: EntryRange | null;
+  gap: IndexRange | null;
   /** Whether the node's card shows a Lag, which is then the only count of the entries that it lacks. */
   hasLag: boolean;
   /** Whether a power cut after a lying fsync may have shortened the log since the node last reported it. */
   isOutdated: boolean;
   /** The entries that are neither known to be committed nor in flight. */
-  stalled: EntryRange | null;
+  stalled: IndexRange | null;
   /** The entries that will be replaced, because another entry is committed at the first one's index. */
-  doomed: EntryRange | null;
+  doomed: IndexRange | null;
   replaced: Replacement | null;
   /** The node from which it received a snapshot. */
   snapshotSender: NodeId | null;
@@ -119,11 +114,11 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
   return { ...logs, differences };
 }
 
-export function rangeOf(first: number, last: number): EntryRange | null {
+export function rangeOf(first: number, last: number): IndexRange | null {
   return first <= last ? { first, last } : null;
 }
 
-export function contains(range: EntryRange | null, index: number): boolean {
+export function contains(range: IndexRange | null, index: number): boolean {
   return range !== null && range.first <= index && index <= range.last;
 }
 

@@ -1,12 +1,12 @@
 // Measures several stores under the same loads. All stores are running, and they get each load in turn, several times. So if
 // the machine is slower for a while, that affects all of them.
+
+import { median } from '../../analysis/model/median.ts';
 import { describeShape, type LoadResult, type LoadShape } from './load.ts';
-import { median } from './median.ts';
 import { type Builds, type ComparedStores, type Store, type StoreName, withStores } from './stores.ts';
 
-export interface ComparisonOptions extends Builds {
+export interface RoundOptions extends Builds {
   stores: readonly StoreName[];
-  shapes: readonly LoadShape[];
   /** How often each load is measured. The figures are medians. */
   rounds: number;
   durationMs: number;
@@ -14,6 +14,8 @@ export interface ComparisonOptions extends Builds {
   warmUpMs: number;
   onStep: (what: string) => void;
 }
+
+export type ComparisonOptions = RoundOptions & { shapes: readonly LoadShape[] };
 
 export interface ComparisonRow {
   shape: string;

@@ -1,12 +1,11 @@
 // Measures `quorumlab lab` on the Go Raft of the test suite: the overhead of recording and the time for checking.
 import { execFile } from 'node:child_process';
-import { cp, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { removeTree } from '../../../engine/node/disk/remove-path.ts';
+import { median } from '../../analysis/model/median.ts';
 import { startProcessGroup } from '../../lab/process-group.ts';
-import { median } from './median.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 
 const FIXTURE = 'test/integration/cluster/lab-go-fixture';
 const GO_TEST = ['go', 'test', '-count=1', '-v', '-vet=off', '-run'];
@@ -71,10 +70,7 @@ export async function measureLab(options: {
   const { stdout: go } = await promisify(execFile)('go', ['version']).catch(() => {
     throw new Error('Go was not found. Install it and check that `go version` works.');
   });
-  const root = await mkdtemp(join(tmpdir(), 'quorumlab-bench-'));
-  const remove = (): void => removeTree(root);
-  process.once('exit', remove);
-  try {
+  return withTemporaryDirectory('bench', async (root) => {
     await cp(fixture, root, { recursive: true });
     const cli = [process.execPath, join(dirname(entry), 'cli.js')];
     const workspace = { cli, directory: join(root, 'raft'), rounds, onStep };
@@ -82,10 +78,7 @@ export async function measureLab(options: {
     for (const load of LOADS) result.recording.push(await measureRecording(workspace, load));
     for (const calls of CHECKED_CALLS) result.checking.push(await measureChecking(workspace, calls));
     return result;
-  } finally {
-    process.off('exit', remove);
-    remove();
-  }
+  });
 }
 
 async function measureRecording(workspace: Workspace, load: Load): Promise<LabResult['recording'][number]> {

@@ -1,9 +1,6 @@
 // Measures how long the Disk tab's reader takes to return the newest records of a small and a large log.
-import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
-import { removeTree } from '../../../engine/node/disk/remove-path.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { byteStringFromText } from '../../../engine/protocol/bytes/byte-string.ts';
 import { type Command, ValueKind } from '../../../engine/protocol/operations/command.ts';
@@ -11,7 +8,8 @@ import { encodeProposal } from '../../../engine/protocol/operations/command-code
 import type { FileSystem } from '../../../engine/storage/files/file-system.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
 import { LogPager } from '../../../engine/storage/log/log-pager.ts';
-import { median } from './median.ts';
+import { median } from '../../analysis/model/median.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 
 export interface LogPageResult {
   megabytes: number;
@@ -30,10 +28,7 @@ export async function measureLogPages(
   onStep: (step: string) => void,
 ): Promise<LogPageResult[]> {
   const fs = createNodeFileSystem();
-  const root = await mkdtemp(join(tmpdir(), 'quorumlab-bench-'));
-  const remove = (): void => removeTree(root);
-  process.once('exit', remove);
-  try {
+  return withTemporaryDirectory('bench', async (root) => {
     const logs = LOG_MEGABYTES.map((megabytes) => ({
       megabytes,
       folder: join(root, String(megabytes)),
@@ -56,10 +51,7 @@ export async function measureLogPages(
       firstMs: median(first),
       refreshMs: median(refresh),
     }));
-  } finally {
-    process.off('exit', remove);
-    remove();
-  }
+  });
 }
 
 async function timePage(pager: LogPager): Promise<number> {

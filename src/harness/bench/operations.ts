@@ -1,14 +1,13 @@
 // Times everyday operations on a small and a large data set. Quorumlab and etcd each use their own command line.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type Client, createClient } from '../../../engine/client/client.ts';
+import { median } from '../../analysis/model/median.ts';
 import { endWithThisProcess } from '../../cluster/local/process-guard.ts';
-import { median } from './median.ts';
 import { BATCH_KEYS, type StoreName, withStores } from './stores.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 
 /** Milliseconds by operation. */
 type Times = Record<string, number>;
@@ -39,24 +38,23 @@ const DEADLINE_MS = 60_000;
 const WATCHED_KEYS = 10_000;
 
 export async function measureOperations(options: OperationsOptions): Promise<OperationTimes[]> {
-  const directory = await mkdtemp(join(tmpdir(), 'quorumlab-operations-'));
-  // Each store runs alone, so that the background work of one does not slow the other.
-  const measure = async (
-    name: StoreName,
-    keys: number,
-    time: (run: Run) => Promise<Times>,
-  ): Promise<Times> => {
-    options.onStep(`${name}, ${keys} keys …`);
-    const { times } = await withStores([name], options, async ([store]) => {
-      const backupFile = join(directory, name);
-      const endpoints = store?.endpoints;
-      return {
-        times: endpoints === undefined ? {} : await time({ ...options, keys, endpoints, backupFile }),
-      };
-    });
-    return times;
-  };
-  try {
+  return withTemporaryDirectory('operations', async (directory) => {
+    // Each store runs alone, so that the background work of one does not slow the other.
+    const measure = async (
+      name: StoreName,
+      keys: number,
+      time: (run: Run) => Promise<Times>,
+    ): Promise<Times> => {
+      options.onStep(`${name}, ${keys} keys …`);
+      const { times } = await withStores([name], options, async ([store]) => {
+        const backupFile = join(directory, name);
+        const endpoints = store?.endpoints;
+        return {
+          times: endpoints === undefined ? {} : await time({ ...options, keys, endpoints, backupFile }),
+        };
+      });
+      return times;
+    };
     const results: OperationTimes[] = [];
     for (const keys of [Math.ceil(options.keys / 100), options.keys]) {
       const oursMs = await measure('ours', keys, timeOurs);
@@ -64,9 +62,7 @@ export async function measureOperations(options: OperationsOptions): Promise<Ope
       results.push({ keys, oursMs, etcdMs });
     }
     return results;
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  });
 }
 
 async function timeOurs({ entry, endpoints, keys, rounds, backupFile }: Run): Promise<Times> {

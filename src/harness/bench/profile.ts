@@ -1,13 +1,13 @@
 // Measures where a node's time goes: puts several loads on three nodes that record CPU profiles, and computes the time that
 // each part of the work takes per operation, on the leader and on a follower.
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
 import { startLocalCluster } from '../../cluster/local/start-local-cluster.ts';
 import { describeShape, type LoadShape } from './load.ts';
 import { readStages, STAGES, type Stage } from './profile-stages.ts';
 import { RESP, runSocketLoad } from './socket-load.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 
 export interface ProfileRow {
   shape: string;
@@ -34,9 +34,8 @@ export async function measureProfile(options: {
   onStep: (what: string) => void;
 }): Promise<ProfileRow[]> {
   const { entry, durationMs, onStep } = options;
-  const folder = await mkdtemp(join(tmpdir(), 'quorumlab-profile-'));
-  const recorded = ['--cpu-prof', `--cpu-prof-dir=${folder}`, `--cpu-prof-interval=${SAMPLE_INTERVAL_US}`];
-  try {
+  return withTemporaryDirectory('profile', async (folder) => {
+    const recorded = ['--cpu-prof', `--cpu-prof-dir=${folder}`, `--cpu-prof-interval=${SAMPLE_INTERVAL_US}`];
     const launcher = createChildProcessLauncher({ entryPath: entry, arguments: recorded });
     const cluster = await startLocalCluster({ nodes: 3, launcher });
     const windows: { from: number; to: number; load: LoadShape; perSecond: number }[] = [];
@@ -75,9 +74,7 @@ export async function measureProfile(options: {
       });
     }
     return rows;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 /** The clock that profiles use. */

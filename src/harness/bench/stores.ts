@@ -1,10 +1,11 @@
 // Starts and stops the stores that are compared: ours and etcd with three processes, Redis with one, and Redis with two
 // replicas; beside them an older build of ours. All sync every write to disk before they acknowledge it, each in a temporary folder of its own.
-import { spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtemp } from 'node:fs/promises';
 import { connect as connectTcp } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import getPort from 'get-port';
 import { askRedis, cpuSeconds } from './ask-redis.ts';
 import type { Certificates } from './certificates.ts';
@@ -263,17 +264,12 @@ async function etcdStatus(url: string): Promise<{ leads: boolean; term: number }
   return { leads: leader !== undefined && leader === header?.member_id, term: Number(raftTerm ?? 0) };
 }
 
-/** Runs a program to its end, and returns its standard output. Null when it is not installed. */
+/** Runs a program to its end, and returns its standard output. Null if it is not installed or fails. */
 function outputOf(program: string, flags: readonly string[]): Promise<string | null> {
-  return new Promise((resolve) => {
-    const child = spawn(program, flags, { stdio: ['ignore', 'pipe', 'ignore'] });
-    let output = '';
-    child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      output += text;
-    });
-    child.on('error', () => resolve(null));
-    child.on('close', () => resolve(output));
-  });
+  return promisify(execFile)(program, flags).then(
+    ({ stdout }) => stdout,
+    () => null,
+  );
 }
 
 function canConnect(port: number): Promise<boolean> {

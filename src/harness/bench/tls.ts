@@ -1,21 +1,10 @@
 // Measures the cost of TLS: the same writes to Quorumlab and to replicated Redis, each with and without TLS.
-import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { removeTree } from '../../../engine/node/disk/remove-path.ts';
-import { generateCertificates } from './certificates.ts';
-import { median } from './median.ts';
-import { type ComparedStores, type Store, type StoreName, withStores } from './stores.ts';
 
-export interface TlsOptions {
-  /** The node's bundle, `engine-node.js`. */
-  entry: string;
-  stores: readonly StoreName[];
-  rounds: number;
-  durationMs: number;
-  warmUpMs: number;
-  onStep: (what: string) => void;
-}
+import { median } from '../../analysis/model/median.ts';
+import { generateCertificates } from './certificates.ts';
+import type { RoundOptions } from './comparison.ts';
+import { type ComparedStores, type Store, type StoreName, withStores } from './stores.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 
 export interface TlsSample {
   perSecond: number;
@@ -45,14 +34,11 @@ export interface TlsResult extends ComparedStores {
 const SHAPE = { operation: 'set', connections: 64, pipeline: 1, valueBytes: 256 } as const;
 const STORES: readonly StoreName[] = ['ours', 'redis-replicated'];
 
-export async function measureTls(options: TlsOptions): Promise<TlsResult> {
+export async function measureTls(options: RoundOptions): Promise<TlsResult> {
   const { entry, warmUpMs } = options;
   const names = STORES.filter((name) => options.stores.includes(name));
   if (names.length === 0) throw new Error(`--stores must include ${STORES.join(' or ')}`);
-  const directory = await mkdtemp(join(tmpdir(), 'quorumlab-certificates-'));
-  const removeKeys = (): void => removeTree(directory);
-  process.once('exit', removeKeys);
-  try {
+  return withTemporaryDirectory('certificates', async (directory) => {
     const certificates = await generateCertificates(directory);
     return await withStores(names, { entry }, (plain) =>
       withStores(names, { entry, certificates }, async (encrypted) => ({
@@ -60,16 +46,13 @@ export async function measureTls(options: TlsOptions): Promise<TlsResult> {
         rows: await measureRows(plain, encrypted, options),
       })),
     );
-  } finally {
-    process.off('exit', removeKeys);
-    removeKeys();
-  }
+  });
 }
 
 async function measureRows(
   plain: readonly Store[],
   encrypted: readonly Store[],
-  { rounds, durationMs, warmUpMs, onStep }: TlsOptions,
+  { rounds, durationMs, warmUpMs, onStep }: RoundOptions,
 ): Promise<TlsRow[]> {
   // The two variants of a store run back to back, so that a change in the machine's speed affects both.
   const order = plain.flatMap((store) => [store, ...encrypted.filter(({ name }) => name === store.name)]);

@@ -1,8 +1,9 @@
 // Measures stores with large values from many clients: leader changes, rejected requests, throughput and latency. The stores take
 // turns over several rounds, optionally while busy loops compete for the CPU.
 import { spawn } from 'node:child_process';
+import { median } from '../../analysis/model/median.ts';
 import { endWithThisProcess } from '../../cluster/local/process-guard.ts';
-import { median } from './median.ts';
+import type { RoundOptions } from './comparison.ts';
 import { type ComparedStores, type Store, type StoreName, withStores } from './stores.ts';
 
 export interface VolumeFigures {
@@ -24,16 +25,9 @@ const KIB = 1024;
 export const VALUES_KIB: readonly number[] = [4, 16, 64, 256, 1024];
 const CLIENTS = [16, 200];
 
-export interface VolumeOptions {
-  entry: string;
-  stores: readonly StoreName[];
+export interface VolumeOptions extends RoundOptions {
   valuesKib: readonly number[];
-  rounds: number;
-  durationMs: number;
-  /** The warm-up time of each store for each value size. */
-  warmUpMs: number;
   busyLoops: number;
-  onStep: (what: string) => void;
 }
 
 export async function measureVolume(options: VolumeOptions): Promise<VolumeResult> {

@@ -1,9 +1,11 @@
 // Measures what the panel costs: the same load in turn with nodes that report their status as they do for the panel,
 // and with nodes that do not.
+
+import { median } from '../../analysis/model/median.ts';
 import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
 import { startLocalCluster } from '../../cluster/local/start-local-cluster.ts';
 import { cpuSeconds } from './ask-redis.ts';
-import { median } from './median.ts';
+import type { RoundOptions } from './comparison.ts';
 import { JSON_LINES, runSocketLoad } from './socket-load.ts';
 
 interface Figures {
@@ -23,13 +25,9 @@ export interface WatchedResult {
 const STATUS_INTERVAL_MS = 100;
 const SHAPE = { operation: 'set', connections: 64, pipeline: 1, valueBytes: 256 } as const;
 
-export async function measureWatched(options: {
-  /** The node's bundle, `engine-node.js`. */
-  entry: string;
-  rounds: number;
-  durationMs: number;
-  onStep: (what: string) => void;
-}): Promise<WatchedResult> {
+export async function measureWatched(
+  options: Omit<RoundOptions, 'stores' | 'warmUpMs'>,
+): Promise<WatchedResult> {
   const { entry, rounds, durationMs, onStep } = options;
   const launcher = createChildProcessLauncher({ entryPath: entry });
   const cluster = await startLocalCluster({ nodes: 3, launcher });

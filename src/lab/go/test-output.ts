@@ -1,4 +1,6 @@
 // Reads the result of each test from the output of `go test -v`, with or without -json.
+
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type { TestOutcome } from '../../analysis/model/recording-line.ts';
 import { GoroutineDump, type Stacks } from './goroutine-dump.ts';
 
@@ -191,10 +193,7 @@ export class TestOutput {
 /** Returns the text inside an event of `go test -json`, and any other line unchanged. */
 function unwrap(line: string): string {
   if (!line.startsWith('{"') || !line.includes('"Action":')) return line;
-  try {
-    const { Output: output } = JSON.parse(line);
-    return typeof output === 'string' ? output : '';
-  } catch {
-    return line;
-  }
+  const event = parseJson<{ Output?: unknown }>(line);
+  if (event === undefined) return line;
+  return typeof event.Output === 'string' ? event.Output : '';
 }

@@ -1,4 +1,6 @@
 // Splits the trace of a run, which all its processes append to, into the events of each test.
+
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type { WaitGoal } from '../inference/observation.ts';
 
 /** A line that the Go recorder writes. `t` is a Unix time in microseconds. */
@@ -163,10 +165,6 @@ export class TraceReader {
 }
 
 function parseEvent(line: string): TraceEvent | null {
-  try {
-    const event = JSON.parse(line);
-    return typeof event.k === 'string' && typeof event.t === 'number' ? event : null;
-  } catch {
-    return null;
-  }
+  const event = parseJson<TraceEvent | null>(line);
+  return typeof event?.k === 'string' && typeof event.t === 'number' ? event : null;
 }

@@ -1,8 +1,8 @@
 // The terms of one node's log, as far as they are known. Each change returns the fields for a recording line.
 
+import { firstWhere } from '../../analysis/model/first-where.ts';
 import { TERM_UNTOLD } from '../../analysis/model/log-runs.ts';
 import type { NodeState } from '../../analysis/model/recording-line.ts';
-import { firstWhere } from '../../checkers/recording/node-log.ts';
 import type { TermRun } from './values.ts';
 
 /** Consecutive entries that end at `last`. `runs` is empty if their terms are unknown. */

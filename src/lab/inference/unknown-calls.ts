@@ -1,5 +1,6 @@
 // Keeps track of the calls that were not recognized, and marks those that cannot affect Raft.
 
+import { shellWord } from '../../../engine/protocol/bytes/shell-word.ts';
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
 import { isHarmless } from '../../checkers/messages/calls.ts';
 import { type CallKinds, kindOfFields } from './call-kinds.ts';
@@ -38,7 +39,7 @@ export class UnknownCalls {
       const cause = `The call ${name} was not recognized, so the rules that need every vote and acknowledgment were not checked.`;
       if (isReply)
         return `${cause} It seems to be a reply that is sent as a call of its own. Only a reply to the request itself can be checked.`;
-      const option = (meaning: string): string => `--call ${quoted(`${meaning}=${name}`)}`;
+      const option = (meaning: string): string => `--call ${shellWord(`${meaning}=${name}`)}`;
       if (resembles === 'RequestVote')
         return `${cause} Add ${option('RequestVote')} if it asks for a vote, or ${option('PreVote')} if it asks for a pre-vote.`;
       return `${cause} If it is one of Raft's calls, add ${option('AppendEntries')}, or the same with RequestVote, PreVote or InstallSnapshot. If it carries neither votes nor entries, add ${option('ignore')}.`;
@@ -65,8 +66,4 @@ function isUnrelated(method: string, leaves: Leaves): boolean {
     fields.every(([, value]) => typeof value === 'string' && !/\d+ (bytes|items)/.test(value)) ||
     fields.some(([path, value]) => /(^|\.)key$/i.test(path) || CLIENT_TYPE.test(String(value)))
   );
-}
-
-function quoted(argument: string): string {
-  return /^[\w.=/-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
 }

@@ -66,10 +66,6 @@ export class NodeProcess {
     return this.#state;
   }
 
-  get pid(): number | undefined {
-    return this.#group.pid;
-  }
-
   get exited(): Promise<unknown> {
     return this.#group.exited;
   }

@@ -1,6 +1,6 @@
 // A modal dialog with a backdrop. It is open while it is mounted.
 import { Dialog } from 'radix-ui';
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { focusInPage, mayTakeFocus } from './host-page.ts';
 
 export function Modal({
@@ -27,5 +27,14 @@ export function Modal({
         />
       </Dialog.Portal>
     </Dialog.Root>
+  );
+}
+
+export function ModalHeading({ title, children }: { title: string; children: ReactNode }) {
+  return (
+    <>
+      <Dialog.Title className="text-figure font-semibold">{title}</Dialog.Title>
+      <Dialog.Description className="mt-1 text-dim">{children}</Dialog.Description>
+    </>
   );
 }

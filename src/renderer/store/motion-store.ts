@@ -1,6 +1,7 @@
 // The speed and the state of the motion with which the window plays the moves of step mode.
 import { createStore, useStore } from 'zustand';
 import { recall, remember } from './remember.ts';
+import { sleep } from './sleep.ts';
 
 export const SPEED_MIN = 0.25;
 export const SPEED_MAX = 4;
@@ -50,7 +51,7 @@ const BATCH_DELAY_MS = 40;
 
 /** Resolves when the picture shows the result of every call that has returned. */
 export async function motionEnded(): Promise<void> {
-  await new Promise((resolve) => setTimeout(resolve, BATCH_DELAY_MS));
+  await sleep(BATCH_DELAY_MS);
   if (!motionStore.getState().isPlaying) return;
   await new Promise<void>((resolve) => {
     const unsubscribe = motionStore.subscribe(({ isPlaying }) => {

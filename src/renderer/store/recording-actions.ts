@@ -5,7 +5,7 @@ import type { Bridge } from '../../shared/contract.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
 import type { Edges } from '../model/playback/time-range.ts';
 import { clockTime } from '../model/text/format.ts';
-import { dataUrl, saveFile, timedName } from './files.ts';
+import { dataUrl, readBuiltFile, saveFile, timedName } from './files.ts';
 import { type InterfaceStore, openTab } from './interface-store.ts';
 import type { Notify } from './notify.ts';
 import type { Recording } from './recording.ts';
@@ -159,10 +159,5 @@ async function pageOf(title: string, packed: Blob): Promise<string> {
     throw new Error(
       'The range is too long for a web page. Select a shorter range, or save it as a recording.',
     );
-  const read = async (name: string) => {
-    const response = await fetch(`./${name}`);
-    if (!response.ok) throw new Error(`Could not load the page template (HTTP ${response.status}).`);
-    return response.text();
-  };
-  return tapePage(read, { title: `${title}.tape.jsonl`, href: await dataUrl(packed) });
+  return tapePage(readBuiltFile, { title: `${title}.tape.jsonl`, href: await dataUrl(packed) });
 }

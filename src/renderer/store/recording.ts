@@ -29,7 +29,6 @@ interface FilePlace extends TapePlace {
 interface FileTape {
   header: TapeHeader;
   places: readonly FilePlace[];
-  outline: Outline;
 }
 
 export interface Recording extends TapeSource {
@@ -141,7 +140,7 @@ export async function openRecording(
   const whole = mayNeedDiagnosis(header, index.outcome) ? await readWhole(file, goOn) : undefined;
   if (whole === null) return null;
   const diagnosis = whole === undefined ? null : viewDiagnosis(header, whole.lines);
-  const tape = { header, places, outline: checked.all };
+  const tape = { header, places };
   return {
     ...checked,
     diagnosis,

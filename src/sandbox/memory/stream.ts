@@ -62,10 +62,6 @@ export class SimulatedStream implements ByteStream {
     return ends;
   }
 
-  get isClosed(): boolean {
-    return this.#isClosed;
-  }
-
   /** Emits `connect` to the holder of this end. */
   signalConnected(): void {
     this.#holder.later(0, 'connect', () => {

@@ -1,5 +1,6 @@
 // Finds the extent of JSON in a console line.
 import { ParseBudget } from '../../../engine/protocol/bytes/json-source.ts';
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 
 /** Bounds the memory for a line that consists of opening brackets. */
 const REMEMBERED_DEPTH_MAX = 100_000;
@@ -60,12 +61,6 @@ export class Brackets {
 
   /** Returns false also if the JSON of the line is too expensive to parse. */
   isJson(text: string): boolean {
-    if (this.#budget.refusal(text) !== null) return false;
-    try {
-      JSON.parse(text);
-      return true;
-    } catch {
-      return false;
-    }
+    return this.#budget.refusal(text) === null && parseJson(text) !== undefined;
   }
 }

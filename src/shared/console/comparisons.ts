@@ -1,5 +1,6 @@
 // Decides how `cas` and the conditions of a transaction compare a typed value, which has no type, with the stored one.
 import { refusalToParse } from '../../../engine/protocol/bytes/json-source.ts';
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type {
   TransactionCondition,
   TransactionOperation,
@@ -11,11 +12,8 @@ import { hasBytes } from './escapes.ts';
 /** Returns the option with which typed text also matches the JSON value that it spells, if it spells one. */
 export function matchingJson(typed: ClientValue): { orJson?: true } {
   if (typeof typed !== 'string' || hasBytes(typed) || refusalToParse(typed) !== null) return {};
-  try {
-    return typeof JSON.parse(typed) === 'string' ? {} : { orJson: true };
-  } catch {
-    return {};
-  }
+  const value = parseJson(typed);
+  return value === undefined || typeof value === 'string' ? {} : { orJson: true };
 }
 
 /** Returns the command with the comparisons of 0.10: text matches only text, and a number can be ordered against any bytes. */

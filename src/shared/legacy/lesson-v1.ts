@@ -34,7 +34,8 @@ function upgradeExpectation(written: string): string {
   );
   return words
     .map((word, at) => {
-      const [before, after] = [`${texts.slice(0, at).join('')} `, texts.slice(at + 1).join('')];
+      const before = `${texts.slice(0, at).join('')} `;
+      const after = texts.slice(at + 1).join('');
       const source = written.slice(word.start, word.end);
       const isOperand =
         word.quoted &&

@@ -14,7 +14,8 @@ export function matchTasks(
     const open = current.filter((task) => !matches.has(task));
     for (const task of open) {
       // Identical tasks match in their order, unless one of them was added or removed.
-      const [copies, storedCopies] = [copiesOf(task, open), copiesOf(task, candidates)];
+      const copies = copiesOf(task, open);
+      const storedCopies = copiesOf(task, candidates);
       const match = storedCopies[copies.indexOf(task)];
       if (match !== undefined && copies.length === storedCopies.length) matches.set(task, match);
     }

@@ -9,7 +9,8 @@ const TYPO_LETTERS_MIN = 4;
 
 /** Returns whether the texts have the same words in the same order, apart from typos, fillers and repeated words. */
 export function isCorrection(before: string, after: string): boolean {
-  const [old, current] = [tokensOf(before), tokensOf(after)];
+  const old = tokensOf(before);
+  const current = tokensOf(after);
   if (old.join('') === current.join('')) return true;
   while (old.length + current.length > 0) {
     if (isSameWord(old.at(-1) ?? '', current.at(-1) ?? '')) {
@@ -49,7 +50,8 @@ function isTypo(left: string, right: string): boolean {
   let start = 0;
   while (left[start] === right[start]) start += 1;
   if (start === 0) return false;
-  const [rest, otherRest] = [left.slice(start), right.slice(start)];
+  const rest = left.slice(start);
+  const otherRest = right.slice(start);
   if (`${rest[1]}${rest[0]}${rest.slice(2)}` === otherRest) return true;
   if (Math.max(left.length, right.length) < TYPO_LETTERS_MIN) return false;
   return [otherRest, otherRest.slice(1)].includes(rest.slice(1)) || rest === otherRest.slice(1);

@@ -1,8 +1,8 @@
 // The same commands to a real redis-server and to a node: the replies must be equal, byte for byte. On the leader and,
 // through its forwarding, on a follower; in RESP 2 and RESP 3.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { elementsOf } from '../../../engine/server/redis/reply-reader.ts';
 import { VOLUME } from '../../support/randomised.ts';
+import { elementsOf } from '../../support/resp-elements.ts';
 import { TestCluster } from '../cluster/harness.ts';
 import { seededChoice } from '../cluster/seed.ts';
 import { CommandGenerator } from './command-generator.ts';

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { elementsOf } from '../../../engine/server/redis/reply-reader.ts';
 import { freePort } from '../../support/free-ports.ts';
+import { elementsOf } from '../../support/resp-elements.ts';
 import { eventually } from '../cluster/harness.ts';
 import { RawRespClient } from './raw-client.ts';
 

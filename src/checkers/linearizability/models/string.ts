@@ -1,4 +1,6 @@
 // A key that holds a string: append concatenates, and a read returns the whole string. A missing key equals the empty string.
+
+import { firstWhere } from '../../../analysis/model/first-where.ts';
 import { madeValue, type Operation, seenValue } from '../history.ts';
 import type { JsonValue } from '../json-values.ts';
 import { ANY_STATE, type Effect, type Model, NEXT_STATE, SAME_STATE, type UnknownSupply } from './model.ts';
@@ -81,24 +83,18 @@ export class StringModel implements Model {
     if (suffix === '') return state;
     const prefix = this.#states[state] as Prefix;
     const [start, end] = [prefix.text.length, prefix.text.length + suffix.length];
-    const from = this.#firstIn(prefix, (text) => text.slice(start, end) >= suffix);
-    const to = this.#firstIn(prefix, (text) => text.slice(start, end) > suffix);
+    const from = firstWhere(
+      this.#observed,
+      (text) => text.slice(start, end) >= suffix,
+      prefix.from,
+      prefix.to,
+    );
+    const to = firstWhere(this.#observed, (text) => text.slice(start, end) > suffix, prefix.from, prefix.to);
     const unobserved = this.#mergesUnobserved ? '' : `${state}+${suffix}`;
     const name = from < to ? `${from}:${end}` : unobserved;
     const id = this.#stateIds.get(name) ?? this.#states.push({ text: prefix.text + suffix, from, to }) - 1;
     this.#stateIds.set(name, id);
     return id;
-  }
-
-  /** Binary search for the first observed string in the range that matches. */
-  #firstIn({ from, to }: Prefix, matches: (text: string) => boolean): number {
-    let [low, high] = [from, to];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (matches(this.#observed[middle] ?? '')) high = middle;
-      else low = middle + 1;
-    }
-    return low;
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { groupDigits } from '../../../../engine/protocol/bytes/group-digits.ts';
 import { isRecord } from '../../../analysis/model/message-body.ts';
-import { hasTooManyValues, tooManyValuesText } from '../../../analysis/recording/json-size.ts';
+import { hasTooManyValues, TOO_MANY_VALUES } from '../../../analysis/recording/json-size.ts';
 import { syntaxAdvice } from '../../../analysis/recording/row-object.ts';
 import { EdnSplitter, parseEdnOperation } from './edn.ts';
 import { type Entry, type Fields, LineError, SizeLimit, type Source } from './entries.ts';
@@ -111,7 +111,7 @@ export class HistoryCollector {
 
 function parseJsonEntry({ line, text }: Source): Fields {
   const trimmed = text.trim();
-  if (hasTooManyValues(trimmed)) throw new LineError(line, tooManyValuesText());
+  if (hasTooManyValues(trimmed)) throw new LineError(line, TOO_MANY_VALUES);
   try {
     const fields: unknown = JSON.parse(trimmed);
     if (isRecord(fields)) return fields;

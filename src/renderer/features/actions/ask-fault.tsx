@@ -1,5 +1,4 @@
 // A disk fault by its parts: which calls, what becomes of them, how often, on which files.
-import { Dialog } from 'radix-ui';
 import { useState } from 'react';
 import {
   DISK_EFFECTS,
@@ -10,7 +9,7 @@ import {
   diskFaultWords,
 } from '../../../../engine/protocol/control/faults.ts';
 import { Button } from '../../components/button.tsx';
-import { Modal } from '../../components/modal.tsx';
+import { Modal, ModalHeading } from '../../components/modal.tsx';
 import { target } from '../../model/actions/action.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { capital } from '../../model/why/election-steps.ts';
@@ -95,12 +94,9 @@ export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => v
   const offered = EFFECT_NAMES.filter((name) => fits(name, draft.operation));
   return (
     <Modal onClose={onClose}>
-      <Dialog.Title className="text-figure font-semibold">
-        Custom disk fault on {nodeName(nodeId)}
-      </Dialog.Title>
-      <Dialog.Description className="mt-1 text-dim">
+      <ModalHeading title={`Custom disk fault on ${nodeName(nodeId)}`}>
         The fault applies from the next matching call. To remove it, use the badge on the node.
-      </Dialog.Description>
+      </ModalHeading>
       <form
         className="mt-4 grid grid-cols-[auto_1fr] items-center gap-x-4 gap-y-2"
         onSubmit={(event) => {

@@ -1,8 +1,7 @@
 // A small dialog that asks for one number, such as how long a sync shall take.
-import { Dialog } from 'radix-ui';
 import { useState } from 'react';
 import { Button } from '../../components/button.tsx';
-import { Modal } from '../../components/modal.tsx';
+import { Modal, ModalHeading } from '../../components/modal.tsx';
 import type { NumberQuestion } from '../../model/actions/number-question.ts';
 import { useActions } from '../../store/panel-context.tsx';
 
@@ -14,8 +13,7 @@ export function AskNumber({ question, onClose }: { question: NumberQuestion; onC
   const valid = text.trim() !== '' && Number.isFinite(value) && value >= min && value <= max;
   return (
     <Modal onClose={onClose}>
-      <Dialog.Title className="text-figure font-semibold">{question.title}</Dialog.Title>
-      <Dialog.Description className="mt-1 text-dim">{question.description}</Dialog.Description>
+      <ModalHeading title={question.title}>{question.description}</ModalHeading>
       <form
         className="mt-4"
         onSubmit={(event) => {

@@ -1,9 +1,8 @@
 // Asks which cluster to attach to. What was written is remembered, but for the password.
-import { Dialog } from 'radix-ui';
 import { type FormEvent, useEffect, useState } from 'react';
 import type { AttachRequest } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
-import { Modal } from '../../components/modal.tsx';
+import { Modal, ModalHeading } from '../../components/modal.tsx';
 import { useActions, useInterface, usePanel } from '../../store/panel-context.tsx';
 import { recall, remember } from '../../store/remember.ts';
 
@@ -18,11 +17,10 @@ export function AttachDialog() {
   if (!isOpen) return null;
   return (
     <Modal onClose={close}>
-      <Dialog.Title className="text-figure font-semibold">Attach to a cluster</Dialog.Title>
-      <Dialog.Description className="mt-1 text-dim">
+      <ModalHeading title="Attach to a cluster">
         Enter the address of any member of a running Quorumlab or etcd cluster. The window asks before it
         changes that cluster, and your local cluster keeps running.
-      </Dialog.Description>
+      </ModalHeading>
       <AttachForm onClose={close} />
     </Modal>
   );

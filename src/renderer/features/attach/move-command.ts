@@ -1,5 +1,6 @@
 // How a person would move leadership from a terminal.
 
+import { shellWord } from '../../../../engine/protocol/bytes/shell-word.ts';
 import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
@@ -26,8 +27,4 @@ function tlsFlags(tls: AttachedTo['tls']): string {
   const files = Object.entries({ cacert: tls.ca, cert: tls.certificate, key: tls.key });
   const flags = files.map(([flag, path]) => (path === undefined ? '' : ` --${flag} ${shellWord(path)}`));
   return ` --tls${flags.join('')}`;
-}
-
-function shellWord(text: string): string {
-  return /^[\w./:@+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

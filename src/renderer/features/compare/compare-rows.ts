@@ -1,6 +1,7 @@
 // Groups the measured leader kills by their setup, and chooses the ticks of the logarithmic axis.
 import { describeTiming, presetOf } from '../../../../engine/protocol/control/election-timing.ts';
 import type { IncidentSetup } from '../../../analysis/model/fault-result.ts';
+import { median } from '../../../analysis/model/median.ts';
 import type { ResultSummary } from '../../../analysis/model/result-history.ts';
 
 export interface Kill extends Pick<ResultSummary, 'id' | 'terms'> {
@@ -26,18 +27,16 @@ export function compareRows(results: readonly ResultSummary[]): CompareRow[] {
     const hasLoss = hasLostEntries || (loss.kind === 'checked' && loss.lost > 0);
     groups.set(label, [...(groups.get(label) ?? []), { id, terms, outageMs: availability.totalMs, hasLoss }]);
   }
-  return [...groups].map(([label, kills]) => ({ label, kills, medianMs: medianOutage(kills) }));
+  return [...groups].map(([label, kills]) => ({
+    label,
+    kills,
+    medianMs: median(kills.map(({ outageMs }) => outageMs)),
+  }));
 }
 
 function timingName({ timing, pace }: IncidentSetup): string {
   const name = timing === null ? 'etcd nodes' : (presetOf(timing)?.label ?? describeTiming(timing));
   return pace === 1 ? name : `${name}, ${pace}× slower`;
-}
-
-function medianOutage(kills: readonly Kill[]): number {
-  const sorted = kills.map(({ outageMs }) => outageMs).sort((a, b) => a - b);
-  const middle = (sorted.length - 1) / 2;
-  return ((sorted[Math.floor(middle)] ?? 0) + (sorted[Math.ceil(middle)] ?? 0)) / 2;
 }
 
 /** Spans whole powers of ten, and at least 10 ms to 1 s, so that a new dot rarely moves the others. */

@@ -32,7 +32,8 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
   const { newName, text, base, unconfirmed, isEdited, isSaving } = draft;
   const hasChanged = name !== null && current !== undefined && (current?.revision ?? 0) !== base;
   const key = name ?? byteStringFromText(newName);
-  const [stored, ttl] = [valueOfDraft(draft), ttlOfDraft(draft)];
+  const stored = valueOfDraft(draft);
+  const ttl = ttlOfDraft(draft);
   const invalid = [stored, ttl].find((each) => typeof each === 'string');
   // A conflict supersedes the error of a save and the hint.
   const error = formError ?? (hasChanged ? null : saveError);

@@ -1,7 +1,9 @@
 // The keys that fit one filter, as far as they have been loaded. What is in sight is read again when the cluster changes.
 import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
+import { firstWhere } from '../../../analysis/model/first-where.ts';
 import type { CallArgument } from '../../../shared/contract.ts';
 import type { KeyPage } from '../../../shared/key-view.ts';
+import { sleep } from '../../store/sleep.ts';
 import { foldGroups, GROUP_KEYS_MIN, type ListRow } from './key-groups.ts';
 
 const PAGE_ROWS = 500;
@@ -81,7 +83,7 @@ export class KeyList {
       try {
         await this.#refresh(wish);
         this.#changed(null);
-        await rest((performance.now() - began) * REST_SHARE);
+        await sleep((performance.now() - began) * REST_SHARE);
       } catch (error) {
         this.#changed(error);
       }
@@ -135,13 +137,7 @@ export class KeyList {
   }
 
   #firstBehind(key: ByteString): number {
-    let [low, high] = [0, this.rows.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.rows[middle]?.key ?? '') <= key) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstWhere(this.rows, (row) => row.key > key);
   }
 
   #changed(error: unknown): void {
@@ -149,8 +145,4 @@ export class KeyList {
     this.version += 1;
     for (const listener of this.#listeners) listener();
   }
-}
-
-function rest(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -1,11 +1,10 @@
 // The dialog that starts a lesson of the course or from a file.
 
 import { Download, Eraser, FolderOpen } from 'lucide-react';
-import { Dialog } from 'radix-ui';
 import { useState } from 'react';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
-import { Modal } from '../../components/modal.tsx';
+import { Modal, ModalHeading } from '../../components/modal.tsx';
 import { Prose } from '../../components/prose.tsx';
 import { pickFile } from '../../store/files.ts';
 import { eraseProgress } from '../../store/lesson-progress.ts';
@@ -22,12 +21,11 @@ export function LessonList() {
   if (!open) return null;
   return (
     <Modal onClose={close} className="lesson-list" translate="yes">
-      <Dialog.Title className="text-figure font-semibold">Lessons</Dialog.Title>
-      <Dialog.Description className="mt-1 text-dim">
+      <ModalHeading title="Lessons">
         The course follows the extended Raft paper, by Ongaro and Ousterhout, in a simulated sandbox. Storage
         and failures run mostly on {isPage ? 'simulated nodes in real time' : 'real nodes'}, in a temporary
         cluster.
-      </Dialog.Description>
+      </ModalHeading>
       <Lessons close={close} />
     </Modal>
   );

@@ -2,7 +2,7 @@
 import { Dialog } from 'radix-ui';
 import { useStore } from 'zustand';
 import { Button } from '../../components/button.tsx';
-import { Modal } from '../../components/modal.tsx';
+import { Modal, ModalHeading } from '../../components/modal.tsx';
 import { count } from '../../model/text/format.ts';
 import { useActions } from '../../store/panel-context.tsx';
 import { useReplayProgress } from '../step/use-replay-progress.ts';
@@ -19,10 +19,9 @@ function ProgressDialog() {
   const { done, total } = progress;
   return (
     <Modal onClose={() => void actions.cancelLoad()} onInteractOutside={(event) => event.preventDefault()}>
-      <Dialog.Title className="text-figure font-semibold">Opening the sandbox</Dialog.Title>
-      <Dialog.Description className="mt-1 text-dim">
+      <ModalHeading title="Opening the sandbox">
         Replayed {count(done)} of {count(total)} moves
-      </Dialog.Description>
+      </ModalHeading>
       <progress className="file-progress mt-3 w-full" aria-label="Replayed moves" max={total} value={done} />
       <div className="mt-4 flex justify-end">
         <Dialog.Close asChild>

@@ -1,9 +1,8 @@
 // The form of the `logs` command.
-import { Dialog } from 'radix-ui';
 import { type FormEvent, useState } from 'react';
 import { SANDBOX_NODES } from '../../../shared/console/step-commands.ts';
 import { Button } from '../../components/button.tsx';
-import { Modal } from '../../components/modal.tsx';
+import { Modal, ModalHeading } from '../../components/modal.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { useActions } from '../../store/panel-context.tsx';
 import type { LargeRow } from './large-log-rows.ts';
@@ -43,11 +42,10 @@ export function LogsDialog({ rows, onClose }: { rows: readonly LargeRow[]; onClo
   };
   return (
     <Modal onClose={onClose}>
-      <Dialog.Title className="text-figure font-semibold">Start from given logs</Dialog.Title>
-      <Dialog.Description className="mt-1 text-dim">
+      <ModalHeading title="Start from given logs">
         Enter the term of each entry, such as 1 1 2. The sandbox starts again and runs elections that produce
         these logs.
-      </Dialog.Description>
+      </ModalHeading>
       <form className="logs-form" onSubmit={submit}>
         {logs.map((log, node) => (
           <label key={nodeName(node + 1)}>

@@ -1,9 +1,10 @@
 // The title and the labels of the logs' drawing.
+
+import type { IndexRange } from '../../../../engine/protocol/control/node-status.ts';
 import type { RiskRange } from '../../../drawings/logs/durability.ts';
 import type { LogRow, LogRun } from '../../../drawings/logs/log-columns.ts';
 import {
   contains,
-  type EntryRange,
   type LagCause,
   type LogComparison,
   type LogDifference,
@@ -30,15 +31,15 @@ const CAUSES: Readonly<Record<LagCause, string>> = {
   lossyLink: 'its link from the leader loses messages',
 };
 
-export function rangeText({ first, last }: EntryRange): string {
+export function rangeText({ first, last }: IndexRange): string {
   return first === last ? count(first) : `${count(first)}–${count(last)}`;
 }
 
-export function sizeText({ first, last }: EntryRange): string {
+export function sizeText({ first, last }: IndexRange): string {
   return first === last ? '1 entry' : `${count(last - first + 1)} entries`;
 }
 
-export function entriesText(range: EntryRange): string {
+export function entriesText(range: IndexRange): string {
   return `${range.first === range.last ? 'entry' : 'entries'} ${rangeText(range)}`;
 }
 
@@ -62,7 +63,7 @@ export function runText(run: LogRun, { snapshotSender }: LogRow): string {
 }
 
 /** Gives the range of the replaced entries if they extend beyond the labeled run, and otherwise their number. */
-export function replacedText(replaced: Replacement, run: EntryRange): string {
+export function replacedText(replaced: Replacement, run: IndexRange): string {
   const entries = replaced.last > run.last ? rangeText(replaced) : sizeText(replaced);
   return [entries, ...replaced.writes.slice(-1).map(writeText)].join(', with ');
 }

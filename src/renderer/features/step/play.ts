@@ -4,6 +4,7 @@ import type { MovesView, StepView } from '../../../../engine/protocol/control/st
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { motionEnded, motionStore } from '../../store/motion-store.ts';
 import { type Panel, useView } from '../../store/panel-context.tsx';
+import { sleep } from '../../store/sleep.ts';
 
 /** At normal speed, one virtual millisecond between two moves takes this many real ones. */
 const SLOWDOWN = 12;
@@ -42,7 +43,7 @@ export async function play({ cluster, actions }: Pick<Panel, 'cluster' | 'action
     const toMs = moves.due.atMs;
     const durationMs = Math.min(WAIT_MS_MAX, (toMs - moves.timeMs) * SLOWDOWN) / motionStore.getState().speed;
     usePlayState.setState({ wait: { count: moves.count, toMs, durationMs } });
-    await new Promise((resolve) => setTimeout(resolve, durationMs));
+    await sleep(durationMs);
     const makeMoves = () => actions.perform({ type: 'play', moves: moves.concurrent ?? 1 });
     if (!isRunning() || !(await cluster.showTogether(makeMoves))) break;
     await motionEnded();
@@ -59,7 +60,7 @@ export async function playUndone({ cluster, actions }: Pick<Panel, 'cluster' | '
   usePlayState.setState({ run, wait: null });
   while (isRunning()) {
     const waitMs = stepNow()?.hasNewViolation ? VIOLATION_WAIT_MS : REDO_WAIT_MS;
-    await new Promise((resolve) => setTimeout(resolve, waitMs / motionStore.getState().speed));
+    await sleep(waitMs / motionStore.getState().speed);
     const moves = stepNow()?.moves;
     if (!isRunning() || !moves?.canRedo || !(await cluster.showAsMove(moves.count + 1, redo))) break;
   }

@@ -2,6 +2,7 @@
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { Outline, OutlineMark, OutlineSpan } from '../../../analysis/timeline/outline.ts';
+import { addToGroup } from '../../../checkers/linearizability/groups.ts';
 import type { Edges } from '../../model/playback/time-range.ts';
 import { markStyle } from './mark-text.ts';
 
@@ -70,11 +71,7 @@ export function shareAt(x: number, width: number): number {
 /** Each node's spans, in order of time. */
 export function spansByNode({ spans }: Pick<Outline, 'spans'>): ReadonlyMap<NodeId, readonly OutlineSpan[]> {
   const byNode = new Map<NodeId, OutlineSpan[]>();
-  for (const span of spans) {
-    const known = byNode.get(span.nodeId);
-    if (known === undefined) byNode.set(span.nodeId, [span]);
-    else known.push(span);
-  }
+  for (const span of spans) addToGroup(byNode, span.nodeId, span);
   return new Map([...byNode].sort(([left], [right]) => left - right));
 }
 

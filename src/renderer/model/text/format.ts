@@ -88,8 +88,7 @@ export function clockSeconds(at: number): string {
 
 /** `one`, `one and two`, `one, two and three` */
 export function listed(words: readonly string[]): string {
-  if (words.length <= 1) return words.join('');
-  return `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
+  return new Intl.ListFormat('en-GB').format(words);
 }
 
 function threeFigures(value: number): string {

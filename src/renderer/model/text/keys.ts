@@ -6,6 +6,7 @@ import {
   textFromByteString,
 } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { compact } from '../../../../engine/protocol/bytes/json-source.ts';
+import { parseJson } from '../../../../engine/protocol/bytes/parse-json.ts';
 import { escapeInvisible } from '../../../../engine/protocol/bytes/printable.ts';
 import { shownKey, shownValue } from '../../../shared/console/quoting.ts';
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
@@ -57,7 +58,7 @@ export function valueText({ bytes }: StoredBytes, form: ValueForm): string | nul
   if (form === 'hex') return hexLines(bytes);
   const text = textFromByteString(bytes);
   if (form === 'text' || text === null) return text;
-  return isJsonText(text) ? indented(text) : null;
+  return parseJson(text) !== undefined ? indented(text) : null;
 }
 
 /** Returns a node's copy as escaped text, or else as hex. An ellipsis marks a value that the node truncated. */
@@ -81,7 +82,7 @@ export function storedFrom(
   if (bytes === null) return 'Invalid hex. Use two digits per byte, from 00 to ff.';
   if (form !== 'json' && isJson !== true) return { bytes, isJson: false };
   const json = textFromByteString(bytes);
-  if (json === null || !isJsonText(json)) {
+  if (json === null || parseJson(json) === undefined) {
     return form === 'json'
       ? 'The value is not valid JSON.'
       : 'This key stores JSON, but the value is not valid JSON.';
@@ -93,15 +94,6 @@ export function storedFrom(
 export function endWords(expiresAt: number | null, now: number): string | null {
   if (expiresAt === null) return null;
   return expiresAt <= now ? 'expired' : duration(expiresAt - now);
-}
-
-function isJsonText(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false; // a SyntaxError: not JSON
-  }
 }
 
 function bytesOfHex(text: string): ByteString | null {

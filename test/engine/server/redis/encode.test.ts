@@ -2,8 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as resp from '../../../../engine/server/redis/reply.ts';
-import { elementsOf, RespReplyReader } from '../../../../engine/server/redis/reply-reader.ts';
+import { RespReplyReader } from '../../../../engine/server/redis/reply-reader.ts';
 import { property } from '../../../support/property.ts';
+import { elementsOf } from '../../../support/resp-elements.ts';
 
 describe('encoding', () => {
   test.each([

@@ -2,7 +2,7 @@
 // no model: several nodes, bounds, passwords, and what this store adds.
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { bulks } from '../../../../engine/server/redis/reply.ts';
-import { elementsOf } from '../../../../engine/server/redis/reply-reader.ts';
+import { elementsOf } from '../../../support/resp-elements.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { type InProcessCluster, type InProcessNode, startCluster } from '../../node/in-process-cluster.ts';
 import { JsonClient } from '../../node/json-client.ts';

@@ -1,6 +1,6 @@
 // What the benchmark reads: replies counted however they are cut.
 import { describe, expect, it } from 'vitest';
-import { median } from '../../../../src/harness/bench/median.ts';
+import { median } from '../../../../src/analysis/model/median.ts';
 import {
   JSON_LINES,
   type LoadCodec,
