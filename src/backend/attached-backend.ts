@@ -8,6 +8,7 @@ import { listedAddresses } from '../../engine/client/dial.ts';
 import { isTlsAddress } from '../../engine/client/tls/tls-options.ts';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
+import { KeyLedger } from '../analysis/incident/key-ledger.ts';
 import { leaderOf } from '../analysis/model/leader.ts';
 import { changesBetween } from '../cluster/attach/changes-between.ts';
 import type { Attached } from '../cluster/attach/open-attached.ts';
@@ -32,6 +33,8 @@ import { PanelConsole } from './console/console.ts';
 import { ConsoleWatches } from './console/console-watches.ts';
 import { commandHandlers } from './console/replies.ts';
 import { WriteTracker } from './console/write-tracker.ts';
+import { FaultTracker } from './faults/fault-tracker.ts';
+import { observedClient } from './recorder/observed-client.ts';
 import { Recorder } from './recorder/recorder.ts';
 import { recordingDirectory } from './recorder/recording-directory.ts';
 import { TapeRing } from './recorder/recording-ring.ts';
@@ -64,9 +67,14 @@ export async function createAttachedHost({
     },
   });
   recorder.subscribe((batch) => tape.record(batch, recorder.view()));
+  const faults = startFaultTracker(recorder);
   const client = attached.connect();
   const info: AppInfo = {
-    ...{ name: 'Quorumlab', ...program, platform: process.platform, dataDir: folder, ephemeral: true },
+    name: 'Quorumlab',
+    ...program,
+    platform: process.platform,
+    dataDir: folder,
+    ephemeral: true,
     attached: {
       id: randomUUID(),
       engine: attached.engine,
@@ -77,12 +85,13 @@ export async function createAttachedHost({
   };
   const clientAt = (nodeId: NodeId): Client => connectTo(attached, nodeId);
   const browser = new KeyBrowser({ client: () => client, clientAt, recorder });
-  const handlers = createHandlers({ attached, recorder, tape, client, browser, info });
+  const handlers = createHandlers({ attached, recorder, faults, tape, client, browser, info });
   let closing: Promise<void> | null = null;
   const close = async () => {
     client.close();
     browser.reset();
     attached.close();
+    faults.close();
     recorder.close();
     await tape.close();
     await rm(folder, { recursive: true, force: true });
@@ -133,9 +142,28 @@ function startRecorder({ cluster, withScheme }: Attached): Recorder {
   return recorder;
 }
 
+/** Measures the outage of a leadership transfer. No write is read back, and nothing is stored between launches. */
+function startFaultTracker(recorder: Recorder): FaultTracker {
+  const faults = new FaultTracker({
+    isEnabled: true,
+    view: () => recorder.view(),
+    now: wallClockMs,
+    marker: { read: () => null, write: () => {} },
+    createLedger: () => new KeyLedger(),
+    readBack: async () => [],
+    record: (item) => recorder.add(item),
+  });
+  // Polled statuses arrive in any order, so they cannot prove that a committed entry was lost.
+  recorder.subscribe((batch) =>
+    faults.take({ ...batch, items: batch.items.filter(({ type }) => type !== 'status') }),
+  );
+  return faults;
+}
+
 interface Parts {
   attached: Attached;
   recorder: Recorder;
+  faults: FaultTracker;
   tape: TapeRing;
   client: Client;
   browser: KeyBrowser;
@@ -199,7 +227,7 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
 let gaps = 0;
 
 async function lead(
-  { attached, recorder }: Parts,
+  { attached, recorder, faults }: Parts,
   { nodeId, probeKey }: CallArgument<'node:lead'>,
 ): Promise<void> {
   const { cluster } = attached;
@@ -209,7 +237,13 @@ async function lead(
   recorder.add({ type: 'userAction', at: wallClockMs(), text: 'Leadership transfer requested', nodeId });
   const move = () => cluster.moveLeadership(nodeId);
   if (probeKey === null) return move();
-  const gap = await measureWriteGap(() => attached.connect(), probeKey, move);
+  const connect = (): Client =>
+    observedClient(attached.connect(), {
+      attempted: (stage, latencyMs) => faults.step({ type: 'attempt', stage, latencyMs }),
+      answered: () => {},
+      ended: () => {},
+    });
+  const gap = await measureWriteGap(connect, probeKey, move);
   const now = leaderOf(recorder.view())?.status;
   recorder.add({
     type: 'failover',

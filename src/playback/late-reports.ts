@@ -39,7 +39,8 @@ function partUntil(line: TapeLine, to: number): object | [] {
   const item = plainItemOf(line);
   switch (item?.type) {
     case 'failover':
-      return (item.failover.firstAcknowledgedAt ?? item.failover.lastAcknowledgedAt) <= to ? line : [];
+      // An open gap begins at the last write, which can precede the end although the leader was lost after it.
+      return (item.failover.firstAcknowledgedAt ?? Infinity) <= to ? line : [];
     case 'judgement':
       return (item.judgement.broken?.to ?? Infinity) <= to && !item.judgement.broken?.isDismissed ? line : [];
     case 'outages':

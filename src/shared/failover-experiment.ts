@@ -1,8 +1,7 @@
-// The experiment "Kill the leader", which kills the leader under a light load and counts lost writes. This file tells whether
-// it can start now, and describes its result.
+// Decides whether Kill leader can start now.
 
 import type { NodeId } from '../../engine/raft/types.ts';
-import type { ClusterView, FailoverFindings, FailoverSeries } from '../analysis/model/cluster-view.ts';
+import type { ClusterView, FailoverSeries } from '../analysis/model/cluster-view.ts';
 import { leaderOf } from '../analysis/model/leader.ts';
 import { followedLeader } from '../analysis/model/membership.ts';
 import { type Obstacle, quorumState } from '../analysis/model/quorum.ts';
@@ -59,14 +58,4 @@ function stepAgainst(obstacle: Obstacle, { nodes }: Pick<ClusterView, 'nodes'>, 
   if (state === 'starting') return `wait until n${nodeId} has started`;
   if (state === 'paused' || silentSince !== undefined) return `resume n${nodeId}`;
   return `${state === 'running' ? 'reconnect' : 'restart'} n${nodeId}`;
-}
-
-/** Returns the count of the incident that includes the last Kill leader. Without an incident, as in a lesson, it is the test's own. */
-export function killLeaderCount(view: ClusterView): Pick<FailoverFindings, 'acknowledged' | 'lost'> | null {
-  const { experiment, results } = view;
-  if (experiment?.stage !== 'done') return null;
-  const loss = results?.findLast(({ failoverIds }) => failoverIds.includes(experiment.failoverId))?.verdict
-    .loss;
-  if (loss === undefined) return experiment;
-  return loss.kind === 'checked' ? loss : null;
 }

@@ -57,7 +57,9 @@ export function replayOutsideFaults(playback: Playback): OutsideFaults {
   for (const { at, item } of playback.items) {
     if (item.type !== 'faultResult' && item.type !== 'process') continue;
     const { faultResult, nodes } = playback.viewAt(at);
-    if (faultResult) incidents.set(faultResult.id, faultResult.faults);
+    // A failover can be recorded before the fault that explains it.
+    if (faultResult && faultResult.faults[0]?.kind !== 'failover')
+      incidents.set(faultResult.id, faultResult.faults);
     if (item.type !== 'process') continue;
     const node = nodes.find(({ process }) => process.nodeId === item.process.nodeId);
     assert.ok(node, `The replay does not show n${item.process.nodeId}.`);

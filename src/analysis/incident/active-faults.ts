@@ -3,8 +3,8 @@ import { type DiskFault, diskFaultCost } from '../../../engine/protocol/control/
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessState, ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterView, FeedItem, NodeView } from '../model/cluster-view.ts';
-import type { FaultAction, InjectedFault } from '../model/fault-result.ts';
+import { type ClusterView, type FeedItem, type NodeView, paceOf } from '../model/cluster-view.ts';
+import { type FaultAction, type InjectedFault, outageMsMin } from '../model/fault-result.ts';
 import { isCut } from '../model/partition.ts';
 
 export interface TrackedFault {
@@ -48,11 +48,23 @@ export function effectiveState({ state, silentSince }: ProcessView): ProcessStat
 }
 
 /** An observed fault is noticed late, so it is dated to the start of the node's shutdown, or else to its last report. */
-export function startOf({ nodeId, observed }: FaultAction, view: ClusterView, now: number): number {
+export function startOf({ kind, nodeId, observed }: FaultAction, view: ClusterView, now: number): number {
+  if (kind === 'failover') return failoverStartOf(view, now);
   const node = view.nodes.find(({ process }) => process.nodeId === nodeId);
   if (observed === undefined || !node?.status || effectiveState(node.process) !== 'running') return now;
   const [stopping] = shutdownOf(node, view);
   return Math.min(now, stopping?.at ?? Math.max(node.status.at, node.process.at));
+}
+
+/** The latest failover begins at its last acknowledged write, unless a transfer or a later term was reported late. */
+function failoverStartOf(view: ClusterView, now: number): number {
+  const { lastAcknowledgedAt = now, fromTerm = 0 } = view.failovers.at(-1) ?? {};
+  const since = lastAcknowledgedAt - outageMsMin(paceOf(view));
+  const causes = view.feed.filter((item) => {
+    if (item.source !== 'node' || item.at < since || !('term' in item.event)) return false;
+    return item.event.type === 'transferStarted' ? item.event.term === fromTerm : item.event.term > fromTerm;
+  });
+  return Math.min(lastAcknowledgedAt, ...causes.map(({ at }) => at));
 }
 
 /** An incident includes every shutdown that is in progress at its first fault, because a leader may have transferred. */

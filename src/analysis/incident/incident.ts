@@ -72,15 +72,15 @@ export class Incident {
   endedAt: number | null = null;
   /** Increases whenever something happens that calls for a new read-back. */
   revision = 0;
-  readonly #setup: IncidentSetup;
+  readonly #setup: IncidentSetup | undefined;
   #faults: TrackedFault[] = [];
   #observations: FaultObservation[] = [];
   readonly #processes = new Map<NodeId, ProcessView>();
   readonly #recoveries = new Map<NodeId, Recovery>();
 
-  constructor(view: View, startedAt: number) {
+  constructor(view: View, startedAt: number, isComparable: boolean) {
     this.startedAt = startedAt;
-    this.#setup = setupOf(view);
+    this.#setup = isComparable ? setupOf(view) : undefined;
     for (const { process } of view.nodes) this.#processes.set(process.nodeId, process);
   }
 
@@ -98,7 +98,7 @@ export class Incident {
     // A successor may have been elected by the time that a fault is observed.
     const wasLeader = action.observed
       ? node !== undefined && wasLeaderAt(node, view, at)
-      : leaderOf(view)?.process.nodeId === action.nodeId;
+      : action.kind === 'failover' || leaderOf(view)?.process.nodeId === action.nodeId;
     const fault: InjectedFault = { ...action, at, wasLeader, endedAt: null };
     if (action.kind === 'disk' || action.kind === 'powerCut') fault.lastIndex = lastIndex;
     if (action.kind === 'powerCut' && before?.injectedPlaces?.unsynced)
@@ -392,9 +392,10 @@ export class Incident {
     });
   }
 
-  #isActive(tracked: TrackedFault, view: View): boolean {
+  #isActive(tracked: TrackedFault, view: ClusterView): boolean {
     const { fault, appliedAt } = tracked;
     if (appliedAt === null) return true;
+    if (fault.kind === 'failover') return view.failovers.at(-1)?.gapMs === null;
     const node = nodeIn(view, fault.nodeId);
     if (node === undefined) return false;
     if (fault.kind === 'corrupt') return fault.outlook !== 'covered' && node.process.damage !== undefined;

@@ -14,16 +14,20 @@ import type { Ledger, LossCount } from './write-ledger.ts';
 import { WriteStalls } from './write-stalls.ts';
 
 /** An incident is followed this long after its end, because a fault can be used up before the node reacts to it. */
-const LINGER_MS = 2000;
+export const LINGER_MS = 2000;
 /** The interval of the timer that runs while writes wait, because a stalled cluster may report nothing. */
 const TICK_MS = 200;
 /** A longer time without a report, while that timer runs, shows that the app itself was suspended. */
 const SUSPENSION_MS_MIN = 700;
+/** The faults that the backend reports have IDs from 1. */
+const FAILOVER_FAULT_ID = 0;
 
 interface Current {
   id: number;
   incident: Incident;
   check: LossCheck;
+  /** The incident began with a failover that no fault explains. */
+  isFailover: boolean;
   hasLostEntries?: true;
   /** Whether the incident has ended and has its verdict. */
   isComplete: boolean;
@@ -39,6 +43,7 @@ export class IncidentReducer {
   /** Null while no incident is being followed. */
   #current: Current | null = null;
   #incidents = 0;
+  #lastFailoverId = 0;
   /** The last reported view, with the items that this reducer has recorded since. */
   #view: ClusterView;
   #now = 0;
@@ -76,8 +81,7 @@ export class IncidentReducer {
         else if (current?.check.isScheduled) this.#readBack();
         return;
       case 'view':
-        this.#view = report.view;
-        for (const item of report.items) this.#takeItem(item);
+        this.#takeView(report.view, report.items);
         break;
       case 'fault':
         if (!this.#begin(report.faultId, report.action)) return;
@@ -109,6 +113,20 @@ export class IncidentReducer {
     this.#update();
   }
 
+  #takeView(view: ClusterView, items: readonly ClusterItem[]): void {
+    const hasLessonChanged = (view.lesson === null) !== (this.#view.lesson === null);
+    this.#view = view;
+    // A lesson does not share its results with the user's own faults.
+    if (hasLessonChanged) this.#clear('interrupt');
+    for (const item of items) this.#takeItem(item);
+    const failover = view.failovers.at(-1);
+    if (failover === undefined || failover.id === this.#lastFailoverId) return;
+    this.#lastFailoverId = failover.id;
+    if (this.#current !== null) return;
+    this.#begin(FAILOVER_FAULT_ID, { kind: 'failover', nodeId: failover.fromLeader });
+    this.#settle(FAILOVER_FAULT_ID, {});
+  }
+
   #tick(): void {
     if (this.#stalls.isOverdue(this.#now)) this.#requests.push({ type: 'view' });
     this.#isTicking = this.#stalls.isWriting(this.#now);
@@ -132,18 +150,19 @@ export class IncidentReducer {
   /** Returns whether the fault is already part of the result. */
   #begin(faultId: number, action: FaultAction): boolean {
     const view = this.#view;
-    if (isScripted(view)) return false;
-    if (this.#current?.isComplete) this.#close();
+    if (view.step !== undefined) return false;
+    if (this.#current?.isComplete || this.#current?.isFailover) this.#close();
     const at = startOf(action, view, this.#now);
     if (this.#current === null) {
-      const incident = new Incident(view, incidentStartOf(view, at));
+      const isFailover = action.kind === 'failover';
+      const incident = new Incident(view, incidentStartOf(view, at), !isFailover && view.lesson === null);
       // The nodes may have reacted before the fault was observed.
-      for (const item of action.observed || incident.startedAt < at ? view.feed : [])
+      for (const item of action.observed || isFailover || incident.startedAt < at ? view.feed : [])
         if (item.source === 'node' && item.at >= incident.startedAt) incident.takeEvent(item);
       this.#ledger.open?.();
       this.#stalls.beginIncident();
       const check = new LossCheck(this.#ledger, incident);
-      this.#current = { id: ++this.#incidents, incident, check, isComplete: false };
+      this.#current = { id: ++this.#incidents, incident, check, isFailover, isComplete: false };
     }
     this.#current.isDismissed = false;
     return hasBegun(this.#current.incident.begin(faultId, action, view, at));
@@ -197,14 +216,16 @@ export class IncidentReducer {
     this.#stalls.update(this.#view, this.#now);
     const { outages } = this.#stalls;
     if (!sameJson(outages, this.#view.outages)) this.#record({ type: 'outages', outages }, { outages });
-    if (isScripted(this.#view)) this.#clear('interrupt');
+    // Step mode explains its faults itself, and a read-back would disturb it.
+    if (this.#view.step !== undefined) this.#clear('interrupt');
     else if (this.#current !== null) this.#follow(this.#current);
     this.#addLoss(this.#ledger.settle?.());
   }
 
   #follow(current: Current): void {
     const { id, incident, check, hasLostEntries } = current;
-    const [view, isReadable] = [this.#view, canRead(this.#view)];
+    const view = this.#view;
+    const isReadable = canRead(view);
     incident.update(view, this.#now);
     if (!isReadable) check.noteRisk();
     const described = incident.describe();
@@ -261,11 +282,6 @@ export class IncidentReducer {
     this.#view = { ...this.#view, ...changes };
     this.#requests.push({ type: 'record', item });
   }
-}
-
-/** Lessons and step mode explain their faults themselves, and a read would disturb step mode. */
-function isScripted({ lesson, step }: ClusterView): boolean {
-  return lesson !== null || step !== undefined;
 }
 
 /** A read during a failover can block all reads of etcd 3.4 for seconds. */

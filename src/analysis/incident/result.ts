@@ -1,17 +1,30 @@
 // The one result that the window shows: its cause, its final verdicts and how serious it is. It is derived from the view
 // alone, so a live cluster, a lesson, a replay and a file all get it from the same rules.
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { assess, isRealDiskFull, stalledSince } from '../model/assessment.ts';
-import { type ClusterView, outagesOf } from '../model/cluster-view.ts';
-import type { WriteAvailability, WriteLoss } from '../model/fault-result.ts';
-import { type Change, latestChange } from './changes.ts';
-import { awaitsFailover, type IncidentStatus, isPendingCut } from './status.ts';
+import { assess, isRealDiskFull, lossIn, stalledSince } from '../model/assessment.ts';
+import { type ClusterView, type FeedItem, outagesOf, paceOf } from '../model/cluster-view.ts';
+import {
+  type FaultVerdict,
+  outageMsMin,
+  type WriteAvailability,
+  type WriteLoss,
+} from '../model/fault-result.ts';
+import { isSuspended } from '../model/process-state.ts';
+import { awaitsFailover, type IncidentStatus, incidentStatus, isPendingCut } from './status.ts';
 
 /** The time for which the reason of an aborted failover test is shown. */
 export const ABORT_NOTICE_MS = 10_000;
 
+/** `key` identifies the result for its dismissal. */
+type IncidentCause = { kind: 'fault'; key: string; incident: IncidentStatus };
+
 export type Cause =
-  | Change
+  | IncidentCause
+  /** An outage that no incident explains. */
+  | { kind: 'stall'; since: number }
+  /** Kill leader, before its kill. */
+  | { kind: 'progress'; victim: NodeId; acknowledged: number }
   | { kind: 'pendingCut'; nodeIds: readonly NodeId[] }
   | { kind: 'failedDeletion'; line: string }
   /** `none`: there is no result, and the window describes the cluster's state. */
@@ -37,7 +50,7 @@ export interface Result {
   abortReason: string | null;
 }
 
-/** `dismissedKey` is the key of a change to omit. A loss is shown regardless. */
+/** `dismissedKey` is the key of an incident to omit. A loss is shown regardless. */
 export function resultOf(
   view: ClusterView,
   dismissedKey: string | null,
@@ -47,13 +60,15 @@ export function resultOf(
   const { phase, loss } = assess(view);
   const abort = isPast ? null : abortOf(view, now);
   const latest = causeOf(view, isPast);
-  const isDismissed = 'key' in latest && latest.key === dismissedKey;
+  const isDismissed = latest.kind === 'fault' && latest.key === dismissedKey;
   // The figures of another fault would seem to belong to the aborted test.
   const isUnrelated = abort !== null && !isCausedBy(abort.killedAt, latest);
   const cause: Cause = loss === null && (isDismissed || isUnrelated) ? { kind: 'none' } : latest;
   const incident = cause.kind === 'fault' ? cause.incident : undefined;
-  const measured = 'verdict' in cause ? cause.verdict : {};
-  const verdict = verdictsOf(measured, incident, view);
+  const stall = cause.kind === 'stall' && {
+    availability: { kind: 'unavailable', since: cause.since } as const,
+  };
+  const verdict = verdictsOf(stall || (incident?.verdict ?? {}), incident, view);
   const isSettled = incident?.phase !== 'electing' && incident?.phase !== 'recovering';
   const isMeasured =
     !['pending', 'unavailable', undefined].includes(verdict.availability?.kind) &&
@@ -62,10 +77,7 @@ export function resultOf(
     cause,
     verdict,
     tone: loss !== null ? 'loss' : phase === 'blocked' ? 'bad' : toneOf(incident, view),
-    isDecided:
-      loss !== null ||
-      phase === 'blocked' ||
-      (phase === 'working' && isSettled && (isMeasured || cause.kind === 'partition')),
+    isDecided: loss !== null || phase === 'blocked' || (phase === 'working' && isSettled && isMeasured),
     abortReason: abort?.why ?? null,
   };
 }
@@ -77,7 +89,47 @@ function causeOf(view: ClusterView, isPast: boolean): Cause {
   if (faults.length > 0 && faults.every((fault) => isPendingCut(fault, view)))
     return { kind: 'pendingCut', nodeIds: faults.map(({ nodeId }) => nodeId) };
   if (!isPast && isRealDiskFull(view)) return { kind: 'realDiskFull' };
-  return latestChange(view) ?? { kind: 'none' };
+  const { experiment, nodes } = view;
+  if (experiment?.stage === 'writing') {
+    const { victim, acknowledged } = experiment;
+    // The kill is recorded before the next stage, which a slow replay makes visible.
+    if (nodes.some(({ process }) => process.nodeId === victim && process.state !== 'crashed'))
+      return { kind: 'progress', victim, acknowledged };
+  }
+  const since = stalledSince(view);
+  return currentIncident(view) ?? (since === null ? { kind: 'none' } : { kind: 'stall', since });
+}
+
+/** Returns the latest incident, unless it is outdated. */
+export function currentIncident(view: ClusterView): IncidentCause | null {
+  const incident = incidentStatus(view);
+  if (incident === undefined || isOutdated(incident, view)) return null;
+  // A further fault shows a dismissed incident again.
+  return { kind: 'fault', key: `${view.clusterId} ${incident.faults.at(-1)?.at}`, incident };
+}
+
+/** A later fault, exit, long outage or leadership transfer outdates a finished incident that has lost nothing. */
+function isOutdated(incident: IncidentStatus, view: ClusterView): boolean {
+  if (incident.endedAt === null || lossIn(incident) !== null) return false;
+  const observedUntil = Math.max(incident.endedAt, incident.observations.at(-1)?.at ?? 0);
+  const hasOutage = view.outages?.some(
+    ({ from, to }) => from > observedUntil && (to ?? view.at) - from >= outageMsMin(paceOf(view)),
+  );
+  return hasOutage || view.feed.some((item) => item.at > observedUntil && isDisruption(item));
+}
+
+/** A node that was just added is reported as stopped before its first start. */
+function isShutDown({ state, exit }: ProcessView): boolean {
+  return state === 'stopped' && exit !== null;
+}
+
+function isDisruption(item: FeedItem): boolean {
+  if (item.source === 'process')
+    return isSuspended(item) || item.process.state === 'crashed' || isShutDown(item.process);
+  if (item.source !== 'node') return false;
+  const { event } = item;
+  if (event.type === 'faultsChanged') return event.faults.disk.length + event.faults.links.length > 0;
+  return event.type === 'transferStarted';
 }
 
 function abortOf(
@@ -89,13 +141,11 @@ function abortOf(
 }
 
 function isCausedBy(killedAt: number | undefined, cause: Cause): boolean {
-  if (killedAt === undefined) return false;
-  if (cause.kind === 'failover') return (cause.gap.firstAcknowledgedAt ?? Infinity) >= killedAt;
-  return cause.kind === 'fault' && cause.incident.faults.some(({ at }) => at >= killedAt);
+  return cause.kind === 'fault' && cause.incident.faults.some(({ at }) => at >= (killedAt ?? Infinity));
 }
 
 function verdictsOf(
-  measured: { availability?: WriteAvailability; loss?: WriteLoss },
+  measured: Partial<FaultVerdict>,
   incident: IncidentStatus | undefined,
   view: ClusterView,
 ): Verdicts {

@@ -8,7 +8,6 @@ import { type ClusterView, type FailoverGap, paceOf } from '../model/cluster-vie
 import {
   electionsOf,
   type FaultResult,
-  failoversOf,
   type InjectedFault,
   outageMsMin,
   type WonElection,
@@ -31,7 +30,7 @@ export interface IncidentStatus extends FaultResult {
 export function incidentStatus(view: ClusterView): IncidentStatus | undefined {
   const incident = view.faultResult;
   if (incident === undefined) return undefined;
-  const { endedAt } = incident;
+  const { startedAt, endedAt } = incident;
   const faults = endedAt === null ? latestFaults(incident, view) : incident.faults;
   if (faults.length === 0) return undefined;
   const activeFaults = faults.filter((fault) => fault.endedAt === null);
@@ -42,7 +41,11 @@ export function incidentStatus(view: ClusterView): IncidentStatus | undefined {
     activeFaults,
     phase: endedAt === null ? phaseOf(incident, activeFaults, view) : 'ended',
     elections: endedAt === null ? latestElections(incident, view) : electionsOf(incident),
-    failovers: failoversOf(incident, view.failovers),
+    failovers: view.failovers.filter(
+      (gap) =>
+        (gap.firstAcknowledgedAt ?? startedAt) >= startedAt &&
+        gap.lastAcknowledgedAt <= (endedAt ?? Infinity),
+    ),
     needsWrites: !isWriting && activeFaults.some(({ awaits }) => awaits === 'write'),
   };
 }

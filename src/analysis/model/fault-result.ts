@@ -11,8 +11,8 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ExitCause } from './exit-cause.ts';
 
 /**
- * One incident. It begins with a fault, and further faults join it until it has ended. The backend does not report
- * incidents for lessons, step mode, sandboxes or attached clusters.
+ * One incident. It begins with a fault or an unexplained failover, and further faults join it until it has ended. Step
+ * mode and sandboxes have no incidents.
  */
 export interface FaultResult {
   /** Increases by one with each incident. */
@@ -25,8 +25,8 @@ export interface FaultResult {
   /** Oldest first. At most OBSERVATIONS_MAX are kept, including the latest elections. */
   observations: readonly FaultObservation[];
   verdict: FaultVerdict;
-  /** Absent in older recordings. */
-  setup?: IncidentSetup;
+  /** Absent if the incident cannot be compared with others: in a lesson, and for a `failover`. */
+  setup?: IncidentSetup | undefined;
 }
 
 export interface WonElection {
@@ -38,24 +38,6 @@ export interface WonElection {
 export function electionsOf({ observations }: FaultResult): WonElection[] {
   return observations.flatMap((each) =>
     each.kind === 'leaderElected' ? { term: each.term, winner: each.nodeId, at: each.at } : [],
-  );
-}
-
-/** The part of a FailoverGap that relates it to an incident. */
-export interface FailoverSpan {
-  id: number;
-  lastAcknowledgedAt: number;
-  firstAcknowledgedAt: number | null;
-}
-
-/** Returns the failovers that overlap the incident. */
-export function failoversOf<Gap extends FailoverSpan>(
-  { startedAt, endedAt }: FaultResult,
-  failovers: readonly Gap[],
-): Gap[] {
-  return failovers.filter(
-    (gap) =>
-      (gap.firstAcknowledgedAt ?? startedAt) >= startedAt && gap.lastAcknowledgedAt <= (endedAt ?? Infinity),
   );
 }
 
@@ -78,6 +60,8 @@ export type FaultAction = {
   observed?: 'silence' | { code: number | null; signal: string | null };
 } & (
   | { kind: 'kill' | 'stop' | 'pause' | 'powerCut' }
+  /** The leader `nodeId` was replaced without a known fault, as by a transfer. It is the only fault of its incident. */
+  | { kind: 'failover' }
   /** `hadDiverged`: Heal all has emptied the node to repair it. */
   | { kind: 'wipe'; hadDiverged?: true }
   /** `fault.id` is a NamedDiskFault if the fault is predefined. */
@@ -225,8 +209,11 @@ export type WriteAvailability =
 export type WriteLoss =
   /** `checking`: the read-back is due or in progress. `noQuorum`: it waits for a leader that can serve reads. */
   | { kind: 'pending'; reason: 'checking' | 'noQuorum' }
-  /** `noWrites`: the app's clients have no acknowledged write to check. `readFailed`: the read-back is being retried. */
-  | { kind: 'notChecked'; reason: 'noWrites' | 'readFailed' }
+  /**
+   * `noWrites`: the app's clients have no acknowledged write to check. `readFailed`: the read-back is being retried.
+   * `notRecorded`: the recording has no count.
+   */
+  | { kind: 'notChecked'; reason: 'noWrites' | 'readFailed' | 'notRecorded' }
   /**
    * `lost` of `acknowledged` writes were missing when they were read back at `at`. The count covers the writes of the
    * app's own clients from shortly before the first fault until the check, which is repeated after each later phase.

@@ -1,11 +1,5 @@
 // The results of the incidents since the launch, reduced to the values that a comparison needs.
-import {
-  electionsOf,
-  type FailoverSpan,
-  type FaultResult,
-  failoversOf,
-  type IncidentSetup,
-} from './fault-result.ts';
+import { electionsOf, type FaultResult, type IncidentSetup } from './fault-result.ts';
 
 const RESULTS_MAX = 100;
 
@@ -13,20 +7,17 @@ export interface ResultSummary extends Pick<FaultResult, 'id' | 'faults' | 'verd
   setup: IncidentSetup;
   /** How far the term advanced from the first fault to the last election that was won; null if none was won. */
   terms: number | null;
-  failoverIds: readonly number[];
 }
 
 /** Adds or updates the summary of `result`. A result without a setup is omitted. */
 export function withResult(
-  history: readonly ResultSummary[] | undefined,
+  history: readonly ResultSummary[],
   result: FaultResult | null,
-  failovers: readonly FailoverSpan[],
-): readonly ResultSummary[] | undefined {
+): readonly ResultSummary[] {
   if (result?.setup === undefined) return history;
   const { id, faults, verdict, setup } = result;
   const election = electionsOf(result).at(-1);
   const terms = election === undefined ? null : election.term - setup.term;
-  const failoverIds = failoversOf(result, failovers).map((gap) => gap.id);
-  const others = (history ?? []).filter((each) => each.id !== id);
-  return [...others, { id, faults, verdict, setup, terms, failoverIds }].slice(-RESULTS_MAX);
+  const others = history.filter((each) => each.id !== id);
+  return [...others, { id, faults, verdict, setup, terms }].slice(-RESULTS_MAX);
 }

@@ -92,7 +92,7 @@ export class TapeReader {
     // What clients did is no part of the picture.
     if (line.process !== undefined) return [];
     const plain = plainItemOf(line);
-    if (plain !== null) return this.#upgrade.take(plain);
+    if (plain !== null) return this.#upgrade.take(plain, at);
     const nodeId = line.n === undefined ? null : this.nodeId(line.n);
     if (nodeId !== null && line.dropped !== undefined) this.#unsure.add(nodeId);
     if (nodeId !== null && line.last !== undefined) this.#unsure.delete(nodeId);
@@ -136,7 +136,7 @@ export class TapeReader {
   }
 
   #node(nodeId: NodeId, line: TapeLine, at: number): ClusterItem[] {
-    if (line.nodeProcess !== undefined) return this.#upgrade.take(this.#keepProcess(line.nodeProcess));
+    if (line.nodeProcess !== undefined) return this.#upgrade.take(this.#keepProcess(line.nodeProcess), at);
     if (line.event !== undefined) {
       const lateMs = typeof line.lateMs === 'number' ? line.lateMs : 0;
       const event: NodeEvent = { nodeId, sequence: line.sequence ?? 0, at: at - lateMs, event: line.event };
@@ -146,7 +146,9 @@ export class TapeReader {
     const known = this.#statuses.get(nodeId);
     const isOwn =
       line.status?.at !== undefined || (known !== undefined && !profileOf(known).isPartial && !line.life);
-    return isOwn ? this.#upgrade.take(this.#status(nodeId, line, at)) : this.#foreignNode(nodeId, line, at);
+    return isOwn
+      ? this.#upgrade.take(this.#status(nodeId, line, at), at)
+      : this.#foreignNode(nodeId, line, at);
   }
 
   /** The messages that are under way after the last line. They are written into the line of a `frame`. */

@@ -3,15 +3,15 @@
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterItem, ClusterView, FailoverGap, RateSample } from '../model/cluster-view.ts';
+import type { ClusterItem, ClusterView, RateSample } from '../model/cluster-view.ts';
 import { exitCause } from '../model/exit-cause.ts';
 import { foreignStatus } from '../model/external-nodes.ts';
 import type { FaultResult } from '../model/fault-result.ts';
 import type { LessonView } from '../model/lesson-view.ts';
 import { withChanges } from '../model/recording-line.ts';
-import type { ResultSummary } from '../model/result-history.ts';
 import { type AnswerResult, gradeChoice } from '../model/work-summary.ts';
 import { initialView } from '../reducer/reduce.ts';
+import { FailoverIncidents } from './old-failovers.ts';
 import { addCause } from './old-reasons.ts';
 import { changedSilences } from './old-silences.ts';
 import type { Fields } from './row-object.ts';
@@ -46,25 +46,10 @@ export function upgradeLine(line: Fields): void {
   });
   view.samples = view.samples.map((sample) => ({ ...EMPTY_SAMPLE, ...sample }));
   if (view.faultResult) view.faultResult = upgradeResult(view.faultResult);
-  view.results &&= withFailoverIds(view.results, view.failovers);
   view.lesson &&= withSummary(view.lesson);
   if (view.writes !== undefined)
     view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
   line.frame = view;
-}
-
-/** Summaries once named no failovers. Each belongs to the last incident that began before its end. */
-function withFailoverIds(
-  results: readonly ResultSummary[],
-  failovers: readonly FailoverGap[],
-): ResultSummary[] {
-  const incidentOf = ({ firstAcknowledgedAt }: FailoverGap): ResultSummary | undefined =>
-    results.findLast(({ faults }) => faults.some(({ at }) => at <= (firstAcknowledgedAt ?? 0)));
-  return results.map((result) => ({
-    ...result,
-    failoverIds:
-      result.failoverIds ?? failovers.filter((gap) => incidentOf(gap) === result).map(({ id }) => id),
-  }));
 }
 
 /** The answers of a finished lesson were once listed only in its transcript. */
@@ -102,20 +87,26 @@ export class ItemUpgrade {
   /** As recorded. */
   readonly #processes = new Map<NodeId, ProcessView>();
   readonly #statuses = new Map<NodeId, NodeStatus>();
+  readonly #failovers = new FailoverIncidents();
   #damage: readonly OldDamage[] = [];
 
   /** Returns the items that complete the frame. */
-  continueFrom({ nodes, faultResult }: ClusterView): ClusterItem[] {
-    for (const { process, status } of nodes) {
+  continueFrom(frame: ClusterView): ClusterItem[] {
+    for (const { process, status } of frame.nodes) {
       // An old frame lacks the silence that has been inferred.
       if (this.#processes.get(process.nodeId)?.silentSince === undefined)
         this.#processes.set(process.nodeId, process);
       if (status !== null) this.#statuses.set(process.nodeId, status);
     }
-    return this.#moveDamage(faultResult);
+    return [...this.#moveDamage(frame.faultResult), ...this.#failovers.continueFrom(frame)];
   }
 
-  take(item: ClusterItem): ClusterItem[] {
+  /** `at` is the time of the item's line. */
+  take(item: ClusterItem, at: number): ClusterItem[] {
+    return [...this.#upgrade(item), ...this.#failovers.take(item, at)];
+  }
+
+  #upgrade(item: ClusterItem): ClusterItem[] {
     if (item.type === 'cluster') this.#damage = [];
     if (item.type === 'process') {
       this.#processes.set(item.process.nodeId, item.process);
@@ -124,7 +115,7 @@ export class ItemUpgrade {
     if (item.type === 'status') {
       this.#statuses.set(item.status.nodeId, item.status);
       const changed = changedSilences(item.status, this.#statuses, this.#processes.values());
-      return [item, ...changed.flatMap((process) => this.take({ type: 'process', process }))];
+      return [item, ...changed.flatMap((process) => this.#upgrade({ type: 'process', process }))];
     }
     if (item.type === 'sample') return [{ ...item, sample: { ...EMPTY_SAMPLE, ...item.sample } }];
     if (item.type === 'lesson') return [{ ...item, lesson: item.lesson && withSummary(item.lesson) }];

@@ -210,7 +210,7 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       break;
     case 'faultResult':
       draft.faultResult = item.faultResult ?? undefined;
-      draft.results = withResult(draft.results, item.faultResult, draft.failovers);
+      draft.results = withResult(draft.results ?? [], item.faultResult);
       break;
     case 'outages':
       draft.outages = item.outages;

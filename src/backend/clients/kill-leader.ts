@@ -1,13 +1,13 @@
-// The command "Kill leader": an ordinary kill with a writer that runs before and after it. The fault tracker produces the
-// verdict. This file records the progress as `experiment`, and removes the writer's keys. In a series, each
+// The command "Kill leader": an ordinary kill with a writer that runs before and after it. Its result is the
+// kill's incident. This file records only the progress, and removes the writer's keys. In a series, each
 // round also restarts its victim and waits for the incident to end, so that every kill has its own result.
 
 import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { LossCount } from '../../analysis/incident/write-ledger.ts';
 import {
   type ClusterView,
   type FailoverExperiment,
-  type FailoverFindings,
   type FailoverSeries,
   paceOf,
   timingOf,
@@ -42,6 +42,8 @@ interface KillLeaderOptions extends Pick<WriteCheckerOptions, 'onAcknowledged'> 
   /** Receives the findings for the event log. */
   onRemark: (text: string) => void;
 }
+
+type Outcome = LossCount & { victim: NodeId };
 
 interface Run {
   client: WriteCheckerClient;
@@ -87,10 +89,10 @@ export class KillLeader {
     };
     const place = series ? `Stopped in round ${series.round} of ${series.rounds}. ` : '';
     (series ? this.#performRound(run, victim) : this.#perform(run))
-      .then((findings) => {
-        if (!series || series.round === series.rounds) return end({ stage: 'done', ...findings });
+      .then((outcome) => {
+        if (!series || series.round === series.rounds) return end({ stage: 'done', ...outcome });
         run.stopping.signal.throwIfAborted();
-        if (findings.lost > 0) throw new Error('Acknowledged writes were lost.');
+        if (outcome.lost > 0) throw new Error('Acknowledged writes were lost.');
         run.progress = null;
         return this.start({ ...series, round: series.round + 1 });
       })
@@ -133,13 +135,13 @@ export class KillLeader {
     return this.#run;
   }
 
-  async #performRound(run: Run, victim: NodeId): Promise<FailoverFindings> {
+  async #performRound(run: Run, victim: NodeId): Promise<Outcome> {
     const { view } = this.#options;
     if (!hasRecovered(view())) await this.#recover(run, victim);
     run.progress = { stage: 'writing', victim: victimOf(view()) };
-    const findings = await this.#perform(run);
-    await this.#recover(run, findings.victim);
-    return findings;
+    const outcome = await this.#perform(run);
+    await this.#recover(run, outcome.victim);
+    return outcome;
   }
 
   /** Restarts the victim unless the user has done so, and waits until the incident has its verdict. */
@@ -149,10 +151,10 @@ export class KillLeader {
     this.#report(run);
     const state = view().nodes.find(({ process }) => process.nodeId === victim)?.process.state;
     if (killedNode(view()) === victim && state !== 'starting' && state !== 'running') await restart(victim);
-    await this.#until(run, () => hasRecovered(view()) || undefined, 'The cluster did not recover within');
+    await this.#until(run, () => hasRecovered(view()), 'The cluster did not recover within');
   }
 
-  async #perform(run: Run): Promise<FailoverFindings> {
+  async #perform(run: Run): Promise<Outcome> {
     const { view, kill, verify } = this.#options;
     const { writer } = run;
     this.#report(run);
@@ -161,54 +163,41 @@ export class KillLeader {
     const victim = victimOf(view());
     if (run.series) checkUnattendedKill(view());
     const lastId = view().failovers.at(-1)?.id ?? 0;
-    const findGap = () => view().failovers.find(({ id, gapMs }) => id > lastId && gapMs !== null);
     run.progress = { stage: 'electing', victim };
     run.killedAt = wallClockMs();
     await kill(victim);
-    await this.#until(run, findGap);
+    await this.#until(run, () => view().failovers.some(({ id, gapMs }) => id > lastId && gapMs !== null));
     await this.#write(run);
     await writer.stop();
     run.progress = { stage: 'checking', victim };
-    // Writes that had waited may have corrected the gap by now.
-    const { id, toLeader, gapMs } = await this.#until(run, findGap);
-    const keys = await writer.readBack();
-    const counts = await verify(keys);
+    this.#report(run);
+    const count = await verify(await writer.readBack());
     await writer.removeKeys();
-    return {
-      ...keys,
-      ...counts,
-      failoverId: id,
-      victim,
-      successor: toLeader ?? 0,
-      writesStoppedMs: gapMs ?? 0,
-    };
+    return { victim, ...count };
   }
 
   /** Writes for `writingMs`, and until a write has been acknowledged. */
   async #write(run: Run): Promise<void> {
-    const [endsAt, before] = [performance.now() + this.#options.writingMs, run.writer.acknowledged];
+    const endsAt = performance.now() + this.#options.writingMs;
+    const before = run.writer.acknowledged;
     run.stopping.signal.throwIfAborted();
     run.writer.start();
-    await this.#until(
-      run,
-      () => (performance.now() >= endsAt && run.writer.acknowledged > before) || undefined,
-    );
+    await this.#until(run, () => performance.now() >= endsAt && run.writer.acknowledged > before);
   }
 
-  /** Polls `find`. Rejects if the run is stopped, loses its quorum or times out. */
-  async #until<T>(
+  /** Polls `isDone`. Rejects if the run is stopped, loses its quorum or times out. */
+  async #until(
     run: Run,
-    find: () => T | undefined,
+    isDone: () => boolean,
     timeoutText = 'No write was acknowledged for',
-  ): Promise<T> {
+  ): Promise<void> {
     const view = this.#options.view();
     const timeoutMs = timingOf(view).electionTimeoutMs[1] * (paceOf(view) ?? 1);
     const limitMs = Math.max(FAILOVER_MS_MAX, ELECTION_TIMEOUTS_MAX * timeoutMs);
     const endsAt = performance.now() + limitMs;
     while (performance.now() <= endsAt) {
       this.#report(run);
-      const found = find();
-      if (found !== undefined) return found;
+      if (isDone()) return;
       const short = votingSides(this.#options.view()).find(({ up, needed }) => up < needed);
       if (short)
         throw new Error(`Only ${short.up} of ${short.voters.length} nodes were up, which is not a quorum.`);
@@ -248,7 +237,8 @@ function checkUnattendedKill(view: ClusterView): void {
 }
 
 function victimOf(view: ClusterView): NodeId {
-  const [leader, refusal] = [leaderOf(view), killLeaderRefusal(view)];
+  const leader = leaderOf(view);
+  const refusal = killLeaderRefusal(view);
   if (leader === null || refusal !== null) throw new Error(`No node was killed. ${refusal}`);
   return leader.process.nodeId;
 }

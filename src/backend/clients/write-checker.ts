@@ -3,6 +3,7 @@
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { sleep } from '../../../engine/client/timer.ts';
+import type { LossCount } from '../../analysis/incident/write-ledger.ts';
 import type { Acknowledgement } from '../../cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 
@@ -23,18 +24,11 @@ export interface WriteCheckerOptions {
   onAcknowledged: (ack: Acknowledgement) => void;
 }
 
-export interface WriteCounts {
-  acknowledged: number;
-  /** Acknowledged, and not there when read back. */
-  lost: number;
-  /** Writes whose answer never came, and how many of them are there. */
-  unknown: { count: number; written: number };
-}
-
 export class WriteChecker {
   readonly #options: WriteCheckerOptions;
   readonly #acknowledged = new Map<string, string>();
-  readonly #unknown = new Map<string, string>();
+  /** The number of writes with an unknown outcome. */
+  unknown = 0;
   /** Keys of somebody else that look like its own. They are left alone. */
   readonly #foreign = new Set<string>();
   #writesCount = 0;
@@ -58,10 +52,6 @@ export class WriteChecker {
 
   get acknowledged(): number {
     return this.#acknowledged.size;
-  }
-
-  get unknown(): number {
-    return this.#unknown.size;
   }
 
   /** In milliseconds since 1970. Infinite while it rests. */
@@ -96,20 +86,15 @@ export class WriteChecker {
     }
   }
 
-  async readBack(): Promise<WriteCounts> {
-    // Copies, because the scan may miss writes that are acknowledged while it runs.
+  async readBack(): Promise<LossCount> {
+    // A copy, because the scan may miss writes that are acknowledged while it runs.
     const acknowledged = [...this.#acknowledged];
-    const unknown = [...this.#unknown];
     const found = new Map<unknown, unknown>();
     for await (const { key, value } of this.#options.client.scan({ prefix: this.#options.prefix })) {
       found.set(key, value);
     }
-    const isThere = ([key, value]: [string, string]) => found.get(key) === value;
-    return {
-      acknowledged: acknowledged.length,
-      lost: acknowledged.length - acknowledged.filter(isThere).length,
-      unknown: { count: unknown.length, written: unknown.filter(isThere).length },
-    };
+    const keys = acknowledged.flatMap(([key, value]) => (found.get(key) === value ? [] : key));
+    return { acknowledged: acknowledged.length, lost: keys.length, keys };
   }
 
   async removeKeys(deadlineMs?: number): Promise<void> {
@@ -151,7 +136,7 @@ export class WriteChecker {
         this.#options.onAcknowledged({ startedAt, at, nodeId: receipt.nodeId, term: receipt.term });
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
-        if (error.outcome === 'unknown') this.#unknown.set(key, value);
+        if (error.outcome === 'unknown') this.unknown += 1;
       }
       await sleep(ratePerSecond === undefined ? WRITE_INTERVAL_MS : this.#reserveSlotMs(ratePerSecond));
     }

@@ -81,8 +81,8 @@ export function chooseSubject(
 }
 
 /** Returns the time of the latest fault, or 0. Step mode has no incidents, so its faults are read from the event log. */
-export function latestFaultAt({ step, faultResult, feed }: ClusterView): number {
-  if (step === undefined) return faultResult?.faults.at(-1)?.at ?? 0;
+export function latestFaultAt({ step, lesson, faultResult, feed }: ClusterView): number {
+  if (step === undefined) return lesson === null ? (faultResult?.faults.at(-1)?.at ?? 0) : 0;
   const actions = [...faultActions(feed, Infinity, undefined), ...processActions(feed)];
   return Math.max(0, ...actions.filter(({ kind }) => kind === 'fault').map(({ at }) => at));
 }

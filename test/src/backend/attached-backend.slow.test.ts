@@ -105,6 +105,11 @@ test('a member is let lead, and the gap in writes is on the tape', async () => {
   const [gap] = view().failovers;
   expect(gap).toMatchObject({ fromLeader: before, measuredFrom: 'acknowledgement' });
   expect(gap?.gapMs).toBeGreaterThan(0);
+  await waitUntil('the failover has a result', () => view().faultResult !== undefined);
+  expect(view().faultResult).toMatchObject({
+    faults: [{ kind: 'failover', nodeId: before }],
+    verdict: { availability: { kind: 'gap' } },
+  });
   expect(await run('get probe')).toBe('(nil)');
   expect(await run('get taken')).toBe('"1"');
   const tape = await host.call('tape:outline', undefined);

@@ -194,10 +194,9 @@ it('kill the leader: says who leads and for how long writes stopped, and reads e
   const ended = () => view.experiment?.stage === 'done' || view.experiment?.stage === 'stopped';
   await waitUntil('it has counted', ended);
   expect(view.experiment).toMatchObject({ stage: 'done', victim: nodeId, lost: 0 });
-  // Not the last one: on a busy machine leadership may have changed once more meanwhile.
-  const failover = view.failovers.filter(({ fromLeader }) => fromLeader === nodeId).at(-1);
-  expect(view.experiment).toMatchObject({
-    ...{ failoverId: failover?.id, successor: failover?.toLeader, writesStoppedMs: failover?.gapMs },
+  expect(view.faultResult).toMatchObject({
+    faults: [{ kind: 'kill', nodeId }],
+    verdict: { availability: { kind: 'gap' }, loss: { kind: 'checked', lost: 0 } },
   });
   expect(leader().term).toBeGreaterThan(term);
   expect(await run('scan')).toBe(keys);

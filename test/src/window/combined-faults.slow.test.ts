@@ -18,7 +18,7 @@ import { Witness } from './witness.ts';
 
 /** Covers an election and a read-back. The next step still follows within the time of late reports. */
 const STEP_MS = 3500;
-const KINDS = ['isolate', 'isolate', 'isolate', 'partition', 'kill', 'pause', 'mend', 'heal'] as const;
+const KINDS = ['isolate', 'isolate', 'isolate', 'partition', 'kill', 'pause', 'healOne', 'heal'] as const;
 
 type Step = { kind: (typeof KINDS)[number]; nodeId: number };
 type Plan = { nodes: number; hasLoad: boolean; steps: Step[] };
@@ -41,7 +41,7 @@ class Model {
     return up.some((a) => up.filter((b) => !this.faults.has(link(a, b))).length > this.ids.length / 2);
   }
 
-  /** Returns the step's command. `isolate` replaces the partition, as the menu does, and `mend` heals one link. */
+  /** Returns the step's command. `isolate` replaces the partition, as the menu does, and `healOne` heals one link. */
   apply({ kind, nodeId }: Step) {
     const up = this.ids.filter(this.isUp);
     const id = up[nodeId % up.length];
@@ -50,12 +50,12 @@ class Model {
     if (
       kind === 'heal' ||
       up.length <= 1 ||
-      (kind === 'mend' && (cuts.length === 0 || up.length < this.ids.length))
+      (kind === 'healOne' && (cuts.length === 0 || up.length < this.ids.length))
     ) {
       this.faults.clear();
       return { type: 'heal' };
     }
-    if (kind === 'mend') {
+    if (kind === 'healOne') {
       this.faults.delete(cuts[0]);
       return { type: 'healLinks', links: cuts[0].match(/\d/g).map(Number).map(node) };
     }

@@ -24,7 +24,6 @@ const EPISODES_MAX = 4;
 export function whyContext(view: ClusterView): Context {
   return {
     episodes: episodesIn(view.feed),
-    experiment: view.experiment,
     standstill: describeObstacle(view),
     broken: view.judgement?.broken ?? null,
     isSimulated: true,

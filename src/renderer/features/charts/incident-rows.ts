@@ -1,5 +1,5 @@
 // Keeps the incident of the result strip in the charts, also after the view has evicted its samples.
-import { latestChange } from '../../../analysis/incident/changes.ts';
+import { currentIncident } from '../../../analysis/incident/result.ts';
 import type { ClusterView, RateSample } from '../../../analysis/model/cluster-view.ts';
 import { SAMPLE_INTERVAL_MS } from '../../../analysis/reducer/rate-sampler.ts';
 import { type ChartRow, chartRows, ROWS_MAX, thinned } from './chart-data.ts';
@@ -10,8 +10,8 @@ const LEAD_SHARE = 0.08;
 
 /** Returns when the latest result began, or null if there is none or it has been dismissed. */
 export function incidentStart(view: ClusterView, dismissedKey: string | null): number | null {
-  const change = latestChange(view);
-  return change !== null && 'key' in change && change.key !== dismissedKey ? change.startedAt : null;
+  const current = currentIncident(view);
+  return current !== null && current.key !== dismissedKey ? current.incident.startedAt : null;
 }
 
 export interface IncidentRows {

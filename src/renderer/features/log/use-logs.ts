@@ -1,7 +1,7 @@
 // The logs of the nodes at the moment that is shown.
 
 import { useMemo, useSyncExternalStore } from 'react';
-import { latestChange } from '../../../analysis/incident/changes.ts';
+import { currentIncident } from '../../../analysis/incident/result.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { profilesIn } from '../../../analysis/model/reported.ts';
 import { compareLogs, type LogComparison } from '../../../drawings/logs/log-differences.ts';
@@ -28,8 +28,7 @@ export function useLogs(): LogComparison {
 
 function shownLogs(view: ClusterView | null, dismissedKey: string): LogComparison {
   if (view === null) return { ...logsOf({ nodes: [] }), differences: [] };
-  const change = dismissedKey === '' ? null : latestChange(view);
-  return compareLogs(view, change !== null && 'key' in change && change.key === dismissedKey);
+  return compareLogs(view, dismissedKey !== '' && currentIncident(view)?.key === dismissedKey);
 }
 
 function logSource(store: ClusterFeed['store'], dismissedKey: string) {

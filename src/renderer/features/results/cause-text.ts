@@ -6,25 +6,17 @@ import {
   type FailoverGap,
   isExperimentRunning,
 } from '../../../analysis/model/cluster-view.ts';
-import { quorumState } from '../../../analysis/model/quorum.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
 import { REAL_DISK_FULL } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed } from '../../model/text/format.ts';
-import {
-  capitalized,
-  damageNow,
-  faultSentences,
-  faultStory,
-  leadershipNow,
-  partitionClause,
-} from './fault-text.ts';
+import { capitalized, damageNow, faultSentences, faultStory, leadershipNow } from './fault-text.ts';
 import { resultLine } from './result-line.ts';
 
 export interface CauseText {
   /** `state` is a moment without a result. */
-  kind: 'progress' | 'fault' | 'partition' | 'failover' | 'advice' | 'state';
+  kind: 'progress' | 'fault' | 'advice' | 'state';
   /** The result's line, in complete sentences. */
   headline: string;
   /** Sentences, oldest first. */
@@ -41,35 +33,20 @@ export function describeCause(cause: Cause, view: ClusterView): CauseText {
   switch (cause.kind) {
     case 'fault': {
       const { incident } = cause;
+      const causes = incident.faults.filter(({ kind }) => kind !== 'failover');
       return {
         kind: 'fault',
         headline: resultLine(incident, view),
-        story: [
-          ...faultSentences(incident.faults.slice(-STORY_FAULTS_MAX), view),
-          ...faultStory(incident, view),
-        ],
+        story: [...faultSentences(causes.slice(-STORY_FAULTS_MAX), view), ...faultStory(incident, view)],
         gap: incident.failovers.findLast(({ fromTerm, toTerm }) => (toTerm ?? fromTerm) !== fromTerm),
       };
     }
-    case 'partition': {
-      const leaderId = assess(view).leader?.process.nodeId;
-      const hasMajority = leaderId !== undefined && !quorumState(view).withoutMajority.includes(leaderId);
-      const headline = `${partitionClause(cause.sides)}.${hasMajority ? ` ${nodeName(leaderId)} leads the majority.` : ''}`;
-      return { kind: 'partition', headline, story: leadershipNow(view) };
-    }
-    case 'failover': {
-      const { fromLeader, toLeader, gapMs } = cause.gap;
-      const headline =
-        toLeader === null || toLeader === fromLeader
-          ? `Writes ${gapMs === null ? 'stopped' : 'resumed'} under leader ${nodeName(fromLeader)}.`
-          : `${nodeName(toLeader)} took over from ${nodeName(fromLeader)}.`;
-      return { kind: 'failover', headline, story: leadershipNow(view), gap: cause.gap };
-    }
-    case 'progress': {
-      const name = nodeName(cause.victim);
-      const headline = cause.isKilled ? `Leader ${name} was killed.` : `Writing, then killing ${name}.`;
-      return { kind: 'progress', headline, story: [`Acknowledged writes: ${count(cause.acknowledged)}.`] };
-    }
+    case 'progress':
+      return {
+        kind: 'progress',
+        headline: `Writing, then killing ${nodeName(cause.victim)}.`,
+        story: [`Acknowledged writes: ${count(cause.acknowledged)}.`],
+      };
     case 'pendingCut':
       return {
         kind: 'state',

@@ -50,13 +50,13 @@ export function faultSentences(faults: readonly InjectedFault[], view: ClusterVi
     const hasRole =
       fault.wasLeader && (!isPresentTense || assess(view).leader?.process.nodeId === fault.nodeId);
     const namesRole =
-      faults.length === 1 && hasRole && !['corrupt', 'partition', 'link'].includes(fault.kind);
+      faults.length === 1 && hasRole && !['corrupt', 'partition', 'link', 'failover'].includes(fault.kind);
     return `${namesRole ? 'Leader ' : ''}${faultClause(fault, nodeIds)}.`;
   });
 }
 
 /** Names the nodes outside the largest side. */
-export function partitionClause(sides: readonly (readonly NodeId[])[], isOver = false): string {
+function partitionClause(sides: readonly (readonly NodeId[])[], isOver: boolean): string {
   const apart = sides.toSorted((a, b) => a.length - b.length).slice(0, -1);
   if (apart.length !== 1) return `The network ${isOver ? 'had' : 'has'} ${sides.length} partitions`;
   return `${isOver ? subject(apart.flat(), 'was', 'were') : subject(apart.flat(), 'is', 'are')} partitioned`;
@@ -75,7 +75,8 @@ export function capitalized(text: string): string {
 
 function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
   const isOver = fault.endedAt !== null;
-  const [were, is] = [subject(nodeIds, 'was', 'were'), isOver ? 'was' : 'is'];
+  const were = subject(nodeIds, 'was', 'were');
+  const is = isOver ? 'was' : 'is';
   const { observed } = fault;
   if (observed === 'silence') return subject(nodeIds, 'became unresponsive');
   if (observed && exitCause(observed) === 'powerCut') return subject(nodeIds, 'lost power');
@@ -91,6 +92,8 @@ function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
       return `${were} stopped`;
     case 'pause':
       return `${were} paused`;
+    case 'failover':
+      return `Writes stopped under leader ${nodeName(fault.nodeId)}`;
     case 'wipe':
       return fault.hadDiverged
         ? subject(nodeIds, 'had diverged and was emptied', 'had diverged and were emptied')

@@ -20,14 +20,10 @@ export function ResultDetails({ strip, feed }: ResultDetailsProps) {
   const panel = usePanel();
   const { ui } = panel;
   const mode = useMode();
-  const { kind, story, figures, remedies, gap, abortReason } = strip;
+  const { story, figures, remedies, gap, abortReason } = strip;
   const onDisk = hasDiskFiles(mode) ? strip.onDisk : null;
   const lostKeys = hasDiskFiles(mode) && mode.time !== 'past' ? strip.lostKeys : [];
-  const episode = episodesIn(feed).findLast(({ after, linkTroubles }) =>
-    gap === undefined
-      ? kind === 'partition' && linkTroubles.length > 0
-      : gap.toTerm !== gap.fromTerm && after?.term === gap.toTerm,
-  );
+  const episode = gap && episodesIn(feed).findLast(({ after }) => after?.term === gap.toTerm);
   const election = (
     <div className="-mx-4 empty:hidden">{episode && <WhyCard asked={{ episode, item: null }} />}</div>
   );

@@ -8,11 +8,13 @@ import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
 import { deposalOf } from '../../../drawings/election/election-steps.ts';
+import { describeProblems } from '../../model/cluster/health.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { deposalText } from '../../model/text/episodes.ts';
 import {
+  capitalized,
   discardSentence,
   entries,
   entryRange,
@@ -36,7 +38,7 @@ export function resultLine(result: IncidentStatus, view: ClusterView): string {
   const summary = total === 1 ? 'A fault is active.' : `${total} faults are active.`;
   const openings = causes.length > 0 ? [causes.join(' '), summary] : [endingOf(result)];
   return (
-    openings.map((opening) => `${opening} ${outcome}`).find((line) => line.length <= LINE_CHARS_MAX) ??
+    openings.map((opening) => `${opening} ${outcome}`.trim()).find((line) => line.length <= LINE_CHARS_MAX) ??
     outcome
   );
 }
@@ -113,8 +115,10 @@ function endingOf(result: IncidentStatus): string {
   if (fault?.kind === 'partition') return 'The partition has healed.';
   if (fault?.kind === 'link') return 'The network has healed.';
   if (fault?.kind === 'disk' || fault?.kind === 'corrupt') return 'The disk fault has ended.';
-  const [winner, former] = [elections.at(-1)?.winner, formerLeader(result)];
-  if (phase === 'electing')
+  const winner = elections.at(-1)?.winner;
+  const former = formerLeader(result);
+  if (fault?.kind === 'failover' && winner === undefined) return 'Writes have resumed.';
+  if (phase === 'electing' && fault?.kind !== 'failover')
     return `${subject(
       faults.map(({ nodeId }) => nodeId),
       'is',
@@ -157,6 +161,9 @@ function recoveryOf(result: IncidentStatus, view: ClusterView): string {
   if (truncated)
     return `${nodeName(truncated.nodeId)} discarded ${entries(truncated.entries, 'uncommitted ')}.`;
   if (caughtUp.length > 0) return `${subject(caughtUp, 'has', 'have')} caught up.`;
+  // What caused such a failover may still be in effect.
+  const [problem] = describeProblems(view);
+  if (faults[0]?.kind === 'failover') return problem === undefined ? '' : `${capitalized(problem)}.`;
   return elections.length > 0 ? 'The cluster has recovered.' : 'No election was needed.';
 }
 

@@ -10,7 +10,7 @@ import { useActions, useAttached, useView } from '../../store/panel-context.tsx'
 export function AttachedHead() {
   const actions = useActions();
   const attached = useAttached();
-  const gapMs = useView((view) => view.failovers.at(-1)?.gapMs ?? null);
+  const availability = useView(({ faultResult }) => faultResult?.verdict.availability);
   const recovery = useView(recoveryHint);
   if (attached === null) return <div className="flex-1" />;
   const { engine, target, canDetach } = attached;
@@ -28,9 +28,9 @@ export function AttachedHead() {
         <p className="text-dim">
           {recovery !== null
             ? `No quorum: restart or reconnect the missing nodes. ${recovery}`
-            : gapMs === null
+            : availability?.kind !== 'gap'
               ? 'Read-only. Any change to the cluster needs your confirmation.'
-              : `The leader changed. Writes were unavailable for ${milliseconds(gapMs)}.`}
+              : `The leader changed. Writes were unavailable for ${milliseconds(availability.totalMs)}.`}
         </p>
       </div>
     </div>

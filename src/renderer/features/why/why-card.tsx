@@ -5,7 +5,6 @@ import { type ReactNode, useRef } from 'react';
 import { useShallow } from 'zustand/react/shallow';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
-import { killLeaderCount } from '../../../shared/failover-experiment.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
 import { describeObstacle } from '../../model/text/obstacle.ts';
@@ -38,8 +37,6 @@ export function WhyCard({ asked }: { asked: Question }) {
 function useAnswer(asked: Question): { episode: Episode; explanation: Explanation | null } {
   const at = useCluster(({ pastAt }) => pastAt ?? Number.POSITIVE_INFINITY);
   const feed = useView((view) => view.feed);
-  const experiment = useView((view) => view.experiment);
-  const writeCount = useView(killLeaderCount);
   const knownSince = useView(timingKnownSince);
   const standstill = useView(useShallow(describeObstacle));
   const judged = useView((view) => view.judgement?.broken ?? null);
@@ -57,7 +54,7 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   if (kept !== null && at < kept.at) return kept;
   const explanation = explain(
     { ...asked, episode },
-    { episodes, experiment, writeCount, standstill, broken, isSimulated, timingKnownSince: knownSince },
+    { episodes, standstill, broken, isSimulated, timingKnownSince: knownSince },
   );
   last.current = { asked, at, episode, explanation };
   return last.current;

@@ -1,17 +1,17 @@
 // What clients noticed of an election.
 
-import type { FailoverFindings, FailoverGap } from '../../../analysis/model/cluster-view.ts';
+import type { FailoverGap } from '../../../analysis/model/cluster-view.ts';
 import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import { counted } from '../../../shared/console/counted.ts';
 import { spanWords } from '../text/episodes.ts';
-import { atPace, count } from '../text/format.ts';
+import { atPace } from '../text/format.ts';
 import type { Context } from './explanation.ts';
 import { liesBefore } from './lying-disks.ts';
 
 export function clientsWords({ failover }: ElectionFacts, context: Context): string | null {
-  const { experiment, standstill } = context;
+  const { standstill } = context;
   if (failover === null) return null;
-  const { id, gapMs, measuredFrom, writes } = failover;
+  const { gapMs, measuredFrom, writes } = failover;
   if (gapMs === null) {
     const lies = liesBefore(failover.lastAcknowledgedAt, context);
     const isLost = standstill?.cause === 'lostEntries' || standstill?.cause === 'diverged';
@@ -26,9 +26,8 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
     measuredFrom === 'acknowledgement'
       ? `No write was acknowledged for ${spanWords(gapMs)}${atPace(failover)}.`
       : `After the loss of the leader was detected, no write could be acknowledged for about ${spanWords(gapMs)}${atPace(failover)}.`;
-  const isIts = experiment?.stage === 'done' && experiment.failoverId === id;
   const waited = writes === undefined ? [] : waitedWords(writes);
-  return [gap, ...waited, ...(isIts ? lossWords(experiment, context) : [])].join(' ');
+  return [gap, ...waited].join(' ');
 }
 
 function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['writes']>): readonly string[] {
@@ -37,10 +36,4 @@ function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['wri
     ...(unknown === 0 ? [] : [`${counted(unknown, 'write')} timed out (outcome unknown).`]),
     ...(failed === 0 ? [] : [`${counted(failed, 'request')} failed without any effect.`]),
   ];
-}
-
-function lossWords({ unknown }: FailoverFindings, { writeCount }: Context): readonly string[] {
-  const there = `${count(unknown.count)} of the test's writes timed out, of which ${count(unknown.written)} ${unknown.written === 1 ? 'was' : 'were'} committed.`;
-  const lost = writeCount && `${count(writeCount.lost)} of ${count(writeCount.acknowledged)}`;
-  return [...(lost ? [`Acknowledged writes lost: ${lost}.`] : []), ...(unknown.count === 0 ? [] : [there])];
 }

@@ -59,7 +59,7 @@ export interface Explanation {
 }
 
 /**
- * What an explanation may look up beside the episode: the others, the last experiment, what keeps the cluster from writing now,
+ * What an explanation may look up beside the episode: the others, what keeps the cluster from writing now,
  * and the promise that the judges have found broken.
  */
 export interface Context {
@@ -69,9 +69,6 @@ export interface Context {
   timingKnownSince?: number | undefined;
   episodes: readonly Episode[];
   standstill: ObstacleText | null;
-  experiment: ClusterView['experiment'];
-  /** The count of the experiment's incident. */
-  writeCount?: { acknowledged: number; lost: number } | null;
   broken: Judgement['broken'];
 }
 

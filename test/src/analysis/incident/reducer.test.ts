@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { IncidentReducer } from '../../../../src/analysis/incident/reducer.ts';
 import { WriteLedger } from '../../../../src/analysis/incident/write-ledger.ts';
-import { killed, START, viewAfter } from '../../renderer/sample-view.ts';
+import { failoverOf, killed, START, viewAfter } from '../../renderer/sample-view.ts';
 
 /** Returns a reducer in an incident with a killed follower, and the verdict that it has recorded last. */
 function afterKill() {
@@ -57,4 +57,42 @@ it('removes a result that was dismissed before its last read-back, once that fin
   expect(last('faultResult')).toMatchObject({ endedAt: START + 400 });
   readBack(700);
   expect([last('dataLoss'), last('faultResult')]).toEqual([null, null]);
+});
+
+const failover = { type: 'failover', failover: failoverOf() };
+
+it('opens an incident for a failover that no fault explains, and a new one for the next fault', () => {
+  const { step, last } = afterKill();
+  const view = viewAfter(failover);
+  step({ type: 'interrupt' });
+  step({ type: 'view', view, items: [failover] }, 200);
+  expect(last('faultResult')).toMatchObject({
+    startedAt: START,
+    faults: [{ kind: 'failover', nodeId: 1, endedAt: START + 200 }],
+    setup: undefined,
+  });
+  step({ type: 'fault', faultId: 2, action: { kind: 'kill', nodeId: 3 } }, 210);
+  expect(last('faultResult').faults).toMatchObject([{ kind: 'kill' }]);
+});
+
+it('does not report a failover again after its incident is closed', () => {
+  const { step, last } = afterKill();
+  const view = viewAfter(failover, { type: 'process', process: killed(3) });
+  step({ type: 'view', view, items: [failover] }, 200);
+  expect(last('faultResult').faults).toMatchObject([{ kind: 'kill' }]);
+  step({ type: 'interrupt' }, 300);
+  step({ type: 'view', view, items: [failover] }, 400);
+  expect(last('faultResult')).toBeNull();
+});
+
+it('reports the faults of a lesson apart from the user’s, and not for comparison', () => {
+  const { step, last } = afterKill();
+  const show = (lesson) =>
+    step({ type: 'view', view: { ...viewAfter(), faultResult: last('faultResult'), lesson }, items: [] });
+  show({ ended: null });
+  expect(last('faultResult')).toBeNull();
+  step({ type: 'fault', faultId: 2, action: { kind: 'kill', nodeId: 2 } });
+  expect(last('faultResult')).toMatchObject({ faults: [{ nodeId: 2 }], setup: undefined });
+  show(null);
+  expect(last('faultResult')).toBeNull();
 });

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { Playback } from '../../../../src/playback/playback.ts';
+import { replayStripOf } from '../../../../src/renderer/features/results/strip-content.ts';
 import { healthOf } from '../../../../src/renderer/model/cluster/health.ts';
 import {
   failoverOf,
@@ -85,13 +86,6 @@ test.each(['frame', 'line'])('a finished lesson in a %s is graded from its trans
   expect(summaryOf(null)).toBeUndefined();
 });
 
-test('a failover belongs to the last summarized incident that began before its end', () => {
-  const results = [0, 50, 900].map((ms, id) => ({ id, faults: [{ at: START + ms }], verdict }));
-  const failovers = [failoverOf({ id: 7, firstAcknowledgedAt: START + 200 })];
-  const view = play({ results, failovers }).viewAt(START);
-  expect(view.results.map(({ failoverIds }) => failoverIds)).toEqual([[], [7], []]);
-});
-
 test('a sample gains the metrics that it lacks', () => {
   const playback = play({ samples: [{ at: START }] }, { t: 1, sample: { sample: { at: START + 1 } } });
   expect(playback.viewAt(playback.to).samples).toMatchObject([{ sync: [] }, { sync: [] }]);
@@ -122,4 +116,46 @@ test('a leader that a follower misses is silent since its last status', () => {
   const playback = play({}, statusLine(10, 1, leading(true)), statusLine(6000, 3, orphaned));
   const silences = playback.viewAt(playback.to).nodes.map(({ process }) => process.silentSince);
   expect(silences).toEqual([START + 10, undefined, undefined]);
+});
+
+const failoverLine = (t: number, changes = {}) => ({ t, failover: { failover: failoverOf(changes) } });
+const done = { stage: 'done', failoverId: 1, acknowledged: 214, lost: 2 };
+const shown = (playback: Playback, at = playback.to) =>
+  replayStripOf(playback.viewAt(at), at).figures.map(({ label, value }) => `${label} ${value}`);
+const OUTAGE = 'Writes unavailable for 184 ms';
+const LOST = 'Acknowledged writes lost';
+
+test.each([
+  ['alone', {}, [failoverLine(190)], [OUTAGE, `${LOST} Not checked`]],
+  [
+    'with the count of Kill leader',
+    {},
+    [failoverLine(190), { t: 1300, experiment: { experiment: done } }],
+    [OUTAGE, `${LOST} 2 of 214`],
+  ],
+  ['in a frame', { failovers: [failoverOf()], experiment: done }, [], [OUTAGE, `${LOST} 2 of 214`]],
+  [
+    'without writes',
+    { outages: [] },
+    [failoverLine(190)],
+    ['Without a leader for ≤ 184 ms', `${LOST} Not checked`],
+  ],
+  [
+    'after an earlier incident',
+    { faultResult: old({ endedAt: START - 9000 }) },
+    [failoverLine(190, { gapMs: 50 })],
+    ['Writes unavailable for 50.0 ms', `${LOST} Not checked`],
+  ],
+])('a failover %s has a result', (_, frame, lines, figures) => {
+  expect(shown(play(frame, ...lines))).toEqual(figures);
+});
+
+test('a failover keeps the recorded verdicts of its incident, and does not return after it', () => {
+  const playback = play(
+    { faultResult: old({ faults: [{ kind: 'kill', nodeId: 3, at: START, endedAt: null }] }) },
+    failoverLine(190, { gapMs: 50 }),
+    { t: 300, faultResult: { faultResult: null } },
+    failoverLine(500, { gapMs: 60 }),
+  );
+  expect([shown(playback, START + 200), shown(playback)]).toEqual([[OUTAGE, `${LOST} 0 of 90`], []]);
 });

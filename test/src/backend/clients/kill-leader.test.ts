@@ -89,29 +89,17 @@ function sampleCluster() {
   return { runner, client, keys, remarks, happen, onKill, ended, view: () => view };
 }
 
-test('it says who leads, for how long writes stopped, and that nothing was lost; then its keys are gone', async () => {
+test('it verifies its writes, and then removes only its own keys', async () => {
   const { runner, keys, remarks, ended, view } = sampleCluster();
   keys.set('mine', 'stays');
   runner.start();
   expect(() => runner.start()).toThrow('already running');
   await ended();
   const { experiment } = view();
-  expect(experiment).toMatchObject({ stage: 'done', victim: 1, successor: 2, writesStoppedMs: 71, lost: 0 });
+  expect(experiment).toMatchObject({ stage: 'done', victim: 1, lost: 0 });
   expect(experiment?.stage === 'done' && experiment.acknowledged).toBeGreaterThan(10);
   expect(remarks).toEqual([]);
   expect([...keys]).toEqual([['mine', 'stays']]);
-});
-
-test('a gap that turns out to be longer is told as the top bar tells it', async () => {
-  const { runner, client, happen, ended, view } = sampleCluster();
-  const { get } = client;
-  client.get = (key) => {
-    for (const gap of view().failovers) happen({ type: 'failover', failover: { ...gap, gapMs: 290 } });
-    return get(key);
-  };
-  runner.start();
-  await ended();
-  expect(view().experiment).toMatchObject({ writesStoppedMs: 290 });
 });
 
 test('an acknowledged write that is gone, and one that is changed, are counted as lost', async () => {
@@ -128,7 +116,7 @@ test('an acknowledged write that is gone, and one that is changed, are counted a
   expect(view().experiment).toMatchObject({ stage: 'done', lost: 2 });
 });
 
-test('a write without an answer is unknown, whether it is there or not', async () => {
+test('a write without a reply is not lost, whether or not it was applied', async () => {
   const { runner, client, keys, ended, view } = sampleCluster();
   const { set } = client;
   let unanswered = 0;
@@ -148,7 +136,7 @@ test('a write without an answer is unknown, whether it is there or not', async (
   };
   runner.start();
   await ended();
-  expect(view().experiment).toMatchObject({ stage: 'done', lost: 0, unknown: { count: 2, written: 1 } });
+  expect(view().experiment).toMatchObject({ stage: 'done', lost: 0 });
 });
 
 test('it ends when a person stops it, when the majority goes, and without a word when the cluster begins anew', async () => {

@@ -23,6 +23,6 @@ test('the headline names the new leader during the partition', () => {
   const at = wins[1].at + 500;
   const [before, after] = wins.map(({ item }) => item.event.nodeId);
   expect(replayStripOf(playback.viewAt(at), at).headline).toBe(
-    `n${before} is partitioned. n${after} leads the majority.`,
+    `n${after} took over from n${before}. Partitioned: n${before} isolated.`,
   );
 });

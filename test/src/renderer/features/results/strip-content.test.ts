@@ -7,7 +7,7 @@ import { replayStripOf, stripOf } from '../../../../../src/renderer/features/res
 import { cardContent } from '../../../../../src/renderer/features/topology/card-content.ts';
 import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
 import { quorumOf } from '../../../../../src/renderer/model/cluster/partition-sides.ts';
-import { killLeaderCount, killLeaderRefusal } from '../../../../../src/shared/failover-experiment.ts';
+import { killLeaderRefusal } from '../../../../../src/shared/failover-experiment.ts';
 import {
   failoverOf,
   killed,
@@ -145,15 +145,7 @@ test('a later election keeps the result of a kill', () => {
 test('a later shutdown without a reported transfer, as of etcd, ends the result of a kill', () => {
   const at = START + 9000;
   const stopped = node(1, { state: 'stopped', at, exit: { code: 0, signal: null, reason: '', at } });
-  const failover = failoverOf({
-    fromLeader: 1,
-    toLeader: 2,
-    lastAcknowledgedAt: at,
-    firstAcknowledgedAt: at + 184,
-  });
-  expect(stripOf(viewAfter(incident(), stopped, { type: 'failover', failover })).headline).toBe(
-    'n2 took over from n1.',
-  );
+  expect(stripOf(viewAfter(incident(), stopped)).figures).toEqual([]);
 });
 
 const stoppedTest = (killedAt?: number) => ({
@@ -264,25 +256,6 @@ test('an incident names only the failovers that overlap it', () => {
   });
 });
 
-test('a failover without writes is not called an outage', () => {
-  const view = viewAfter(
-    { type: 'failover', failover: failoverOf({ gapMs: 184 }) },
-    { type: 'outages', outages: [] },
-  );
-  expect(stripOf(view).figures).toMatchObject([{ label: 'Without a leader for', value: '≤ 184 ms' }]);
-});
-
-test('a replay reports time without a leader only once the leader is lost', () => {
-  const gap = { fromLeader: 1, fromTerm: 4, toLeader: null, gapMs: null, firstAcknowledgedAt: null };
-  const items = [
-    { type: 'failover', failover: failoverOf(gap) },
-    { type: 'outages', outages: [] },
-  ];
-  expect(replayStripOf(viewAfter(...items), START).figures).toEqual([]);
-  const lost = viewAfter(...items, { type: 'process', process: killed(1) });
-  expect(replayStripOf(lost, START).figures).toMatchObject([{ label: 'Without a leader for' }]);
-});
-
 test('exit code 66 is reported as a lost directory', () => {
   const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'dataLost', code: 66 }];
   expect(stripOf(viewAfter(incident({ observations }))).story[1]).toMatch(/directory or log disappeared/);
@@ -314,18 +287,6 @@ test('an open outage continues the total and is not shown as recovered', () => {
     tone: 'warn',
     figures: [{ value: '700 ms' }, {}],
   });
-});
-
-test('Kill leader has the count of its incident', () => {
-  const failover = failoverOf({ firstAcknowledgedAt: START + 184 });
-  const experiment = { stage: 'done', failoverId: failover.id, acknowledged: 20, lost: 0 };
-  const items = [
-    { type: 'failover', failover },
-    { type: 'experiment', experiment },
-  ];
-  expect(killLeaderCount(viewAfter(...items)).acknowledged).toBe(20);
-  const setup = { nodes: 3, term: 1, pace: 1, timing: null };
-  expect(killLeaderCount(viewAfter(...items, incident({ setup }))).acknowledged).toBe(90);
 });
 
 const DIVERGED = seen('alarmRaised', 2, { alarm: 'diverged' });
@@ -369,7 +330,7 @@ test('Kill leader does not show the verdicts of an earlier incident', () => {
     figures: [],
   });
   expect(stripOf(viewAfter(earlier, killLeaderAt('electing'), node(2, killed(2))))).toMatchObject({
-    headline: 'Leader n2 was killed.',
+    headline: 'n2 is down.',
     figures: [],
   });
 });
@@ -394,14 +355,6 @@ test('the length of an open outage is not announced', () => {
   expect(stripOf(blocked).announcement).toMatch(
     /Writes are unavailable\. Acknowledged writes lost: 0 of 90$/,
   );
-});
-
-test('a failover does not return as the result after its incident is closed', () => {
-  const setup = { nodes: 3, term: 1, pace: 1, timing: null };
-  const closed = [incident({ setup }), { type: 'faultResult', faultResult: null }];
-  const failoverAt = (at) => ({ type: 'failover', failover: failoverOf({ id: at, lastAcknowledgedAt: at }) });
-  expect(stripOf(viewAfter(failoverAt(START), ...closed)).kind).toBe('advice');
-  expect(stripOf(viewAfter(...closed, failoverAt(START + 100))).kind).toBe('failover');
 });
 
 test('a power cut does not report discarded entries before they are counted', () => {

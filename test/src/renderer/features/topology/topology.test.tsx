@@ -8,7 +8,7 @@ import { Topology } from '../../../../../src/renderer/features/topology/topology
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { settled } from '../../hand-turned-host.ts';
 import { closePanels, openPanel } from '../../open-panel.tsx';
-import { failoverOf, killed, processOf, START, statusItem } from '../../sample-view.ts';
+import { killed, processOf, START, statusItem } from '../../sample-view.ts';
 
 function Stage() {
   return useCluster(({ view }) => view !== null) ? (
@@ -39,21 +39,30 @@ const cut = (...peers: number[]) => ({
     (peer) => ({ id: `cut-${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const,
   ),
 });
-const failover = failoverOf({ id: 1, toLeader: 2, toTerm: 5, gapMs: 184, firstAcknowledgedAt: START });
-const findings = { failoverId: 1, victim: 1, successor: 2, writesStoppedMs: 184, acknowledged: 214, lost: 0 };
+const faultResult = {
+  id: 1,
+  startedAt: START,
+  endedAt: START,
+  faults: [{ kind: 'kill', nodeId: 1, at: START, wasLeader: true, endedAt: START }],
+  observations: [{ kind: 'leaderElected', nodeId: 2, term: 5, at: START + 1000 }],
+  verdict: {
+    availability: { kind: 'gap', totalMs: 184, count: 1 },
+    loss: { kind: 'checked', acknowledged: 214, lost: 0, at: START },
+  },
+};
 const FAILOVER = [
   { type: 'process', process: killed(1) },
   leads(2, 5),
-  { type: 'failover', failover },
-  { type: 'experiment', experiment: { stage: 'done', ...findings, unknown: { count: 0, written: 0 } } },
+  { type: 'faultResult', faultResult },
+  { type: 'experiment', experiment: { stage: 'done', victim: 1, acknowledged: 214, lost: 0 } },
 ] as const;
 
 test('Kill leader runs the test, which can be stopped and ends with a verdict', async () => {
   const { bridge, happen } = await openPanel(<Stage />);
   await press('Kill leader');
   expect(bridge.commands).toEqual([{ type: 'killLeader' }]);
-  happen({ type: 'experiment', experiment: { stage: 'electing', victim: 1, acknowledged: 1 } });
-  expect(strip()).toContain('n1 was killed. Acknowledged writes: 1');
+  happen({ type: 'experiment', experiment: { stage: 'writing', victim: 1, acknowledged: 1 } });
+  expect(strip()).toContain('then killing n1. Acknowledged writes: 1');
   await press('Stop');
   expect(bridge.commands.at(-1)).toEqual({ type: 'killLeaderStop' });
   happen(...FAILOVER);
@@ -81,9 +90,13 @@ test('a dismissed result stays dismissed when the stage is mounted again', async
 
 test('a partition shows its sides and the stale leader, and healing removes its cuts', async () => {
   const { bridge, happen } = await openPanel(<Stage />);
-  happen(statusItem(1, { raft: { role: 'leader' }, faults: cut(2, 3) }), leads(2, 5));
+  const faults = [{ kind: 'partition', nodeId: 1, groups: [[1], [2, 3]], at: START, endedAt: null }];
+  happen(statusItem(1, { raft: { role: 'leader' }, faults: cut(2, 3) }), leads(2, 5), {
+    type: 'faultResult',
+    faultResult: { ...faultResult, faults, endedAt: null },
+  });
   expect(strip()).toMatch(/^n1 is partitioned/);
-  expect(await why()).toMatch(/^n2 is the leader of term 5. n1 is a stale leader/);
+  expect(await why()).toMatch(/n2 was elected in term 5. n1 is a stale leader/);
   expect(screen.getByTestId('node-1').textContent).toContain('stale leader');
   await press('Dismiss the result');
   expect(strip()).not.toContain('stale leader');

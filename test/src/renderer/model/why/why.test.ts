@@ -112,26 +112,6 @@ test('a killed leader: who was first among equals, and how long clients waited',
   expect(clients).toBe('No write was acknowledged for 766 ms.');
 });
 
-test('what an experiment has counted is said of its own failover alone, whoever led before and after', () => {
-  const episodes = episodesOf(recordedFeed('leader-killed'));
-  const episode = episodes.find(({ kind }) => kind === 'election') as Episode;
-  const told = episode.items.findLast((item) => item.source === 'failover');
-  const failoverId = told?.source === 'failover' ? told.failover.id : 0;
-  const clients = (counted: number) => {
-    const experiment = {
-      ...{ stage: 'done' as const, failoverId: counted, writesStoppedMs: 766 },
-      ...{ victim: episode.before?.leaderId ?? 0, successor: episode.after?.leaderId ?? 0 },
-      ...{ acknowledged: 680, lost: 0, unknown: { count: 0, written: 0 } },
-    };
-    return explain(
-      { episode, item: null },
-      { ...CALM, episodes, experiment, writeCount: { acknowledged: 700, lost: 0 } },
-    )?.clients;
-  };
-  expect(clients(failoverId)).toContain('Acknowledged writes lost: 0 of 700.');
-  expect(clients(failoverId + 1)).toBe('No write was acknowledged for 766 ms.');
-});
-
 test('a leader that chose its successor, and one that let nobody take over', () => {
   expect(election('handed-over')).toMatchObject({
     question: 'Why is n1 the leader in place of n2?',

@@ -1,0 +1,110 @@
+// Gives an incident to each failover that was recorded without one: by a release before 0.11.0, or by a chaos test. It is
+// part of upgrade.ts.
+import { LINGER_MS } from '../incident/reducer.ts';
+import type { ClusterItem, ClusterView, FailoverExperiment, FailoverGap } from '../model/cluster-view.ts';
+import type { FaultResult, Outage, WriteAvailability, WriteLoss } from '../model/fault-result.ts';
+
+/** Recorded incidents have IDs from 1. */
+const DERIVED_ID = 0;
+
+/** Kill leader once had a count of its own, for the failover `failoverId`. */
+type OldExperiment = FailoverExperiment & { failoverId?: number };
+
+export class FailoverIncidents {
+  #incident: FaultResult | undefined;
+  #gap: FailoverGap | undefined;
+  #outages: readonly Outage[] | undefined;
+  #experiment: OldExperiment | null = null;
+
+  /** Returns the incident that the frame lacks, if any. */
+  continueFrom({
+    faultResult,
+    results,
+    failovers,
+    outages,
+    experiment,
+    step,
+    at,
+  }: ClusterView): ClusterItem[] {
+    if (this.#gap !== undefined) return [];
+    this.#incident = faultResult;
+    this.#gap = failovers.at(-1);
+    this.#outages = outages;
+    this.#experiment = experiment;
+    const hasNoIncidents = faultResult === undefined && results === undefined && step === undefined;
+    return hasNoIncidents ? this.#derive(this.#gap?.firstAcknowledgedAt ?? at) : [];
+  }
+
+  /** Returns the changes of the incident that follow from an item that was recorded at `at`. */
+  take(item: ClusterItem, at: number): ClusterItem[] {
+    const isDerived = this.#incident?.id === DERIVED_ID;
+    switch (item.type) {
+      case 'failover': {
+        const isNew = item.failover.id !== this.#gap?.id;
+        const isCovered = this.#incident !== undefined && at - (this.#incident.endedAt ?? at) <= LINGER_MS;
+        this.#gap = item.failover;
+        if (isNew && (isDerived || !isCovered)) return this.#derive(at);
+        break;
+      }
+      case 'outages':
+        this.#outages = item.outages;
+        break;
+      case 'experiment':
+        this.#experiment = item.experiment;
+        if (item.experiment.stage !== 'done') return [];
+        break;
+      case 'faultResult':
+        this.#incident = item.faultResult ?? undefined;
+        return [];
+      case 'step':
+      case 'cluster':
+        if (!isDerived && item.type === 'step') return [];
+        this.#incident = undefined;
+        return isDerived ? [{ type: 'faultResult', faultResult: null }] : [];
+      default:
+        return [];
+    }
+    return isDerived ? this.#derive(this.#incident?.endedAt ?? at) : [];
+  }
+
+  /** The incident ends at `reportedAt`, because the old leader's exit may be reported after the end of the gap. */
+  #derive(reportedAt: number): ClusterItem[] {
+    if (this.#gap === undefined) return [];
+    const {
+      id,
+      lastAcknowledgedAt: at,
+      firstAcknowledgedAt,
+      fromLeader,
+      fromTerm,
+      toLeader,
+      toTerm,
+    } = this.#gap;
+    const endedAt = firstAcknowledgedAt === null ? null : reportedAt;
+    const test = this.#experiment?.failoverId === id && this.#experiment.stage === 'done' && this.#experiment;
+    const loss: WriteLoss = test
+      ? { kind: 'checked', acknowledged: test.acknowledged, lost: test.lost, at: reportedAt }
+      : { kind: 'notChecked', reason: 'notRecorded' };
+    const hasElection = toLeader !== null && toTerm !== null && toTerm !== fromTerm;
+    this.#incident = {
+      id: DERIVED_ID,
+      startedAt: at,
+      endedAt,
+      faults: [{ kind: 'failover', nodeId: fromLeader, at, wasLeader: true, endedAt }],
+      observations: hasElection
+        ? [{ kind: 'leaderElected', nodeId: toLeader, term: toTerm, at: reportedAt }]
+        : [],
+      verdict: { availability: availabilityOf(this.#gap, test ? undefined : this.#outages), loss },
+    };
+    return [{ type: 'faultResult', faultResult: this.#incident }];
+  }
+}
+
+/** If `outages` were recorded, they show whether a write was attempted during the gap. */
+function availabilityOf(
+  { gapMs, lastAcknowledgedAt: since }: FailoverGap,
+  outages: readonly Outage[] | undefined,
+): WriteAvailability {
+  const isIdle = outages?.every(({ to }) => to !== null && to <= since);
+  if (gapMs === null) return { kind: 'unavailable', since, ...(isIdle && { isIdle }) };
+  return isIdle ? { kind: 'noWrites', leaderlessMs: gapMs } : { kind: 'gap', totalMs: gapMs, count: 1 };
+}
