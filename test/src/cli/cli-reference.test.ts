@@ -24,14 +24,27 @@ const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
   attach: { page: 'guides/attach.md', paragraphs: ['The panel opens'] },
   'recording check': { page: 'reference/recording-checks.md', paragraphs: ['A recording has', 'Rules'] },
   serve: { page: 'operations/deploying.md', paragraphs: ['Give every', 'Once the cluster', 'Listening on'] },
-  member: { page: 'operations/membership.md', paragraphs: ['A learner receives'] },
+  member: { page: 'operations/membership.md', paragraphs: ['A learner receives', 'To add a node'] },
   txn: { page: 'reference/json-protocol.md', paragraphs: ['The JSON form'] },
   'bulk-set': { page: 'reference/bulk-input.md', paragraphs: ['Input formats', 'A JSON object'] },
+  'member add': { page: 'operations/membership.md', paragraphs: ['Start the node'] },
+  'member update': { page: 'operations/membership.md', paragraphs: ["A node's --peers"] },
+  'wal verify': { page: 'internals/storage-format.md', paragraphs: ['This command runs'] },
+  'wal repair': { page: 'operations/backup-and-recovery.md', paragraphs: ['Most damage'] },
   session: { page: 'reference/json-protocol.md', paragraphs: ['A write with'] },
-  recover: { page: 'operations/backup-and-recovery.md', paragraphs: ['The command reads'] },
+  recover: {
+    page: 'operations/backup-and-recovery.md',
+    paragraphs: ['The command reads'],
+  },
   lab: { page: 'guides/lab.md', paragraphs: ['For the Raft labs', 'With --workload'] },
   check: { page: 'reference/history-format.md', paragraphs: ['A history has', 'The command also'] },
 };
+
+/** The page shows one example of each command, except for these, whose examples belong together or show a format. */
+const WHOLE_EXAMPLES = ['cluster', 'session', 'completion'];
+
+/** These have only shared options, and the same help as in the console, so they share one table. */
+const PLAIN_KEY_COMMANDS = 'get delete incr append getrange strlen expire ttl persist'.split(' ');
 
 interface OptionGroup {
   name: string;
@@ -55,22 +68,31 @@ function cliReference(): string {
 
 <!-- Generated from the command definitions by "npm run docs:cli". Do not edit. -->
 
-This page contains the help of every command, which \`-h\` and \`--help\` print. Where the help summarizes another page, a link replaces the summary. In a checkout, run the commands as \`npx quorumlab\`.
+This page contains the help of every command, which \`-h\` and \`--help\` print with further examples. Where the help summarizes another page, a link replaces the summary. In a checkout, run the commands as \`npx quorumlab\`.
 
 | Group | Commands |
 |---|---|
 ${index.join('\n')}
 
-\`quorumlab FILE\` opens a recording or runs a lesson. The options \`--endpoints\`, \`--deadline\`, \`--json\` and \`--stale\` can also precede the command, as in \`quorumlab -e 7001 get greeting\`. The exit codes under [quorumlab](#quorumlab) apply to every command that does not list its own.
+\`quorumlab FILE\` opens a recording or runs a lesson. The options \`--endpoints\`, \`--deadline\`, \`--json\` and \`--stale\` can also precede the command, as in \`quorumlab -e 7001 get greeting\`. In \`watch\`, the client option \`--key\` is named \`--key-file\`. The exit codes under [quorumlab](#quorumlab) apply to every command that does not list its own.
 
 ## Shared options
 
 ${groups.map(groupSection).join('\n')}
-${sectionsOf(program, groups).join('\n')}`;
+${sectionsOf(program, groups).join('\n')}
+## Other key commands
+
+These commands work [as in the console](console.md#keys), and have only shared options.
+
+| Command | Options |
+|---|---|
+${commands.flatMap((command) => (PLAIN_KEY_COMMANDS.includes(command.name()) ? rowOf(command, groups) : [])).join('\n')}
+`;
 }
 
 function describeOption(option: Option): string {
-  return `- \`${option.flags}\`: ${new Help().optionDescription(option)}`;
+  // In watch, --key has another meaning.
+  return `- \`${option.flags.replace('--key-file', '--key')}\`: ${new Help().optionDescription(option)}`;
 }
 
 function groupSection({ name, options }: OptionGroup): string {
@@ -89,7 +111,10 @@ function pathOf(command: Command): string[] {
 }
 
 function linkTo(command: Command): string {
-  return `[${command.name()}](#${pathOf(command).join('-')})`;
+  const anchor = PLAIN_KEY_COMMANDS.includes(command.name())
+    ? 'other-key-commands'
+    : pathOf(command).join('-');
+  return `[${command.name()}](#${anchor})`;
 }
 
 /** Returns the help without the shared options and the subcommands, which have sections of their own. */
@@ -127,20 +152,36 @@ function withoutParagraphs(help: string, starts: string[]): string {
     .join('\n\n');
 }
 
+function withFirstExample(help: string): string {
+  return help.replace(/^Examples:\n(.*)(\n.+)*/m, 'Example:\n$1');
+}
+
+function groupsOf(command: Command, groups: OptionGroup[]): OptionGroup[] {
+  const own = command.createHelp().visibleOptions(command).map(describeOption);
+  return groups.filter(({ options }) => options.every((option) => own.includes(describeOption(option))));
+}
+
+function groupLinks(groups: OptionGroup[]): string {
+  return groups.map(({ name }) => `[${name}](#${name.toLowerCase()}-options)`).join(', ');
+}
+
+function rowOf(command: Command, groups: OptionGroup[]): string {
+  const taken = groupsOf(command, groups);
+  expect(helpOf(command, taken), command.name()).not.toContain('Options:');
+  return `| \`${command.name()} ${command.usage().replace('[options] ', '')}\` | ${groupLinks(taken)} |`;
+}
+
 function sectionsOf(command: Command, groups: OptionGroup[]): string[] {
   const path = pathOf(command);
-  const subcommands = subcommandsOf(command);
-  const own = command.createHelp().visibleOptions(command).map(describeOption);
-  const taken = groups.filter(({ options }) =>
-    options.every((option) => own.includes(describeOption(option))),
-  );
-  const links = taken.map(({ name }) => `[${name}](#${name.toLowerCase()}-options)`);
+  const subcommands = subcommandsOf(command).filter((each) => !PLAIN_KEY_COMMANDS.includes(each.name()));
+  const taken = groupsOf(command, groups);
   const summary = SUMMARIES[path.slice(1).join(' ')];
   const notes = [
-    links.length > 0 ? `Shared options: ${links.join(', ')}.\n\n` : '',
+    taken.length > 0 ? `Shared options: ${groupLinks(taken)}.\n\n` : '',
     summary ? `See [docs/${summary.page}](../${summary.page}).\n\n` : '',
   ];
-  const help = withoutParagraphs(helpOf(command, taken), summary?.paragraphs ?? []);
+  const whole = withoutParagraphs(helpOf(command, taken), summary?.paragraphs ?? []);
+  const help = WHOLE_EXAMPLES.includes(command.name()) ? whole : withFirstExample(whole);
   const heading = `${path.length > 2 ? '###' : '##'} ${path.join(' ')}`;
   return [
     `${heading}\n\n${notes.join('')}\`\`\`text\n${help}\n\`\`\`\n`,
