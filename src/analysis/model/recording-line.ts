@@ -187,6 +187,8 @@ export interface TapeLine extends NodeState {
   violation?: string;
   /** What a person did. */
   action?: string;
+  /** The node to which the action has cut the link from `n`. */
+  cutPeer?: number | undefined;
   /** Lines that were thrown away because they came too fast. */
   dropped?: number;
   /** The test process did not run for this many milliseconds before `t`. */

@@ -308,12 +308,12 @@ export class TapeReader {
 const RAFT_FIELDS = ['role', 'term', 'vote', 'commit', 'applied', 'first', 'last', 'log'] as const;
 
 function causeIn(
-  { action, violation, fault, over }: TapeLine,
+  { action, cutPeer, violation, fault, over }: TapeLine,
   nodeId: NodeId | null,
   at: number,
 ): ClusterItem | null {
   const told = { type: 'userAction', at, nodeId } as const;
-  if (action !== undefined) return { ...told, text: action };
+  if (action !== undefined) return { ...told, text: action, cutPeer };
   if (violation !== undefined) return { ...told, text: `Violation: ${violation}` };
   if (fault === undefined) return null;
   return {

@@ -36,9 +36,13 @@ const EMPTY_SAMPLE: RateSample = {
 /** Upgrades the event and the frame of a line in place. Throws if the frame is not a cluster view. */
 export function upgradeLine(line: Fields): void {
   addCause(line.event);
+  addCutPeer(line, line.action);
   if (line.frame === undefined) return;
   const view = { ...EMPTY, ...(line.frame as ClusterView) };
-  if (Array.isArray(view.feed)) for (const item of view.feed) addCause(item?.event);
+  for (const item of Array.isArray(view.feed) ? view.feed : []) {
+    addCause(item?.event);
+    addCutPeer(item, item?.text);
+  }
   view.nodes = view.nodes.map((node) => {
     const complete = (status: NodeStatus | null): NodeStatus | null =>
       status ? withChanges(foreignStatus(status.nodeId, node.process, []), status) : null;
@@ -50,6 +54,12 @@ export function upgradeLine(line: Fields): void {
   if (view.writes !== undefined)
     view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
   line.frame = view;
+}
+
+/** A cut was once recorded only as the text of its action. */
+function addCutPeer(action: Fields, text: unknown): void {
+  const cut = typeof text === 'string' && /^Link n\d+ – n(\d+) cut$/.exec(text);
+  if (cut) action.cutPeer ??= Number(cut[1]);
 }
 
 /** The answers of a finished lesson were once listed only in its transcript. */

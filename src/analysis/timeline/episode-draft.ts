@@ -57,7 +57,6 @@ export interface FaultDraft extends Draft {
     ends: readonly [NodeId, NodeId];
     fault: LinkFault;
     isInherited?: true;
-    isRepeated?: boolean;
   }[];
 }
 
@@ -67,29 +66,6 @@ export function isCut({ fault }: FaultDraft['links'][number]): boolean {
 
 export function isPartition({ links, disks }: FaultDraft): boolean {
   return disks.size === 0 && links.every(isCut);
-}
-
-/**
- * Ends a partition that `next` has replaced. The cuts that both need stay in place, and now belong to `next`. `repeated`
- * has the ends of the links that were cut again for `next`, each as a string.
- */
-export function replacePartition(
-  old: FaultDraft,
-  next: FaultDraft,
-  at: number,
-  repeated: readonly string[],
-): void {
-  if (!isPartition(old) || !isPartition(next)) return;
-  for (const link of old.links.filter(({ id }) => old.inForce.has(id))) {
-    const isRepeated = repeated.includes(String(link.ends));
-    // `next` cuts from the nodes of its own side, so a cut at another node is a duplicate.
-    if (isRepeated || next.items.some(({ nodeId }) => nodeId === link.ends[0])) next.own.add(link.id);
-    for (const nodeId of link.ends) next.nodes.add(nodeId);
-    next.inForce.add(link.id);
-    next.links.push({ ...link, isInherited: true, isRepeated });
-  }
-  old.inForce.clear();
-  old.to = at;
 }
 
 export function draft(kind: EpisodeKind, at: number): Draft {

@@ -20,17 +20,14 @@ import {
   lateOutage,
   nearestDraft,
   type OutageDraft,
-  replacePartition,
   silenceDuring,
 } from './episode-draft.ts';
-import { isRecordedCut, RECORDED_CUT_PREFIX } from './link-faults.ts';
+import { isRecordedCut } from './link-faults.ts';
 
 /** Starts of nodes that are closer together belong to one episode. */
 const STARTS_APART_MS = 5000;
 /** One action reaches all of its nodes within this time, whatever the timing of the cluster. */
 const ACTION_MS = 1500;
-/** A node reports nothing when a cut is repeated, so only the listed command shows that a new partition needs the cut. */
-const CUT_COMMAND = /^Link n(\d+) – n(\d+) cut$/;
 
 type NodeItem = FeedItem & { source: 'node' };
 type Event<Type extends RaftEvent['type']> = RaftEvent & { type: Type };
@@ -44,8 +41,6 @@ export class FeedReader {
   readonly #faults: FaultDraft[] = [];
   /** The faults that each node has now. */
   readonly #inForce = new Map<NodeId, readonly string[]>();
-  /** When a command last cut each link, by its ends. */
-  readonly #cutAt = new Map<string, number>();
   /** Nodes that start, and whether they follow a leader already: etcd may tell that before it is known to run. */
   readonly #starting = new Map<NodeId, boolean>();
   readonly #seen = new Set<NodeId>();
@@ -100,8 +95,7 @@ export class FeedReader {
 
   #read(item: FeedItem): Draft | null {
     if (item.source === 'process') return this.#process(item);
-    const cut = item.source === 'userAction' && CUT_COMMAND.exec(item.text);
-    if (cut) this.#cutAt.set(String(cut.slice(1)), item.at);
+    if (item.source === 'userAction' && item.cutPeer !== undefined) return this.#takeOverCut(item);
     if (item.source !== 'node') return null;
     const { event, nodeId } = item;
     switch (event.type) {
@@ -228,18 +222,12 @@ export class FeedReader {
     this.#inForce.set(nodeId, now);
     const added = now.filter((id) => !before.includes(id));
     const removed = before.filter((id) => !now.includes(id));
-    if (added.length === 0) this.#beginSubset(removed, at);
     const old = this.#faults.findLast(({ inForce }) => before.some((id) => inForce.has(id)));
-    const last = this.#faults.at(-1);
-    // The links of a partition are cut one after the other.
-    const isNext = last !== undefined && (at - last.from < ACTION_MS || at - last.grownAt < ACTION_MS / 5);
-    for (const id of removed) {
-      if (isNext && last.to === null && !id.includes(RECORDED_CUT_PREFIX)) this.#yieldTo(last, id, at);
-      this.#heal(id, at);
-    }
+    for (const id of removed) this.#heal(id, at);
     if (added.length === 0) return old ?? null;
     // A test changes its partitions many times a second, each of them in one step.
-    const isPart = isNext && (!links.some(isRecordedCut) || at - last.grownAt < 1);
+    const last = this.#growingFault(at);
+    const isPart = last !== undefined && (!links.some(isRecordedCut) || at - last.grownAt < 1);
     const fault = isPart ? last : this.#fault(at);
     fault.grownAt = at;
     fault.to = null;
@@ -254,19 +242,30 @@ export class FeedReader {
     return fault;
   }
 
-  /** A partition that needs only existing cuts adds none, so it begins when the first of the other cuts is removed. */
-  #beginSubset(removed: readonly string[], at: number): void {
-    const old = this.#faults.find(({ inForce }) => removed.some((id) => inForce.has(id)));
-    const grownAt = this.#faults.at(-1)?.grownAt ?? at;
-    const repeated = this.#cutSince(Math.max(at - ACTION_MS, grownAt + ACTION_MS));
-    const isKept = ({ id, ends }: FaultDraft['links'][number]): boolean =>
-      !removed.includes(id) && repeated.includes(String(ends));
-    if (old && isPartition(old) && old.links.some(isKept))
-      replacePartition(old, this.#fault(at), at, repeated);
+  /** Returns the last fault if its command may still be in progress. The links of a partition are cut one after the other. */
+  #growingFault(at: number): FaultDraft | undefined {
+    const last = this.#faults.at(-1);
+    return last && (at - last.from < ACTION_MS || at - last.grownAt < ACTION_MS / 5) ? last : undefined;
   }
 
-  #cutSince(since: number): string[] {
-    return [...this.#cutAt].flatMap(([ends, at]) => (at >= since ? ends : []));
+  /** A link that is cut again passes to the new partition, so that the earlier one ends with its other cuts. */
+  #takeOverCut({ at, nodeId, cutPeer }: FeedItem & { source: 'userAction' }): null {
+    let next = this.#growingFault(at);
+    for (const old of this.#faults.filter((fault) => fault !== next && isPartition(fault))) {
+      for (const link of old.links) {
+        const isSame = link.ends.every((id) => id === nodeId || id === cutPeer);
+        if (!isSame || !old.inForce.has(link.id)) continue;
+        this.#heal(link.id, at);
+        next ??= this.#fault(at);
+        next.to = null;
+        next.inForce.add(link.id);
+        next.links.push({ ...link, isInherited: true });
+        for (const id of link.ends) next.nodes.add(id);
+        // A cut at the other end duplicates the one that the node reports.
+        if (link.ends[0] === nodeId) next.own.add(link.id);
+      }
+    }
+    return null;
   }
 
   #fault(at: number): FaultDraft {
@@ -280,15 +279,6 @@ export class FeedReader {
     this.#all.push(fault);
     this.#faults.push(fault);
     return fault;
-  }
-
-  /** A partition replaces another by adding its own cuts, and then removing the others one by one. `id` is such a cut. */
-  #yieldTo(next: FaultDraft, id: string, at: number): void {
-    const old = this.#faults.find((fault) => fault !== next && fault.inForce.has(id));
-    if (old) replacePartition(old, next, at, this.#cutSince(next.from - ACTION_MS / 5));
-    if (!next.links.some((link) => link.id === id && link.isInherited && !link.isRepeated)) return;
-    next.own.delete(id);
-    next.links = next.links.filter((link) => link.id !== id);
   }
 
   #heal(id: string, at: number): void {

@@ -14,7 +14,8 @@ import type { NetworkFaults } from './network-faults.ts';
 import { paced, type Timing } from './timing.ts';
 
 export interface FaultListener {
-  onRemark(text: string, nodeId: NodeId | null): void;
+  /** `cutPeer` is set if the link from the node to that peer has been cut in both directions. */
+  onRemark(text: string, nodeId: NodeId | null, cutPeer?: NodeId): void;
   /** Called right before the user kills or pauses a node, or cuts its power. */
   onDisruption(nodeId: NodeId): void;
   /** Called when Repair has lost entries, and has kept those up to `lastIndex`. */
@@ -195,6 +196,7 @@ export class FaultInjection {
     await node.setFaults({ ...node.faults, links });
     if (isStored || this.#members.isSandbox) this.#members.network.remove(nodeId, fault.id);
     else this.#members.network.add(nodeId, fault);
-    this.#listener.onRemark(`Link ${linkWords(nodeId, fault)}`, nodeId);
+    const isCut = fault.effect.kind === 'cut' && fault.direction === 'both';
+    this.#listener.onRemark(`Link ${linkWords(nodeId, fault)}`, nodeId, isCut ? fault.peer : undefined);
   }
 }

@@ -20,7 +20,7 @@ export type ProcessEvents = Emitter<{
   status: Parameters<AttachedListener['onStatus']>;
   events: Parameters<AttachedListener['onEvents']>;
   gone: [nodeId: NodeId];
-  notice: [text: string, nodeId: NodeId | null];
+  notice: [text: string, nodeId: NodeId | null, cutPeer?: NodeId | undefined];
   /** The user is about to kill or pause the node, or to cut its power. */
   disruption: [nodeId: NodeId];
   truncated: [lastIndex: number];
@@ -66,7 +66,7 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
     listener: {
       // If members cannot be added, the nodes list only the members that the backend has started.
       ...(PROFILES[folder.engine].unsupported.members === undefined ? outsiders.ofOwnNodes : nodes),
-      onRemark: (text, nodeId) => events.emit('notice', text, nodeId),
+      onRemark: (text, nodeId, cutPeer?: NodeId) => events.emit('notice', text, nodeId, cutPeer),
       onDisruption: (nodeId) => events.emit('disruption', nodeId),
       onFault: (action, outcome) => events.emit('fault', action, outcome),
       onTruncated: (lastIndex) => events.emit('truncated', lastIndex),

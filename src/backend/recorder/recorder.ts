@@ -130,8 +130,8 @@ export class Recorder {
   }
 
   /** Adds a message about a user's action to the event log. */
-  readonly notice = (text: string, nodeId: NodeId | null): void =>
-    this.add({ type: 'userAction', at: this.#now(), text, nodeId });
+  readonly notice = (text: string, nodeId: NodeId | null, cutPeer?: NodeId): void =>
+    this.add({ type: 'userAction', at: this.#now(), text, nodeId, ...(cutPeer && { cutPeer }) });
 
   /** Drops one event: the oldest of a pre-vote, or else (false) the one that was to be added. */
   #makeRoom(): boolean {

@@ -159,3 +159,9 @@ test('a failover keeps the recorded verdicts of its incident, and does not retur
   );
   expect([shown(playback, START + 200), shown(playback)]).toEqual([[OUTAGE, `${LOST} 0 of 90`], []]);
 });
+
+test('the text of an action names the link that it has cut', () => {
+  const feed = [{ id: 1, at: START, source: 'userAction', nodeId: 1, text: 'Link n1 – n2 cut' }];
+  const playback = play({ feed }, { t: 1, n: '1', action: 'Link n1 – n3 cut' }, { t: 2, action: 'Heal all' });
+  expect(playback.viewAt(playback.to).feed.map(({ cutPeer }) => cutPeer)).toEqual([2, 3, undefined]);
+});
