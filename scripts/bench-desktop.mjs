@@ -1,4 +1,4 @@
-// `npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--failover | --launch | --motion | --page | --used N]`:
+// `npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--failover | --launch | --motion | --page | --used N | --keys N]`:
 // compares the cost of two builds of the desktop app, or with --page the startup of the app and the playground.
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { measureDesktop, measureLaunch, median, STARTUP } from './lib/desktop-cost.mjs';
+import { measureKeys } from './lib/keys-cost.mjs';
 import { measurePage } from './lib/page-cost.mjs';
 import { projectRoot } from './lib/paths.mjs';
 import { findProgram, runInForeground } from './lib/processes.mjs';
@@ -13,7 +14,7 @@ import { PlainError, runMain, step } from './lib/terminal.mjs';
 import { measureUsedApp } from './lib/used-app-cost.mjs';
 
 const USAGE =
-  'Usage: npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--failover | --launch | --motion | --page | --used N]';
+  'Usage: npm run bench -- desktop [--before DIR] [--seconds N] [--rounds N] [--failover | --launch | --motion | --page | --used N | --keys N]';
 const LAUNCH_ROUNDS = '9';
 /** How long the first launch stays open. The app writes its code cache in this time. */
 const FIRST_USE_MS = 4000;
@@ -32,6 +33,7 @@ function readFlags() {
         motion: { type: 'boolean' },
         page: { type: 'boolean' },
         used: { type: 'string' },
+        keys: { type: 'string' },
         help: { type: 'boolean', short: 'h' },
       },
     }).values;
@@ -99,8 +101,11 @@ runMain(async () => {
   const seconds = positiveInteger('--seconds', flags.seconds);
   const roundsCount = positiveInteger('--rounds', flags.rounds ?? (flags.launch ? LAUNCH_ROUNDS : '1'));
   const writes = flags.used === undefined ? null : positiveInteger('--used', flags.used);
-  if ([flags.failover, flags.launch, flags.motion, flags.page, writes].filter(Boolean).length > 1)
-    throw new PlainError(`Choose only one of --failover, --launch, --motion, --page and --used.\n${USAGE}`);
+  const keys = flags.keys === undefined ? null : positiveInteger('--keys', flags.keys);
+  if ([flags.failover, flags.launch, flags.motion, flags.page, writes, keys].filter(Boolean).length > 1)
+    throw new PlainError(
+      `Choose only one of --failover, --launch, --motion, --page, --used and --keys.\n${USAGE}`,
+    );
   if (flags.page && flags.before !== undefined)
     throw new PlainError(`--page cannot be combined with --before.\n${USAGE}`);
   if (writes !== null && process.platform !== 'linux') throw new PlainError('--used needs Linux.');
@@ -121,6 +126,7 @@ runMain(async () => {
     return await runInForeground('xvfb-run', ['-a', '-s', '-screen 0 1600x1000x24', ...again], {});
   }
   if (flags.launch) await measureLaunches(builds, roundsCount);
+  else if (keys !== null) await alternate(builds, roundsCount, ({ root }) => measureKeys(root, keys));
   else if (writes !== null)
     await alternate(builds, roundsCount, ({ root }) => measureUsedApp(root, seconds, writes));
   else

@@ -85,7 +85,7 @@ export function measureLaunch(root, profile, openMs) {
  * @param {Record<string, string>} env
  * @param {(launched: { app: App, page: Page, startupMs: number, atStartup: Processes }) => Promise<T>} measure
  */
-async function withApp(root, env, measure) {
+export async function withApp(root, env, measure) {
   const runtime = await resolveElectronRuntime();
   const inherited = /** @type {Record<string, string>} */ (process.env);
   const launchedAt = performance.now();
@@ -177,12 +177,12 @@ function call(page, channel, request) {
 }
 
 /** @param {Page} page @returns {Promise<ClusterView>} */
-function view(page) {
+export function view(page) {
   return call(page, 'cluster:view');
 }
 
 /** @param {Page} page @param {string} line */
-async function execute(page, line) {
+export async function execute(page, line) {
   const reply = await call(page, 'console:execute', { line });
   if (!reply.ok) throw new PlainError(`The command "${line}" failed: ${JSON.stringify(reply.lines)}`);
 }
