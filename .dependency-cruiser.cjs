@@ -178,9 +178,9 @@ const ORDERS = {
     ['common'],
     ['keys', 'cluster', 'storage', 'recordings'],
     ['panel', 'command-groups.ts'],
-    ['lab'],
-    ['command-loaders.ts'],
+    ['lab', 'client-loaders.ts'],
     ['program.ts'],
+    ['command-loaders.ts', 'client-main.ts'],
     ['main.ts'],
   ],
   'src/renderer': [
