@@ -37,8 +37,8 @@ interface Backup {
 }
 
 interface Page {
-  /** The reply, without a request ID. */
-  reply: string;
+  /** The reply after its opening brace, where the request ID belongs. */
+  rest: string;
   isLast: boolean;
 }
 
@@ -89,14 +89,14 @@ export class Backups {
     const [number = '', page = ''] = cursor.split('.');
     const backup = this.#backups.get(Number(number));
     if (backup === undefined || page !== String(backup.page)) return errorReply(id, 'REFUSED', NOT_UNDER_WAY);
-    const { reply, isLast } = backup.ahead ?? readPage(Number(number), backup);
+    const { rest, isLast } = backup.ahead ?? readPage(Number(number), backup);
     backup.ahead = null;
     backup.client = client;
     backup.page++;
     backup.usedAt = now;
     if (isLast) this.#end(Number(number), backup);
     else this.#readAhead(Number(number));
-    return opening(id) + reply.slice(1);
+    return opening(id) + rest;
   }
 
   /** Reads the next page while the client processes this one. The first event-loop iteration sends the reply. */
@@ -125,7 +125,8 @@ function readPage(number: number, { records, page, revision, count, time, datesA
   const isLast = !records.fill(block, PAGE_BYTES);
   const cursor = isLast ? null : `${number}.${page + 1}`;
   const items = itemsOf(block.take(), time);
-  return { reply: backupReply(null, { items, cursor, revision, count, datesAhead }), isLast };
+  // Slicing joins the pieces of the string, which takes as long as building them, so it belongs to the read-ahead.
+  return { rest: backupReply(null, { items, cursor, revision, count, datesAhead }).slice(1), isLast };
 }
 
 /** The records in `bytes` that have not expired at `time`. */
