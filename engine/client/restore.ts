@@ -34,6 +34,8 @@ export interface RestoreOptions {
   from?: RestorePoint | null | undefined;
   /** Ends the restore after the batch that is under way. */
   signal?: AbortSignal | undefined;
+  /** Reads the next batch while one is written. A caller that stops by withholding items would miss that write. */
+  readsAhead?: boolean;
   onProgress?: ((progress: RestoreProgress) => void) | undefined;
 }
 
@@ -47,7 +49,7 @@ const OF_ETCD = /^(etcdserver|grpc): /;
 export async function restoreItems(
   client: Pick<Client, 'txn' | 'run'>,
   items: AsyncIterable<BulkItem>,
-  { from, signal, onProgress = () => {} }: RestoreOptions = {},
+  { from, signal, readsAhead = false, onProgress = () => {} }: RestoreOptions = {},
 ): Promise<RestoreProgress> {
   const replacedFirst: ClientKey[] = [];
   let done: RestoreProgress = {
@@ -88,7 +90,6 @@ export async function restoreItems(
       await writeAll(items.slice(half));
     }
   };
-  // One batch is written while the next one is read.
   let writing: Promise<void> = Promise.resolve();
   try {
     for await (const batch of batchesOf(items, done.reached.done, () => batchKeysMax)) {
@@ -97,6 +98,7 @@ export async function restoreItems(
       writing = writeAll(batch);
       // A failure is thrown when the write is awaited.
       writing.catch(() => {});
+      if (!readsAhead) await writing;
     }
   } finally {
     await writing;

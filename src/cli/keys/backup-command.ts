@@ -19,6 +19,7 @@ import { ClientError, withoutWayOut } from '../../../engine/client/client-error.
 import { type RestorePoint, type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
 import { syncDirectory } from '../../../engine/node/disk/durable-rename.ts';
 import { retryWhileBusy } from '../../../engine/node/disk/retry-busy.ts';
+import { groupDigits } from '../../../engine/protocol/bytes/group-digits.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
 import { readLines } from '../../backend/read-lines.ts';
@@ -215,6 +216,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
     restoreItems(client, itemsOf(lines()), {
       from: flags.from,
       signal: stop.signal,
+      readsAhead: true,
       onProgress(now) {
         reached = now;
         progress.show(share('restored', now.reached.done, keysTotal));
@@ -272,7 +274,7 @@ function wayOn({ reached }: RestoreProgress, backup: number): string {
 }
 
 function partWords(progress: RestoreProgress, keysTotal: number): string {
-  const of = `${counted(progress.reached.done, 'key')} of ${keysTotal.toLocaleString('en-US')}`;
+  const of = `${counted(progress.reached.done, 'key')} of ${groupDigits(keysTotal)}`;
   return `restored ${of}; ${replacedWords(progress)}`;
 }
 
@@ -287,5 +289,5 @@ function replacedWords({ replaced, replacedFirst }: RestoreProgress): string {
 }
 
 function share(done: string, keys: number, keysTotal: BackupProgress['keysTotal']): string {
-  return `${done} ${counted(keys, 'key')} of ${keysTotal.toLocaleString('en-US')}`;
+  return `${done} ${counted(keys, 'key')} of ${groupDigits(keysTotal)}`;
 }

@@ -208,7 +208,7 @@ test.each(['the write', 'the file'])(
         yield [`k${at}`, 'x'];
       }
     }
-    await expect(restoreItems({ txn }, items())).rejects.toBe(failure);
+    await expect(restoreItems({ txn }, items(), { readsAhead: true })).rejects.toBe(failure);
     expect([writes, node.dump().length]).toEqual([1, failing === 'the write' ? 0 : 1000]);
   },
 );

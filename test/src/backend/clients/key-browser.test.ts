@@ -155,6 +155,15 @@ test('a backup goes out in pieces and comes back in others, and says what it rep
   await expect(send(transfers['restore:check'], 'damaged')).rejects.toThrow(/^line \d+: invalid JSON/);
 });
 
+test('the reply to a piece of a restore counts every key that is written if no piece follows', async () => {
+  const items = Array.from({ length: 1500 }, (_, at) => `{"key":"stopped:${at}","value":"v"}\n`);
+  const text = `{"format":"quorumlab-backup","version":1}\n${items.join('')}`;
+  const transfers = new KeyTransfers(() => client).handlers();
+  const reply = await transfers['restore:write']({ id: 'stopped', text, from: null });
+  const written = await client.scanPage({ prefix: 'stopped:', limit: 2000, valueBytesMax: 0 });
+  expect([reply.keys, written.items.length]).toEqual([1000, 1000]);
+});
+
 test('an unavailable cluster is reported without addresses or roles', async () => {
   const raw = Object.assign(new Error('127.0.0.1:7001: preCandidate in term 3'), { code: 'UNAVAILABLE' });
   vi.spyOn(client, 'scanPage').mockRejectedValueOnce(raw);
