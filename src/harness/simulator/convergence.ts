@@ -4,7 +4,7 @@ import type { Configuration } from '../../../engine/raft/types.ts';
 import { Violation } from './checkers/checker.ts';
 import type { SimulatedNode } from './node.ts';
 import { type SimulationPlan, TIME_PER_TICK } from './plan.ts';
-import { PROBE_TICKS, type Workload } from './workload.ts';
+import type { Workload } from './workload.ts';
 
 /** The time that the nodes have to agree after the last fault, in longest election timeouts. */
 const HEALING_TIMEOUTS_MAX = 30;
@@ -66,8 +66,7 @@ export class Convergence {
   #timeForBacklog(): number {
     const { nodes, plan } = this.#options;
     const last = nodes.map((node) => node.durableLog.lastIndex);
-    const lost = nodes.map((node) => node.refetchIndex);
-    const entries = Math.max(...last, ...lost) - Math.min(...last);
+    const entries = Math.max(...last) - Math.min(...last);
     const { linkTime, syncTime, turnTimeMax, raft, limits } = plan;
     const roundTime = 2 * linkTime[1] + syncTime[1] + 3 * turnTimeMax;
     const isNarrow =
@@ -76,9 +75,7 @@ export class Convergence {
     const unapplied = Math.max(...last) - Math.min(...nodes.map((node) => node.raft.lastApplied));
     // Each entry may need a turn of its own.
     const applying = limits.turns.turnMsMax === 0 ? unapplied * turnTimeMax : 0;
-    // A node that has lost more entries than the others have waits until new ones were written.
-    const anew = Math.max(0, Math.max(...lost) - Math.max(...last)) * PROBE_TICKS;
-    return anew + (sending + applying) / TIME_PER_TICK;
+    return (sending + applying) / TIME_PER_TICK;
   }
 
   /** Why the nodes do not agree yet, or null. */

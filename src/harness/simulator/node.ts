@@ -298,7 +298,7 @@ export class SimulatedNode implements NodeView {
     for (const entry of entries) this.durableLog.put(entry, sumOf(entry));
     if ((this.refetchIndex === 0 && !this.hasLostMemory) || this.raft.isRefetching) return;
     this.#world.count(this.hasLostMemory ? 'rejoined' : 'refetched');
-    // Ended by an entry of a later term, which its disk learns with a later batch: killed before, it fetches again. [E11]
+    // The repair ended below the refetch index. Until a later batch records that, a restart repeats the repair. [E11]
     if (this.durableLog.lastIndex < this.refetchIndex) this.isSuspect = true;
     this.refetchIndex = 0;
     this.hasLostMemory = false;

@@ -37,7 +37,7 @@ export interface WorkloadWorld {
 
 /** Writes that must get through after the faults. */
 const PROBES = 3;
-export const PROBE_TICKS = 4;
+const PROBE_TICKS = 4;
 const PROBE_TICKS_MAX = 128;
 const FLOOD_KEYS = 8;
 /** Longest time between two writes of keys that end. */
@@ -192,14 +192,11 @@ export class Workload {
     // that is never sent. [L7]
     const isWaiting = this.whatIsMissing() !== null;
     if (!isWaiting && !isMissing && !this.#isQuiet) return;
-    const leader = nodes.find((node) => node.isUp && node.raft.role === 'leader');
-    // A log with a hole must grow past what it lost, which may be more than anybody else has. [E11]
-    const lastIndex = leader?.log.lastIndex ?? 0;
-    const isShort = members().some((node) => node.refetchIndex > lastIndex);
-    if (this.#isQuiet && !isShort) {
+    if (this.#isQuiet) {
       schedule(PROBE_TICKS * TIME_PER_TICK, 'probe', () => this.#probe());
       return;
     }
+    const leader = nodes.find((node) => node.isUp && node.raft.role === 'leader');
     const command = { type: 'set', key: 'probe', value: String(this.#probes), kind: 0 } as const;
     let isAnswered = leader === undefined;
     if (leader !== undefined) {
@@ -210,7 +207,7 @@ export class Workload {
     }
     // Otherwise not faster than a follower with the smallest window can keep up with.
     schedule(waitTicks * TIME_PER_TICK, 'probe', () => {
-      const isUrgent = isShort || (isAnswered && this.#probes < PROBES);
+      const isUrgent = isAnswered && this.#probes < PROBES;
       this.#probe(isUrgent ? PROBE_TICKS : Math.min(waitTicks * 2, PROBE_TICKS_MAX));
     });
   }
