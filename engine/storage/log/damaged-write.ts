@@ -275,8 +275,9 @@ function examineRecord(
   if (bit !== null) return { state: 'flipped', bit };
   const checkedEnd = hasLength ? (fieldsEnd ?? end) : at + 4;
   const missing = firstMissing(write, at, checkedEnd);
-  const isMissing =
-    missing !== null && (!isInFile || canRestoreCrc(bytes.subarray(at, end), missing - at, checkedEnd - at));
+  // A segment has its full size before it is written, so a record that the end of the file cuts off is not torn.
+  if (missing === null || (hasLength && !isInFile)) return { state: 'garbled', bit };
+  const isMissing = !hasLength || canRestoreCrc(bytes.subarray(at, end), missing - at, checkedEnd - at);
   return { state: isMissing ? 'missing' : 'garbled', bit };
 }
 

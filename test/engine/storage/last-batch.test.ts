@@ -165,6 +165,16 @@ it.each([
   },
 );
 
+it.each([
+  ['its head', START + 60, { hasLostMemory: true }],
+  ['an entry', START + 100, { hardState: VOTE, lastDurableIndexKnown: 4 }],
+])('[W8] the last batch is corrupt if the file ends inside %s', async (_, sizeBytes, expected) => {
+  const fs = (await logEndingIn([entry(4, 5)]))(() => {});
+  const path = `${FOLDER}/${segmentName(1)}`;
+  fs.plant(path, fs.contentOf(path).slice(0, sizeBytes));
+  expect((await open(fs)).recovered).toMatchObject(expected);
+});
+
 describe('[W7] a tear needs no repair', () => {
   async function expectTorn(fs, label = '') {
     const found = await verifyLog(fs, FOLDER);

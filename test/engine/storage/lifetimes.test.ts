@@ -21,6 +21,10 @@ it("[E14] an overwritten head of a segment's only batch is not a torn write", as
   for (const seed of [564, 3_000_429, 3_001_555]) await checkLifetimes(seed, DAMAGES_PER_LIFETIME);
 });
 
+it('[E14] a file that ends inside a batch head is not torn, also without newest-segments', async () => {
+  for (const seed of [15_695, 22_770]) await checkLifetimes(seed, DAMAGES_PER_LIFETIME);
+});
+
 it('[W7] a torn write in the place of an erased closing batch raises no alarm', async () => {
   await checkLifetimes(3_002_912, DAMAGES_PER_LIFETIME);
 });
