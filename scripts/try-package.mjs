@@ -102,7 +102,7 @@ async function tryOut(root, program) {
     });
     await step('searching for a counterexample', () => findCounterexample(page));
     await step('opening a recording in a second start', async () => {
-      await inside(root, asUser(program, RECORDING));
+      await inside(root, asUser(program, `--remote-debugging-port=0 ${RECORDING}`));
       await page.getByTestId('past').waitFor();
     });
     await page.close();

@@ -28,7 +28,7 @@ function noticeOf(dataDir: string): string[] {
   return [`Quorumlab ignores --user-data-dir and uses ${dataDir}. To choose a directory, use --data-dir.`];
 }
 
-test("a test's --user-data-dir protects the keys that a person sees with the same flag", async ({
+test('a test does not reach the keys that a person sees, with or without --user-data-dir', async ({
   dataDir: home,
   launch,
 }) => {
@@ -45,6 +45,9 @@ test("a test's --user-data-dir protects the keys that a person sees with the sam
   await window.getByTestId('console-input').press('Enter');
   await expect(window.getByTestId('console-reply')).toContainText('OK');
   await app.close();
+
+  await run(home, [DRIVER], 'set color green');
+  expect(existsSync(join(home, 'quorumlab-test/cluster'))).toBe(true);
 
   expect((await run(home, [], 'get color')).reply).toBe('"blue"');
   expect(await run(home, [DRIVER, '--user-data-dir', profile], 'get color')).toEqual({
