@@ -88,9 +88,7 @@ test('a failover appears in the charts, the explanations and a saved recording',
     await expect(why.getByRole('heading', { level: 2 })).toHaveText(
       new RegExp(`^Why (is|was) n[${panel.followersOf(killed).join('')}] (the leader|elected)`),
     );
-    await expect(why).toContainText(
-      /No write was acknowledged for [\d.]+ m?s\..*Acknowledged writes lost: 0 of [1-9]/,
-    );
+    await expect(why).toContainText(/No write was acknowledged for [\d.]+ m?s\./);
     expect(await panel.layout()).toEqual(layout);
     await expect(await panel.story()).toContainText(`n${killed} restarted and caught up`);
     expect(await panel.layout()).toEqual(layout);

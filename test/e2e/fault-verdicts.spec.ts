@@ -99,6 +99,13 @@ for (const role of ['leader', 'follower'] as const) {
         await expect(story).toContainText(new RegExp(named(after)));
         await expect(figures).toHaveText(verdict);
         await expect(health).toHaveText('Healthy');
+        // The next fault would join this result until its last read-back has ended.
+        await expect
+          .poll(async () => {
+            const { endedAt, verdict } = (await panel.view()).faultResult;
+            return verdict.loss.at >= endedAt;
+          })
+          .toBe(true);
       });
     }
     await panel.setLoad(false);

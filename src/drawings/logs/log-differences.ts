@@ -182,7 +182,7 @@ function causeOf(
   return node.disk.some(({ effect }) => effect.kind === 'delay') ? 'slowDisk' : null;
 }
 
-/** Returns the start of the result that is shown. Where no incidents are recorded, as in a lesson, the last action counts. */
+/** Returns the start of the result that is shown. Where no incidents are recorded, as in a sandbox, the last action counts. */
 function resultStart({ faultResult, results, lesson, feed }: ClusterView): number {
   if (faultResult !== undefined) return faultResult.startedAt;
   if (results !== undefined && lesson === null) return Number.POSITIVE_INFINITY;

@@ -151,7 +151,8 @@ test('a member that is down is told in a sentence, and the rest goes on', async 
 });
 
 test('an address that leads to another cluster is taken for no member', async () => {
-  const [theirs, ours] = [await cluster(), await cluster({ clusterId: 'ours' })];
+  const theirs = await cluster();
+  const ours = await cluster({ clusterId: 'ours' });
   const address = (from: typeof theirs, at: number) => from.nodes[at]?.node.clientAddress ?? '';
   const source = new NodeSource(null, []);
   cleanUp.push(() => source.close());

@@ -95,7 +95,9 @@ function expectTrue({ faults, verdict: { availability, loss } }, truth, where: s
 function runPlan({ nodes, hasLoad, steps }: Plan, seed: number) {
   return inVirtualTime(seed, async () => {
     const cluster = persistentMemoryCluster(nodes, {}, seed);
-    const [window, model, witness] = [new HeadlessWindow(), new Model(nodes), new Witness(cluster, () => 0)];
+    const window = new HeadlessWindow();
+    const model = new Model(nodes);
+    const witness = new Witness(cluster, () => 0);
     const host = await cluster.launch();
     await window.open(host);
     await window.type(hasLoad ? 'load 10' : 'set a 1');
