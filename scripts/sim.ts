@@ -5,6 +5,7 @@ import { availableParallelism } from 'node:os';
 import { finished } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
+import { counted } from '../src/analysis/model/counted.ts';
 import { CampaignTotals, summarize } from '../src/harness/simulator/campaign.ts';
 import {
   drawPlan,
@@ -15,7 +16,6 @@ import {
 } from '../src/harness/simulator/plan.ts';
 import { replayCommand, shrinkRun } from '../src/harness/simulator/shrink.ts';
 import { type SimulationResult, simulate } from '../src/harness/simulator/simulation.ts';
-import { counted } from '../src/shared/console/counted.ts';
 import { bold, dim, green, PlainError, red, runMain, say } from './lib/terminal.mjs';
 
 const USAGE = `Usage: npm run sim -- --seed N [options]        run one simulation and print its trace

@@ -12,12 +12,12 @@ import {
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, FailoverSeries } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { describeOutlook } from '../../analysis/model/covered-damage.ts';
 import { listed } from '../../checkers/messages/sentences.ts';
 import type { ClusterFolder } from '../../cluster/local/cluster-host.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { eligibleNodes } from '../../shared/console/state-obstacle.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
 import { campaign } from '../cluster/campaign.ts';

@@ -10,8 +10,8 @@ import type {
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 import { type Formatted, formatTtlResults } from '../../shared/console/reply-format.ts';
 import { resultLine } from '../../shared/console/result-line.ts';

@@ -6,9 +6,9 @@ import { sleep, type Timer } from '../../../engine/client/timer.ts';
 import type { Watch, WatchEvent } from '../../../engine/client/watch.ts';
 import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { APP_PREFIX } from '../../shared/app-prefix.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 
 export const WATCHES_MAX = 8;

@@ -9,10 +9,10 @@ import {
 } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { listed } from '../../checkers/messages/sentences.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { eligibleNodes, removesLinkFault } from '../../shared/console/state-obstacle.ts';
 import { canApplyFault } from '../cluster/link-faults.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';

@@ -1,9 +1,9 @@
 // Executes the message commands of step mode on a user's programs, and keeps `step` in the cluster view current.
 
 import type { HeldMessage, StepCommand, StepView } from '../../../engine/protocol/control/stepping.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { TIMERS_KEEP_RUNNING } from '../../shared/lab.ts';
 import type { Recorder } from '../recorder/recorder.ts';
 

@@ -1,7 +1,7 @@
 // Connects the work on the open lesson to the window's storage and to links.
 import { choiceText } from '../../analysis/model/choice.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { LessonView } from '../../analysis/model/lesson-view.ts';
-import { counted } from '../../shared/console/counted.ts';
 import type { CallResult } from '../../shared/contract.ts';
 import { placeWork, storeWork } from '../../shared/lessons/place-work.ts';
 import { fillText } from '../../shared/lessons/texts.ts';

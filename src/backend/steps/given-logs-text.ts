@@ -1,9 +1,9 @@
 // The replies of the `logs` command.
 
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { Leadership } from '../../sandbox/given-logs/history-search.ts';
 import type { BuiltPlan, Impossibility, LogsPlan } from '../../sandbox/given-logs/plan-logs.ts';
-import { counted } from '../../shared/console/counted.ts';
 
 export function builtSummary({ history, lastTerm }: BuiltPlan): string {
   return `Built the logs with ${counted(history.length, 'election')}. All nodes are followers in term ${lastTerm + 1}`;

@@ -1,8 +1,8 @@
 // Resolves `undo`, `redo` and `jump` to a position in the list of moves.
 
 import { firstLine } from '../../../engine/protocol/bytes/printable.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { counted } from '../../shared/console/counted.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 
 const SHOWN_CHARS_MAX = 100;

@@ -1,8 +1,8 @@
 // Executes the commands of step mode that act on held messages and timers.
 
 import type { StepCommand, StepOutcome } from '../../../engine/protocol/control/stepping.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { Stepper } from '../../cluster/local/stepper.ts';
-import { counted } from '../../shared/console/counted.ts';
 
 /** With an edited rule, every held message can start an endless exchange of rejections and retries. */
 const EDITED_DELIVERIES_MAX = 1000;

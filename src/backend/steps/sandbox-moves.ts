@@ -8,10 +8,10 @@ import type {
   StepView,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { forbiddenMove } from '../../shared/console/allowed-moves.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { RULES_LOCKED } from '../../shared/console/state-obstacle.ts';
 import { MOVES_MAX } from '../../shared/console/step-commands.ts';

@@ -1,6 +1,6 @@
 // Describes a move of step mode that delivers no message and fires no timer, such as a kill or a write.
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { counted } from '../../shared/console/counted.ts';
+import { counted } from '../../analysis/model/counted.ts';
 
 /**
  * Returns sentences, or null if the move did nothing that the views show. A reset has no description.

@@ -10,9 +10,9 @@ import {
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { SANDBOX_RULES } from '../../shared/console/step-commands.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { done, nodeOf } from '../console/console.ts';

@@ -8,6 +8,7 @@ import {
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { listed } from '../../checkers/messages/sentences.ts';
 import {
   type Harm,
@@ -20,7 +21,6 @@ import {
   searchedRules,
   type UnsafeFinding,
 } from '../../sandbox/search/types.ts';
-import { counted } from '../../shared/console/counted.ts';
 import type { SummaryStep, WhatIfReport } from '../../shared/what-if/report.ts';
 
 type Description = Pick<WhatIfReport, 'headline' | 'detail'>;

@@ -1,4 +1,6 @@
 // The sentences for each kind of evidence. They state what was observed and never how to change the program.
+
+import { counted } from '../../analysis/model/counted.ts';
 import { listed } from '../messages/sentences.ts';
 import { nameOf } from '../recording/rules.ts';
 import type { Evidence, PendingCall } from './evidence.ts';
@@ -11,10 +13,6 @@ export function seconds(t: number): string {
 
 function names(nodes: readonly string[]): string {
   return listed(nodes.map(nameOf));
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function waiting(pending: PendingCall | undefined): string {

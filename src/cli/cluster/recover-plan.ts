@@ -5,7 +5,7 @@ import { DecodeError } from '../../../engine/protocol/bytes/decode-error.ts';
 import { decodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
 import { describeCommand } from '../../../engine/protocol/operations/command-text.ts';
 import { type Entry, EntryKind, type NodeId } from '../../../engine/raft/types.ts';
-import { counted } from '../../shared/console/counted.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import type { PeerFlag } from './peers-option.ts';
 import { damageLines, type Source } from './recover-source.ts';

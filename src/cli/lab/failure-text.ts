@@ -1,10 +1,10 @@
 // Describes a test of a Go lab that did not pass, on one screen.
 
+import { counted } from '../../analysis/model/counted.ts';
 import { describeLinks, describeUndecided, describeWait } from '../../checkers/diagnosis/diagnosis-text.ts';
 import { describeHistories } from '../../checkers/diagnosis/history-text.ts';
 import { type Finding, type Hint, RULE_TEXTS } from '../../checkers/recording/rules.ts';
 import type { ExplainedExample, ExplanationGroup, PassingRuns } from '../../lab/go/summary.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { findingHeading, openCommands } from './report-text.ts';
 import { describeStacks } from './stacks-text.ts';
 

@@ -1,10 +1,10 @@
 // The text that `quorumlab lab` prints for a Go lab.
 
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { RULE_TEXTS, type Rule } from '../../checkers/recording/rules.ts';
 import type { RunTotals } from '../../lab/go/go-lab.ts';
 import type { FindingGroup, LabReport } from '../../lab/go/summary.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { pc } from '../common/colours.ts';
 import { describeFailedTest, RESULTS } from './failure-text.ts';
 import {

@@ -1,11 +1,11 @@
 // Runs `quorumlab lab` for Maelstrom nodes, with or without the window, and reports the verdict.
 import { randomInt } from 'node:crypto';
+import { counted } from '../../analysis/model/counted.ts';
 import type { programFiles } from '../../backend/app-paths.ts';
 import { LabError } from '../../lab/go/lab-error.ts';
 import { RunDirectory, requireWritable } from '../../lab/go/recording-store.ts';
 import { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
 import { runTimed } from '../../lab/maelstrom/timed-run.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { describeDuration } from '../../shared/console/durations.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { CliExitCode } from '../common/exit-code.ts';

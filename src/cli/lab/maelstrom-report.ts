@@ -1,6 +1,7 @@
 // The text that `quorumlab lab` prints for Maelstrom nodes.
+
+import { counted } from '../../analysis/model/counted.ts';
 import type { Rule } from '../../checkers/recording/rules.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { pc } from '../common/colours.ts';
 import { describeDiagnosis } from '../recordings/describe-diagnosis.ts';
 import type { MaelstromReport } from './maelstrom-verdict.ts';

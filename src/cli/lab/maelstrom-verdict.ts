@@ -1,5 +1,6 @@
 // Checks the recording of a run of Maelstrom nodes and decides the verdict.
 import { createReadStream } from 'node:fs';
+import { counted } from '../../analysis/model/counted.ts';
 import { TapeParser } from '../../analysis/recording/reader.ts';
 import { TapeError } from '../../analysis/recording/recording-error.ts';
 import { readLines } from '../../backend/read-lines.ts';
@@ -9,7 +10,6 @@ import { judgeTape, type TapeVerdict } from '../../checkers/recording/check-reco
 import { type Finding, type Hint, RULE_TEXTS, type Rule } from '../../checkers/recording/rules.ts';
 import type { MaelstromCluster } from '../../lab/maelstrom/cluster.ts';
 import type { Notice } from '../../lab/maelstrom/types.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { readRecords } from '../recordings/read-records.ts';
 
 /** After such a notice, the run or its recording is incomplete. */

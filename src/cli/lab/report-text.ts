@@ -2,8 +2,8 @@
 
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { shellWord } from '../../../engine/protocol/bytes/shell-word.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { Finding, Rule } from '../../checkers/recording/rules.ts';
-import { counted } from '../../shared/console/counted.ts';
 
 export const EXIT_CODES = { ok: 0, violation: 1, failed: 1, undecided: 2 } as const;
 

@@ -1,6 +1,7 @@
 // Describes a hang or a panic by the user's own goroutines.
 
 import { shortened } from '../../../engine/protocol/bytes/printable.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { Explanation, NodeMessage } from '../../lab/go/explain-test.ts';
 import {
   ACTIVITIES,
@@ -10,7 +11,6 @@ import {
   type PanicStacks,
   type StackGroup,
 } from '../../lab/go/goroutine-dump.ts';
-import { counted } from '../../shared/console/counted.ts';
 
 const GROUPS_SHOWN_MAX = 7;
 const APPLIER_CALL = /^(?:CondInstall)?Snapshot$/;

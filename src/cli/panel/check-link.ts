@@ -3,6 +3,7 @@
 import { basename } from 'node:path';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { choiceText } from '../../analysis/model/choice.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import {
   type AnswerResult,
   answerText,
@@ -11,7 +12,6 @@ import {
   SOLUTION_TEXT,
 } from '../../analysis/model/work-summary.ts';
 import { answerResults } from '../../backend/lessons/work-record.ts';
-import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { lessonNameOf } from '../../shared/lessons/lesson-name.ts';
 import { type LinkedWork, readWork } from '../../shared/lessons/read-work.ts';

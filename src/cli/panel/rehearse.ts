@@ -7,6 +7,7 @@ import type { ClusterEngine } from '../../../engine/protocol/control/engine-prof
 import type { HeldMessage } from '../../../engine/protocol/control/stepping.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
 import { choiceText } from '../../analysis/model/choice.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { tallyWords } from '../../analysis/model/lesson-text.ts';
 import type { ComparisonPrompt } from '../../analysis/model/lesson-view.ts';
 import { lessonRefusal } from '../../backend/cluster/unsupported.ts';
@@ -16,7 +17,6 @@ import { readText } from '../../backend/read-lines.ts';
 import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { excerptOf } from '../../playback/trim-recording.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { changeRow } from '../../shared/lessons/change-row.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';

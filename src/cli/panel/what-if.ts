@@ -2,11 +2,11 @@
 import { writeFile } from 'node:fs/promises';
 import { DEFAULT_RULES, hasSwitch, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { UnconfirmedError } from '../../backend/what-if/confirm-finding.ts';
 import { runSearch } from '../../backend/what-if/run-search.ts';
 import { editWarnings } from '../../sandbox/rule-language/compile-rule.ts';
 import { RULE_DEFINITIONS } from '../../sandbox/rule-language/editable-rules.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { ruleLine } from '../../shared/console/step-grammar.ts';
 import { draftSandboxLesson } from '../../shared/lessons/draft-sandbox-lesson.ts';

@@ -3,6 +3,7 @@
 import { createReadStream } from 'node:fs';
 import type { Command } from 'commander';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { TestOutcome } from '../../analysis/model/recording-line.ts';
 import { TapeError } from '../../analysis/recording/parse-line.ts';
 import { type Tape, TapeParser } from '../../analysis/recording/reader.ts';
@@ -20,7 +21,6 @@ import {
   RULES,
 } from '../../checkers/recording/rules.ts';
 import { mayNeedDiagnosis } from '../../playback/diagnosis-view.ts';
-import { counted } from '../../shared/console/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';
 import { describeDiagnosis } from './describe-diagnosis.ts';

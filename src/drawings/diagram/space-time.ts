@@ -2,6 +2,7 @@
 // where it arrived, and below them what clients asked for. Pure: returns shapes, which the window or a file draws.
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import type { OutlineSpan } from '../../analysis/timeline/outline.ts';
 import { cross, rectangle, type Shape } from './drawing.ts';
 import { type Arrow, placeArrows } from './message-arrows.ts';
@@ -97,9 +98,7 @@ function untoldWords(input: SpaceTimeInput, scale: Scale, arrows: readonly Arrow
 function omittedWords({ width, height, measure }: SpaceTimeInput, omitted: Record<string, number>): Text[] {
   const counts = Object.entries(omitted).filter(([, count]) => count > 0);
   if (counts.length === 0) return [];
-  const words = counts.map(
-    ([name, count]) => `${count.toLocaleString('en-US')} ${name}${count === 1 ? '' : 's'}`,
-  );
+  const words = counts.map(([name, count]) => counted(count, name));
   const text = `${words.join(' and ')} not shown`;
   const x = width - RIGHT_PX - measure(text, LABEL_SIZE);
   return [{ kind: 'text', x, y: height - 8, text, colour: 'dim', size: LABEL_SIZE }];

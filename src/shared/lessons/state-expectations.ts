@@ -3,9 +3,9 @@
 import type { NodeStatus, RaftStatus } from '../../../engine/protocol/control/node-status.ts';
 import { HOLDABLE_TYPES } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { isDown } from '../../analysis/model/process-state.ts';
 import { RULES } from '../../checkers/recording/rules.ts';
-import { counted } from '../console/counted.ts';
 
 const VIOLATIONS = { ...RULES, impossibleState: 'the assertions of the Raft core hold' };
 

@@ -1,5 +1,5 @@
 // The verdict of a lesson in which nothing failed.
-import { counted } from '../console/counted.ts';
+import { counted } from '../../analysis/model/counted.ts';
 
 /** `warnings` is null if their number is unknown, as in a recording. */
 export function successText(checks: number, warnings: number | null): string {

@@ -1,7 +1,7 @@
 // Reads CSV: a key and a value in each row, and an expiry if the header names such a column.
 import type { BulkItem } from '../../../../engine/client/client.ts';
 import { U48_MAX } from '../../../../engine/protocol/bytes/little-endian.ts';
-import { counted } from '../../../shared/console/counted.ts';
+import { counted } from '../../../analysis/model/counted.ts';
 import { COLUMNS, columnNames, PLAIN_COLUMNS, readHeader } from './csv-header.ts';
 import { COMMENT, type CsvLayout, failBelowTop, isHeader } from './csv-layout.ts';
 import { type CsvRecord, forEachRecord } from './csv-records.ts';

@@ -2,7 +2,7 @@
 import type { BulkItem } from '../../../../engine/client/client.ts';
 import { refusalToParse } from '../../../../engine/protocol/bytes/json-source.ts';
 import { printable } from '../../../../engine/protocol/bytes/printable.ts';
-import { counted } from '../../../shared/console/counted.ts';
+import { counted } from '../../../analysis/model/counted.ts';
 import { UsageError } from '../../../shared/usage-error.ts';
 import { parseValue, type ValueFlags } from '../../common/values.ts';
 

@@ -1,6 +1,6 @@
 // Reads JSON items, each on one line or indented over several, or one object whose fields are the keys.
 import { readItem } from '../../../../engine/client/backup-file.ts';
-import { counted } from '../../../shared/console/counted.ts';
+import { counted } from '../../../analysis/model/counted.ts';
 import { TEXT_FORMATS } from '../../../shared/text/formats.ts';
 import { describeJsonMistake, lineAt } from '../../common/json-document.ts';
 import { rejectForeignJson } from './foreign-json.ts';

@@ -1,8 +1,8 @@
 // Determines the format of a bulk-set file and reads its items. docs/reference/bulk-input.md describes the rules.
 import { basename } from 'node:path';
 import { readItem } from '../../../../engine/client/backup-file.ts';
+import { counted } from '../../../analysis/model/counted.ts';
 import { readLines } from '../../../backend/read-lines.ts';
-import { counted } from '../../../shared/console/counted.ts';
 import { TEXT_FORMATS } from '../../../shared/text/formats.ts';
 import { asJsonLines } from '../../../shared/text/json-lines.ts';
 import type { Chunks } from '../../../shared/text/read-text.ts';

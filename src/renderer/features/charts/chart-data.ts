@@ -4,6 +4,7 @@ import { durationsOf, type NodeTiming } from '../../../../engine/protocol/contro
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { RateSample } from '../../../analysis/model/cluster-view.ts';
 import type { Outage } from '../../../analysis/model/fault-result.ts';
+import { addToGroup } from '../../../checkers/linearizability/groups.ts';
 
 /** Figures with a line for each node. */
 const NODE_SERIES = ['lag', 'sync'] as const;
@@ -52,12 +53,7 @@ export function chartRows(samples: readonly RateSample[], since: number): ChartR
  */
 export function thinned(rows: readonly ChartRow[], bucketMs: number): ChartRow[] {
   const buckets = new Map<number, ChartRow[]>();
-  for (const row of rows) {
-    const bucket = Math.floor(row.at / bucketMs);
-    const known = buckets.get(bucket);
-    if (known === undefined) buckets.set(bucket, [row]);
-    else known.push(row);
-  }
+  for (const row of rows) addToGroup(buckets, Math.floor(row.at / bucketMs), row);
   return [...buckets.values()].map(merged);
 }
 

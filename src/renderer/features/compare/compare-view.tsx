@@ -1,12 +1,12 @@
 // Repeats Kill leader, and plots each outage as a dot in the row of its timing.
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
-import { counted } from '../../../shared/console/counted.ts';
 import { ROUNDS_DEFAULT, seriesOf } from '../../../shared/failover-experiment.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { milliseconds } from '../../model/text/format.ts';
 import { useIsSimulated, useView } from '../../store/panel-context.tsx';
 import { type CompareRow, compareRows, type Kill, logAxis } from './compare-rows.ts';
 import './compare.css';
+import { counted } from '../../../analysis/model/counted.ts';
 
 const REPEAT: ConsoleCommand = { type: 'killLeaderRepeat', rounds: ROUNDS_DEFAULT };
 

@@ -1,8 +1,8 @@
 // What clients noticed of an election.
 
 import type { FailoverGap } from '../../../analysis/model/cluster-view.ts';
+import { counted } from '../../../analysis/model/counted.ts';
 import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
-import { counted } from '../../../shared/console/counted.ts';
 import { spanWords } from '../text/episodes.ts';
 import { atPace } from '../text/format.ts';
 import type { Context } from './explanation.ts';

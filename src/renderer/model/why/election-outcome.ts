@@ -1,9 +1,9 @@
 // Explains why the winner of an election won and its rival did not.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { counted } from '../../../analysis/model/counted.ts';
 import type { Answer, Campaign, ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import type { FailedTerm } from '../../../drawings/election/election.ts';
-import { counted } from '../../../shared/console/counted.ts';
 import { nodeName } from '../text/appearance.ts';
 import { count, listed } from '../text/format.ts';
 import { compareLogs, moreWords, refusalWords } from './election-steps.ts';
