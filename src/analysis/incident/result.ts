@@ -115,7 +115,14 @@ function isOutdated(incident: IncidentStatus, view: ClusterView): boolean {
   const hasOutage = view.outages?.some(
     ({ from, to }) => from > observedUntil && (to ?? view.at) - from >= outageMsMin(paceOf(view)),
   );
-  return hasOutage || view.feed.some((item) => item.at > observedUntil && isDisruption(item));
+  // A leader that has transferred its leadership in order to stop exits after that failover.
+  const failover = incident.faults.find(({ kind }) => kind === 'failover');
+  const exit = view.feed.find(
+    ({ source, nodeId, at }) => source === 'process' && nodeId === failover?.nodeId && at >= failover.at,
+  );
+  return (
+    hasOutage || view.feed.some((item) => item.at > observedUntil && item !== exit && isDisruption(item))
+  );
 }
 
 /** A node that was just added is reported as stopped before its first start. */

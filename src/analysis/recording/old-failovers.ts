@@ -17,22 +17,14 @@ export class FailoverIncidents {
   #experiment: OldExperiment | null = null;
 
   /** Returns the incident that the frame lacks, if any. */
-  continueFrom({
-    faultResult,
-    results,
-    failovers,
-    outages,
-    experiment,
-    step,
-    at,
-  }: ClusterView): ClusterItem[] {
+  continueFrom({ faultResult, results, failovers, outages, experiment, step }: ClusterView): ClusterItem[] {
     if (this.#gap !== undefined) return [];
     this.#incident = faultResult;
     this.#gap = failovers.at(-1);
     this.#outages = outages;
     this.#experiment = experiment;
     const hasNoIncidents = faultResult === undefined && results === undefined && step === undefined;
-    return hasNoIncidents ? this.#derive(this.#gap?.firstAcknowledgedAt ?? at) : [];
+    return hasNoIncidents ? this.#derive() : [];
   }
 
   /** Returns the changes of the incident that follow from an item that was recorded at `at`. */
@@ -43,7 +35,7 @@ export class FailoverIncidents {
         const isNew = item.failover.id !== this.#gap?.id;
         const isCovered = this.#incident !== undefined && at - (this.#incident.endedAt ?? at) <= LINGER_MS;
         this.#gap = item.failover;
-        if (isNew && (isDerived || !isCovered)) return this.#derive(at);
+        if (isNew && (isDerived || !isCovered)) return this.#derive();
         break;
       }
       case 'outages':
@@ -64,25 +56,16 @@ export class FailoverIncidents {
       default:
         return [];
     }
-    return isDerived ? this.#derive(this.#incident?.endedAt ?? at) : [];
+    return isDerived ? this.#derive() : [];
   }
 
-  /** The incident ends at `reportedAt`, because the old leader's exit may be reported after the end of the gap. */
-  #derive(reportedAt: number): ClusterItem[] {
+  #derive(): ClusterItem[] {
     if (this.#gap === undefined) return [];
-    const {
-      id,
-      lastAcknowledgedAt: at,
-      firstAcknowledgedAt,
-      fromLeader,
-      fromTerm,
-      toLeader,
-      toTerm,
-    } = this.#gap;
-    const endedAt = firstAcknowledgedAt === null ? null : reportedAt;
+    const { id, fromLeader, fromTerm, toLeader, toTerm } = this.#gap;
+    const { lastAcknowledgedAt: at, firstAcknowledgedAt: endedAt } = this.#gap;
     const test = this.#experiment?.failoverId === id && this.#experiment.stage === 'done' && this.#experiment;
     const loss: WriteLoss = test
-      ? { kind: 'checked', acknowledged: test.acknowledged, lost: test.lost, at: reportedAt }
+      ? { kind: 'checked', acknowledged: test.acknowledged, lost: test.lost, at: endedAt ?? at }
       : { kind: 'notChecked', reason: 'notRecorded' };
     const hasElection = toLeader !== null && toTerm !== null && toTerm !== fromTerm;
     this.#incident = {
@@ -91,7 +74,7 @@ export class FailoverIncidents {
       endedAt,
       faults: [{ kind: 'failover', nodeId: fromLeader, at, wasLeader: true, endedAt }],
       observations: hasElection
-        ? [{ kind: 'leaderElected', nodeId: toLeader, term: toTerm, at: reportedAt }]
+        ? [{ kind: 'leaderElected', nodeId: toLeader, term: toTerm, at: endedAt ?? at }]
         : [],
       verdict: { availability: availabilityOf(this.#gap, test ? undefined : this.#outages), loss },
     };

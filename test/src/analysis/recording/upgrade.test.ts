@@ -6,6 +6,7 @@ import { replayStripOf } from '../../../../src/renderer/features/results/strip-c
 import { healthOf } from '../../../../src/renderer/model/cluster/health.ts';
 import {
   failoverOf,
+  killed,
   processOf,
   progressOf,
   START,
@@ -132,6 +133,12 @@ test.each([
     {},
     [failoverLine(190), { t: 1300, experiment: { experiment: done } }],
     [OUTAGE, `${LOST} 2 of 214`],
+  ],
+  [
+    'before its leader exits',
+    {},
+    [failoverLine(190), { t: 400, n: '1', nodeProcess: { ...killed(1), at: START + 400 } }],
+    [OUTAGE, `${LOST} Not checked`],
   ],
   ['in a frame', { failovers: [failoverOf()], experiment: done }, [], [OUTAGE, `${LOST} 2 of 214`]],
   [
