@@ -85,7 +85,8 @@ async function timeOurs({ entry, endpoints, keys, rounds, backupFile }: Run): Pr
         script,
         join(dirname(entry), 'client.cjs'),
       ]),
-      'library: scan': await timeCalls(rounds, () =>
+      'library: scan': await timeCalls(rounds, () => drain(client.scan({ prefix: PREFIX }))),
+      [`library: scan with limit ${BATCH_KEYS}`]: await timeCalls(rounds, () =>
         drain(client.scan({ prefix: PREFIX, limit: BATCH_KEYS })),
       ),
       'library: backup': await timeCalls(rounds, () => drain(client.backup())),
