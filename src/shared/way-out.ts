@@ -7,7 +7,7 @@ import type { ClusterView } from '../analysis/model/cluster-view.ts';
 import { exitCause, lacksPermission } from '../analysis/model/exit-cause.ts';
 import { pendingFault } from '../analysis/model/fault-result.ts';
 import { isUnresponsive } from '../analysis/model/process-state.ts';
-import { damagesMajority, needsNewTerm } from '../analysis/model/quorum.ts';
+import { damagesMajority } from '../analysis/model/quorum.ts';
 import type { ConsoleCommand } from './console/command.ts';
 import { parseConsoleLine } from './console/grammar.ts';
 
@@ -93,7 +93,6 @@ function remedyOf(problem: Problem, view: ClusterView): Remedy | null {
     case 'damage': {
       const { cause, isDetected } = problem.damage;
       if (cause === 'diverged' || failedStarts(view).includes(nodeId)) return HEAL_ALL;
-      if (view.nodes.some(({ status }) => needsNewTerm(status, assess(view).leader?.status))) return HEAL_ALL;
       if (isDetected || view.nodes.some(({ process }) => process.state === 'starting')) return null;
       // A restarted node loses its vote until it is repaired, so the other nodes must be an intact majority.
       return cause === 'unsynced' || damagesMajority(view, [])

@@ -1,7 +1,7 @@
 // Decides whether a majority of the voters can work together, and names the obstacle if it cannot.
 import { reports } from '../../../engine/protocol/control/engine-profile.ts';
 import { type DiskFault, diskFaultCost } from '../../../engine/protocol/control/faults.ts';
-import type { Alarm, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
 import { outageMsMin } from './fault-result.ts';
@@ -151,19 +151,6 @@ export function needsRepair(view: View): boolean {
   // A log that has lost a membership change lists removed nodes as voters again.
   const present = view.nodes.filter(({ process }) => process.isElsewhere || process.state !== 'unreachable');
   return !hasMajorityExcept(view, cannotVote) || (present.length > 0 && present.every(cannotVote));
-}
-
-/**
- * Returns whether a node has the leader's whole log and still waits for lost entries, as after lying fsyncs let a term
- * repeat. Only further writes or a new term end that wait. [E11]
- */
-export function needsNewTerm(status: NodeStatus | null, leader: NodeStatus | null | undefined): boolean {
-  const { from = 0, to = 0 } = status?.raft.refetching ?? {};
-  return (
-    !!leader &&
-    status?.raft.lastLogTerm === leader.raft.currentTerm &&
-    Math.min(from, to) > leader.raft.lastIndex
-  );
 }
 
 function hasMajorityExcept(view: View, isExcluded: (node: NodeView) => boolean): boolean {

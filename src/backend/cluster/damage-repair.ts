@@ -2,7 +2,6 @@
 
 import type { RepairedLogs } from '../../../engine/protocol/control/control.ts';
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
-import { needsNewTerm } from '../../analysis/model/quorum.ts';
 import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
@@ -187,7 +186,6 @@ export class DamageRepair {
   #catchUp(): Promise<boolean> {
     const { cluster } = this.#parts;
     let goalIndex: number | undefined;
-    let isTransferring = false;
     const hasCaughtUp = (node: ManagedNode): boolean => {
       const { leaderId = 0, lastApplied = 0 } = node.status?.raft ?? {};
       return leaderId !== 0 && lastApplied >= (goalIndex ?? 0) && !this.#isFetching(node);
@@ -195,13 +193,6 @@ export class DamageRepair {
     return this.#until('the damaged nodes to catch up', () => {
       if (this.#members.some(({ status }) => status === null)) return false;
       if (cluster.leaderId === 0 && !this.#canElect()) throw new Error(NO_MAJORITY);
-      const isStuck = this.#members.some(({ status }) => needsNewTerm(status, cluster.leader));
-      if (isStuck && !isTransferring && cluster.leaderId !== 0) {
-        isTransferring = true;
-        const leader = cluster.node(cluster.leaderId);
-        // If the leader rejects the transfer, the wait reports its timeout.
-        leader.act({ kind: 'stepDown' }).catch(() => undefined);
-      }
       goalIndex ??= cluster.leader?.raft.commitIndex;
       return (
         this.#isHistoryAgreed && this.#members.every((node) => this.#hasDiverged(node) || hasCaughtUp(node))

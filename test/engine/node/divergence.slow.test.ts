@@ -75,3 +75,18 @@ test('healthy nodes under a diverged leader recover by themselves', async () => 
   await restart(2);
   expect(status(2).alarms).toEqual([]);
 });
+
+test('a fenced node with the longest log leads a node with the same history once the diverged leader is down', async () => {
+  const { restart, status, stop, read } = await stoppedWith([
+    [...OWN, ...SHARED],
+    SHARED,
+    SHARED.slice(0, 2),
+  ]);
+  for (const id of [1, 2]) await restart(id);
+  await waitUntil('n2 is fenced against n1', () => status(2).alarms.includes('diverged'));
+  await stop(1);
+  await restart(3);
+  await waitUntil('n3 has caught up', () => status(3).raft.lastApplied > SHARED.length);
+  await waitUntil('the fence is lifted', () => !status(2).alarms.includes('diverged'));
+  expect(await read(3)).toMatchObject({ value: 4 });
+});

@@ -97,7 +97,7 @@ test('Heal all empties a diverged leader, and not the majority that it has fence
   expect(await present('e', 'g')).toEqual(['g']);
 });
 
-test('Heal all empties no node while no majority agrees, and Repair then keeps the longest log', async () => {
+test('a fenced node and a shorter log with the same history need no Repair after the diverged leader is wiped', async () => {
   const { supervisor, causes, folder, present, write } = await forkHistory({ lostTerms: 4 });
   await supervisor.faults.applyDisk(2, namedDiskFault('sync-lies'));
   await write('i');
@@ -107,10 +107,22 @@ test('Heal all empties no node while no majority agrees, and Repair then keeps t
   await waitUntil('n1 is fenced', () => causes().includes('diverged'));
   await supervisor.kill(3);
   folder.wipe(3);
+  await supervisor.heal({ repair: true });
+  expect([causes(), supervisor.discardedLogs]).toEqual([[], []]);
+  expect(await present('e', 'g', 'i')).toEqual(['g', 'i']);
+});
+
+test('Heal all empties no node while no majority agrees, and Repair then keeps the newest log', async () => {
+  const { supervisor, causes, folder, present, killAll } = await forkHistory({ lostTerms: 4 });
+  await killAll();
+  for (const id of [3, 1]) await supervisor.restart(id);
+  await waitUntil('n1 is fenced', () => causes().includes('diverged'));
+  await supervisor.kill(3);
+  folder.wipe(2);
   await expect(supervisor.heal({ repair: true })).rejects.toThrow('no majority has agreed');
   expect(supervisor.discardedLogs).toEqual([]);
   await supervisor.repair();
-  expect(await present('e', 'g', 'i')).toEqual(['g', 'i']);
+  expect(await present('e', 'g')).toEqual(['e']);
 });
 
 test('Repair merges the logs up to the first entry that no node has', async () => {
