@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
 const [bundle = '', link] = process.argv.slice(2);
-const { createMemoryBackend } = await import(pathToFileURL(bundle).href);
-const host = await createMemoryBackend({ nodes: 5, sandbox: true });
+const { createMemoryBackend, legacyKind } = await import(pathToFileURL(bundle).href);
+const host = await createMemoryBackend({ nodes: 5, sandbox: legacyKind?.(true) ?? true });
 await host.started;
 
 function retainedMib() {
