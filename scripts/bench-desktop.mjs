@@ -4,8 +4,9 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
-import { measureDesktop, measureLaunch, median, STARTUP } from './lib/desktop-cost.mjs';
+import { alternate, printTable } from './lib/compare-builds.mjs';
+import { measureDesktop, measureLaunch, STARTUP } from './lib/desktop-cost.mjs';
+import { positiveInteger, readFlags } from './lib/flags.mjs';
 import { measureKeys } from './lib/keys-cost.mjs';
 import { measurePage } from './lib/page-cost.mjs';
 import { projectRoot } from './lib/paths.mjs';
@@ -19,66 +20,20 @@ const LAUNCH_ROUNDS = '9';
 /** How long the first launch stays open. The app writes its code cache in this time. */
 const FIRST_USE_MS = 4000;
 
-/** @typedef {{ name: string, root: string, rounds: Map<string, number>[] }} Build */
+/** @typedef {import('./lib/compare-builds.mjs').Build} Build */
 
-function readFlags() {
-  try {
-    return parseArgs({
-      options: {
-        before: { type: 'string' },
-        seconds: { type: 'string', default: '10' },
-        rounds: { type: 'string' },
-        failover: { type: 'boolean' },
-        launch: { type: 'boolean' },
-        motion: { type: 'boolean' },
-        page: { type: 'boolean' },
-        used: { type: 'string' },
-        keys: { type: 'string' },
-        help: { type: 'boolean', short: 'h' },
-      },
-    }).values;
-  } catch (error) {
-    throw new PlainError(`${error instanceof Error ? error.message : error}\n${USAGE}`);
-  }
-}
-
-/** @param {string} flag @param {string} text */
-function positiveInteger(flag, text) {
-  if (!/^[1-9]\d*$/.test(text))
-    throw new PlainError(`${flag}: "${text}" is not a positive integer.\n${USAGE}`);
-  return Number(text);
-}
-
-/** Prints the medians of each build. @param {Build[]} builds */
-function printTable(builds) {
-  const hasRatio = builds.length === 2;
-  const rows = [['', ...builds.map(({ name }) => name), ...(hasRatio ? ['ratio'] : [])]];
-  for (const metric of new Set(builds.flatMap(({ rounds }) => [...(rounds[0]?.keys() ?? [])]))) {
-    const values = builds.map(({ rounds }) => median(rounds.map((round) => round.get(metric) ?? Number.NaN)));
-    const [before = 0, after = 0] = values;
-    const ratio = before > 0 ? (after / before).toFixed(2) : '–';
-    rows.push([
-      metric,
-      ...values.map((value) => (Number.isNaN(value) ? '–' : value.toFixed(1))),
-      ...(hasRatio ? [ratio] : []),
-    ]);
-  }
-  for (const [metric = '', ...cells] of rows)
-    process.stdout.write(`${metric.padEnd(44)}${cells.map((cell) => cell.padStart(12)).join('')}\n`);
-}
-
-/**
- * Adds the measurements to each build. The order alternates, so that a drift of the machine's speed affects both builds.
- * @param {Build[]} builds
- * @param {number} roundsCount
- * @param {(build: Build) => Promise<Map<string, number>>} measure
- */
-async function alternate(builds, roundsCount, measure) {
-  for (let round = 1; round <= roundsCount; round++) {
-    for (const build of round % 2 === 1 ? builds : builds.toReversed())
-      build.rounds.push(await step(`round ${round} of ${roundsCount}: ${build.name}`, () => measure(build)));
-  }
-}
+const OPTIONS = /** @type {const} */ ({
+  before: { type: 'string' },
+  seconds: { type: 'string', default: '10' },
+  rounds: { type: 'string' },
+  failover: { type: 'boolean' },
+  launch: { type: 'boolean' },
+  motion: { type: 'boolean' },
+  page: { type: 'boolean' },
+  used: { type: 'string' },
+  keys: { type: 'string' },
+  help: { type: 'boolean', short: 'h' },
+});
 
 /** Measures launches with a used profile: one that an earlier launch has left. @param {Build[]} builds @param {number} roundsCount */
 async function measureLaunches(builds, roundsCount) {
@@ -96,7 +51,7 @@ async function measureLaunches(builds, roundsCount) {
 }
 
 runMain(async () => {
-  const flags = readFlags();
+  const flags = readFlags(USAGE, OPTIONS);
   if (flags.help) return void process.stdout.write(`${USAGE}\n`);
   const seconds = positiveInteger('--seconds', flags.seconds);
   const roundsCount = positiveInteger('--rounds', flags.rounds ?? (flags.launch ? LAUNCH_ROUNDS : '1'));

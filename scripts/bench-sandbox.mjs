@@ -5,12 +5,13 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { parseArgs, promisify } from 'node:util';
+import { promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { build } from 'esbuild';
-import { median } from './lib/desktop-cost.mjs';
+import { alternate, printTable } from './lib/compare-builds.mjs';
+import { positiveInteger, readFlags } from './lib/flags.mjs';
 import { projectRoot } from './lib/paths.mjs';
-import { PlainError, runMain, step } from './lib/terminal.mjs';
+import { PlainError, runMain } from './lib/terminal.mjs';
 
 const USAGE = 'Usage: npm run bench -- sandbox [--search] [--before DIR] [--rounds N]';
 /** An election and 249 writes. */
@@ -27,20 +28,12 @@ const CASES = {
   search: { entry: 'src/sandbox/search/search.ts', script: 'search-cost.mjs' },
 };
 
-function readFlags() {
-  try {
-    return parseArgs({
-      options: {
-        search: { type: 'boolean' },
-        before: { type: 'string' },
-        rounds: { type: 'string', default: '3' },
-        help: { type: 'boolean', short: 'h' },
-      },
-    }).values;
-  } catch (error) {
-    throw new PlainError(`${error instanceof Error ? error.message : error}\n${USAGE}`);
-  }
-}
+const OPTIONS = /** @type {const} */ ({
+  search: { type: 'boolean' },
+  before: { type: 'string' },
+  rounds: { type: 'string', default: '3' },
+  help: { type: 'boolean', short: 'h' },
+});
 
 /** @param {typeof CASES.link} benchmark @param {string} root @param {string} outfile */
 async function bundleCase({ entry }, root, outfile) {
@@ -55,45 +48,28 @@ async function bundleCase({ entry }, root, outfile) {
   });
 }
 
-/** @param {typeof CASES.link} benchmark @param {string} bundle @returns {Promise<Record<string, number>>} */
+/** @param {typeof CASES.link} benchmark @param {string} bundle @returns {Promise<Map<string, number>>} */
 async function measure(benchmark, bundle) {
   const script = join(projectRoot, 'scripts', 'lib', benchmark.script);
   const { stdout } = await promisify(execFile)(process.execPath, ['--expose-gc', script, bundle, LINK]);
-  return JSON.parse(stdout);
-}
-
-/** @param {string} name @param {string[]} cells */
-function printRow(name, cells) {
-  process.stdout.write(`${name.padEnd(34)}${cells.map((cell) => cell.padStart(10)).join('')}\n`);
+  return new Map(Object.entries(JSON.parse(stdout)));
 }
 
 runMain(async () => {
-  const flags = readFlags();
+  const flags = readFlags(USAGE, OPTIONS);
   if (flags.help) return void process.stdout.write(`${USAGE}\n`);
-  if (!/^[1-9]\d*$/.test(flags.rounds))
-    throw new PlainError(`--rounds: "${flags.rounds}" is not a positive integer.\n${USAGE}`);
+  const roundsCount = positiveInteger('--rounds', flags.rounds);
   const benchmark = flags.search ? CASES.search : CASES.link;
   const roots = { ...(flags.before !== undefined && { before: resolve(flags.before) }), now: projectRoot };
   const directory = await mkdtemp(join(tmpdir(), 'quorumlab-bench-'));
-  const subjects = Object.entries(roots).map(([name, root]) => ({
-    root,
-    bundle: join(directory, `${name}.mjs`),
-    rounds: /** @type {Record<string, number>[]} */ ([]),
-  }));
+  const builds = Object.entries(roots).map(([name, root]) => ({ name, root, rounds: [] }));
+  const bundleOf = (/** @type {string} */ name) => join(directory, `${name}.mjs`);
   try {
-    for (const { root, bundle } of subjects) await bundleCase(benchmark, root, bundle);
-    for (let round = 1; round <= Number(flags.rounds); round++)
-      await step(`measuring round ${round} of ${flags.rounds}`, async () => {
-        for (const { bundle, rounds } of subjects) rounds.push(await measure(benchmark, bundle));
-      });
+    for (const { name, root } of builds) await bundleCase(benchmark, root, bundleOf(name));
+    await alternate(builds, roundsCount, ({ name }) => measure(benchmark, bundleOf(name)));
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
-  printRow('', Object.keys(roots));
-  for (const name of Object.keys(subjects[0]?.rounds[0] ?? {}))
-    printRow(
-      name,
-      subjects.map(({ rounds }) => median(rounds.map((round) => round[name] ?? Number.NaN)).toFixed(1)),
-    );
+  printTable(builds);
   return 0;
 });

@@ -7,6 +7,7 @@ import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { IN_NAMESPACES, missingForDisks } from './disks/namespace.mjs';
+import { positiveInteger } from './lib/flags.mjs';
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { run } from './lib/processes.mjs';
@@ -297,15 +298,6 @@ Exit codes:
   0  all parts passed
   1  a part failed`;
 
-/** @param {string | undefined} text @param {string} name */
-function numberOf(text, name) {
-  if (text === undefined) return undefined;
-  const number = Number(text);
-  if (!Number.isSafeInteger(number) || number < 1)
-    throw new PlainError(`--${name}: "${text}" is not a positive integer.`);
-  return number;
-}
-
 function readArguments() {
   try {
     const text = /** @type {const} */ ({ type: 'string' });
@@ -327,9 +319,9 @@ function readArguments() {
       parts: PARTS.filter(
         ({ name }) => (positionals.length === 0 || positionals.includes(name)) && !skipped.includes(name),
       ),
-      rounds: numberOf(values.rounds, 'rounds'),
-      minutes: numberOf(values.minutes, 'minutes'),
-      seed: numberOf(values.seed, 'seed'),
+      rounds: values.rounds === undefined ? undefined : positiveInteger('--rounds', values.rounds),
+      minutes: values.minutes === undefined ? undefined : positiveInteger('--minutes', values.minutes),
+      seed: values.seed === undefined ? undefined : positiveInteger('--seed', values.seed),
     };
   } catch (error) {
     throw new PlainError(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);

@@ -3,7 +3,6 @@
 import { createWriteStream } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { finished } from 'node:stream/promises';
-import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { counted } from '../src/analysis/model/counted.ts';
 import { CampaignTotals, summarize } from '../src/harness/simulator/campaign.ts';
@@ -16,6 +15,7 @@ import {
 } from '../src/harness/simulator/plan.ts';
 import { replayCommand, shrinkRun } from '../src/harness/simulator/shrink.ts';
 import { type SimulationResult, simulate } from '../src/harness/simulator/simulation.ts';
+import { readFlags } from './lib/flags.mjs';
 import { bold, dim, green, PlainError, red, runMain, say } from './lib/terminal.mjs';
 
 const USAGE = `Usage: npm run sim -- --seed N [options]        run one simulation and print its trace
@@ -52,32 +52,25 @@ type Arguments = ReturnType<typeof readArguments>;
 /** Resolves after all pending promise callbacks have run. */
 const settle = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
-function readArguments(argv: string[]) {
-  try {
-    const text = { type: 'string' } as const;
-    const flag = { type: 'boolean' } as const;
-    return parseArgs({
-      args: argv,
-      options: {
-        seed: text,
-        seeds: text,
-        from: text,
-        nodes: text,
-        steps: text,
-        clients: text,
-        faults: text,
-        theme: text,
-        jobs: text,
-        trace: text,
-        tape: text,
-        quiet: flag,
-        full: flag,
-        help: flag,
-      },
-    }).values;
-  } catch (error) {
-    throw new PlainError(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
-  }
+function readArguments() {
+  const text = { type: 'string' } as const;
+  const flag = { type: 'boolean' } as const;
+  return readFlags(USAGE, {
+    seed: text,
+    seeds: text,
+    from: text,
+    nodes: text,
+    steps: text,
+    clients: text,
+    faults: text,
+    theme: text,
+    jobs: text,
+    trace: text,
+    tape: text,
+    quiet: flag,
+    full: flag,
+    help: flag,
+  });
 }
 
 function wholeNumber(value: string | undefined, name: string, least: number): number | undefined {
@@ -212,7 +205,7 @@ async function runCampaign(count: number, overrides: PlanOverrides, given: Argum
 }
 
 async function main(): Promise<number> {
-  const given = readArguments(process.argv.slice(2));
+  const given = readArguments();
   if (given.help || (given.seed === undefined) === (given.seeds === undefined)) {
     process.stdout.write(`${USAGE}\n`);
     return given.help ? 0 : 2;
