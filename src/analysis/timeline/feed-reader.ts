@@ -249,7 +249,7 @@ export class FeedReader {
   }
 
   /** A link that is cut again passes to the new partition, so that the earlier one ends with its other cuts. */
-  #takeOverCut({ at, nodeId, cutPeer }: FeedItem & { source: 'userAction' }): null {
+  #takeOverCut({ at, nodeId, cutPeer }: FeedItem & { source: 'userAction' }): Draft | null {
     let next = this.#growingFault(at);
     for (const old of this.#faults.filter((fault) => fault !== next && isPartition(fault))) {
       for (const link of old.links) {
@@ -265,7 +265,8 @@ export class FeedReader {
         if (link.ends[0] === nodeId) next.own.add(link.id);
       }
     }
-    return null;
+    // The action may be the only item of the new partition.
+    return next?.items.length === 0 ? next : null;
   }
 
   #fault(at: number): FaultDraft {

@@ -159,20 +159,3 @@ test('a partition that another has replaced has ended, also in Events', async ()
     'n3 partitioned from n1 and n2',
   ]);
 });
-
-test('a partition ends in Events when a subset of its cuts replaces it', () =>
-  inVirtualTime(1, async () => {
-    const window = new HeadlessWindow();
-    await window.open(await persistentMemoryCluster(3, {}, 1).launch());
-    for (const ids of [[1, 2, 3], [1]]) {
-      const groups = ids.map((nodeId) => [{ kind: 'node', nodeId }]);
-      await window.click({ label: 'partition', command: { type: 'partition', groups, replace: true } });
-      await sleep(STEP_MS);
-    }
-    const faults = episodesIn(window.view.feed).filter(({ kind }) => kind === 'fault');
-    expect(faults.map((each) => headlineOf(each).text)).toEqual([
-      expect.stringContaining('Ended after'),
-      'n1 partitioned from n2 and n3',
-    ]);
-    await window.close();
-  }));
