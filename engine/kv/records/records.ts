@@ -183,7 +183,8 @@ export class Records {
 
   /** Like `copyOf`, as a string, which is cheaper to allocate and to collect. */
   encodedAt(address: Address): ByteString {
-    const [page, offset] = [this.#arena.bytesOf(address), this.#arena.offsetOf(address)];
+    const page = this.#arena.bytesOf(address);
+    const offset = this.#arena.offsetOf(address);
     return readByteString(page, offset, readRecord(page, offset, this.#fields));
   }
 

@@ -51,10 +51,8 @@ export function readHeader(
   const namesKeyOrValue = /^keys?$/.test(names[0] ?? '') || /^val(ues?)?$/.test(names[1] ?? '');
   if (header && (!followsTitle || namesKeyOrValue || !list.acceptsText(row[1] ?? ''))) return PLAIN_COLUMNS;
   if (row.length < 2 || !couldBeHeader(names)) return null;
-  const [text, advice] = [
-    quoted(row.slice(0, 2).join(',')),
-    header ? 'Remove the line above it, and pass' : 'Pass',
-  ];
+  const text = quoted(row.slice(0, 2).join(','));
+  const advice = header ? 'Remove the line above it, and pass' : 'Pass';
   return failAt(
     line,
     `the row ${text} may be a header. ${advice} --header to skip it, or --no-header to store it`,
