@@ -124,7 +124,7 @@ function examineBatch(write: Write, preceding: Preceding): ExaminedBatch {
     const place = placeOfHead(preceding, restore(bytes, 0, SEGMENT_HEADER_BYTES, header?.bit ?? null));
     const isPartial = record.state === 'missing' && canBeHead(write, headAt, place);
     states.push(isPartial ? 'missing' : 'garbled');
-    const isTorn = isErased || isExplainedByZeros(states);
+    const isTorn = (isErased || isExplainedByZeros(states)) && !hasLogId(write, entriesAt);
     // The closing mark is a copy of a head. A torn write may have replaced that head after an earlier erasure.
     if (
       !isTorn &&
@@ -191,6 +191,14 @@ function canBeHead({ bytes, sequence }: Write, at: number, place: HeadPlace | nu
     readU48(found, VOTED_FOR_OFFSET) <= NODE_ID_MAX &&
     readU48(found, COMMIT_INDEX_OFFSET) < place.lastIndexBefore + 2 ** 32
   );
+}
+
+/** Returns true if the log ID occurs from `start` on. No client knows it, so it remains of a later, damaged head. [W4] */
+function hasLogId({ bytes, logId, usedBytes }: Write, start: number): boolean {
+  if (logId === null) return false;
+  for (let at = start; at < usedBytes; at++)
+    if (bytes[at] === logId[0] && sameBytes(bytes.subarray(at, at + logId.length), logId)) return true;
+  return false;
 }
 
 /** Derives the place of a head from the batch before it or, for the first one, from the segment's header. */

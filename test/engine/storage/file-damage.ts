@@ -4,7 +4,7 @@ import type { Random } from '../../../engine/platform/random.ts';
 import type { MemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
 import { inspectLog } from '../../../engine/storage/log/log-inspect.ts';
 import { readNote } from '../../../engine/storage/log/newest-segments.ts';
-import { SEGMENT_HEADER_BYTES } from '../../../engine/storage/log/segment-format.ts';
+import { readBatchHead, SEGMENT_HEADER_BYTES } from '../../../engine/storage/log/segment-format.ts';
 import { isNewer } from '../../../engine/storage/log/vote-file.ts';
 import { FOLDER, type Image } from './lifetime.ts';
 
@@ -93,11 +93,16 @@ async function isUndetectable(fs: MemoryFileSystem, image: Image, lastBatch): Pr
   if (isNewer(image.model.votes[0], hardState) && !isIntact('term-and-vote')) return true;
   // A segment's header is written with its first batch.
   const start = offsetBytes === SEGMENT_HEADER_BYTES ? 0 : offsetBytes;
-  const written = image.fs.contentOf(`${FOLDER}/${file}`).subarray(start, offsetBytes + batchBytes);
+  const written = image.fs.contentOf(`${FOLDER}/${file}`).subarray(0, offsetBytes + batchBytes);
   const bytes = fs.contentOf(`${FOLDER}/${file}`) ?? new Uint8Array(0);
-  // Only zeros in the place of the last batch can pass for a torn write, and not if a flip has produced them.
-  if (!written.some((byte, at) => (bytes[start + at] ?? 0) === 0 && (byte & ~FLIPPED_BIT) !== 0))
-    return false;
+  // Only zeros can pass for a torn write, and not if a flip has produced them.
+  const lastZeroed = written.findLastIndex(
+    (byte, at) => (bytes[at] ?? 0) === 0 && (byte & ~FLIPPED_BIT) !== 0,
+  );
+  if (lastZeroed === -1) return false;
+  // Zeros before the last batch are detected as long as a head after them still has the log ID.
+  const { logId } = readBatchHead(written, offsetBytes);
+  if (lastZeroed < start && Buffer.from(bytes).includes(logId, lastZeroed)) return false;
   const { sizeBytes } = await image.fs.stat(`${FOLDER}/${file}`);
   const isSegmentLost = bytes.length < sizeBytes || bytes.every((byte) => byte === bytes[0]);
   return !(

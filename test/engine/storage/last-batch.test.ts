@@ -144,6 +144,7 @@ describe('[W8] overwritten bytes are corruption', () => {
     ['the term of an empty batch', [], fill(0x5a, START + 14, START + 16), 4],
     ['the head of a batch', nine, fill(0x5a, START + 8, START + 56), 12],
     ['zeros that extend from an earlier batch over the head', nine, fill(0, START - 9, START + 72), 12],
+    ['zeros in the place of an earlier batch and the start of the head', nine, fill(0, 160, START + 8), 12],
   ])('[E14] and the vote counts as lost after %s', async (_, last, damage, lastDurableIndexKnown) => {
     const { recovered } = await open((await logEndingIn(last))(damage));
     expect(recovered).toMatchObject({ hasLostMemory: true, lastDurableIndexKnown });

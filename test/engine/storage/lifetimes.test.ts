@@ -25,6 +25,10 @@ it('[E14] a file that ends inside a batch head is not torn, also without newest-
   for (const seed of [15_695, 22_770]) await checkLifetimes(seed, DAMAGES_PER_LIFETIME);
 });
 
+it('[W8] zeros are not an interrupted erasure if a damaged head follows them', async () => {
+  await checkLifetimes(34_836, DAMAGES_PER_LIFETIME);
+});
+
 it('[W7] a torn write in the place of an erased closing batch raises no alarm', async () => {
   await checkLifetimes(3_002_912, DAMAGES_PER_LIFETIME);
 });
