@@ -46,7 +46,8 @@ async function countKey(write: { key: string; revision: number }, get: Client['g
 /** Writes that were compacted before any check are not counted. */
 async function countTerm(writes: TermWrites, read: EntryReader): Promise<LossCount> {
   const { term, ranges, reusedFrom, keptIndex, counted } = writes;
-  const [first, last] = [ranges[0]?.[0] ?? 0, ranges.at(-1)?.[1] ?? 0];
+  const first = ranges[0]?.[0] ?? 0;
+  const last = ranges.at(-1)?.[1] ?? 0;
   const acknowledged = countFrom(ranges, 0);
   const lostFrom = (from: number): LossCount => ({
     acknowledged,
@@ -68,7 +69,8 @@ async function countTerm(writes: TermWrites, read: EntryReader): Promise<LossCou
   };
   if (await has(Math.max(last, firstIndex))) return { acknowledged, lost: 0 };
   if (last < firstIndex) return counted;
-  let [low, high] = [Math.max(first, firstIndex), last];
+  let low = Math.max(first, firstIndex);
+  let high = last;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if (await has(middle)) low = middle + 1;
