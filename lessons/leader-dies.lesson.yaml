@@ -15,7 +15,7 @@ steps:
       (election restriction, Raft paper §5.4.1).
   - do: kill leader
     expect: [new leader within 60s, writes within 60s, nothing lost within 60s]
-  - say: $leader replaced $former as the leader in term $term. Writes were unavailable for $gap. Of $acknowledged acknowledged writes, $lost were lost. In basic Raft, followers wait for an election timeout; Quorumlab nodes also react to the closed connection.
+  - say: $leader replaced $former as the leader in term $term. Writes were unavailable for $gap. Of $acknowledged writes acknowledged since the lesson began, $lost were lost. In basic Raft, followers wait for an election timeout; Quorumlab nodes also react to the closed connection.
   - show: log
     say: $former is about to restart with its existing data directory. Watch its log catch up.
     do: heal

@@ -22,4 +22,4 @@ steps:
     do: heal
     expect: [a leader within 60s, writes within 60s, nothing lost within 60s, all level within 60s]
   - do: load stop
-    happened: "Of $acknowledged writes acknowledged to the lesson's client, $lost were lost. Writes with an unknown outcome: $unknown."
+    happened: "Of $acknowledged writes acknowledged to the lesson's client since the start, $lost were lost. Writes with an unknown outcome: $unknown."

@@ -20,4 +20,4 @@ steps:
       Without leadership transfer, the followers would first wait for an election timeout.
   - do: restart leader
     expect: [writes within 60s, all level within 60s, nothing lost within 60s]
-  - say: Writes were unavailable for $gap. Of $acknowledged acknowledged writes, $lost were lost. $leader is the leader in term $term.
+  - say: Writes were unavailable for $gap. Of $acknowledged writes acknowledged since the lesson began, $lost were lost. $leader is the leader in term $term.

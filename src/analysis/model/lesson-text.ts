@@ -19,7 +19,7 @@ export function tallyWords({ acknowledged, unknown, lost, stops }: LessonTally):
       : stops.length === 1
         ? `Writes were unavailable for ${longest}.`
         : `The longest interval without an acknowledged write was ${longest}.`;
-  return `${verified}${timedOut} ${unavailable}`;
+  return `Totals for the lesson’s client: ${verified}${timedOut} ${unavailable}`;
 }
 
 function spoken(ms: number): string {

@@ -434,3 +434,10 @@ test.each([
   expect(stripOf(view).figures[0].value).toBe(value);
   expect(replayStripOf(view, START).figures[0].value).toBe(value);
 });
+
+test('the count of lost writes names the writes that it covers', () => {
+  expect(stripOf(viewAfter(incident())).figures.at(-1)).toMatchObject({
+    value: '0 of 90',
+    note: 'this app’s writes since the fault, and up to 500 before it',
+  });
+});
