@@ -15,7 +15,19 @@ const TYPES = ['invoke', 'ok', 'fail', 'info'];
 const FIELDS = ['process', 'type', 'f', 'key', 'value', 'time'];
 const OTHER_TIME_FIELDS = ['t', 'ts', 'timestamp'];
 /** Fields that tools add to an operation and that do not name a key. */
-const ANNOTATIONS = [...FIELDS, ...OTHER_TIME_FIELDS, 'index', 'error', 'node', 'n', 'msg', 'level'];
+const ANNOTATIONS = [
+  ...FIELDS,
+  ...OTHER_TIME_FIELDS,
+  'index',
+  'error',
+  'exception',
+  'latency',
+  'completion',
+  'node',
+  'n',
+  'msg',
+  'level',
+];
 const KEY_LIKE = /^(?:k|keys?|key_?(?:name|id)|reg|register)$/i;
 const TARGET_CHARACTERS_MAX = 80;
 
@@ -71,8 +83,9 @@ export function findKeyCandidates(entries: readonly Entry[]): KeyCandidate[] {
   const candidates = new Map<string, KeyCandidate>();
   for (const { line, fields } of keyless) {
     for (const name in fields) {
-      if (candidates.has(name) || fields[name] === null || ANNOTATIONS.includes(nameOf(name) as string))
-        continue;
+      // A boolean is a flag, such as Jepsen's `final?`.
+      if (fields[name] === null || typeof fields[name] === 'boolean') continue;
+      if (candidates.has(name) || ANNOTATIONS.includes(nameOf(name) as string)) continue;
       const problem = isAll
         ? 'no line has "key", so all operations apply to one register'
         : `line ${line} has no "key", so it applies to the unnamed register`;

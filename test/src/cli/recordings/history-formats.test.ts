@@ -265,6 +265,13 @@ describe('a history that is only partly understood', () => {
       'undecided',
       '"account" holds the key',
     ],
+    ...['index', 'node', 'latency', 'completion'].map((name) => [
+      `"${name}" varies`,
+      crossRead(name),
+      'ok',
+      '',
+    ]),
+    ['a read has a flag', json(...op('write', 1), ...op('read', null, 1, { 'final?': true })), 'ok', ''],
     ['an ignored field hides nothing', crossRead('account', 'x'), 'ok', ''],
     ['an ignored field explains no violation', json(...op('read', null, 5, { id: 1 })), 'violation', ''],
     ['some times contradict the file order', times(30, 10), 'undecided', 'contradicts the order'],
