@@ -7,14 +7,11 @@ import type { FaultResult, Outage, WriteAvailability, WriteLoss } from '../model
 /** Recorded incidents have IDs from 1. */
 const DERIVED_ID = 0;
 
-/** Kill leader once had a count of its own, for the failover `failoverId`. */
-type OldExperiment = FailoverExperiment & { failoverId?: number };
-
 export class FailoverIncidents {
   #incident: FaultResult | undefined;
   #gap: FailoverGap | undefined;
   #outages: readonly Outage[] | undefined;
-  #experiment: OldExperiment | null = null;
+  #experiment: FailoverExperiment | null = null;
 
   /** Returns the incident that the frame lacks, if any. */
   continueFrom({ faultResult, results, failovers, outages, experiment, step }: ClusterView): ClusterItem[] {
@@ -63,7 +60,7 @@ export class FailoverIncidents {
     if (this.#gap === undefined) return [];
     const { id, fromLeader, fromTerm, toLeader, toTerm } = this.#gap;
     const { lastAcknowledgedAt: at, firstAcknowledgedAt: endedAt } = this.#gap;
-    const test = this.#experiment?.failoverId === id && this.#experiment.stage === 'done' && this.#experiment;
+    const test = this.#experiment?.stage === 'done' && this.#experiment.failoverId === id && this.#experiment;
     const loss: WriteLoss = test
       ? { kind: 'checked', acknowledged: test.acknowledged, lost: test.lost, at: endedAt ?? at }
       : { kind: 'notChecked', reason: 'notRecorded' };

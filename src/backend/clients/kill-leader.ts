@@ -4,10 +4,10 @@
 
 import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { LossCount } from '../../analysis/incident/write-ledger.ts';
 import {
   type ClusterView,
   type FailoverExperiment,
+  type FailoverFindings,
   type FailoverSeries,
   paceOf,
   timingOf,
@@ -42,8 +42,6 @@ interface KillLeaderOptions extends Pick<WriteCheckerOptions, 'onAcknowledged'> 
   /** Receives the findings for the event log. */
   onRemark: (text: string) => void;
 }
-
-type Outcome = LossCount & { victim: NodeId };
 
 interface Run {
   client: WriteCheckerClient;
@@ -135,7 +133,7 @@ export class KillLeader {
     return this.#run;
   }
 
-  async #performRound(run: Run, victim: NodeId): Promise<Outcome> {
+  async #performRound(run: Run, victim: NodeId): Promise<FailoverFindings> {
     const { view } = this.#options;
     if (!hasRecovered(view())) await this.#recover(run, victim);
     run.progress = { stage: 'writing', victim: victimOf(view()) };
@@ -154,7 +152,7 @@ export class KillLeader {
     await this.#until(run, () => hasRecovered(view()), 'The cluster did not recover within');
   }
 
-  async #perform(run: Run): Promise<Outcome> {
+  async #perform(run: Run): Promise<FailoverFindings> {
     const { view, kill, verify } = this.#options;
     const { writer } = run;
     this.#report(run);
@@ -163,17 +161,20 @@ export class KillLeader {
     const victim = victimOf(view());
     if (run.series) checkUnattendedKill(view());
     const lastId = view().failovers.at(-1)?.id ?? 0;
+    const findGap = () => view().failovers.find(({ id, gapMs }) => id > lastId && gapMs !== null);
     run.progress = { stage: 'electing', victim };
     run.killedAt = wallClockMs();
     await kill(victim);
-    await this.#until(run, () => view().failovers.some(({ id, gapMs }) => id > lastId && gapMs !== null));
+    await this.#until(run, () => findGap() !== undefined);
+    const failoverId = findGap()?.id ?? 0;
     await this.#write(run);
     await writer.stop();
     run.progress = { stage: 'checking', victim };
     this.#report(run);
-    const count = await verify(await writer.readBack());
+    const { unknown, ...ownCount } = await writer.readBack();
+    const count = await verify(ownCount);
     await writer.removeKeys();
-    return { victim, ...count };
+    return { failoverId, victim, ...count, unknown };
   }
 
   /** Writes for `writingMs`, and until a write has been acknowledged. */

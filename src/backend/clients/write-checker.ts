@@ -4,6 +4,7 @@ import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { LossCount } from '../../analysis/incident/write-ledger.ts';
+import type { FailoverFindings } from '../../analysis/model/cluster-view.ts';
 import type { Acknowledgement } from '../../cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 
@@ -27,8 +28,7 @@ export interface WriteCheckerOptions {
 export class WriteChecker {
   readonly #options: WriteCheckerOptions;
   readonly #acknowledged = new Map<string, string>();
-  /** The number of writes with an unknown outcome. */
-  unknown = 0;
+  readonly #unknown = new Map<string, string>();
   /** Keys of somebody else that look like its own. They are left alone. */
   readonly #foreign = new Set<string>();
   #writesCount = 0;
@@ -52,6 +52,11 @@ export class WriteChecker {
 
   get acknowledged(): number {
     return this.#acknowledged.size;
+  }
+
+  /** The number of writes with an unknown outcome. */
+  get unknown(): number {
+    return this.#unknown.size;
   }
 
   /** In milliseconds since 1970. Infinite while it rests. */
@@ -86,15 +91,18 @@ export class WriteChecker {
     }
   }
 
-  async readBack(): Promise<LossCount> {
-    // A copy, because the scan may miss writes that are acknowledged while it runs.
+  async readBack(): Promise<LossCount & Pick<FailoverFindings, 'unknown'>> {
+    // Copies, because the scan may miss writes that end while it runs.
     const acknowledged = [...this.#acknowledged];
+    const timedOut = [...this.#unknown];
     const found = new Map<unknown, unknown>();
     for await (const { key, value } of this.#options.client.scan({ prefix: this.#options.prefix })) {
       found.set(key, value);
     }
     const keys = acknowledged.flatMap(([key, value]) => (found.get(key) === value ? [] : key));
-    return { acknowledged: acknowledged.length, lost: keys.length, keys };
+    const written = timedOut.filter(([key, value]) => found.get(key) === value).length;
+    const unknown = { count: timedOut.length, written };
+    return { acknowledged: acknowledged.length, lost: keys.length, keys, unknown };
   }
 
   async removeKeys(deadlineMs?: number): Promise<void> {
@@ -136,7 +144,7 @@ export class WriteChecker {
         this.#options.onAcknowledged({ startedAt, at, nodeId: receipt.nodeId, term: receipt.term });
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
-        if (error.outcome === 'unknown') this.unknown += 1;
+        if (error.outcome === 'unknown') this.#unknown.set(key, value);
       }
       await sleep(ratePerSecond === undefined ? WRITE_INTERVAL_MS : this.#reserveSlotMs(ratePerSecond));
     }

@@ -96,7 +96,7 @@ test('it verifies its writes, and then removes only its own keys', async () => {
   expect(() => runner.start()).toThrow('already running');
   await ended();
   const { experiment } = view();
-  expect(experiment).toMatchObject({ stage: 'done', victim: 1, lost: 0 });
+  expect(experiment).toMatchObject({ stage: 'done', failoverId: view().failovers[0].id, victim: 1, lost: 0 });
   expect(experiment?.stage === 'done' && experiment.acknowledged).toBeGreaterThan(10);
   expect(remarks).toEqual([]);
   expect([...keys]).toEqual([['mine', 'stays']]);
@@ -136,7 +136,7 @@ test('a write without a reply is not lost, whether or not it was applied', async
   };
   runner.start();
   await ended();
-  expect(view().experiment).toMatchObject({ stage: 'done', lost: 0 });
+  expect(view().experiment).toMatchObject({ stage: 'done', lost: 0, unknown: { count: 2, written: 1 } });
 });
 
 test('it ends when a person stops it, when the majority goes, and without a word when the cluster begins anew', async () => {
