@@ -122,7 +122,8 @@ export class IncidentReducer {
     const failover = view.failovers.at(-1);
     if (failover === undefined || failover.id === this.#lastFailoverId) return;
     this.#lastFailoverId = failover.id;
-    if (this.#current !== null) return;
+    // A fault explains every failover of its incident. Any other failover has a result of its own.
+    if (this.#current?.isFailover === false) return;
     this.#begin(FAILOVER_FAULT_ID, { kind: 'failover', nodeId: failover.fromLeader });
     this.#settle(FAILOVER_FAULT_ID, {});
   }
@@ -151,7 +152,9 @@ export class IncidentReducer {
   #begin(faultId: number, action: FaultAction): boolean {
     const view = this.#view;
     if (view.step !== undefined) return false;
-    if (this.#current?.isComplete || this.#current?.isFailover) this.#close();
+    if (this.#current?.isComplete) this.#close();
+    // An incomplete result must not stay in the view, because the fault that replaces it can be rejected.
+    else if (this.#current?.isFailover) this.#clear('interrupt');
     const at = startOf(action, view, this.#now);
     if (this.#current === null) {
       const isFailover = action.kind === 'failover';

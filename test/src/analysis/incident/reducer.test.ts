@@ -75,6 +75,30 @@ it('opens an incident for a failover that no fault explains, and a new one for t
   expect(last('faultResult').faults).toMatchObject([{ kind: 'kill' }]);
 });
 
+it('does not add the outage of a transfer to that of the transfer before it', () => {
+  const { step, last } = afterKill();
+  const times = { lastAcknowledgedAt: START + 1500, firstAcknowledgedAt: START + 1550, gapMs: 50 };
+  const second = { type: 'failover', failover: failoverOf({ id: 2, fromLeader: 2, fromTerm: 5, ...times }) };
+  step({ type: 'interrupt' });
+  step({ type: 'view', view: viewAfter(failover), items: [failover] }, 200);
+  step({ type: 'view', view: viewAfter(failover, second), items: [second] }, 1600);
+  expect(last('faultResult')).toMatchObject({
+    faults: [{ kind: 'failover', nodeId: 2 }],
+    verdict: { availability: { leaderlessMs: 50 } },
+  });
+});
+
+it('leaves no failover active after a fault that was rejected during it', () => {
+  const { step, last } = afterKill();
+  const open = { type: 'failover', failover: failoverOf({ gapMs: null, firstAcknowledgedAt: null }) };
+  step({ type: 'interrupt' });
+  step({ type: 'view', view: viewAfter(open), items: [open] }, 100);
+  expect(last('faultResult').faults).toMatchObject([{ kind: 'failover', endedAt: null }]);
+  step({ type: 'fault', faultId: 2, action: { kind: 'pause', nodeId: 3 } }, 110);
+  step({ type: 'injected', faultId: 2, outcome: null }, 120);
+  expect(last('faultResult')).toBeNull();
+});
+
 it('does not report a failover again after its incident is closed', () => {
   const { step, last } = afterKill();
   const view = viewAfter(failover, { type: 'process', process: killed(3) });
