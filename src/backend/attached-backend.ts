@@ -8,10 +8,10 @@ import { listedAddresses } from '../../engine/client/dial.ts';
 import { isTlsAddress } from '../../engine/client/tls/tls-options.ts';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
-import { KeyLedger } from '../analysis/incident/key-ledger.ts';
 import { leaderOf } from '../analysis/model/leader.ts';
 import { changesBetween } from '../cluster/attach/changes-between.ts';
 import type { Attached } from '../cluster/attach/open-attached.ts';
+import { FaultTracker } from '../cluster/failover/fault-tracker.ts';
 import { measureWriteGap } from '../cluster/failover/write-gap.ts';
 import { wallClockMs } from '../cluster/local/wall-clock.ts';
 import { COMMAND_TABLE, readsOnly } from '../shared/console/command-table.ts';
@@ -33,7 +33,6 @@ import { PanelConsole } from './console/console.ts';
 import { ConsoleWatches } from './console/console-watches.ts';
 import { commandHandlers } from './console/replies.ts';
 import { WriteTracker } from './console/write-tracker.ts';
-import { FaultTracker } from './faults/fault-tracker.ts';
 import { observedClient } from './recorder/observed-client.ts';
 import { Recorder } from './recorder/recorder.ts';
 import { recordingDirectory } from './recorder/recording-directory.ts';
@@ -142,15 +141,12 @@ function startRecorder({ cluster, withScheme }: Attached): Recorder {
   return recorder;
 }
 
-/** Measures the outage of a leadership transfer. No write is read back, and nothing is stored between launches. */
+/** Measures the outage of a leadership transfer. It sends no probes and reads no write back. */
 function startFaultTracker(recorder: Recorder): FaultTracker {
   const faults = new FaultTracker({
     isEnabled: true,
     view: () => recorder.view(),
     now: wallClockMs,
-    marker: { read: () => null, write: () => {} },
-    createLedger: () => new KeyLedger(),
-    readBack: async () => [],
     record: (item) => recorder.add(item),
   });
   // Polled statuses arrive in any order, so they cannot prove that a committed entry was lost.
@@ -193,7 +189,6 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
     sendRedis: attached.sendRedis,
     writes: new WriteTracker(recorder, null),
     mode: () => modeOf(info, null),
-    onAcknowledged: () => {},
   });
   const keys = browser.handlers();
   const transfers = new KeyTransfers(() => client).handlers();
@@ -239,7 +234,7 @@ async function lead(
   if (probeKey === null) return move();
   const connect = (): Client =>
     observedClient(attached.connect(), {
-      attempted: (stage, latencyMs) => faults.step({ type: 'attempt', stage, latencyMs }),
+      attempted: (attempt) => faults.step({ type: 'attempt', ...attempt }),
       answered: () => {},
       ended: () => {},
     });

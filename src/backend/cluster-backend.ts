@@ -50,7 +50,6 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
     return host.started.then(() => host.checkGoals(lesson, goals)).finally(() => host.close());
   };
   const parts = createParts({ ...options, checkGoals }, cluster, platform, info);
-  parts.faults.restore();
   const started = parts.supervisor.startAll();
   parts.lessons.clean(started);
   if (!options.sandbox) parts.experiment.clean(started);
@@ -66,7 +65,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
   const windows = new Set<unknown>();
   let closing: Promise<void> | null = null;
   const closeAll = (): Promise<void> => {
-    parts.faults.finishSaving();
+    parts.losses.close(parts.recorder.view());
     const others = temporaries.close();
     return closeParts(parts, folder).finally(() => others);
   };

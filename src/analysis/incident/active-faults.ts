@@ -101,7 +101,7 @@ function shutdownOf({ process }: NodeView, { feed }: ClusterView): (FeedItem & {
   return events[start]?.event.type === 'stopping' ? events.slice(start) : [];
 }
 
-/** Returns the time for which leaders may have been silent before the stopwatch began to measure their failovers. */
+/** Returns the time for which leaders may have been silent before their failovers began to be timed. */
 export function unnoticedMs(faults: readonly InjectedFault[], { failovers }: ClusterView): number {
   return faults
     .filter(({ observed, wasLeader }) => observed === 'silence' && wasLeader)

@@ -1,16 +1,23 @@
-// Computes `faultResult`, `outages` and `dataLoss` of the cluster view. Like the Raft core, it does no I/O and reads no
-// clock: each report advances its state, and returns the items to record, the read-backs to perform and the timers to set.
+// Computes `faultResult`, `failovers`, `outages` and `dataLoss` of the cluster view. Like the Raft core, it does no I/O and
+// reads no clock: each report advances its state, and returns the items to record, the reads to perform and the timers to set.
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
-import { type DataLoss, type FaultAction, type FaultResult, withLostKeys } from '../model/fault-result.ts';
+import {
+  type DataLoss,
+  type FaultAction,
+  type FaultResult,
+  type FaultVerdict,
+  withLostKeys,
+} from '../model/fault-result.ts';
 import { leaderOf } from '../model/leader.ts';
 import { quorumState } from '../model/quorum.ts';
 import { sameJson } from '../reducer/reduce.ts';
 import { hasBegun, incidentStartOf, startOf, unnoticedMs } from './active-faults.ts';
 import { CommitMark, lacks } from './commit-mark.ts';
+import { Failovers } from './failovers.ts';
 import { Incident } from './incident.ts';
 import { LossCheck } from './loss-check.ts';
 import type { FaultOutcome, Report, Request } from './reports.ts';
-import type { Ledger, LossCount } from './write-ledger.ts';
+import { type Ledger, type LossCount, WriteLedger } from './write-ledger.ts';
 import { WriteStalls } from './write-stalls.ts';
 
 /** An incident is followed this long after its end, because a fault can be used up before the node reacts to it. */
@@ -37,9 +44,13 @@ interface Current {
 
 export class IncidentReducer {
   commits = new CommitMark();
-  readonly #createLedger: () => Ledger;
+  readonly #createLedger: (() => Ledger) | undefined;
   #ledger: Ledger;
   #stalls = new WriteStalls();
+  readonly #failovers = new Failovers(
+    () => ({ now: this.#now, view: this.#view, waitingSince: this.#stalls.waitingSince }),
+    (request) => this.#requests.push(request),
+  );
   /** Null while no incident is being followed. */
   #current: Current | null = null;
   #incidents = 0;
@@ -50,10 +61,11 @@ export class IncidentReducer {
   #isTicking = false;
   #requests: Request[] = [];
 
-  constructor(view: ClusterView, createLedger: () => Ledger) {
+  /** Without `createLedger`, no write is read back. */
+  constructor(view: ClusterView, createLedger?: () => Ledger) {
     this.#view = view;
     this.#createLedger = createLedger;
-    this.#ledger = createLedger();
+    this.#ledger = createLedger?.() ?? new WriteLedger();
   }
 
   step(report: Report, now: number): Request[] {
@@ -71,19 +83,31 @@ export class IncidentReducer {
         this.#ledger.add(report.write);
         return;
       case 'attempt':
+        this.#failovers.takeAttempt(report);
         this.#stalls.take(report.stage, this.#now, report.latencyMs);
         if (!this.#isTicking) this.#tick();
-        if (report.stage === 'failed' && this.#stalls.outages.at(-1)?.to !== null)
+        if (['failed', 'unknown'].includes(report.stage) && this.#stalls.outages.at(-1)?.to !== null)
           this.#requests.push({ type: 'view' });
+        return;
+      case 'event':
+        this.#failovers.takeEvent(report.event);
+        return;
+      case 'process':
+        this.#failovers.takeProcess(report.process);
+        return;
+      case 'probed':
+        this.#failovers.takeProbe(report);
         return;
       case 'timer':
         if (report.name === 'writes') this.#tick();
+        else if (report.name === 'probe') this.#failovers.probe();
         else if (current?.check.isScheduled) this.#readBack();
         return;
       case 'view':
         this.#takeView(report.view, report.items);
         break;
       case 'fault':
+        this.#failovers.takeFault(report.action);
         if (!this.#begin(report.faultId, report.action)) return;
         break;
       case 'injected':
@@ -107,6 +131,7 @@ export class IncidentReducer {
         if (report.dataLoss) this.#recordLoss(report.dataLoss);
         return;
       default:
+        if (report.type === 'interrupt') this.#failovers.expectRestart();
         this.#clear(report.type);
         return;
     }
@@ -116,6 +141,7 @@ export class IncidentReducer {
   #takeView(view: ClusterView, items: readonly ClusterItem[]): void {
     const hasLessonChanged = (view.lesson === null) !== (this.#view.lesson === null);
     this.#view = view;
+    this.#failovers.takeView();
     // A lesson does not share its results with the user's own faults.
     if (hasLessonChanged) this.#clear('interrupt');
     for (const item of items) this.#takeItem(item);
@@ -129,6 +155,7 @@ export class IncidentReducer {
   }
 
   #tick(): void {
+    this.#failovers.recordWrites();
     if (this.#stalls.isOverdue(this.#now)) this.#requests.push({ type: 'view' });
     this.#isTicking = this.#stalls.isWriting(this.#now);
     if (this.#isTicking) this.#requests.push({ type: 'timer', name: 'writes', delayMs: TICK_MS });
@@ -143,8 +170,9 @@ export class IncidentReducer {
     this.#close();
     this.#show(null);
     if (reason !== 'reset') return;
-    this.#ledger = this.#createLedger();
+    this.#ledger = this.#createLedger?.() ?? new WriteLedger();
     this.#stalls = new WriteStalls();
+    this.#failovers.reset();
     this.commits = new CommitMark();
   }
 
@@ -236,9 +264,9 @@ export class IncidentReducer {
     const availability = this.#stalls.measure(view, incident.startedAt);
     if (availability.kind === 'noWrites' && availability.leaderlessMs !== undefined)
       availability.leaderlessMs += unnoticedMs(described.faults, view);
-    const verdict = {
+    const verdict: FaultVerdict = {
       availability,
-      loss: check.verdict(isReadable),
+      loss: this.#createLedger ? check.verdict(isReadable) : { kind: 'notChecked', reason: 'notRecorded' },
       ...(hasLostEntries && { hasLostEntries }),
     };
     this.#show({ id, ...described, verdict });

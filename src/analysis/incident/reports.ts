@@ -1,11 +1,13 @@
 // The inputs of the incident reducer, and the requests that it returns to the backend.
 import type { DamageOutlook } from '../../../engine/protocol/control/corruption-request.ts';
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
+import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
 import type { DataLoss, FaultAction } from '../model/fault-result.ts';
 import type { CommitMark } from './commit-mark.ts';
 import type { AcknowledgedWrite, LossCount, ReadBack } from './write-ledger.ts';
-import type { WriteStage } from './write-stalls.ts';
 
 /** What the supervisor has learned by injecting a fault. */
 export interface FaultOutcome {
@@ -18,13 +20,32 @@ export interface FaultOutcome {
   powerCut?: { lastIndex: number; bytes: number; isLossless: boolean } | null;
 }
 
-export type TimerName = 'writes' | 'readBack';
+export interface WriteAttempt {
+  /** `failed`: the cluster could not commit the write. `dropped`: it ended otherwise, for example because it was invalid. */
+  stage: 'sent' | 'acknowledged' | 'unknown' | 'failed' | 'dropped';
+  /** The time since the write was sent. */
+  latencyMs?: number;
+  /** Set if the write was acknowledged. */
+  receipt?: { nodeId: NodeId | null; term: number | null };
+}
+
+export interface ProbeReply {
+  nodeId: NodeId | null;
+  startedAt: number;
+  at: number;
+}
+
+export type TimerName = 'writes' | 'readBack' | 'probe';
 
 export type Report =
   /** The current view, and the items that were added to it since the previous one. */
   | { type: 'view'; view: ClusterView; items: readonly ClusterItem[] }
   /** One of the app's clients has sent a write, or that write has ended. */
-  | { type: 'attempt'; stage: WriteStage; latencyMs?: number | undefined }
+  | ({ type: 'attempt' } & WriteAttempt)
+  | ({ type: 'probed' } & ProbeReply)
+  /** Failovers are timed only from these two reports, which cannot wait for the next view. */
+  | { type: 'event'; event: NodeEvent }
+  | { type: 'process'; process: ProcessView }
   | { type: 'acknowledged'; write: AcknowledgedWrite }
   /** A fault is being injected, or was observed. */
   | { type: 'fault'; faultId: number; action: FaultAction }
@@ -41,7 +62,7 @@ export type Report =
   | { type: 'timer'; name: TimerName }
   /** The state that the previous launch stored. */
   | { type: 'restored'; committed: CommitMark['entry']; dataLoss?: DataLoss | undefined }
-  /** `dismiss` removes a loss and a complete result, `interrupt` any result, and `reset` all knowledge of the cluster. */
+  /** `dismiss` removes a loss and a complete result, `interrupt` any result before a restart of all nodes, and `reset` all knowledge of the cluster. */
   | { type: 'dismiss' | 'interrupt' | 'reset' };
 
 export type Request =
@@ -49,5 +70,7 @@ export type Request =
   /** Asks for a `view` report. Reports about writes are too frequent to come with one. */
   | { type: 'view' }
   | { type: 'readBack'; incidentId: number; readBack: ReadBack }
+  /** Asks for a linearizable read, and for a `probed` report if it succeeds. `lostTerm` is the term of the lost leader. */
+  | { type: 'probe'; deadlineMs: number; lostTerm: number }
   /** Replaces the timer with this name. */
   | { type: 'timer'; name: TimerName; delayMs: number };

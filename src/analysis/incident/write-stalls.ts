@@ -1,5 +1,5 @@
 // Measures outages: the periods in which the app's clients attempted writes and none was acknowledged. It combines the
-// gaps of the failover stopwatch with the waits of the writes. A known obstacle can only make a shorter wait count too.
+// gaps of the failovers with the waits of the writes. A known obstacle can only make a shorter wait count too.
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import {
   type ClusterView,
@@ -11,9 +11,7 @@ import {
 import { type Outage, outageMsMin, STALL_MS_MIN, type WriteAvailability } from '../model/fault-result.ts';
 import { leaderOf } from '../model/leader.ts';
 import { needsRepair, quorumState } from '../model/quorum.ts';
-
-/** `failed`: the cluster could not commit the write. `dropped`: it ended otherwise, for example because it was invalid. */
-export type WriteStage = 'sent' | 'acknowledged' | 'failed' | 'dropped';
+import type { WriteAttempt } from './reports.ts';
 
 type View = Pick<ClusterView, 'nodes' | 'failovers' | 'step'>;
 
@@ -59,6 +57,10 @@ export class WriteStalls {
   /** The longest wait in this incident that was not part of an outage. */
   #slowestMs = 0;
 
+  get waitingSince(): number | null {
+    return this.#waitingSince;
+  }
+
   beginIncident(): void {
     this.#isWarmingUp = false;
     this.#longestMs = null;
@@ -67,11 +69,11 @@ export class WriteStalls {
   }
 
   /** `latencyMs` is the time since an acknowledged write was sent. */
-  take(stage: WriteStage, at: number, latencyMs = 0): void {
+  take(stage: WriteAttempt['stage'], at: number, latencyMs = 0): void {
     // A write to the previous cluster can end after a reset.
     this.#pending = Math.max(0, this.#pending + (stage === 'sent' ? 1 : -1));
     this.#lastAttemptAt = at;
-    this.#hasFailed ||= stage === 'failed';
+    this.#hasFailed ||= stage === 'failed' || stage === 'unknown';
     if (stage === 'sent') this.#waitingSince ??= at;
     else if (stage === 'acknowledged')
       this.#acknowledge(at, this.#runningMs({ from: at - latencyMs, to: at }));
@@ -114,7 +116,7 @@ export class WriteStalls {
     this.#hasStarted ||= !isBlocked || needsRepair(view);
     const gaps = outagesOf({ failovers: view.failovers.filter((gap) => this.#wasAttempted(gap, now)) });
     const open = this.#isStalled ? [{ from: this.#waitingSince ?? now, to: null }] : [];
-    // The stopwatch is more precise, so its gap replaces a stall that covers about the same period.
+    // The gap of a failover is more precise, so it replaces a stall that covers about the same period.
     const marginMs = STALL_MS_MIN + durationsOf({ pace: paceOf(view) ?? 1 }).roundTripMs;
     const stalls = [...this.#stalls, ...open].filter(
       ({ from, to }) =>

@@ -187,7 +187,7 @@ export interface FaultVerdict {
 }
 
 /**
- * Measured by the app's own clients. Without writes, the failover stopwatch measures a leader's loss with reads. `slowMs`
+ * Measured by the app's own clients. Without writes, a failover is measured with reads. `slowMs`
  * is the longest wait of a slow write outside the outages.
  */
 export type WriteAvailability =
@@ -211,7 +211,7 @@ export type WriteLoss =
   | { kind: 'pending'; reason: 'checking' | 'noQuorum' }
   /**
    * `noWrites`: the app's clients have no acknowledged write to check. `readFailed`: the read-back is being retried.
-   * `notRecorded`: the recording has no count.
+   * `notRecorded`: this source reads no writes back, or its recording has no count.
    */
   | { kind: 'notChecked'; reason: 'noWrites' | 'readFailed' | 'notRecorded' }
   /**

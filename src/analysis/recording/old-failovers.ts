@@ -1,5 +1,4 @@
-// Gives an incident to each failover that was recorded without one: by a release before 0.11.0, or by a chaos test. It is
-// part of upgrade.ts.
+// Gives an incident to each failover that a release before 0.11.0 recorded without one. It is part of upgrade.ts.
 import { LINGER_MS } from '../incident/reducer.ts';
 import type { ClusterItem, ClusterView, FailoverExperiment, FailoverGap } from '../model/cluster-view.ts';
 import type { FaultResult, Outage, WriteAvailability, WriteLoss } from '../model/fault-result.ts';

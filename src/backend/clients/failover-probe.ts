@@ -1,12 +1,12 @@
-// Finds out for the failover stopwatch whether the cluster works again, without writing to it.
+// Performs the probes that the incident reducer requests: it finds out whether the cluster works again, without a write.
 
 import type { Receipt } from '../../../engine/client/call.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
+import type { ProbeReply } from '../../analysis/incident/reports.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
-import type { ProbeAnswer } from '../../cluster/failover/failover-stopwatch.ts';
 
 const LOOK_INTERVAL_MS = 20;
 /** By then a new leader has committed an entry, over a slow link too. */
@@ -30,7 +30,7 @@ export class FailoverProbe {
   }
 
   /** Rejects when nothing shows within the time that the cluster works. `lostTerm`: that of the leader who is missed. */
-  ask(deadlineMs: number, lostTerm: number): Promise<ProbeAnswer> {
+  ask(deadlineMs: number, lostTerm: number): Promise<ProbeReply> {
     const { profile, view, now } = this.#options;
     if (!profile.stallsEarlyReads) return this.#read(deadlineMs);
     // etcd 3.4 drops a read that reaches a new leader before its first commit, and holds back all others for seven seconds.
@@ -41,7 +41,7 @@ export class FailoverProbe {
     return Promise.any([this.#nextCommit(deadlineMs), ...(mayRead ? [this.#read(deadlineMs)] : [])]);
   }
 
-  async #read(deadlineMs: number): Promise<ProbeAnswer> {
+  async #read(deadlineMs: number): Promise<ProbeReply> {
     const { read, now } = this.#options;
     const startedAt = now();
     // Reads of one key are passed to etcd one after the other, and would all be late.
@@ -50,7 +50,7 @@ export class FailoverProbe {
   }
 
   /** As exact as statuses are frequent. */
-  async #nextCommit(deadlineMs: number): Promise<ProbeAnswer> {
+  async #nextCommit(deadlineMs: number): Promise<ProbeReply> {
     const { view, now } = this.#options;
     const startedAt = now();
     const before = Math.max(

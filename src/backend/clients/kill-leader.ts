@@ -14,13 +14,12 @@ import {
 } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { votingSides } from '../../analysis/model/membership.ts';
+import type { FaultTracker } from '../../cluster/failover/fault-tracker.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { confirmationOf } from '../../shared/console/confirmation.ts';
 import { killedNode, killLeaderRefusal, seriesRefusal } from '../../shared/failover-experiment.ts';
-import type { FaultTracker } from '../faults/fault-tracker.ts';
 import { DEMO_RATE_PER_SECOND } from './demo-load.ts';
-import { RouteTracker } from './route-tracker.ts';
-import { WriteChecker, type WriteCheckerClient, type WriteCheckerOptions } from './write-checker.ts';
+import { WriteChecker, type WriteCheckerClient } from './write-checker.ts';
 
 const PREFIX = 'quorumlab:kill-the-leader:';
 const FAILOVER_MS_MAX = 15_000;
@@ -30,7 +29,7 @@ const LOOK_INTERVAL_MS = 25;
 /** After a stop without a majority, its keys are removed as soon as there is one again. */
 const CLEANING_MS_MAX = 600_000;
 
-interface KillLeaderOptions extends Pick<WriteCheckerOptions, 'onAcknowledged'> {
+interface KillLeaderOptions {
   /** How long the writer runs before the kill, and again after the failover. */
   writingMs: number;
   connect: () => WriteCheckerClient;
@@ -46,7 +45,6 @@ interface KillLeaderOptions extends Pick<WriteCheckerOptions, 'onAcknowledged'> 
 interface Run {
   client: WriteCheckerClient;
   writer: WriteChecker;
-  route: RouteTracker;
   stopping: AbortController;
   series: FailoverSeries | undefined;
   killedAt?: number;
@@ -115,21 +113,9 @@ export class KillLeader {
 
   #open(progress: Run['progress'], series?: FailoverSeries): Run {
     this.abandon();
-    const { connect, onAcknowledged } = this.#options;
-    const client = connect();
-    const route = new RouteTracker();
-    const writer = new WriteChecker({
-      client,
-      prefix: PREFIX,
-      ratePerSecond: DEMO_RATE_PER_SECOND,
-      onAcknowledged: (ack) => {
-        route.acknowledged(ack.nodeId);
-        // The writer sends continuously.
-        route.sent();
-        onAcknowledged(ack);
-      },
-    });
-    this.#run = { client, writer, route, progress, series, stopping: new AbortController() };
+    const client = this.#options.connect();
+    const writer = new WriteChecker({ client, prefix: PREFIX, ratePerSecond: DEMO_RATE_PER_SECOND });
+    this.#run = { client, writer, progress, series, stopping: new AbortController() };
     return this.#run;
   }
 
@@ -207,13 +193,13 @@ export class KillLeader {
     throw new Error(`${timeoutText} ${limitMs / 1000} s.`);
   }
 
-  #report({ stopping, progress, series, writer, route }: Run): void {
+  #report({ stopping, progress, series, writer }: Run): void {
     stopping.signal.throwIfAborted();
     if (progress !== null)
       this.#options.onChange({
         ...progress,
         ...(series && { series }),
-        ...route.report(paceOf(this.#options.view())),
+        ...writer.route.report(paceOf(this.#options.view())),
         acknowledged: writer.acknowledged,
       });
   }

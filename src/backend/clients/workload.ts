@@ -7,8 +7,6 @@ import { ClusterClient } from '../../../engine/client/cluster-client.ts';
 import type { Dial } from '../../../engine/client/dial.ts';
 import { sleep, type Timer } from '../../../engine/client/timer.ts';
 import type { WorkloadStatus } from '../../analysis/model/cluster-view.ts';
-import type { Acknowledgement } from '../../cluster/failover/failover-stopwatch.ts';
-import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { APP_PREFIX } from '../../shared/app-prefix.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
 import { loadKey, loadKeysCount } from './load-keys.ts';
@@ -44,8 +42,6 @@ export interface WorkloadOptions {
   nextValue?: () => string;
   /** The number of connections that the clients share. By default, each has its own, up to a limit. */
   connections?: number;
-  /** Each acknowledged write. */
-  onAcknowledged: (ack: Acknowledgement) => void;
 }
 
 /** Throws if the load is too heavy for the backend. */
@@ -239,7 +235,6 @@ class Run {
       this.#route.acknowledged((await client.get(key)).receipt.nodeId);
       return;
     }
-    const startedAt = wallClockMs();
     const { receipt } = await client.set(key, this.#options.nextValue?.() ?? this.#value);
     this.#route.acknowledged(receipt.nodeId);
     if (receipt.term !== null && receipt.term > this.#term) {
@@ -247,12 +242,6 @@ class Run {
       // Reported immediately, so that a slow replay shows when the clients reached the new leader.
       this.#report();
     }
-    this.#options.onAcknowledged({
-      startedAt,
-      at: wallClockMs(),
-      nodeId: receipt.nodeId,
-      term: receipt.term,
-    });
   }
 
   #count(outcome: 'acknowledged' | 'failed' | 'unknown'): void {

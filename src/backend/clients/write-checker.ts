@@ -5,8 +5,8 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { LossCount } from '../../analysis/incident/write-ledger.ts';
 import type { FailoverFindings } from '../../analysis/model/cluster-view.ts';
-import type { Acknowledgement } from '../../cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
+import { RouteTracker } from './route-tracker.ts';
 
 const WRITERS_COUNT = 4;
 const WRITE_INTERVAL_MS = 15;
@@ -21,11 +21,10 @@ export interface WriteCheckerOptions {
   prefix: string;
   /** Writes at this steady rate and reads only every tenth key. By default, each writer pauses briefly and reads every key. */
   ratePerSecond?: number;
-  /** Each acknowledged write. */
-  onAcknowledged: (ack: Acknowledgement) => void;
 }
 
 export class WriteChecker {
+  readonly route = new RouteTracker();
   readonly #options: WriteCheckerOptions;
   readonly #acknowledged = new Map<string, string>();
   readonly #unknown = new Map<string, string>();
@@ -133,15 +132,15 @@ export class WriteChecker {
       const { key, value } = this.#nthWrite(this.#writesCount);
       if (this.#foreign.has(key)) continue;
       const startedAt = wallClockMs();
+      this.route.sent();
       try {
         const { receipt } = await this.#options.client.set(key, value);
-        const at = wallClockMs();
         this.#acknowledged.set(key, value);
-        this.lastAcknowledged = { startedAt, at };
+        this.lastAcknowledged = { startedAt, at: wallClockMs() };
+        this.route.acknowledged(receipt.nodeId);
         // This read is only for LiveJudge, which checks the answer if there is one.
         if (ratePerSecond === undefined || this.acknowledged % 10 === 0)
           void this.#options.client.get(key).catch(() => {});
-        this.#options.onAcknowledged({ startedAt, at, nodeId: receipt.nodeId, term: receipt.term });
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
         if (error.outcome === 'unknown') this.#unknown.set(key, value);

@@ -61,7 +61,6 @@ export class DamageInjection {
     this.#beingWiped.add(node);
     const wipe = () =>
       changes.run(nodeId, async (mustGoOn) => {
-        listener.onDisruption(nodeId);
         if (node.alive) node.kill();
         await node.gone();
         mustGoOn();

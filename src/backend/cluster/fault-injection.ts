@@ -5,8 +5,8 @@ import { type DiskFault, diskFaultWords, type LinkFault } from '../../../engine/
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FaultAction } from '../../analysis/model/fault-result.ts';
+import type { Injection } from '../../cluster/failover/fault-tracker.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
-import type { Injection } from '../faults/fault-tracker.ts';
 import { linkWords } from './action-text.ts';
 import { throwFailures } from './error-text.ts';
 import { atOtherEnd, cutLink, cutsBetween, fromRunningEnd, mustHaveOwnEnd, sidesOf } from './link-faults.ts';
@@ -16,8 +16,6 @@ import { paced, type Timing } from './timing.ts';
 export interface FaultListener {
   /** `cutPeer` is set if the link from the node to that peer has been cut in both directions. */
   onRemark(text: string, nodeId: NodeId | null, cutPeer?: NodeId): void;
-  /** Called right before the user kills or pauses a node, or cuts its power. */
-  onDisruption(nodeId: NodeId): void;
   /** Called when Repair has lost entries, and has kept those up to `lastIndex`. */
   onTruncated?(lastIndex: number): void;
   /** Called right before a fault is injected, or when one is observed. `outcome` rejects if the fault is refused. */
@@ -87,7 +85,6 @@ export class FaultInjection {
   /** `seed` selects the unsynced writes that are kept or torn. Null discards all of them. */
   cutPower(node: ManagedNode, seed: number | null): Promise<void> {
     node.mustAnswer();
-    this.#listener.onDisruption(node.nodeId);
     this.#listener.onRemark(`Cut the power of ${node.name} (${powerCutText(seed)})`, node.nodeId);
     return this.#cutPower(node, seed);
   }
@@ -97,7 +94,6 @@ export class FaultInjection {
     if (nodes.length === 0) throw new Error('No node is running.');
     const names = nodes.map(({ name }) => name).join(', ');
     this.#listener.onRemark(`Cut the power of ${names} simultaneously (${powerCutText(seed)})`, null);
-    for (const { nodeId } of nodes) this.#listener.onDisruption(nodeId);
     const cuts = nodes.map(async (node) => {
       if (seed === null && node.view.state === 'paused') node.resume();
       if (node.view.state === 'running' && node.view.silentSince === undefined)

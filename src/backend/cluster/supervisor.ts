@@ -176,7 +176,6 @@ export class Supervisor {
   kill(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
     const kill = (): Promise<void> => {
-      this.#options.listener.onDisruption(nodeId);
       // Before its death, whose time is that of the signal.
       const { pid, isSimulated } = node.view;
       const target = pid === 0 ? node.name : `${node.name} (PID ${pid})`;
@@ -191,7 +190,6 @@ export class Supervisor {
   pause(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
     return this.faults.run({ kind: 'pause', nodeId }, () => {
-      this.#options.listener.onDisruption(nodeId);
       node.pause();
       this.#tell(`Paused ${node.name}${node.pausesBySignal ? ' (SIGSTOP)' : ''}`, nodeId);
       return node.untilPaused();

@@ -8,7 +8,6 @@ import type { SendRedis } from '../../../engine/client/redis-request.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
-import type { Acknowledgement } from '../../cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import {
   type ConsoleCommand,
@@ -45,8 +44,6 @@ export interface ConsoleOptions {
   view: () => ClusterView;
   /** Carries out what changes the cluster itself. Absent on an attached cluster. */
   perform?: (command: ClusterCommand) => Promise<ConsoleLine[]>;
-  /** Each write that was acknowledged to the console. */
-  onAcknowledged: (ack: Acknowledgement) => void;
 }
 
 /** What is not about keys, and changes something. */
@@ -148,7 +145,7 @@ export class PanelConsole {
   }
 }
 
-type ReplyOptions = Pick<ConsoleOptions, 'view' | 'writes'> & Partial<Pick<ConsoleOptions, 'onAcknowledged'>>;
+type ReplyOptions = Pick<ConsoleOptions, 'view' | 'writes'> & { isStepping?: true };
 
 /** Executes a key command. An error of the cluster becomes a reply. */
 export function keyReply(
@@ -161,7 +158,7 @@ export function keyReply(
 
 async function replyOf(
   answer: () => Promise<Answer>,
-  { view, writes, onAcknowledged }: ReplyOptions,
+  { view, writes, isStepping }: ReplyOptions,
 ): Promise<ConsoleReply> {
   const calledAt = wallClockMs();
   try {
@@ -171,9 +168,8 @@ async function replyOf(
     const at = write?.repliedAt ?? wallClockMs();
     const shown = receipt && shownReceipt(receipt);
     if (shown !== null && write !== undefined) shown.writeId = write.id;
-    // Reads have no term. Step mode has no `onAcknowledged`, because it does not run in real time.
-    if (shown !== null && receipt?.term != null && onAcknowledged !== undefined) {
-      onAcknowledged({ startedAt, at, nodeId: receipt.nodeId, term: receipt.term });
+    // Reads have no term. Step mode does not run in real time.
+    if (shown !== null && receipt?.term != null && !isStepping) {
       shown.elapsedMs = at - startedAt;
       shown.write = { clusterId: view().clusterId, sentAt: startedAt };
     }

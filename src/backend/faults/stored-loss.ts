@@ -25,6 +25,7 @@ type StoredLoss = z.infer<typeof schema>;
 export class LossStore {
   readonly #marker: StateMarker;
   #last: { text: string | null; dataLoss: ClusterView['dataLoss']; at: number } | null = null;
+  #entry: StoredLoss['committed'] = null;
   #isClosed = false;
 
   constructor(marker: StateMarker) {
@@ -41,6 +42,7 @@ export class LossStore {
   }
 
   update(view: ClusterView, entry: StoredLoss['committed'], now: number): void {
+    this.#entry = entry;
     const text = textOf(view, entry);
     const last = this.#last;
     // The interval starts with the fault, so that no write blocks the app's clients while they measure a failover.
@@ -52,10 +54,10 @@ export class LossStore {
     this.#last = { text, dataLoss: view.dataLoss, at: now };
   }
 
-  /** Stores the final state and ignores later updates. */
-  close(view: ClusterView, entry: StoredLoss['committed']): void {
+  /** Stores the final state. Call this before the app stops its nodes, which the next launch must not take for a fault. */
+  close(view: ClusterView): void {
     this.#isClosed = true;
-    this.#marker.write(textOf(view, entry));
+    this.#marker.write(textOf(view, this.#entry));
   }
 }
 

@@ -90,7 +90,6 @@ export function createActionParts(context: Context): ActionParts {
     watches,
     view: () => recorder.view(),
     mode: () => ({ ...modeOf(context.info, null), time: steps.isOn ? 'stepping' : 'running' }),
-    onAcknowledged: (ack) => context.stopwatch.acknowledged(ack),
     clientAt: (nodeId) => context.judge.observe(clientAt(context, nodeId)),
     perform: (command) => demoLoad.withEvenWrites(() => commands.perform(command)),
     runStepping: (command, line) => stepConsole.perform(command, line),
@@ -132,7 +131,7 @@ function createChanges({
 function createLoads(
   context: Context,
 ): Pick<ActionParts, 'workload' | 'demoLoad'> & Pick<ClusterCommandsOptions, 'loads'> {
-  const { options, cluster, supervisor, judge, recorder, stopwatch, clients } = context;
+  const { options, cluster, supervisor, judge, recorder, clients } = context;
   let lastRequest: WorkloadRequest | undefined;
   const common: WorkloadOptions = {
     cluster: () => ownCluster(supervisor, cluster.folder),
@@ -142,7 +141,6 @@ function createLoads(
     pace: () => supervisor.timing.pace,
     onStatus: (status) =>
       recorder.add({ type: 'workload', workload: lastRequest ? { ...status, lastRequest } : status }),
-    onAcknowledged: (ack) => stopwatch.acknowledged(ack),
   };
   const workload = new Workload(common);
   const isNewCluster = cluster.folder.isNew && !options.isStandIn && !options.sandbox;
@@ -182,7 +180,7 @@ function createLoads(
 }
 
 function createExperiment(context: Context): KillLeader {
-  const { cluster, clients, supervisor, judge, recorder, stopwatch, faults } = context;
+  const { cluster, clients, supervisor, judge, recorder, faults } = context;
   return new KillLeader({
     writingMs: EXPERIMENT_WRITING_MS,
     connect: () => judge.observe(clients.connect(ownCluster(supervisor, cluster.folder))),
@@ -190,7 +188,6 @@ function createExperiment(context: Context): KillLeader {
     kill: (nodeId) => supervisor.kill(nodeId),
     restart: (nodeId) => supervisor.restart(nodeId),
     verify: (keys) => faults.verify(keys),
-    onAcknowledged: (ack) => stopwatch.acknowledged(ack),
     onChange: (experiment) => recorder.add({ type: 'experiment', experiment }),
     onRemark: (text) => recorder.notice(text, null),
   });
@@ -205,7 +202,7 @@ function createLessons(
     steps,
   }: Pick<ActionParts, 'changes' | 'workload' | 'panelConsole' | 'steps'>,
 ): LessonRunner {
-  const { options, cluster, supervisor, judge, recorder, stopwatch } = context;
+  const { options, cluster, supervisor, judge, recorder } = context;
   return new LessonRunner({
     lessons: context.platform.lessons,
     dial: context.platform.dial,
@@ -224,7 +221,6 @@ function createLessons(
       if (!survivesRestart(view) && !needsRepair(view)) await steps.heal(true);
       await setTiming(context, timing);
     },
-    onAcknowledged: (ack) => stopwatch.acknowledged(ack),
     onChange: (lesson) => recorder.add({ type: 'lesson', lesson }),
     // A sandbox keeps its nodes until it is reset.
     removeNode: async (nodeId) => (options.sandbox ? undefined : changes.remove(nodeId, 'delete')),
@@ -237,11 +233,10 @@ function dismiss({ recorder, judge, faults }: Context): void {
   faults.report({ type: 'dismiss' });
 }
 
-async function setTiming({ stopwatch, supervisor, faults }: Context, timing: Timing): Promise<void> {
+async function setTiming({ supervisor, faults }: Context, timing: Timing): Promise<void> {
   supervisor.checkTiming(timing);
   // The restart must not count toward the result of an incident.
   faults.report({ type: 'interrupt' });
-  stopwatch.allRestart();
   await supervisor.setTiming(timing);
 }
 

@@ -5,17 +5,16 @@ import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { KeyLedger } from '../../analysis/incident/key-ledger.ts';
 import { WriteLedger } from '../../analysis/incident/write-ledger.ts';
-import { paceOf } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
-import { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
+import { FaultTracker } from '../../cluster/failover/fault-tracker.ts';
 import type { ClusterFolder } from '../../cluster/local/cluster-host.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { FailoverProbe } from '../clients/failover-probe.ts';
 import { type OwnCluster, PanelClients } from '../clients/panel-clients.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { WriteTracker } from '../console/write-tracker.ts';
-import { FaultTracker } from '../faults/fault-tracker.ts';
 import { type EntryReader, performReadBack } from '../faults/read-back.ts';
+import { LossStore } from '../faults/stored-loss.ts';
 import { LiveJudge } from '../recorder/live-checker.ts';
 import { pictureListener } from '../recorder/node-listener.ts';
 import { Recorder } from '../recorder/recorder.ts';
@@ -32,7 +31,7 @@ export interface ObserverParts {
   judge: LiveJudge;
   tape: TapeRing;
   clients: PanelClients;
-  stopwatch: FailoverStopwatch;
+  losses: LossStore;
   /** Undefined in a sandbox, which draws its own requests. */
   writes: WriteTracker | undefined;
 }
@@ -48,23 +47,32 @@ export function createObserverParts(
     processes: supervisor.processes(),
     now: wallClockMs,
   });
-  // The stopwatch probes with a client, the checker observes the clients, and it reports failed writes to the stopwatch.
-  const stopwatch = createStopwatch(folder, recorder, () => clients.probe());
-  const faults = new FaultTracker({
-    isEnabled: options.sandbox === undefined,
-    marker: platform.lossMarker,
-    createLedger: () =>
-      PROFILES[folder.engine].replyIndex === 'index' ? new WriteLedger() : new KeyLedger(),
+  const profile = PROFILES[folder.engine];
+  const probe = new FailoverProbe({
+    profile,
+    read: (key, deadlineMs) => recorder.ownRead(clients.probe().get(key, { deadlineMs })),
     view: () => recorder.view(),
     now: wallClockMs,
+  });
+  const losses = new LossStore(platform.lossMarker);
+  const faults = new FaultTracker({
+    isEnabled: options.sandbox === undefined,
+    view: () => recorder.view(),
+    now: wallClockMs,
+    probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
+    createLedger: () => (profile.replyIndex === 'index' ? new WriteLedger() : new KeyLedger()),
     readBack: (readBack) =>
       performReadBack(readBack, {
         get: (key) => clients.probe().get(key),
         openLog: () => confirmLeader(clients.probe(), recorder, supervisor),
       }),
-    record: (item) => recorder.add(item),
+    record: (item) => {
+      recorder.add(item);
+      if (item.type === 'failover' && item.failover.gapMs !== null) recorder.resumeWindows();
+    },
+    store: (view, committed) => losses.update(view, committed, wallClockMs()),
   });
-  const judge = new LiveJudge((item) => recorder.add(item), stopwatch, folder.engine, {
+  const judge = new LiveJudge((item) => recorder.add(item), folder.engine, {
     isSandbox: options.sandbox !== undefined,
     writes: faults,
   });
@@ -76,7 +84,7 @@ export function createObserverParts(
   );
   const tape = createTape(platform.recordings, options.history, { judge, recorder });
   if (options.sandbox === undefined) deferDrawingDuringFailovers(events, recorder, supervisor);
-  const listener = pictureListener({ recorder, stopwatch, clients });
+  const listener = pictureListener({ recorder, tracker: faults, clients });
   events.on('process', (process) => {
     // As with a command, the incident begins while the view still shows the node before its fault.
     const before = recorder.view().nodes.find((node) => node.process.nodeId === process.nodeId);
@@ -87,15 +95,16 @@ export function createObserverParts(
   events.on('events', listener.onEvents);
   events.on('gone', listener.onGone);
   events.on('notice', recorder.notice);
-  events.on('disruption', (nodeId) => stopwatch.disrupted(nodeId));
   events.on('fault', (action, outcome) => faults.inject(action, outcome));
   events.on('truncated', (lastIndex) => faults.report({ type: 'truncated', lastIndex }));
   recorder.subscribe((batch) => faults.take(batch));
-  const hasEntries = PROFILES[folder.engine].unsupported.entries === undefined;
+  const hasEntries = profile.unsupported.entries === undefined;
   const writes = options.sandbox ? undefined : new WriteTracker(recorder, hasEntries ? supervisor : null);
   events.on('events', (reported) => writes?.takeEvents(reported));
   events.on('status', (status) => writes?.takeStatus(status));
-  return { recorder, judge, tape, clients, stopwatch, faults, writes };
+  const stored = losses.read();
+  if (stored?.clusterId === folder.clusterId) faults.step({ type: 'restored', ...stored });
+  return { recorder, judge, tape, clients, losses, faults, writes };
 }
 
 /** Call this before the recorder receives the same events, so that its view still has the leader. */
@@ -140,28 +149,6 @@ async function confirmLeader(
 /** Returns the options that connect a client to the current nodes. */
 export function ownCluster(supervisor: Supervisor, { clusterId }: ClusterFolder): ReturnType<OwnCluster> {
   return { clusterId, addresses: supervisor.processes().map(({ clientAddress }) => clientAddress) };
-}
-
-function createStopwatch(
-  { engine }: ClusterFolder,
-  recorder: Recorder,
-  client: () => Client,
-): FailoverStopwatch {
-  const probe = new FailoverProbe({
-    profile: PROFILES[engine],
-    read: (key, deadlineMs) => recorder.ownRead(client().get(key, { deadlineMs })),
-    view: () => recorder.view(),
-    now: wallClockMs,
-  });
-  return new FailoverStopwatch({
-    now: wallClockMs,
-    probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
-    onFailover: (gap) => {
-      const pace = paceOf(recorder.view());
-      recorder.add({ type: 'failover', failover: pace === undefined ? gap : { ...gap, pace } });
-      if (gap.gapMs !== null) recorder.resumeWindows();
-    },
-  });
 }
 
 function createTape(

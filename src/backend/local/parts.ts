@@ -35,14 +35,10 @@ const RESET: Record<keyof Parts, ResetSteps> = {
     after: ({ demoLoad }) => demoLoad.setPaused('reset', false),
   },
   experiment: { before: ({ experiment }) => experiment.abandon() },
+  // The death of the old leader must not count as a failover.
   faults: { before: ({ faults }) => faults.forget(), between: ({ faults }) => faults.forget() },
   lessons: { before: ({ lessons, steps }) => void (steps.isResettingSandbox || lessons.abandon()) },
   outsiders: { between: ({ outsiders }) => outsiders.forget() },
-  // The death of the old leader must not count as a failover.
-  stopwatch: {
-    before: ({ stopwatch }) => stopwatch.forget(),
-    between: ({ stopwatch }) => stopwatch.forget(),
-  },
   clients: { between: ({ clients }) => clients.renew() },
   disks: { between: ({ disks }) => disks.reset() },
   judge: { between: ({ judge }) => judge.forget() },
@@ -66,6 +62,7 @@ const RESET: Record<keyof Parts, ResetSteps> = {
   tape: { between: ({ tape, recorder }) => void (recorder.view().lesson === null && tape.clear()) },
   typed: { after: ({ typed }) => typed.forget() },
   events: {},
+  losses: {},
   supervisor: {},
   panelConsole: {},
   keys: { between: ({ keys }) => keys.reset() },
@@ -116,7 +113,6 @@ export async function closeParts(parts: Parts, folder: ClusterFolder): Promise<v
   const lessonEnds = parts.lessons.abandon();
   parts.changes.close();
   parts.outsiders.close();
-  parts.stopwatch.close();
   parts.clients.close();
   parts.keys.reset();
   parts.judge.close();

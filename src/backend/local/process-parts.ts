@@ -4,11 +4,11 @@ import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FaultAction } from '../../analysis/model/fault-result.ts';
 import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
+import type { Injection } from '../../cluster/failover/fault-tracker.ts';
 import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import { Supervisor } from '../cluster/supervisor.ts';
 import { Outsiders } from '../cluster/unmanaged-members.ts';
 import { DiskBrowser } from '../disk/disk-browser.ts';
-import type { Injection } from '../faults/fault-tracker.ts';
 import { Emitter } from './emitter.ts';
 import { type PanelHostOptions, randomOf } from './options.ts';
 
@@ -21,8 +21,6 @@ export type ProcessEvents = Emitter<{
   events: Parameters<AttachedListener['onEvents']>;
   gone: [nodeId: NodeId];
   notice: [text: string, nodeId: NodeId | null, cutPeer?: NodeId | undefined];
-  /** The user is about to kill or pause the node, or to cut its power. */
-  disruption: [nodeId: NodeId];
   truncated: [lastIndex: number];
   /** A fault is about to be injected. `outcome` rejects if it is refused. */
   fault: [action: FaultAction, outcome: Promise<Injection>];
@@ -67,7 +65,6 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
       // If members cannot be added, the nodes list only the members that the backend has started.
       ...(PROFILES[folder.engine].unsupported.members === undefined ? outsiders.ofOwnNodes : nodes),
       onRemark: (text, nodeId, cutPeer?: NodeId) => events.emit('notice', text, nodeId, cutPeer),
-      onDisruption: (nodeId) => events.emit('disruption', nodeId),
       onFault: (action, outcome) => events.emit('fault', action, outcome),
       onTruncated: (lastIndex) => events.emit('truncated', lastIndex),
       onCluster: (clusterId) => events.emit('cluster', clusterId),

@@ -8,10 +8,9 @@ import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/e
 import type { ClusterItem, Judgement } from '../../analysis/model/cluster-view.ts';
 import type { TapeLine } from '../../analysis/model/recording-line.ts';
 import { NodeJudges } from '../../checkers/recording/node-judges.ts';
-import type { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
+import type { FaultTracker } from '../../cluster/failover/fault-tracker.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { KeyClient } from '../console/console-keys.ts';
-import type { FaultTracker } from '../faults/fault-tracker.ts';
 import { type AnsweredOperation, ClientJudge } from './client-checker.ts';
 import { observedClient } from './observed-client.ts';
 import { SlowOperations } from './slow-operations.ts';
@@ -24,7 +23,6 @@ type WriteListener = Pick<FaultTracker, 'step'>;
 
 export class LiveJudge {
   readonly #tell: (item: ClusterItem) => void;
-  readonly #stopwatch: Pick<FailoverStopwatch, 'unanswered'>;
   readonly #answersNameEntries: boolean;
   readonly #writes: WriteListener | undefined;
   readonly #clients = new ClientJudge();
@@ -39,7 +37,6 @@ export class LiveJudge {
   /** `tell`: the judgement and some of the operations, at most once a second, and never when nothing is new. */
   constructor(
     tell: (item: ClusterItem) => void,
-    stopwatch: Pick<FailoverStopwatch, 'unanswered'>,
     engine: ClusterEngine,
     { isSandbox, writes }: { isSandbox: boolean; writes?: WriteListener } = { isSandbox: false },
   ) {
@@ -48,18 +45,15 @@ export class LiveJudge {
       this.#found({ rule: 'linearizable', message, from: wallClockMs(), to: wallClockMs() });
     this.#staleReads = isSandbox ? new StaleReads(onStale) : null;
     this.#answersNameEntries = PROFILES[engine].replyIndex === 'index';
-    this.#stopwatch = stopwatch;
     this.#tell = tell;
   }
 
   /** Returns a client whose answers are checked. */
   readonly observe = <Observed extends Partial<Client>>(client: Observed): Observed =>
     observedClient(client, {
-      attempted: (stage, latencyMs) => this.#writes?.step({ type: 'attempt', stage, latencyMs }),
+      attempted: (attempt) => this.#writes?.step({ type: 'attempt', ...attempt }),
       answered: (operation, receipt, keys) => this.#answered(operation, receipt, keys),
       ended: (operation) => {
-        if (operation.outcome === 'unknown' || operation.outcome === 'failed')
-          this.#stopwatch.unanswered(operation.from, operation.outcome);
         this.#operations.add(operation);
         this.#tellSoon();
       },

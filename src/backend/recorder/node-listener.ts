@@ -1,26 +1,22 @@
-// Takes what the nodes of the panel's cluster say, whoever has started them, to the recorder and the stopwatch.
+// Takes what the nodes of the panel's cluster say, whoever has started them, to the recorder and the incident reducer.
 
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { quorumState } from '../../analysis/model/quorum.ts';
 import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
-import type { FailoverStopwatch } from '../../cluster/failover/failover-stopwatch.ts';
+import type { FaultTracker } from '../../cluster/failover/fault-tracker.ts';
 import type { PanelClients } from '../clients/panel-clients.ts';
 import { statusWithoutPace, withoutPace } from '../cluster/timing.ts';
 import type { Recorder } from './recorder.ts';
 
 export function pictureListener({
   recorder,
-  stopwatch,
+  tracker,
   clients,
 }: {
   recorder: Recorder;
-  stopwatch: FailoverStopwatch;
+  tracker: FaultTracker;
   clients: PanelClients;
 }): AttachedListener {
-  const tellMajority = () => {
-    stopwatch.withoutMajority(quorumState(recorder.view()).withoutMajority);
-  };
   /** The nodes whose last event listed a fault. The view may no longer list it, because a status can precede its event. */
   const faulty = new Set<NodeId>();
   /** Returns null for an event that changes only the pace of a node without faults. */
@@ -41,8 +37,7 @@ export function pictureListener({
       const hasMoved = known !== undefined && known.process.clientAddress !== process.clientAddress;
       if (hasMoved && process.isElsewhere === undefined) clients.renew();
       recorder.add({ type: 'process', process });
-      stopwatch.process(process);
-      tellMajority();
+      tracker.step({ type: 'process', process });
       if (process.state === 'running') clients.meet(process.clientAddress);
     },
     onStatus: (status) => recorder.add({ type: 'status', status: statusWithoutPace(status) }),
@@ -52,8 +47,7 @@ export function pictureListener({
         if (event.event.type === 'writeAccepted') continue;
         const shown = eventWithoutPace(event);
         if (shown !== null) recorder.add({ type: 'event', event: shown });
-        if (event.event.type === 'faultsChanged') tellMajority();
-        stopwatch.event(event);
+        tracker.step({ type: 'event', event });
       }
     },
     onGone: (nodeId) => recorder.add({ type: 'nodeGone', nodeId }),

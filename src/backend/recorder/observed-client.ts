@@ -5,7 +5,7 @@ import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
-import type { WriteStage } from '../../analysis/incident/write-stalls.ts';
+import type { WriteAttempt } from '../../analysis/incident/reports.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { AnsweredOperation } from './client-checker.ts';
 import type { EndedOperation } from './slow-operations.ts';
@@ -31,7 +31,7 @@ type Method = (...parameters: readonly unknown[]) => Promise<Answer>;
 const UNAVAILABLE_CODES: readonly string[] = ['UNAVAILABLE', 'TIMEOUT', 'NO_SPACE'];
 
 export interface Observer {
-  attempted?: (stage: WriteStage, latencyMs?: number) => void;
+  attempted?: (attempt: WriteAttempt) => void;
   /** `keys` are the text keys that the operation wrote. */
   answered: (operation: AnsweredOperation, receipt: Receipt, keys: readonly string[]) => void;
   ended: (operation: EndedOperation) => void;
@@ -61,7 +61,7 @@ function observedMethod(method: Method, name: string, { attempted, answered, end
   return async (...parameters) => {
     const startedAt = wallClockMs();
     const report = isWriteCall(name, parameters[0]) ? attempted : undefined;
-    report?.('sent');
+    report?.({ stage: 'sent' });
     const end = (outcome: EndedOperation['outcome']) =>
       ended({
         from: startedAt,
@@ -72,18 +72,22 @@ function observedMethod(method: Method, name: string, { attempted, answered, end
       });
     const answer = await method(...parameters).catch((error: unknown) => {
       const isAnswer = error instanceof ClientError && error.code !== 'CLOSED';
-      if (isAnswer) end(error.outcome === 'unknown' ? 'unknown' : 'failed');
-      report?.(isAnswer && UNAVAILABLE_CODES.includes(error.code) ? 'failed' : 'dropped');
+      const outcome = isAnswer && error.outcome === 'unknown' ? 'unknown' : 'failed';
+      if (isAnswer) end(outcome);
+      const isUnavailable = isAnswer && (outcome === 'unknown' || UNAVAILABLE_CODES.includes(error.code));
+      report?.({ stage: isUnavailable ? outcome : 'dropped', latencyMs: wallClockMs() - startedAt });
       throw error;
     });
     end('ok');
-    report?.(answer.receipt.term === null ? 'dropped' : 'acknowledged', wallClockMs() - startedAt);
-    const { index } = answer.receipt;
+    const { receipt } = answer;
+    const latencyMs = wallClockMs() - startedAt;
+    report?.(receipt.term === null ? { stage: 'dropped' } : { stage: 'acknowledged', latencyMs, receipt });
+    const { index } = receipt;
     if (index !== null) {
       const { key, ...of } = name === 'run' ? given(parameters[0], answer) : called(name, parameters[0]);
       answered(
         { ...of, startedAt, at: wallClockMs(), index, key: keyOf(of.what, key, answer) },
-        answer.receipt,
+        receipt,
         report ? writtenKeys(parameters[0], answer) : [],
       );
     }

@@ -95,7 +95,7 @@ export class StepRequests {
         line,
         (connection) => {
           if (identity !== null) connection.identifyWrites(identity);
-          return keyReply(observe(connection, isRetry), command, { view, writes });
+          return keyReply(observe(connection, isRetry), command, { view, writes, isStepping: true });
         },
         this.#listsRejections(),
       );

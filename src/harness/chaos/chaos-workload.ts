@@ -16,7 +16,7 @@ export interface ChaosWorkloadOptions {
   addresses: readonly string[];
   random: Random;
   tally: Tally;
-  onWrote: RecordingClientOptions['onWrote'];
+  onWrite: RecordingClientOptions['onWrite'];
   counters: CounterChecker;
   history: HistoryFile;
   now: () => number;
@@ -30,8 +30,6 @@ const CALLS_MAX = 500;
 const AGE_MS_MAX = 8_000;
 
 export class ChaosWorkload {
-  /** Its clients make no further calls. */
-  isStopped = false;
   readonly #options: ChaosWorkloadOptions;
   readonly #clients: RecordingClient[] = [];
   readonly #closers: (() => void)[] = [];
@@ -52,7 +50,7 @@ export class ChaosWorkload {
   }
 
   #addClient(id: number): void {
-    const { addresses, random, tally, counters, now, onViolation, onWrote } = this.#options;
+    const { addresses, random, tally, counters, now, onViolation, onWrite } = this.#options;
     const own = random.fork(`client ${id}`);
     const client = createClient({ addresses, random: own.fork('retries').next });
     this.#closers.push(() => client.close());
@@ -67,7 +65,7 @@ export class ChaosWorkload {
         now,
         generation,
         onViolation,
-        onWrote,
+        onWrite,
       }),
     );
   }
@@ -81,7 +79,6 @@ export class ChaosWorkload {
 
   /** Resolves when no call is under way, and all of the history is on the tape. */
   async stop(): Promise<void> {
-    this.isStopped = true;
     for (const client of this.#clients) client.stop();
     this.#options.largeValues?.stop();
     await Promise.all(this.#running);

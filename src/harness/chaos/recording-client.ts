@@ -7,9 +7,10 @@ import type { Client } from '../../../engine/client/client.ts';
 import { ClientError, type WriteSession } from '../../../engine/client/client-error.ts';
 import type { WriteOptions } from '../../../engine/client/options.ts';
 import type { Random } from '../../../engine/platform/random.ts';
+import type { WriteAttempt } from '../../analysis/incident/reports.ts';
 import type { CounterChecker } from '../simulator/checkers/counters.ts';
 import { type Generation, REGISTERS, type RecordedCall } from './generation.ts';
-import type { OperationKind, OperationOutcome, Tally } from './tally.ts';
+import { type OperationKind, type OperationOutcome, READS, type Tally } from './tally.ts';
 
 export interface RecordingClientOptions {
   id: number;
@@ -23,8 +24,8 @@ export interface RecordingClientOptions {
   generation: () => Generation;
   /** For errors that need no history: two increments with the same result, or keys written together that differ. */
   onViolation: (message: string) => void;
-  /** After each attempt of a write that was done, or, without a receipt, may have been. */
-  onWrote: (receipt: Receipt | null, tookMs: number) => void;
+  /** Called when a write is sent, and when that attempt has ended. */
+  onWrite: (attempt: WriteAttempt) => void;
 }
 
 /** One call, with its records in the history. A call on several keys has a record for each. */
@@ -241,25 +242,27 @@ export class RecordingClient {
   }
 
   async #attempt(call: Call): Promise<OperationOutcome> {
-    const { random, tally, now, onWrote } = this.#options;
+    const { random, tally, now } = this.#options;
+    const onWrite = READS.has(call.kind) ? undefined : this.#options.onWrite;
     let session: WriteSession | null = null;
     let isInDoubt = false;
     for (let attempt = 0; ; attempt++) {
       const sentMs = now();
+      onWrite?.({ stage: 'sent' });
       try {
         const receipt = await call.run({
           deadlineMs: random.pick(DEADLINES_MS),
           ...(session !== null && { session }),
         });
-        if (receipt !== null) onWrote(receipt, now() - sentMs);
+        onWrite?.(
+          receipt ? { stage: 'acknowledged', latencyMs: now() - sentMs, receipt } : { stage: 'dropped' },
+        );
         return 'ok';
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
+        onWrite?.({ stage: error.outcome === 'unknown' ? 'unknown' : 'failed', latencyMs: now() - sentMs });
         // When a later try fails for certain, the first one may still have been applied.
-        if (error.outcome === 'unknown') {
-          isInDoubt = true;
-          onWrote(null, now() - sentMs);
-        }
+        if (error.outcome === 'unknown') isInDoubt = true;
         session = error.session ?? session;
         const mayRepeat = isInDoubt && session !== null && attempt < REPEATS_MAX && !this.#isStopping;
         if (!mayRepeat || !random.chance(REPEATED_SHARE)) return isInDoubt ? 'unknown' : 'failed';

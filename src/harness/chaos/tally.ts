@@ -38,7 +38,7 @@ const PAUSE_MS_MIN = 250;
 const PAUSES_KEPT_MAX = 500;
 const LATENCIES_A_SECOND_MAX = 5000;
 
-const READS: ReadonlySet<OperationKind> = new Set(['read', 'stale read', 'scan']);
+export const READS: ReadonlySet<OperationKind> = new Set(['read', 'stale read', 'scan']);
 
 export class Tally {
   readonly operations = new Map<OperationKind, Record<OperationOutcome, number>>();

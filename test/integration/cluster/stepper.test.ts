@@ -42,7 +42,6 @@ async function startStepping(settings = {}) {
       onProcess: ignore,
       onEvents: ignore,
       onRemark: ignore,
-      onDisruption: ignore,
       onCluster: ignore,
       onGone: ignore,
     },

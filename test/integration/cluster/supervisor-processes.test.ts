@@ -63,7 +63,6 @@ beforeEach(async () => {
       onStatus: () => undefined,
       onEvents: () => undefined,
       onRemark: (text) => remarks.push(text),
-      onDisruption: () => undefined,
       onCluster: () => undefined,
       onGone: () => undefined,
     },

@@ -1,4 +1,4 @@
-// The backend of production nodes on the memory host: the console, the recorder and the failover stopwatch.
+// The backend of production nodes on the memory host: the console, the recorder and the incident reducer.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';

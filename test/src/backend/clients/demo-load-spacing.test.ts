@@ -9,7 +9,10 @@ afterEach(() => void vi.useRealTimers());
 function start() {
   const times: number[] = [];
   const client = {
-    set: async () => ({ receipt: { nodeId: 1, term: 1 } }),
+    set: async () => {
+      times.push(performance.now());
+      return { receipt: { nodeId: 1, term: 1 } };
+    },
     close: () => undefined,
   } as unknown as Client;
   const load = new DemoLoad({
@@ -24,7 +27,6 @@ function start() {
     },
     random: () => 0,
     onStatus: () => undefined,
-    onAcknowledged: () => times.push(performance.now()),
   });
   load.setWindowVisible('w', true);
   load.reportHealth(true);

@@ -80,7 +80,6 @@ function sampleCluster() {
     },
     restart: async (nodeId) => happen({ type: 'process', process: sampleProcess(nodeId) }),
     verify: async (counts) => counts,
-    onAcknowledged: () => {},
     onChange: (experiment) => happen({ type: 'experiment', experiment }),
     onRemark: (text) => remarks.push(text),
   });

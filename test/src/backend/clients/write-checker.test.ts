@@ -14,7 +14,7 @@ async function writing(): Promise<WriteChecker> {
     get: async () => null,
     set: async () => ({ receipt: { nodeId: 1, term: 1 } }),
   } as unknown as WriteCheckerClient;
-  const checker = new WriteChecker({ client, prefix: 'lesson:', onAcknowledged: () => {} });
+  const checker = new WriteChecker({ client, prefix: 'lesson:' });
   checker.start();
   await waitUntil('a write', () => checker.acknowledged > 0);
   return checker;
@@ -41,7 +41,7 @@ test('only keys that it has written itself are removed, and others are not writt
     txn: async ({ success }: { success: { key: string }[] }) =>
       void deleted.push(...success.map(({ key }) => key)),
   } as unknown as WriteCheckerClient;
-  const checker = new WriteChecker({ client, prefix: 'lesson:', onAcknowledged: () => {} });
+  const checker = new WriteChecker({ client, prefix: 'lesson:' });
   await checker.removeKeys();
   expect(deleted).toEqual(['lesson:00001']);
   checker.start();
@@ -67,7 +67,7 @@ test('rests when its reader is away', async () => {
 test('started twice, it writes no more than once', () => {
   const set = vi.fn(() => new Promise(() => {}));
   const client = { set } as unknown as WriteCheckerClient;
-  const checker = new WriteChecker({ client, prefix: 'lesson:', onAcknowledged: () => {} });
+  const checker = new WriteChecker({ client, prefix: 'lesson:' });
   checker.start();
   const { length } = set.mock.calls;
   checker.start();

@@ -22,7 +22,6 @@ async function partitioned(unmanaged = []) {
       onStatus: (status) => add({ type: 'status', status }),
       onEvents: (events) => add(...events.map((event) => ({ type: 'event', event }))),
       onRemark: ignore,
-      onDisruption: ignore,
       onCluster: ignore,
       onGone: ignore,
     },

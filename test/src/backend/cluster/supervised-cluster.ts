@@ -18,7 +18,6 @@ export async function supervise(host: ClusterHost, dial: Dial) {
       onStatus: (status) => statuses.set(status.nodeId, status),
       onEvents: ignore,
       onRemark: (text) => remarks.push(text),
-      onDisruption: ignore,
       onCluster: ignore,
       onGone: ignore,
     },

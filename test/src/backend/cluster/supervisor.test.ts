@@ -26,7 +26,6 @@ beforeEach(() => {
         for (const { event } of events) onEvent(event);
       },
       onRemark: (text) => remarks.push(text),
-      onDisruption: ignore,
       onCluster: ignore,
       onGone: ignore,
     },

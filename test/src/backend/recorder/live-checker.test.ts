@@ -7,7 +7,7 @@ import { LiveJudge } from '../../../../src/backend/recorder/live-checker.ts';
 
 /** n1 acknowledges entry 4 of term 1 and never reports it. Then n2 commits a log in which term 2 begins at `nextTermAt`. */
 async function violationWhen(engine: ClusterEngine, nextTermAt: number): Promise<string | null> {
-  const judge = new LiveJudge(() => undefined, { unanswered: () => undefined }, engine);
+  const judge = new LiveJudge(() => undefined, engine);
   onTestFinished(() => judge.close());
   const set = async () => ({ revision: 4, receipt: { nodeId: 1, index: 4, term: 1 } });
   judge.check({ t: 0, n: '1', term: 1, role: 'leader', commit: 3, last: 3, log: [[1, 1]] }, 0);

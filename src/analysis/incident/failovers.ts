@@ -1,0 +1,264 @@
+// Times failovers as a client sees them: from the last write that the lost leader acknowledged to the first reply under
+// its successor. No client may be writing, so it also requests linearizable reads (probes) until one is answered. A new
+// leader answers none before it has committed an entry of its term [R1], and a read leaves nothing in the log.
+// Reports about nodes and replies arrive over different connections, so either can be the first sign of a failover.
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
+import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import { eventReasonText } from '../../../engine/protocol/control/reason-text.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { type ClusterView, type FailoverGap, paceOf } from '../model/cluster-view.ts';
+import { type FaultAction, outageMsMin, STALL_MS_MIN } from '../model/fault-result.ts';
+import { quorumState } from '../model/quorum.ts';
+import { sameJson } from '../reducer/reduce.ts';
+import type { ProbeReply, Request, WriteAttempt } from './reports.ts';
+
+/** The deadline of a probe grows with the outage, and probes are spaced so that this many are in flight. */
+const PROBES_IN_FLIGHT = 40;
+const PROBE_DEADLINE_MS_MIN = 320;
+const PROBE_DEADLINE_MS_MAX = 5000;
+/** The end of the lost leader explains a failover if it is reported within this time after the first reply. */
+const CAUSE_MS_MAX = 100;
+/** A faster write has not waited for a leader. */
+const WAITED_MS_MIN = 20;
+const NO_WRITES = { done: 0, unknown: 0, failed: 0 };
+
+/** The reducer's current state. */
+interface Context {
+  readonly now: number;
+  readonly view: ClusterView;
+  /** The time since which writes have waited without any acknowledgement; null if none waits. */
+  readonly waitingSince: number | null;
+}
+
+interface Leader {
+  nodeId: NodeId;
+  term: number;
+}
+
+interface Failover {
+  gap: FailoverGap;
+  noticedAt: number;
+  /** Whether `gap.cause` is the lost leader's own end, and not a reaction of other nodes. */
+  isExplained: boolean;
+  /** Whether a node has started since the loss. After a lying fsync, it can be elected in a term that was already used. */
+  hasRestart: boolean;
+  writes: typeof NO_WRITES;
+}
+
+export class Failovers {
+  readonly #context: () => Context;
+  readonly #request: (request: Request) => void;
+  /** Null from a leader's loss until the next one is known. */
+  #leader: Leader | null = null;
+  /** The lost leader, while it can still resume in its term. */
+  #paused: Leader | null = null;
+  #latest: Failover | null = null;
+  #count = 0;
+  #acknowledgedAt = -Infinity;
+  /** The time of a recent fault, transfer or campaign that may end the leadership. */
+  #threatenedAt = -Infinity;
+  /** The time since which the leader has been without a majority. */
+  #isolatedAt: number | null = null;
+  /** The writes that have ended since `waitingSince`, before any loss of the leader was known. */
+  #writes = { ...NO_WRITES };
+
+  constructor(context: () => Context, request: (request: Request) => void) {
+    this.#context = context;
+    this.#request = request;
+  }
+
+  get #open(): Failover | null {
+    return this.#latest?.gap.gapMs === null ? this.#latest : null;
+  }
+
+  get #threatAt(): number | null {
+    const { now, view } = this.#context();
+    return now - this.#threatenedAt <= outageMsMin(paceOf(view)) ? this.#threatenedAt : null;
+  }
+
+  /** A restart of all nodes is no failover, but it continues one that has begun. */
+  expectRestart(): void {
+    if (this.#open === null) this.reset();
+  }
+
+  reset(): void {
+    this.#setLeader(null);
+    this.#latest = null;
+    this.#acknowledgedAt = -Infinity;
+  }
+
+  takeView(): void {
+    const { now, view } = this.#context();
+    const isIsolated = quorumState(view).withoutMajority.includes(this.#leader?.nodeId ?? 0);
+    this.#isolatedAt = isIsolated ? (this.#isolatedAt ?? now) : null;
+  }
+
+  takeFault({ kind, nodeId, observed }: FaultAction): void {
+    if (nodeId === this.#leader?.nodeId && !observed && ['kill', 'pause', 'powerCut', 'wipe'].includes(kind))
+      this.#threatenedAt = this.#context().now;
+  }
+
+  takeProcess({ nodeId, state, exit }: ProcessView): void {
+    const leader = this.#leader;
+    if (nodeId === this.#paused?.nodeId && state !== 'paused')
+      this.#setLeader(state === 'running' ? this.#paused : null);
+    if (state === 'crashed' || state === 'stopped') this.#end(nodeId, `n${nodeId}: ${exit?.reason ?? state}`);
+    if (state !== 'paused') return;
+    this.#end(nodeId, `n${nodeId} was paused`);
+    if (nodeId === leader?.nodeId) this.#paused = leader;
+  }
+
+  takeEvent({ nodeId, event }: NodeEvent): void {
+    const { now, view } = this.#context();
+    if (event.type === 'started' && this.#open) this.#open.hasRestart = true;
+    // During a transfer, the leader answers reads but accepts no writes. [E10]
+    if (event.type === 'transferStarted') this.#threatenedAt = now;
+    if (event.type === 'transferEnded' && !event.completed) this.#threatenedAt = -Infinity;
+    if (event.type === 'transferEnded' && event.completed)
+      this.#end(nodeId, `n${nodeId} transferred leadership to n${event.target}`);
+    if (event.type === 'electionStarted' && !quorumState(view).withoutMajority.includes(nodeId))
+      this.#threatenedAt = this.#threatAt ?? now;
+    if (event.type !== 'roleChanged') return;
+    if (event.from === 'leader') this.#end(nodeId, `n${nodeId} stepped down: ${eventReasonText(event)}`);
+    else if (event.to === 'leader') this.#elect({ nodeId, term: event.term });
+    // The campaign has failed.
+    else if (event.leaderId === this.#leader?.nodeId) this.#threatenedAt = -Infinity;
+  }
+
+  takeAttempt({ stage, latencyMs = 0, receipt }: WriteAttempt): void {
+    const { now, waitingSince } = this.#context();
+    const sentAt = now - latencyMs;
+    if (receipt?.term) this.#acknowledge(receipt.nodeId, receipt.term, sentAt);
+    if (receipt || waitingSince === null) this.#writes = { ...NO_WRITES };
+    const latest = this.#latest;
+    const hasWaited = latest !== null && sentAt < (latest.gap.firstAcknowledgedAt ?? Infinity);
+    const writes = hasWaited ? latest.writes : this.#writes;
+    if (stage === 'unknown' || stage === 'failed') writes[stage] += 1;
+    if (receipt && hasWaited && !this.#open && latencyMs >= WAITED_MS_MIN) writes.done += 1;
+  }
+
+  takeProbe({ nodeId, startedAt, at }: ProbeReply): void {
+    const open = this.#open;
+    if (open === null || startedAt < open.noticedAt) return;
+    // The lost leader may still answer, as under a lease.
+    if (this.#leader !== null || nodeId !== open.gap.fromLeader) this.#close(open, at, nodeId, null);
+  }
+
+  probe(): void {
+    const { now, view } = this.#context();
+    const gap = this.#open?.gap;
+    if (gap === undefined) return;
+    const elapsedMs = Math.max(PROBE_DEADLINE_MS_MIN, now - gap.lastAcknowledgedAt);
+    const deadlineMs = forwardingMs(view) + Math.min(PROBE_DEADLINE_MS_MAX, elapsedMs);
+    if (view.step === undefined) this.#request({ type: 'probe', deadlineMs, lostTerm: gap.fromTerm });
+    this.#request({ type: 'timer', name: 'probe', delayMs: deadlineMs / PROBES_IN_FLIGHT });
+  }
+
+  /** Records the count of the writes that waited. They end together, so it is not recorded for each of them. */
+  recordWrites(): void {
+    if (this.#latest === null || this.#open || sameJson(this.#latest.writes, NO_WRITES)) return;
+    const { failed, ...others } = this.#latest.writes;
+    this.#change(this.#latest, { writes: { ...others, ...(failed > 0 && { failed }) } });
+  }
+
+  #setLeader(leader: Leader | null): void {
+    this.#leader = leader;
+    this.#paused = null;
+    this.#threatenedAt = -Infinity;
+    this.#isolatedAt = null;
+  }
+
+  #elect(leader: Leader): void {
+    const [before, open] = [this.#leader, this.#open];
+    if (leader.term < (before?.term ?? (open && !open.hasRestart ? open.gap.fromTerm + 1 : 0))) return;
+    // In the same term, the election corrects a leader that was guessed from a reply.
+    if (before !== null && leader.term > before.term && leader.nodeId !== before.nodeId)
+      this.#lose(before, `n${leader.nodeId} was elected in term ${leader.term}`, false);
+    this.#setLeader(leader);
+    const latest = this.#latest;
+    if (latest && !this.#open && (latest.gap.toTerm ?? leader.term) === leader.term)
+      this.#change(latest, { toLeader: leader.nodeId, toTerm: leader.term });
+  }
+
+  /** Takes the report that a node cannot lead, whether or not its loss is already known. */
+  #end(nodeId: NodeId, cause: string): void {
+    const latest = this.#latest;
+    const isRecent = this.#context().now - (latest?.gap.firstAcknowledgedAt ?? Infinity) <= CAUSE_MS_MAX;
+    if (latest?.gap.fromLeader === nodeId && !latest.isExplained && isRecent) {
+      latest.isExplained = true;
+      this.#change(latest, { cause });
+    }
+    if (nodeId === this.#leader?.nodeId) this.#lose(this.#leader, cause, true);
+  }
+
+  /** Opens a failover, unless one is open or the cluster is in step mode. */
+  #lose({ nodeId, term }: Leader, cause: string, isExplained: boolean): void {
+    const { now, view, waitingSince } = this.#context();
+    const since = Math.min(this.#threatAt ?? now, this.#isolatedAt ?? now, waitingSince ?? now);
+    this.#setLeader(null);
+    if (this.#open || view.step !== undefined) return;
+    this.recordWrites();
+    const wasWriting = since - this.#acknowledgedAt <= STALL_MS_MIN + forwardingMs(view);
+    const pace = paceOf(view);
+    const gap: FailoverGap = {
+      id: ++this.#count,
+      lastAcknowledgedAt: wasWriting ? this.#acknowledgedAt : since,
+      firstAcknowledgedAt: null,
+      gapMs: null,
+      measuredFrom: wasWriting || since === waitingSince ? 'acknowledgement' : 'loss',
+      cause,
+      fromLeader: nodeId,
+      fromTerm: term,
+      toLeader: null,
+      toTerm: null,
+      ...(pace !== undefined && { pace }),
+    };
+    const writes = waitingSince === null ? NO_WRITES : this.#writes;
+    this.#latest = { gap, noticedAt: now, isExplained, hasRestart: false, writes: { ...writes } };
+    this.#request({ type: 'record', item: { type: 'failover', failover: gap } });
+    this.probe();
+  }
+
+  /** `nodeId` has replied. It can be a follower that forwarded the write, as every member of etcd does. */
+  #acknowledge(nodeId: NodeId | null, term: number, sentAt: number): void {
+    const { now } = this.#context();
+    if (this.#leader !== null && term > this.#leader.term)
+      this.#lose(this.#leader, `n${nodeId} took over`, false);
+    const [leader, open] = [this.#leader, this.#open];
+    if (open === null) {
+      // Another node can repeat an earlier reply, which proves only that the write was committed after it was sent.
+      const isUncertain = leader !== null && nodeId !== leader.nodeId;
+      this.#acknowledgedAt = Math.max(this.#acknowledgedAt, isUncertain ? sentAt : now);
+    } else if (term > open.gap.fromTerm || term === leader?.term || nodeId === leader?.nodeId) {
+      if (leader === null && nodeId !== null) this.#setLeader({ nodeId, term });
+      this.#close(open, now, nodeId, term);
+    } else if (nodeId === open.gap.fromLeader && now - open.noticedAt <= STALL_MS_MIN) {
+      // The reply was in flight when the leader was lost.
+      open.gap = { ...open.gap, lastAcknowledgedAt: now, measuredFrom: 'acknowledgement' };
+    }
+  }
+
+  #close(open: Failover, at: number, nodeId: NodeId | null, term: number | null): void {
+    this.#acknowledgedAt = at;
+    this.#change(open, {
+      firstAcknowledgedAt: at,
+      gapMs: Math.max(0, at - open.gap.lastAcknowledgedAt),
+      toLeader: this.#leader?.nodeId ?? nodeId,
+      toTerm: this.#leader?.term ?? term,
+    });
+  }
+
+  /** Records a failover that has ended again after each change. */
+  #change(failover: Failover, changes: Partial<FailoverGap>): void {
+    const before = failover.gap;
+    failover.gap = { ...before, ...changes };
+    if (failover.gap.gapMs !== null && !sameJson(before, failover.gap))
+      this.#request({ type: 'record', item: { type: 'failover', failover: failover.gap } });
+  }
+}
+
+/** Returns the delay that a slowed cluster adds to a forwarded request. */
+function forwardingMs(view: ClusterView): number {
+  return 2 * durationsOf({ pace: paceOf(view) ?? 1 }).roundTripMs;
+}
