@@ -224,7 +224,7 @@ export class Failovers {
   #acknowledge(nodeId: NodeId | null, term: number, sentAt: number): void {
     const { now } = this.#context();
     if (this.#leader !== null && term > this.#leader.term)
-      this.#lose(this.#leader, `n${nodeId} took over`, false);
+      this.#lose(this.#leader, 'a new leader took over', false);
     const [leader, open] = [this.#leader, this.#open];
     if (open === null) {
       // Another node can repeat an earlier reply, which proves only that the write was committed after it was sent.

@@ -81,14 +81,11 @@ export class LossCheck {
     this.#failedRevision = counts === null ? revision : null;
     this.#checkedRevision = counts === null ? -1 : revision;
     if (counts === null) return null;
-    const total = this.#ledger.endReadBack(counts);
-    if (total.acknowledged > 0) return this.count(total, now);
-    this.#loss = { kind: 'notChecked', reason: 'noWrites' };
-    return null;
-  }
-
-  /** Returns the loss that no earlier count has included. */
-  count(count: LossCount, now: number): LossCount | null {
+    const count = this.#ledger.endReadBack(counts);
+    if (count.acknowledged === 0) {
+      this.#loss = { kind: 'notChecked', reason: 'noWrites' };
+      return null;
+    }
     const before = this.#worst;
     if (count.lost > before.lost) this.#worst = count;
     const { acknowledged, lost } = this.#worst.lost > 0 ? this.#worst : count;

@@ -120,7 +120,6 @@ export class IncidentReducer {
         this.#truncate(report.lastIndex);
         break;
       case 'verify':
-        if (report.count.lost > 0) this.#addLoss(current?.check.count(report.count, this.#now));
         this.#readBack();
         break;
       case 'readBack':

@@ -55,8 +55,8 @@ export type Report =
   | { type: 'removed'; faultId: number }
   /** Repair has discarded the entries after `lastIndex`. Its snapshot hides that from a read-back. */
   | { type: 'truncated'; lastIndex: number }
-  /** A writer has read its own keys back, and needs the incident's count now. */
-  | { type: 'verify'; count: LossCount }
+  /** A writer is about to remove its keys, so the read-back cannot wait. */
+  | { type: 'verify' }
   /** `counts` has an element for each part of the read-back, or is null if a read failed. */
   | { type: 'readBack'; incidentId: number; counts: readonly LossCount[] | null }
   | { type: 'timer'; name: TimerName }

@@ -6,11 +6,14 @@ import type { FaultResult, Outage, WriteAvailability, WriteLoss } from '../model
 /** Recorded incidents have IDs from 1. */
 const DERIVED_ID = 0;
 
+/** Kill leader once recorded its own count. */
+type OldExperiment = FailoverExperiment & { failoverId?: number; acknowledged?: number; lost?: number };
+
 export class FailoverIncidents {
   #incident: FaultResult | undefined;
   #gap: FailoverGap | undefined;
   #outages: readonly Outage[] | undefined;
-  #experiment: FailoverExperiment | null = null;
+  #experiment: OldExperiment | null = null;
 
   /** Returns the incident that the frame lacks, if any. */
   continueFrom({ faultResult, results, failovers, outages, experiment, step }: ClusterView): ClusterItem[] {
@@ -59,9 +62,10 @@ export class FailoverIncidents {
     if (this.#gap === undefined) return [];
     const { id, fromLeader, fromTerm, toLeader, toTerm } = this.#gap;
     const { lastAcknowledgedAt: at, firstAcknowledgedAt: endedAt } = this.#gap;
-    const test = this.#experiment?.stage === 'done' && this.#experiment.failoverId === id && this.#experiment;
-    const loss: WriteLoss = test
-      ? { kind: 'checked', acknowledged: test.acknowledged, lost: test.lost, at: endedAt ?? at }
+    const { failoverId, acknowledged = 0, lost = 0 } = this.#experiment ?? {};
+    const isTest = failoverId === id;
+    const loss: WriteLoss = isTest
+      ? { kind: 'checked', acknowledged, lost, at: endedAt ?? at }
       : { kind: 'notChecked', reason: 'notRecorded' };
     const hasElection = toLeader !== null && toTerm !== null && toTerm !== fromTerm;
     this.#incident = {
@@ -72,7 +76,7 @@ export class FailoverIncidents {
       observations: hasElection
         ? [{ kind: 'leaderElected', nodeId: toLeader, term: toTerm, at: endedAt ?? at }]
         : [],
-      verdict: { availability: availabilityOf(this.#gap, test ? undefined : this.#outages), loss },
+      verdict: { availability: availabilityOf(this.#gap, isTest ? undefined : this.#outages), loss },
     };
     return [{ type: 'faultResult', faultResult: this.#incident }];
   }

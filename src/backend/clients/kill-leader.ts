@@ -4,17 +4,17 @@
 
 import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { lossIn } from '../../analysis/model/assessment.ts';
 import {
   type ClusterView,
   type FailoverExperiment,
-  type FailoverFindings,
   type FailoverSeries,
   paceOf,
   timingOf,
 } from '../../analysis/model/cluster-view.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { votingSides } from '../../analysis/model/membership.ts';
-import type { FaultTracker } from '../../cluster/failover/fault-tracker.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { confirmationOf } from '../../shared/console/confirmation.ts';
 import { killedNode, killLeaderRefusal, seriesRefusal } from '../../shared/failover-experiment.ts';
@@ -36,9 +36,10 @@ interface KillLeaderOptions {
   view: () => ClusterView;
   kill: (nodeId: NodeId) => Promise<void>;
   restart: (nodeId: NodeId) => Promise<void>;
-  verify: FaultTracker['verify'];
+  /** Resolves when the incident's count includes the writes so far. */
+  readBack: () => Promise<void>;
   onChange: (experiment: FailoverExperiment) => void;
-  /** Receives the findings for the event log. */
+  /** Receives a notice for the event log. */
   onRemark: (text: string) => void;
 }
 
@@ -78,17 +79,15 @@ export class KillLeader {
       if (this.#run !== run) return;
       run.progress = null;
       this.#options.onChange(experiment);
-      if (experiment.stage === 'done' && experiment.lost > 0)
-        this.#options.onRemark(`Acknowledged writes lost: ${experiment.lost}.`);
       if (series && experiment.stage === 'stopped') this.#options.onRemark(experiment.why);
       void cleanUp(run);
     };
     const place = series ? `Stopped in round ${series.round} of ${series.rounds}. ` : '';
     (series ? this.#performRound(run, victim) : this.#perform(run))
-      .then((outcome) => {
-        if (!series || series.round === series.rounds) return end({ stage: 'done', ...outcome });
+      .then(() => {
+        if (!series || series.round === series.rounds) return end({ stage: 'done' });
         run.stopping.signal.throwIfAborted();
-        if (outcome.lost > 0) throw new Error('Acknowledged writes were lost.');
+        if (lossIn(this.#options.view().faultResult)) throw new Error('Acknowledged writes were lost.');
         run.progress = null;
         return this.start({ ...series, round: series.round + 1 });
       })
@@ -119,13 +118,11 @@ export class KillLeader {
     return this.#run;
   }
 
-  async #performRound(run: Run, victim: NodeId): Promise<FailoverFindings> {
+  async #performRound(run: Run, victim: NodeId): Promise<void> {
     const { view } = this.#options;
     if (!hasRecovered(view())) await this.#recover(run, victim);
     run.progress = { stage: 'writing', victim: victimOf(view()) };
-    const outcome = await this.#perform(run);
-    await this.#recover(run, outcome.victim);
-    return outcome;
+    await this.#recover(run, await this.#perform(run));
   }
 
   /** Restarts the victim unless the user has done so, and waits until the incident has its verdict. */
@@ -138,8 +135,9 @@ export class KillLeader {
     await this.#until(run, () => hasRecovered(view()), 'The cluster did not recover within');
   }
 
-  async #perform(run: Run): Promise<FailoverFindings> {
-    const { view, kill, verify } = this.#options;
+  /** Returns the node that it has killed. */
+  async #perform(run: Run): Promise<NodeId> {
+    const { view, kill, readBack, onRemark } = this.#options;
     const { writer } = run;
     this.#report(run);
     await writer.removeKeys();
@@ -147,20 +145,25 @@ export class KillLeader {
     const victim = victimOf(view());
     if (run.series) checkUnattendedKill(view());
     const lastId = view().failovers.at(-1)?.id ?? 0;
-    const findGap = () => view().failovers.find(({ id, gapMs }) => id > lastId && gapMs !== null);
     run.progress = { stage: 'electing', victim };
     run.killedAt = wallClockMs();
     await kill(victim);
-    await this.#until(run, () => findGap() !== undefined);
-    const failoverId = findGap()?.id ?? 0;
+    await this.#until(run, () => view().failovers.some(({ id, gapMs }) => id > lastId && gapMs !== null));
     await this.#write(run);
     await writer.stop();
     run.progress = { stage: 'checking', victim };
     this.#report(run);
-    const { unknown, ...ownCount } = await writer.readBack();
-    const count = await verify(ownCount);
+    // On etcd, the incident reads the keys themselves, so they are removed afterwards.
+    await readBack();
+    const { lost, committed } = await writer.readBack();
+    // Another client can change these keys, so a difference is not a verdict.
+    if (lost > 0) onRemark(`The failover test found ${counted(lost, 'key')} missing or changed.`);
+    if (writer.unknown > 0)
+      onRemark(
+        `The failover test found ${committed} of ${counted(writer.unknown, 'timed-out write')} committed.`,
+      );
     await writer.removeKeys();
-    return { failoverId, victim, ...count, unknown };
+    return victim;
   }
 
   /** Writes for `writingMs`, and until a write has been acknowledged. */

@@ -3,8 +3,6 @@
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { sleep } from '../../../engine/client/timer.ts';
-import type { LossCount } from '../../analysis/incident/write-ledger.ts';
-import type { FailoverFindings } from '../../analysis/model/cluster-view.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import { RouteTracker } from './route-tracker.ts';
 
@@ -90,7 +88,8 @@ export class WriteChecker {
     }
   }
 
-  async readBack(): Promise<LossCount & Pick<FailoverFindings, 'unknown'>> {
+  /** Counts the acknowledged writes that are missing, and the timed-out writes that are present. */
+  async readBack(): Promise<{ lost: number; committed: number }> {
     // Copies, because the scan may miss writes that end while it runs.
     const acknowledged = [...this.#acknowledged];
     const timedOut = [...this.#unknown];
@@ -98,10 +97,10 @@ export class WriteChecker {
     for await (const { key, value } of this.#options.client.scan({ prefix: this.#options.prefix })) {
       found.set(key, value);
     }
-    const keys = acknowledged.flatMap(([key, value]) => (found.get(key) === value ? [] : key));
-    const written = timedOut.filter(([key, value]) => found.get(key) === value).length;
-    const unknown = { count: timedOut.length, written };
-    return { acknowledged: acknowledged.length, lost: keys.length, keys, unknown };
+    return {
+      lost: acknowledged.filter(([key, value]) => found.get(key) !== value).length,
+      committed: timedOut.filter(([key, value]) => found.get(key) === value).length,
+    };
   }
 
   async removeKeys(deadlineMs?: number): Promise<void> {

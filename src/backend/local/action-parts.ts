@@ -187,7 +187,7 @@ function createExperiment(context: Context): KillLeader {
     view: () => recorder.view(),
     kill: (nodeId) => supervisor.kill(nodeId),
     restart: (nodeId) => supervisor.restart(nodeId),
-    verify: (keys) => faults.verify(keys),
+    readBack: () => faults.readBack(),
     onChange: (experiment) => recorder.add({ type: 'experiment', experiment }),
     onRemark: (text) => recorder.notice(text, null),
   });

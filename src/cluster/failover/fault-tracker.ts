@@ -83,14 +83,11 @@ export class FaultTracker {
     injection.then(settle, () => settle(null));
   }
 
-  /** Reads back now, and returns the incident's count. `count` is the result of a writer that has read its own keys. */
-  async verify(count: LossCount): Promise<LossCount> {
+  /** Reads the incident's writes back now, unless the cluster has no leader. */
+  async readBack(): Promise<void> {
     await this.#reading;
-    this.report({ type: 'verify', count });
+    this.report({ type: 'verify' });
     await this.#reading;
-    const loss = this.#options.view().faultResult?.verdict.loss;
-    const { acknowledged, lost } = loss?.kind === 'checked' && loss.lost >= count.lost ? loss : count;
-    return { acknowledged, lost };
   }
 
   /** Call this before the cluster is reset. */

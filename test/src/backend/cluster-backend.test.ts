@@ -193,7 +193,7 @@ it('kill the leader: says who leads and for how long writes stopped, and reads e
   await run('kill-leader');
   const ended = () => view.experiment?.stage === 'done' || view.experiment?.stage === 'stopped';
   await waitUntil('it has counted', ended);
-  expect(view.experiment).toMatchObject({ stage: 'done', victim: nodeId, lost: 0 });
+  expect(view.experiment).toEqual({ stage: 'done' });
   expect(view.faultResult).toMatchObject({
     faults: [{ kind: 'kill', nodeId }],
     verdict: { availability: { kind: 'gap' }, loss: { kind: 'checked', lost: 0 } },

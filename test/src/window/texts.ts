@@ -9,11 +9,7 @@ import { headlineOf } from '../../../src/renderer/model/text/episodes.ts';
 import { sentenceOf } from '../../../src/renderer/model/text/events.ts';
 import { describeObstacle } from '../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../src/renderer/model/why/explain.ts';
-import {
-  type Context,
-  killLeaderFindings,
-  timingKnownSince,
-} from '../../../src/renderer/model/why/explanation.ts';
+import { type Context, timingKnownSince } from '../../../src/renderer/model/why/explanation.ts';
 import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import type { Mode } from '../../../src/shared/mode.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
@@ -30,7 +26,6 @@ export function whyContext(view: ClusterView): Context {
     episodes: episodesIn(view.feed),
     standstill: describeObstacle(view),
     broken: view.judgement?.broken ?? null,
-    findings: killLeaderFindings(view),
     isSimulated: true,
     timingKnownSince: timingKnownSince(view),
   };

@@ -9,12 +9,7 @@ import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
 import { describeObstacle } from '../../model/text/obstacle.ts';
 import { explain } from '../../model/why/explain.ts';
-import {
-  type Explanation,
-  killLeaderFindings,
-  type Question,
-  timingKnownSince,
-} from '../../model/why/explanation.ts';
+import { type Explanation, type Question, timingKnownSince } from '../../model/why/explanation.ts';
 import { useCluster, useIsSimulated, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { WhySteps } from './why-steps.tsx';
 
@@ -42,7 +37,6 @@ export function WhyCard({ asked }: { asked: Question }) {
 function useAnswer(asked: Question): { episode: Episode; explanation: Explanation | null } {
   const at = useCluster(({ pastAt }) => pastAt ?? Number.POSITIVE_INFINITY);
   const feed = useView((view) => view.feed);
-  const findings = useView(useShallow(killLeaderFindings));
   const knownSince = useView(timingKnownSince);
   const standstill = useView(useShallow(describeObstacle));
   const judged = useView((view) => view.judgement?.broken ?? null);
@@ -60,7 +54,7 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   if (kept !== null && at < kept.at) return kept;
   const explanation = explain(
     { ...asked, episode },
-    { episodes, findings, standstill, broken, isSimulated, timingKnownSince: knownSince },
+    { episodes, standstill, broken, isSimulated, timingKnownSince: knownSince },
   );
   last.current = { asked, at, episode, explanation };
   return last.current;

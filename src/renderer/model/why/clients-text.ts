@@ -1,17 +1,17 @@
 // What clients noticed of an election.
 
-import type { FailoverFindings, FailoverGap } from '../../../analysis/model/cluster-view.ts';
+import type { FailoverGap } from '../../../analysis/model/cluster-view.ts';
 import { counted } from '../../../analysis/model/counted.ts';
 import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import { spanWords } from '../text/episodes.ts';
-import { atPace, count } from '../text/format.ts';
+import { atPace } from '../text/format.ts';
 import type { Context } from './explanation.ts';
 import { liesBefore } from './lying-disks.ts';
 
 export function clientsWords({ failover }: ElectionFacts, context: Context): string | null {
-  const { standstill, findings } = context;
+  const { standstill } = context;
   if (failover === null) return null;
-  const { id, gapMs, measuredFrom, writes } = failover;
+  const { gapMs, measuredFrom, writes } = failover;
   if (gapMs === null) {
     const lies = liesBefore(failover.lastAcknowledgedAt, context);
     const isLost = standstill?.cause === 'lostEntries' || standstill?.cause === 'diverged';
@@ -27,8 +27,7 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
       ? `No write was acknowledged for ${spanWords(gapMs)}${atPace(failover)}.`
       : `After the loss of the leader was detected, no write could be acknowledged for about ${spanWords(gapMs)}${atPace(failover)}.`;
   const waited = writes === undefined ? [] : waitedWords(writes);
-  const verified = findings?.failoverId === id ? verifiedWords(findings) : [];
-  return [gap, ...waited, ...verified].join(' ');
+  return [gap, ...waited].join(' ');
 }
 
 function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['writes']>): readonly string[] {
@@ -37,11 +36,4 @@ function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['wri
     ...(unknown === 0 ? [] : [`${counted(unknown, 'write')} timed out (outcome unknown).`]),
     ...(failed === 0 ? [] : [`${counted(failed, 'request')} failed without any effect.`]),
   ];
-}
-
-function verifiedWords({ acknowledged, lost, unknown }: FailoverFindings): readonly string[] {
-  const verified = `Acknowledged writes lost: ${count(lost)} of ${count(acknowledged)}.`;
-  if (unknown.count === 0) return [verified];
-  const committed = `${count(unknown.written)} ${unknown.written === 1 ? 'was' : 'were'} committed`;
-  return [verified, `${count(unknown.count)} of the test's writes timed out, of which ${committed}.`];
 }

@@ -1,12 +1,7 @@
 // What a card says: a question of this case, the answer, what happened with its figures, and the rules at work.
 
 import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
-import type {
-  ClusterView,
-  FailoverFindings,
-  FeedItem,
-  Judgement,
-} from '../../../analysis/model/cluster-view.ts';
+import type { ClusterView, FeedItem, Judgement } from '../../../analysis/model/cluster-view.ts';
 import { endsLeadership } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import type { FailedTerm } from '../../../drawings/election/election.ts';
@@ -74,30 +69,12 @@ export interface Context {
   timingKnownSince?: number | undefined;
   episodes: readonly Episode[];
   standstill: ObstacleText | null;
-  /** See `killLeaderFindings`. */
-  findings?: FailoverFindings | null;
   broken: Judgement['broken'];
 }
 
 /** Returns the start of the current incident if it recorded the timing. Lessons and other programs use their own timeouts. */
 export function timingKnownSince({ faultResult }: ClusterView): number | undefined {
   return faultResult?.setup?.timing ? faultResult.startedAt : undefined;
-}
-
-/** Returns the findings of the last Kill leader, with the latest count of its incident, which continues after the test. */
-export function killLeaderFindings(view: ClusterView): FailoverFindings | null {
-  const { experiment, failovers, results = [], faultResult } = view;
-  if (experiment?.stage !== 'done') return null;
-  const gap = failovers.find(({ id }) => id === experiment.failoverId);
-  const incident = [...results, ...(faultResult ? [faultResult] : [])].findLast(({ faults }) =>
-    faults.some(
-      ({ at, endedAt }) =>
-        gap && at <= (gap.firstAcknowledgedAt ?? at) && gap.lastAcknowledgedAt <= (endedAt ?? Infinity),
-    ),
-  );
-  const loss = incident?.verdict.loss;
-  if (loss?.kind !== 'checked') return experiment;
-  return { ...experiment, acknowledged: loss.acknowledged, lost: loss.lost };
 }
 
 /** An election is wanted from its leader's end on, though nobody may be able to ask for votes then. */

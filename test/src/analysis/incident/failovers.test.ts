@@ -277,7 +277,7 @@ describe('news that comes late', () => {
     acknowledge(2, 4);
     vi.advanceTimersByTime(200);
     process(sampleProcess(1, 'crashed'));
-    expect(gaps.at(-1)).toMatchObject({ gapMs: 30, cause: 'n2 took over' });
+    expect(gaps.at(-1)).toMatchObject({ gapMs: 30, cause: 'a new leader took over' });
   });
 
   it('a long gap that nobody told of begins when the write that ended it was sent, at the latest', () => {

@@ -1,4 +1,4 @@
-// "Kill the leader" over a store in memory: what it counts, and that it tells a lost write from a kept one.
+// Kill leader over a store in memory: its progress, its notices and the removal of its keys.
 import { expect, test } from 'vitest';
 import { ClientError } from '../../../../engine/client/client-error.ts';
 import type { ClusterItem, ClusterView, FailoverGap } from '../../../../src/analysis/model/cluster-view.ts';
@@ -14,6 +14,8 @@ const NODES = [1, 2, 3];
 function sampleCluster() {
   const keys = new Map<string, string>();
   const remarks: string[] = [];
+  /** The number of keys at each read-back of the incident. */
+  const readBacks: number[] = [];
   let view: ClusterView = initialView({
     clusterId: 'c',
     at: 0,
@@ -79,30 +81,29 @@ function sampleCluster() {
       onKill.do();
     },
     restart: async (nodeId) => happen({ type: 'process', process: sampleProcess(nodeId) }),
-    verify: async (counts) => counts,
+    readBack: async () => void readBacks.push(keys.size),
     onChange: (experiment) => happen({ type: 'experiment', experiment }),
     onRemark: (text) => remarks.push(text),
   });
   const ended = () =>
     waitUntil('it has ended', () => ['done', 'stopped'].includes(view.experiment?.stage ?? ''));
-  return { runner, client, keys, remarks, happen, onKill, ended, view: () => view };
+  return { runner, client, keys, remarks, readBacks, happen, onKill, ended, view: () => view };
 }
 
-test('it verifies its writes, and then removes only its own keys', async () => {
-  const { runner, keys, remarks, ended, view } = sampleCluster();
+test('it has its writes read back, and then removes only its own keys', async () => {
+  const { runner, keys, remarks, readBacks, ended, view } = sampleCluster();
   keys.set('mine', 'stays');
   runner.start();
   expect(() => runner.start()).toThrow('already running');
   await ended();
-  const { experiment } = view();
-  expect(experiment).toMatchObject({ stage: 'done', failoverId: view().failovers[0].id, victim: 1, lost: 0 });
-  expect(experiment?.stage === 'done' && experiment.acknowledged).toBeGreaterThan(10);
+  expect(view().experiment).toEqual({ stage: 'done' });
+  expect(readBacks[0]).toBeGreaterThan(10);
   expect(remarks).toEqual([]);
   expect([...keys]).toEqual([['mine', 'stays']]);
 });
 
-test('an acknowledged write that is gone, and one that is changed, are counted as lost', async () => {
-  const { runner, keys, onKill, ended, view } = sampleCluster();
+test('an acknowledged write that is gone, and one that is changed, are reported', async () => {
+  const { runner, keys, remarks, onKill, ended } = sampleCluster();
   const takeOver = onKill.do;
   onKill.do = () => {
     const [first = '', second = ''] = keys.keys();
@@ -112,11 +113,11 @@ test('an acknowledged write that is gone, and one that is changed, are counted a
   };
   runner.start();
   await ended();
-  expect(view().experiment).toMatchObject({ stage: 'done', lost: 2 });
+  expect(remarks).toEqual(['The failover test found 2 keys missing or changed.']);
 });
 
 test('a write without a reply is not lost, whether or not it was applied', async () => {
-  const { runner, client, keys, ended, view } = sampleCluster();
+  const { runner, client, keys, remarks, ended } = sampleCluster();
   const { set } = client;
   let unanswered = 0;
   client.set = async (key, value) => {
@@ -135,7 +136,7 @@ test('a write without a reply is not lost, whether or not it was applied', async
   };
   runner.start();
   await ended();
-  expect(view().experiment).toMatchObject({ stage: 'done', lost: 0, unknown: { count: 2, written: 1 } });
+  expect(remarks).toEqual(['The failover test found 1 of 2 timed-out writes committed.']);
 });
 
 test('it ends when a person stops it, when the majority goes, and without a word when the cluster begins anew', async () => {

@@ -249,17 +249,27 @@ it('reports each loss of writes by another client until it is dismissed', async 
 });
 
 it('reports Kill leader and a second kill as one incident', async () => {
+  const victim = leaderId();
   await run('kill-leader');
   await until('the writer has finished', () => view.experiment?.stage === 'done');
-  const { victim, acknowledged } = view.experiment;
   expect(view.faultResult.verdict).toMatchObject({
     availability: { kind: 'gap' },
-    loss: { acknowledged, lost: 0 },
+    loss: { kind: 'checked', lost: 0 },
   });
   const second = leaderId();
   await run(`kill n${second}`);
   await until('both kills are reported', () => view.faultResult.faults.length === 2);
   expect(view.faultResult.faults.map(({ nodeId }) => nodeId)).toEqual([victim, second]);
+  expect(view.dataLoss).toBeUndefined();
+});
+
+it('does not report a loss when the user deletes a key of Kill leader', async () => {
+  await run('kill-leader');
+  await until('the writer has written', () => view.experiment?.acknowledged > 0);
+  await run('delete quorumlab:kill-the-leader:00001');
+  await until('the writer has finished', () => view.experiment.stage === 'done');
+  expect(view.feed.map(({ text }) => text)).toContain('The failover test found 1 key missing or changed.');
+  expect(view.faultResult.verdict.loss).toMatchObject({ kind: 'checked', lost: 0 });
   expect(view.dataLoss).toBeUndefined();
 });
 

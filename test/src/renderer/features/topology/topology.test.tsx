@@ -54,7 +54,7 @@ const FAILOVER = [
   { type: 'process', process: killed(1) },
   leads(2, 5),
   { type: 'faultResult', faultResult },
-  { type: 'experiment', experiment: { stage: 'done', victim: 1, acknowledged: 214, lost: 0 } },
+  { type: 'experiment', experiment: { stage: 'done' } },
 ] as const;
 
 test('Kill leader runs the test, which can be stopped and ends with a verdict', async () => {

@@ -10,7 +10,7 @@ import { markStyle } from '../../../../../src/renderer/features/timeline/mark-te
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
 import { describeObstacle } from '../../../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
-import { type Explanation, killLeaderFindings } from '../../../../../src/renderer/model/why/explanation.ts';
+import type { Explanation } from '../../../../../src/renderer/model/why/explanation.ts';
 import { recordedFeed } from '../../../analysis/recorded-feed.ts';
 import { killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 import { asks, CALM, cardOf, died, elected, happened } from './why-cards.ts';
@@ -110,31 +110,6 @@ test('a killed leader: who was first among equals, and how long clients waited',
     'n1 could have voted for it: both logs ended with entry 28. The logs did not decide this election.',
   );
   expect(clients).toBe('No write was acknowledged for 766 ms.');
-});
-
-test('the election of Kill leader has the count of its incident, and the outcome of the writes that timed out', () => {
-  const episodes = episodesOf(recordedFeed('leader-killed'));
-  const episode = episodes.find(({ kind }) => kind === 'election');
-  const { failover } = episode.items.findLast(({ source }) => source === 'failover');
-  const incident = (id, at, acknowledged) => ({
-    id,
-    faults: [{ kind: 'kill', at, endedAt: at + 2000 }],
-    verdict: { loss: { kind: 'checked', acknowledged, lost: 0 } },
-  });
-  const own = incident(1, failover.lastAcknowledgedAt, 700);
-  const later = incident(2, failover.lastAcknowledgedAt + 9000, 900);
-  const clients = (incidents, failoverId = failover.id) => {
-    const unknown = { count: 4, written: 1 };
-    const experiment = { stage: 'done', failoverId, acknowledged: 680, lost: 0, unknown };
-    const findings = killLeaderFindings({ experiment, failovers: [failover], ...incidents });
-    return explain({ episode, item: null }, { ...CALM, episodes, findings }).clients;
-  };
-  expect(clients({ faultResult: own })).toBe(
-    "No write was acknowledged for 766 ms. Acknowledged writes lost: 0 of 700. 4 of the test's writes timed out, of which 1 was committed.",
-  );
-  expect(clients({ results: [own, later], faultResult: later })).toContain('0 of 700.');
-  expect(clients({ faultResult: later })).toContain('0 of 680.');
-  expect(clients({ faultResult: own }, failover.id + 1)).toBe('No write was acknowledged for 766 ms.');
 });
 
 test('a leader that chose its successor, and one that let nobody take over', () => {
