@@ -244,7 +244,7 @@ async function lead(
     type: 'failover',
     failover: {
       ...{ id: ++gaps, ...gap, gapMs: gap.firstAcknowledgedAt - gap.lastAcknowledgedAt },
-      ...{ measuredFrom: 'acknowledgement', cause: 'leadership was transferred' },
+      measuredFrom: 'acknowledgement',
       ...{ fromLeader: leader?.nodeId ?? 0, fromTerm: term ?? 0 },
       ...{ toLeader: now?.nodeId ?? null, toTerm: now?.raft.currentTerm ?? null },
     },

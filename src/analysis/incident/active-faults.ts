@@ -101,18 +101,6 @@ function shutdownOf({ process }: NodeView, { feed }: ClusterView): (FeedItem & {
   return events[start]?.event.type === 'stopping' ? events.slice(start) : [];
 }
 
-/** Returns the time for which leaders may have been silent before their failovers began to be timed. */
-export function unnoticedMs(faults: readonly InjectedFault[], { failovers }: ClusterView): number {
-  return faults
-    .filter(({ observed, wasLeader }) => observed === 'silence' && wasLeader)
-    .reduce((totalMs, { nodeId, at, endedAt }) => {
-      const gap = failovers.find((each) => each.fromLeader === nodeId && each.lastAcknowledgedAt > at);
-      return (
-        totalMs + (gap && gap.lastAcknowledgedAt < (endedAt ?? Infinity) ? gap.lastAcknowledgedAt - at : 0)
-      );
-    }, 0);
-}
-
 /** A disk or link fault replaces an active one with the same ID on the same node. */
 export function isReplaced(old: FaultAction, next: FaultAction): boolean {
   return old.nodeId === next.nodeId && 'fault' in old && 'fault' in next && old.fault.id === next.fault.id;

@@ -1,11 +1,10 @@
 // Times failovers as a client sees them: from the last write that the lost leader acknowledged to the first reply under
-// its successor. No client may be writing, so it also requests linearizable reads (probes) until one is answered. A new
-// leader answers none before it has committed an entry of its term [R1], and a read leaves nothing in the log.
+// its successor. Because the cluster may be idle, it also requests linearizable reads (probes) until one is answered. A
+// new leader answers none before it has committed an entry of its term [R1], and a read leaves nothing in the log.
 // Reports about nodes and replies arrive over different connections, so either can be the first sign of a failover.
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
-import { eventReasonText } from '../../../engine/protocol/control/reason-text.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { type ClusterView, type FailoverGap, paceOf } from '../model/cluster-view.ts';
 import { type FaultAction, outageMsMin, STALL_MS_MIN } from '../model/fault-result.ts';
@@ -17,8 +16,6 @@ import type { ProbeReply, Request, WriteAttempt } from './reports.ts';
 const PROBES_IN_FLIGHT = 40;
 const PROBE_DEADLINE_MS_MIN = 320;
 const PROBE_DEADLINE_MS_MAX = 5000;
-/** The end of the lost leader explains a failover if it is reported within this time after the first reply. */
-const CAUSE_MS_MAX = 100;
 /** A faster write has not waited for a leader. */
 const WAITED_MS_MIN = 20;
 const NO_WRITES = { done: 0, unknown: 0, failed: 0 };
@@ -39,8 +36,6 @@ interface Leader {
 interface Failover {
   gap: FailoverGap;
   noticedAt: number;
-  /** Whether `gap.cause` is the lost leader's own end, and not a reaction of other nodes. */
-  isExplained: boolean;
   /** Whether a node has started since the loss. After a lying fsync, it can be elected in a term that was already used. */
   hasRestart: boolean;
   writes: typeof NO_WRITES;
@@ -99,14 +94,17 @@ export class Failovers {
       this.#threatenedAt = this.#context().now;
   }
 
-  takeProcess({ nodeId, state, exit }: ProcessView): void {
-    const leader = this.#leader;
+  takeProcess({ nodeId, state, silentSince = Infinity }: ProcessView): void {
+    const [leader, latest] = [this.#leader, this.#latest];
     if (nodeId === this.#paused?.nodeId && state !== 'paused')
       this.#setLeader(state === 'running' ? this.#paused : null);
-    if (state === 'crashed' || state === 'stopped') this.#end(nodeId, `n${nodeId}: ${exit?.reason ?? state}`);
-    if (state !== 'paused') return;
-    this.#end(nodeId, `n${nodeId} was paused`);
-    if (nodeId === leader?.nodeId) this.#paused = leader;
+    if (nodeId === leader?.nodeId && ['crashed', 'stopped', 'paused'].includes(state)) {
+      this.#lose(leader);
+      if (state === 'paused') this.#paused = leader;
+    }
+    // A silence is detected seconds late, usually after the failover that it has caused.
+    if (latest?.gap.fromLeader === nodeId && latest.gap.measuredFrom === 'loss')
+      this.#change(latest, { lastAcknowledgedAt: Math.min(latest.gap.lastAcknowledgedAt, silentSince) });
   }
 
   takeEvent({ nodeId, event }: NodeEvent): void {
@@ -115,12 +113,10 @@ export class Failovers {
     // During a transfer, the leader answers reads but accepts no writes. [E10]
     if (event.type === 'transferStarted') this.#threatenedAt = now;
     if (event.type === 'transferEnded' && !event.completed) this.#threatenedAt = -Infinity;
-    if (event.type === 'transferEnded' && event.completed)
-      this.#end(nodeId, `n${nodeId} transferred leadership to n${event.target}`);
     if (event.type === 'electionStarted' && !quorumState(view).withoutMajority.includes(nodeId))
       this.#threatenedAt = this.#threatAt ?? now;
     if (event.type !== 'roleChanged') return;
-    if (event.from === 'leader') this.#end(nodeId, `n${nodeId} stepped down: ${eventReasonText(event)}`);
+    if (event.from === 'leader' && nodeId === this.#leader?.nodeId) this.#lose(this.#leader);
     else if (event.to === 'leader') this.#elect({ nodeId, term: event.term });
     // The campaign has failed.
     else if (event.leaderId === this.#leader?.nodeId) this.#threatenedAt = -Infinity;
@@ -142,7 +138,7 @@ export class Failovers {
     const open = this.#open;
     if (open === null || startedAt < open.noticedAt) return;
     // The lost leader may still answer, as under a lease.
-    if (this.#leader !== null || nodeId !== open.gap.fromLeader) this.#close(open, at, nodeId, null);
+    if (this.#leader !== null || nodeId !== open.gap.fromLeader) this.#close(open, at, null);
   }
 
   probe(): void {
@@ -171,29 +167,17 @@ export class Failovers {
 
   #elect(leader: Leader): void {
     const [before, open] = [this.#leader, this.#open];
-    if (leader.term < (before?.term ?? (open && !open.hasRestart ? open.gap.fromTerm + 1 : 0))) return;
-    // In the same term, the election corrects a leader that was guessed from a reply.
-    if (before !== null && leader.term > before.term && leader.nodeId !== before.nodeId)
-      this.#lose(before, `n${leader.nodeId} was elected in term ${leader.term}`, false);
+    if (leader.term <= (before?.term ?? (open && !open.hasRestart ? open.gap.fromTerm : 0))) return;
+    if (before !== null && leader.nodeId !== before.nodeId) this.#lose(before);
     this.#setLeader(leader);
     const latest = this.#latest;
+    // The first reply can precede the report of the election.
     if (latest && !this.#open && (latest.gap.toTerm ?? leader.term) === leader.term)
       this.#change(latest, { toLeader: leader.nodeId, toTerm: leader.term });
   }
 
-  /** Takes the report that a node cannot lead, whether or not its loss is already known. */
-  #end(nodeId: NodeId, cause: string): void {
-    const latest = this.#latest;
-    const isRecent = this.#context().now - (latest?.gap.firstAcknowledgedAt ?? Infinity) <= CAUSE_MS_MAX;
-    if (latest?.gap.fromLeader === nodeId && !latest.isExplained && isRecent) {
-      latest.isExplained = true;
-      this.#change(latest, { cause });
-    }
-    if (nodeId === this.#leader?.nodeId) this.#lose(this.#leader, cause, true);
-  }
-
   /** Opens a failover, unless one is open or the cluster is in step mode. */
-  #lose({ nodeId, term }: Leader, cause: string, isExplained: boolean): void {
+  #lose({ nodeId, term }: Leader): void {
     const { now, view, waitingSince } = this.#context();
     const since = Math.min(this.#threatAt ?? now, this.#isolatedAt ?? now, waitingSince ?? now);
     this.#setLeader(null);
@@ -207,7 +191,6 @@ export class Failovers {
       firstAcknowledgedAt: null,
       gapMs: null,
       measuredFrom: wasWriting || since === waitingSince ? 'acknowledgement' : 'loss',
-      cause,
       fromLeader: nodeId,
       fromTerm: term,
       toLeader: null,
@@ -215,7 +198,7 @@ export class Failovers {
       ...(pace !== undefined && { pace }),
     };
     const writes = waitingSince === null ? NO_WRITES : this.#writes;
-    this.#latest = { gap, noticedAt: now, isExplained, hasRestart: false, writes: { ...writes } };
+    this.#latest = { gap, noticedAt: now, hasRestart: false, writes: { ...writes } };
     this.#request({ type: 'record', item: { type: 'failover', failover: gap } });
     this.probe();
   }
@@ -223,38 +206,39 @@ export class Failovers {
   /** `nodeId` has replied. It can be a follower that forwarded the write, as every member of etcd does. */
   #acknowledge(nodeId: NodeId | null, term: number, sentAt: number): void {
     const { now } = this.#context();
-    if (this.#leader !== null && term > this.#leader.term)
-      this.#lose(this.#leader, 'a new leader took over', false);
+    if (this.#leader !== null && term > this.#leader.term) this.#lose(this.#leader);
     const [leader, open] = [this.#leader, this.#open];
     if (open === null) {
       // Another node can repeat an earlier reply, which proves only that the write was committed after it was sent.
       const isUncertain = leader !== null && nodeId !== leader.nodeId;
       this.#acknowledgedAt = Math.max(this.#acknowledgedAt, isUncertain ? sentAt : now);
     } else if (term > open.gap.fromTerm || term === leader?.term || nodeId === leader?.nodeId) {
-      if (leader === null && nodeId !== null) this.#setLeader({ nodeId, term });
-      this.#close(open, now, nodeId, term);
+      this.#close(open, now, term);
     } else if (nodeId === open.gap.fromLeader && now - open.noticedAt <= STALL_MS_MIN) {
       // The reply was in flight when the leader was lost.
-      open.gap = { ...open.gap, lastAcknowledgedAt: now, measuredFrom: 'acknowledgement' };
+      this.#change(open, { lastAcknowledgedAt: now, measuredFrom: 'acknowledgement' });
     }
   }
 
-  #close(open: Failover, at: number, nodeId: NodeId | null, term: number | null): void {
+  #close(open: Failover, at: number, term: number | null): void {
     this.#acknowledgedAt = at;
+    this.#paused = null;
     this.#change(open, {
       firstAcknowledgedAt: at,
-      gapMs: Math.max(0, at - open.gap.lastAcknowledgedAt),
-      toLeader: this.#leader?.nodeId ?? nodeId,
+      toLeader: this.#leader?.nodeId ?? null,
       toTerm: this.#leader?.term ?? term,
     });
   }
 
-  /** Records a failover that has ended again after each change. */
+  /** Applies the changes, and records the failover again if it has ended. */
   #change(failover: Failover, changes: Partial<FailoverGap>): void {
     const before = failover.gap;
-    failover.gap = { ...before, ...changes };
-    if (failover.gap.gapMs !== null && !sameJson(before, failover.gap))
-      this.#request({ type: 'record', item: { type: 'failover', failover: failover.gap } });
+    const gap = { ...before, ...changes };
+    if (gap.firstAcknowledgedAt !== null)
+      gap.gapMs = Math.max(0, gap.firstAcknowledgedAt - gap.lastAcknowledgedAt);
+    failover.gap = gap;
+    if (gap.gapMs !== null && !sameJson(before, gap))
+      this.#request({ type: 'record', item: { type: 'failover', failover: gap } });
   }
 }
 

@@ -11,7 +11,7 @@ import {
 import { leaderOf } from '../model/leader.ts';
 import { quorumState } from '../model/quorum.ts';
 import { sameJson } from '../reducer/reduce.ts';
-import { hasBegun, incidentStartOf, startOf, unnoticedMs } from './active-faults.ts';
+import { hasBegun, incidentStartOf, startOf } from './active-faults.ts';
 import { CommitMark, lacks } from './commit-mark.ts';
 import { Failovers } from './failovers.ts';
 import { Incident } from './incident.ts';
@@ -261,8 +261,6 @@ export class IncidentReducer {
     const described = incident.describe();
     if (described.faults.length === 0) return;
     const availability = this.#stalls.measure(view, incident.startedAt);
-    if (availability.kind === 'noWrites' && availability.leaderlessMs !== undefined)
-      availability.leaderlessMs += unnoticedMs(described.faults, view);
     const verdict: FaultVerdict = {
       availability,
       loss: this.#createLedger ? check.verdict(isReadable) : { kind: 'notChecked', reason: 'notRecorded' },

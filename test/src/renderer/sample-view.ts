@@ -41,7 +41,7 @@ export function killed(nodeId: NodeId, at = START): ProcessView {
 export function failoverOf(changes: Partial<FailoverGap> = {}): FailoverGap {
   return {
     ...{ id: 1, lastAcknowledgedAt: START, firstAcknowledgedAt: START + 184, gapMs: 184 },
-    ...{ measuredFrom: 'acknowledgement', cause: 'n1: killed by SIGKILL' },
+    measuredFrom: 'acknowledgement',
     ...{ fromLeader: 1, fromTerm: 4, toLeader: 2, toTerm: 5 },
     ...changes,
   };

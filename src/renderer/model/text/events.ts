@@ -329,11 +329,7 @@ function processSentence(process: ProcessView): Sentence {
 
 function failoverSentence(failover: FailoverGap): Sentence {
   const { gapMs, measuredFrom, fromLeader, fromTerm, toLeader, toTerm } = failover;
-  // Reasons go from the general to what the system said.
-  const cause = failover.cause.split(': ').slice(0, 2).join(': ');
-  if (gapMs === null) {
-    return { text: `Writes are unavailable (${cause})`, kind: 'election', tone: 'bad', rule: null };
-  }
+  if (gapMs === null) return { text: 'Writes are unavailable', kind: 'election', tone: 'bad', rule: null };
   // When no client was writing, the gap is measured from the loss of the leader, and no client had to wait.
   const what = measuredFrom === 'loss' ? 'No leader could accept writes for' : 'Writable again after';
   const goesOn = toLeader === fromLeader && toTerm === fromTerm ? 'is still the leader' : 'is the leader';
@@ -341,7 +337,7 @@ function failoverSentence(failover: FailoverGap): Sentence {
     toLeader === null
       ? ''
       : `. ${nodeName(toLeader)} ${goesOn}${toTerm === null ? '' : ` in term ${toTerm}`}`;
-  const text = `${what} ${milliseconds(gapMs)} (${cause})${now}`;
+  const text = `${what} ${milliseconds(gapMs)}${now}`;
   return { text, kind: 'election', tone: 'warn', rule: null };
 }
 

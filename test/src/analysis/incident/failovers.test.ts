@@ -118,7 +118,6 @@ describe('while clients write', () => {
     expect(gaps).toMatchObject([
       { id: 1, gapMs: null, firstAcknowledgedAt: null, fromLeader: 1, fromTerm: 3 },
     ]);
-    expect(gaps[0]?.cause).toContain('killed by SIGKILL');
     vi.advanceTimersByTime(150);
     elect(2, 4);
     vi.advanceTimersByTime(40);
@@ -249,7 +248,6 @@ describe('news that comes late', () => {
     expect(gaps.at(-1)).toMatchObject({
       id: 1,
       gapMs: 30,
-      cause: 'n1: killed by SIGKILL',
       toLeader: 2,
       toTerm: 4,
     });
@@ -269,15 +267,17 @@ describe('news that comes late', () => {
     expect(gaps.at(-1)).toMatchObject({ id: 1, gapMs: 30, toLeader: 2, toTerm: 4 });
   });
 
-  it('a much later end of the old leader is not the cause', () => {
+  it('a silence that is detected after its failover moves the start of the gap', () => {
     const { gaps, process, acknowledge, elect } = setUp();
     elect(1, 3);
-    acknowledge(1, 3);
-    vi.advanceTimersByTime(30);
+    const silentSince = Date.now();
+    vi.advanceTimersByTime(1100);
+    elect(2, 4);
     acknowledge(2, 4);
-    vi.advanceTimersByTime(200);
-    process(sampleProcess(1, 'crashed'));
-    expect(gaps.at(-1)).toMatchObject({ gapMs: 30, cause: 'a new leader took over' });
+    vi.advanceTimersByTime(1900);
+    process(sampleProcess(1, 'running', { silentSince }));
+    process(sampleProcess(1, 'running', { silentSince: Date.now() }));
+    expect(gaps.map(({ gapMs }) => gapMs)).toEqual([null, 0, 1100]);
   });
 
   it('a long gap that nobody told of begins when the write that ended it was sent, at the latest', () => {
@@ -548,12 +548,13 @@ describe('a follower that passes writes on', () => {
     expect(gaps.at(-1)).toMatchObject({ id: 1, gapMs: 1200, fromLeader: 1, toLeader: 3, toTerm: 4 });
   });
 
-  it('does not stay the leader because it answered before the election was known', () => {
-    const { gaps, acknowledge, elect } = setUp();
+  it('is not taken for the leader when it answers before the election is known', () => {
+    const { gaps, event, acknowledge, elect } = setUp();
     elect(1, 3);
-    acknowledge(2, 4);
+    acknowledge(1, 4);
+    expect(gaps.at(-1)).toMatchObject({ toLeader: null, toTerm: 4 });
+    event(roleEvent(1, { from: 'leader', to: 'follower', term: 4 }));
     elect(3, 4);
-    vi.advanceTimersByTime(200);
     expect(gaps.at(-1)).toMatchObject({ id: 1, fromLeader: 1, toLeader: 3 });
   });
 

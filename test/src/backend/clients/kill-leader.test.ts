@@ -59,7 +59,6 @@ function sampleCluster() {
     firstAcknowledgedAt: 71,
     gapMs: 71,
     measuredFrom: 'acknowledgement',
-    cause: 'killed by SIGKILL',
     fromLeader: 1,
     fromTerm: 1,
     toLeader: 2,

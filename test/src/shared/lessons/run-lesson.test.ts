@@ -385,7 +385,7 @@ it('a command takes one of several that are dead', async () => {
 it('says nothing of a failover before it', async () => {
   const { cluster } = clusterOf();
   const gap = { lastAcknowledgedAt: 1, firstAcknowledgedAt: 301, gapMs: 300, measuredFrom: 'loss' } as const;
-  const failover = { ...gap, id: 1, cause: '', fromLeader: 2, fromTerm: 1, toLeader: 1, toTerm: 2 };
+  const failover = { ...gap, id: 1, fromLeader: 2, fromTerm: 1, toLeader: 1, toTerm: 2 };
   const items: ClusterItem[] = [{ type: 'failover', failover }];
   const view = reduceBatch(cluster.view(), { sequence: 9, at: 2000, dropped: 0, items });
   const { events } = await take('  - say: $gap', clusterOf(0, { view: () => view }));

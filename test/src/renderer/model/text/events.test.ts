@@ -63,18 +63,14 @@ test('a killed process says why it ended', () => {
 test('a failover tells the gap that clients saw, and while it lasts that they cannot write', () => {
   const failover = failoverOf();
   const over: FeedItem = { id: 1, at: START, source: 'failover', nodeId: null, failover };
-  expect(sentenceOf(over).text).toBe(
-    'Writable again after 184 ms (n1: killed by SIGKILL). n2 is the leader in term 5',
-  );
+  expect(sentenceOf(over).text).toBe('Writable again after 184 ms. n2 is the leader in term 5');
   const open: FeedItem = { ...over, failover: { ...failover, gapMs: null, toLeader: null, toTerm: null } };
   expect(sentenceOf(open)).toMatchObject({
     tone: 'bad',
     text: expect.stringContaining('Writes are unavailable'),
   });
   const quiet: FeedItem = { ...over, failover: { ...failover, measuredFrom: 'loss' } };
-  expect(sentenceOf(quiet).text).toMatch(
-    /^No leader could accept writes for 184 ms \(n1: killed by SIGKILL\)/,
-  );
+  expect(sentenceOf(quiet).text).toMatch(/^No leader could accept writes for 184 ms\./);
 });
 
 test('faults are told in words, and so is their end', () => {
