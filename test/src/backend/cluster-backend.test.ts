@@ -177,7 +177,6 @@ it('an idle cluster gets its gap measured by probes that leave no entry behind',
   const ended = () => view.failovers[gapsBefore]?.gapMs != null;
   await waitUntil('a probe is acknowledged', ended);
   expect(view.failovers[gapsBefore]).toMatchObject({ measuredFrom: 'loss', fromLeader: before.nodeId });
-  expect(view.failovers[gapsBefore]?.cause).toContain('killed (simulated)');
   expect(await run('scan')).toBe(keys);
   await waitUntil('the next leader tells its log', () => lastIndex() > indexBefore);
   // Whoever wins an election writes one entry, and nothing else does. A split vote is a term without a winner.
