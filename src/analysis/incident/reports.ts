@@ -32,6 +32,7 @@ export interface WriteAttempt {
 export interface ProbeReply {
   nodeId: NodeId | null;
   startedAt: number;
+  /** When the cluster was seen to work. A probe that waits for a status reports the time of that status. */
   at: number;
 }
 

@@ -60,7 +60,7 @@ export class FailoverProbe {
       await sleep(LOOK_INTERVAL_MS, { ref: false });
       const leader = leaderOf(view())?.status;
       if (leader && leader.raft.commitIndex > before)
-        return { startedAt, at: Math.max(startedAt, leader.at), nodeId: leader.nodeId };
+        return { startedAt, at: leader.at, nodeId: leader.nodeId };
     }
     throw new Error('nothing was committed');
   }

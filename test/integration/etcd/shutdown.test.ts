@@ -27,6 +27,10 @@ test.each(['SIGTERM', 'SIGINT'])('the result of %s includes the transfer of lead
   process.kill(node(leader).status.process.pid, signal);
   await waitUntil('the exit has a result', () => view.faultResult !== undefined);
   await waitUntil('another member leads', () => ![0, leader].includes(leaderId()));
+  await waitUntil('the failover has ended without a write', () => view.failovers[0]?.toLeader > 0);
+  const election = view.feed.findLast(({ event }) => event?.type === 'leaderElected');
+  expect(view.failovers).toMatchObject([{ fromLeader: leader, toLeader: election.nodeId }]);
+  expect(view.failovers[0].firstAcknowledgedAt).toBeGreaterThanOrEqual(election.at);
   await run('set color red');
   expect(stripOf(view).headline).toBe(`Leader n${leader} exited with code 0. n${leaderId()} took over.`);
   const shutdowns = view.feed.filter(({ event }) => event?.type === 'stopping');
