@@ -10,6 +10,7 @@ import { type ClusterView, type FailoverGap, paceOf } from '../model/cluster-vie
 import { type FaultAction, outageMsMin, STALL_MS_MIN } from '../model/fault-result.ts';
 import { quorumState } from '../model/quorum.ts';
 import { sameJson } from '../reducer/reduce.ts';
+import { startOf } from './active-faults.ts';
 import type { ProbeReply, Request, WriteAttempt } from './reports.ts';
 
 /** The deadline of a probe grows with the outage, and probes are spaced so that this many are in flight. */
@@ -53,7 +54,7 @@ export class Failovers {
   #acknowledgedAt = -Infinity;
   /** The time of a recent fault, transfer or campaign that may end the leadership. */
   #threatenedAt = -Infinity;
-  /** The time since which the leader has been without a majority. */
+  /** The time since which the leader has been without a majority. Time in step mode does not count. */
   #isolatedAt: number | null = null;
   /** The writes that have ended since `waitingSince`, before any loss of the leader was known. */
   #writes = { ...NO_WRITES };
@@ -86,25 +87,29 @@ export class Failovers {
   takeView(): void {
     const { now, view } = this.#context();
     const isIsolated = quorumState(view).withoutMajority.includes(this.#leader?.nodeId ?? 0);
-    this.#isolatedAt = isIsolated ? (this.#isolatedAt ?? now) : null;
+    this.#isolatedAt = isIsolated && view.step === undefined ? (this.#isolatedAt ?? now) : null;
   }
 
-  takeFault({ kind, nodeId, observed }: FaultAction): void {
+  takeFault(action: FaultAction): void {
+    const { now, view } = this.#context();
+    const { kind, nodeId, observed } = action;
     if (nodeId === this.#leader?.nodeId && !observed && ['kill', 'pause', 'powerCut', 'wipe'].includes(kind))
-      this.#threatenedAt = this.#context().now;
+      this.#threatenedAt = now;
+    const latest = this.#latest;
+    // A silence is detected seconds late, usually after the failover that it has caused.
+    if (observed === 'silence' && latest?.gap.fromLeader === nodeId && latest.gap.measuredFrom === 'loss') {
+      const lastAcknowledgedAt = Math.min(latest.gap.lastAcknowledgedAt, startOf(action, view, now));
+      this.#change(latest, { lastAcknowledgedAt });
+    }
   }
 
-  takeProcess({ nodeId, state, silentSince = Infinity }: ProcessView): void {
-    const [leader, latest] = [this.#leader, this.#latest];
+  takeProcess({ nodeId, state }: ProcessView): void {
+    const leader = this.#leader;
     if (nodeId === this.#paused?.nodeId && state !== 'paused')
       this.#setLeader(state === 'running' ? this.#paused : null);
-    if (nodeId === leader?.nodeId && ['crashed', 'stopped', 'paused'].includes(state)) {
-      this.#lose(leader);
-      if (state === 'paused') this.#paused = leader;
-    }
-    // A silence is detected seconds late, usually after the failover that it has caused.
-    if (latest?.gap.fromLeader === nodeId && latest.gap.measuredFrom === 'loss')
-      this.#change(latest, { lastAcknowledgedAt: Math.min(latest.gap.lastAcknowledgedAt, silentSince) });
+    if (nodeId !== leader?.nodeId || !['crashed', 'stopped', 'paused'].includes(state)) return;
+    this.#lose(leader);
+    if (state === 'paused') this.#paused = leader;
   }
 
   takeEvent({ nodeId, event }: NodeEvent): void {
@@ -138,7 +143,8 @@ export class Failovers {
     const open = this.#open;
     if (open === null || startedAt < open.noticedAt) return;
     // The lost leader may still answer, as under a lease.
-    if (this.#leader !== null || nodeId !== open.gap.fromLeader) this.#close(open, at, null);
+    if (this.#leader === null && nodeId === open.gap.fromLeader) return;
+    this.#close(open, Math.max(at, open.noticedAt), null);
   }
 
   probe(): void {

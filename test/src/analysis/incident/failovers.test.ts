@@ -4,11 +4,17 @@ import { FaultTracker } from '../../../../src/cluster/failover/fault-tracker.ts'
 import { batchOf, roleEvent, sampleProcess, sampleStatus } from '../../backend/sample-values.ts';
 
 const NODES = [1, 2, 3];
+const STATUS_AT = 1_000_000;
 
 /** Returns a view in which n1 leads, and the nodes in `isolated` have lost all their links. */
 function viewOf(isolated = []) {
   const statuses = NODES.map((id) => {
-    const status = sampleStatus(id, { role: id === 1 ? 'leader' : 'follower', term: 3, leaderId: 1 });
+    const status = sampleStatus(id, {
+      role: id === 1 ? 'leader' : 'follower',
+      term: 3,
+      leaderId: 1,
+      at: STATUS_AT,
+    });
     const peers = isolated.includes(id) ? NODES.filter((peer) => peer !== id) : [];
     const links = peers.map((peer) => ({
       id: `cut${peer}`,
@@ -55,15 +61,19 @@ function setUp() {
     elect: (nodeId, term) => event(roleEvent(nodeId, { from: 'candidate', to: 'leader', term })),
     campaign: (nodeId, term) => event({ nodeId, event: { type: 'electionStarted', term, preVote: true } }),
     kill: (nodeId) => tracker.step({ type: 'fault', faultId: 1, action: { kind: 'kill', nodeId } }),
+    setStep: (step) => {
+      view = { ...view, step };
+      tracker.report();
+    },
     isolate: (...nodeIds) => {
-      view = viewOf(nodeIds);
+      view = { ...viewOf(nodeIds), step: view.step };
       tracker.report();
     },
   };
 }
 
 beforeEach(() => {
-  vi.useFakeTimers({ now: 1_000_000 });
+  vi.useFakeTimers({ now: STATUS_AT });
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -267,16 +277,14 @@ describe('news that comes late', () => {
     expect(gaps.at(-1)).toMatchObject({ id: 1, gapMs: 30, toLeader: 2, toTerm: 4 });
   });
 
-  it('a silence that is detected after its failover moves the start of the gap', () => {
-    const { gaps, process, acknowledge, elect } = setUp();
+  it('a silence that is detected after its failover moves the start of the gap to the last status', () => {
+    const { gaps, tracker, acknowledge, elect } = setUp();
     elect(1, 3);
-    const silentSince = Date.now();
-    vi.advanceTimersByTime(1100);
+    vi.setSystemTime(STATUS_AT + 1100);
     elect(2, 4);
     acknowledge(2, 4);
     vi.advanceTimersByTime(1900);
-    process(sampleProcess(1, 'running', { silentSince }));
-    process(sampleProcess(1, 'running', { silentSince: Date.now() }));
+    tracker.step({ type: 'fault', faultId: 1, action: { kind: 'pause', nodeId: 1, observed: 'silence' } });
     expect(gaps.map(({ gapMs }) => gapMs)).toEqual([null, 0, 1100]);
   });
 
@@ -320,6 +328,19 @@ describe('on an idle cluster', () => {
     acknowledge(2, 4);
     vi.advanceTimersByTime(100);
     expect(gaps.at(-1)).toMatchObject({ gapMs: 1205, measuredFrom: 'loss', fromLeader: 1, toLeader: 2 });
+  });
+
+  it('a leader that was isolated in step mode is timed from the end of step mode', () => {
+    const { gaps, acknowledge, elect, isolate, setStep } = setUp();
+    elect(1, 3);
+    setStep({});
+    isolate(1);
+    vi.advanceTimersByTime(20_000);
+    setStep(undefined);
+    vi.advanceTimersByTime(1100);
+    elect(2, 4);
+    acknowledge(2, 4);
+    expect(gaps.at(-1)).toMatchObject({ gapMs: 1100 });
   });
 
   it('a leader that was cut off and then killed is timed from the cut', () => {
