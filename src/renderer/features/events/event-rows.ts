@@ -85,7 +85,7 @@ export function rowsOf(
       { type: 'episode', episode, headline, isOpen },
       ...(isOpen ? shown.toReversed() : []),
     ];
-    // Moved ports and events that damage, discard or repair entries are visible even while their incident is collapsed.
+    // Moved ports, Kill leader's findings and changes to existing entries are visible while their incident is collapsed.
     const notable = wanted === '' ? events.filter(isNotable) : [];
     return [{ at: timeOf(episode), rows }, ...notable.map(standalone)];
   });
@@ -204,7 +204,8 @@ function repeatsFailover({ item }: EventRow): boolean {
 }
 
 function isNotable({ item }: EventRow): boolean {
-  if (item.source === 'userAction') return /^(Corrupted entry|Port \d+ is in use)/.test(item.text);
+  if (item.source === 'userAction')
+    return /^(Corrupted entry|Port \d+ is in use|The failover test found)/.test(item.text);
   if (isCorruptionFound(item) || isLogRepaired(item)) return true;
   return item.source === 'node' && item.event.type === 'logTruncated';
 }

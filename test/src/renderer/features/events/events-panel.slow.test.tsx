@@ -86,6 +86,13 @@ test.each([0, 1])('an old Kill leader summary has a row only for a loss: %i lost
   expect(rows().filter((row) => row === text)).toHaveLength(lost);
 });
 
+test('a finding of Kill leader is visible while its incident is collapsed', async () => {
+  const { happen, rows, cluster } = await openEvents('leader-killed');
+  const text = 'The failover test found 1 key missing or changed.';
+  happen({ type: 'userAction', at: cluster.store.getState().view.feed.at(-1).at + 1, nodeId: null, text });
+  expect(rows().filter((row) => row === text)).toHaveLength(1);
+});
+
 test('the repair of a log conflict is visible while its incident is collapsed', async () => {
   const { happen, rows, cluster } = await openEvents('leader-cut-off');
   const at = (cluster.store.getState().view?.feed.at(-1)?.at ?? 0) + 1;
