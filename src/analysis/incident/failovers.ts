@@ -172,7 +172,8 @@ export class Failovers {
   }
 
   #elect(leader: Leader): void {
-    const [before, open] = [this.#leader, this.#open];
+    const before = this.#leader;
+    const open = this.#open;
     if (leader.term <= (before?.term ?? (open && !open.hasRestart ? open.gap.fromTerm : 0))) return;
     if (before !== null && leader.nodeId !== before.nodeId) this.#lose(before);
     this.#setLeader(leader);
@@ -213,7 +214,8 @@ export class Failovers {
   #acknowledge(nodeId: NodeId | null, term: number, sentAt: number): void {
     const { now } = this.#context();
     if (this.#leader !== null && term > this.#leader.term) this.#lose(this.#leader);
-    const [leader, open] = [this.#leader, this.#open];
+    const leader = this.#leader;
+    const open = this.#open;
     if (open === null) {
       // Another node can repeat an earlier reply, which proves only that the write was committed after it was sent.
       const isUncertain = leader !== null && nodeId !== leader.nodeId;

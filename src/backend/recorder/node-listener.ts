@@ -1,4 +1,4 @@
-// Takes what the nodes of the panel's cluster say, whoever has started them, to the recorder and the incident reducer.
+// Passes the reports of the cluster's nodes, managed or not, to the recorder and the incident reducer.
 
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';

@@ -204,7 +204,7 @@ describe('while clients write', () => {
     expect(gaps.at(-1).writes).toBeUndefined();
   });
 
-  it('a reply of the old leader that was under way moves the start, and does not end the gap', () => {
+  it('a reply of the old leader that was in flight moves the start, and does not end the gap', () => {
     const { gaps, process, acknowledge, elect } = setUp();
     elect(1, 3);
     acknowledge(1, 3);
@@ -314,7 +314,7 @@ describe('news that comes late', () => {
 });
 
 describe('on an idle cluster', () => {
-  it('a leader that has lost its majority is timed from then, whoever notices later', () => {
+  it('a leader that has lost its majority is timed from that loss, and not from the election', () => {
     const { gaps, acknowledge, elect, campaign, isolate } = setUp();
     elect(1, 3);
     vi.advanceTimersByTime(5000);
