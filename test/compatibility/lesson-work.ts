@@ -1,6 +1,8 @@
 // Takes a sandbox lesson as a student does, and grades the resulting work link, for both the generator and the tests.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
 import type { Choice } from '../../src/analysis/model/choice.ts';
 import { asWritten } from '../../src/shared/legacy/lesson-v1.ts';
 import { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
@@ -12,6 +14,8 @@ export const WORK_SUFFIX = '.work';
 
 /** Marks the fixtures of a lesson that is not built in. */
 export const CUSTOM_PREFIX = 'custom-';
+
+const FIXTURE_NAME = new RegExp(`^sandbox-(?:${CUSTOM_PREFIX})?(.*)\\.yaml$`);
 
 export interface ExamAttempt {
   hasSolutions: boolean;
@@ -83,9 +87,17 @@ export function takeLesson(
   );
 }
 
-/** Returns the report of `lesson --link` without the lesson's text, which a release may reword. */
+/**
+ * Returns the report of `lesson --link` without the lesson's text, which a release may reword. A link names its lesson,
+ * so a fixture is graded under the file name that the student's lesson had.
+ */
 export async function gradeWorkLink(cli: Cli, lesson: string, link: string): Promise<Json> {
-  const output = await runCli(cli, 'lesson', lesson, '--link', `#${link}`, '--json').catch(outputOfViolation);
+  const directory = mkdtempSync(join(tmpdir(), 'quorumlab-grading-'));
+  const file = join(directory, basename(lesson).replace(FIXTURE_NAME, '$1.lesson.yaml'));
+  copyFileSync(lesson, file);
+  const output = await runCli(cli, 'lesson', file, '--link', `#${link}`, '--json')
+    .catch(outputOfViolation)
+    .finally(() => rmSync(directory, { recursive: true }));
   const wording = ['lesson', 'ask', 'options', 'goal', 'reason'];
   return JSON.parse(output, (field, value) => (wording.includes(field) ? undefined : value));
 }
