@@ -9,9 +9,13 @@ import { readLogFolder } from '../log/log-folder.ts';
 import {
   BATCH_HEAD_BYTES,
   type BatchHead,
+  entriesEndOf,
+  isEmptyBatch,
   readSegmentHeader,
   SEGMENT_HEADER_BYTES,
+  type SegmentHeader,
   sequenceOfSegmentName,
+  trailerBytesOf,
 } from '../log/segment-format.ts';
 import { entryDefect, findLaterBatch, frameLength } from '../log/segment-scan.ts';
 
@@ -32,14 +36,15 @@ export interface SalvagedLog {
 }
 
 export async function salvageLog(fs: FileSystem, folder: string): Promise<SalvagedLog> {
-  const { names, logId } = await readLogFolder(fs, folder, 0);
+  const { names, logId, chain } = await readLogFolder(fs, folder, 0);
   const salvage = new Salvage();
   for (const name of names.toSorted()) {
     const sequence = sequenceOfSegmentName(name.replace(/\.bad$/, ''));
     if (sequence === null) continue;
     const path = joinPath(folder, name);
     const bytes = await readInto(fs, path, new Uint8Array((await fs.stat(path))?.sizeBytes ?? 0));
-    salvage.readSegment(bytes, sequence, logId);
+    const next = chain.find(({ header }) => header.previousSequence === sequence)?.header;
+    salvage.readSegment(withoutTornWrite(bytes, next), sequence, logId);
   }
   const salvaged = salvage.finish();
   for (const fragment of salvaged.fragments) {
@@ -53,6 +58,15 @@ export async function salvageLog(fs: FileSystem, folder: string): Promise<Salvag
     fragment.positions = positions.map((each) => entries.get(each.index) ?? each);
   }
   return salvaged;
+}
+
+/** A torn write stays in its segment. The next segment reuses its batch number, which it does not after corruption. [W7] */
+function withoutTornWrite(bytes: Uint8Array, next: SegmentHeader | undefined): Uint8Array {
+  if (next === undefined) return bytes;
+  const { logId, previousSequence, previousEndBytes, firstBatch } = next;
+  const wanted = { logId, segmentSequence: previousSequence, afterBatch: firstBatch - 1 };
+  const torn = findLaterBatch(bytes, previousEndBytes, wanted);
+  return torn?.offsetBytes === previousEndBytes ? bytes.subarray(0, previousEndBytes) : bytes;
 }
 
 class Salvage {
@@ -83,17 +97,18 @@ class Salvage {
       }
       if (hasLostHead) {
         this.#head = null;
-        this.#readEntries(bytes, end + BATCH_HEAD_BYTES, offsetBytes);
+        this.#readEntries(bytes, end + BATCH_HEAD_BYTES, offsetBytes - trailerBytesOf(head));
       }
       this.#continueAfter(head.lastIndexBefore, head.hardState.currentTerm);
       // A commit index can refer to entries of its own batch, so it applies only after that batch. [C7]
-      const committed = head.batchBytes === BATCH_HEAD_BYTES ? head : this.#head;
+      const committed = isEmptyBatch(head) ? head : this.#head;
       if (committed?.refetchIndex === 0)
         this.#log.committedIndex = Math.min(committed.hardState.commitIndex, head.lastIndexBefore);
       if (head.refetchIndex === 0) this.#abandoned = [];
       this.#head = head;
-      end = Math.min(bytes.length, offsetBytes + Math.max(head.batchBytes, BATCH_HEAD_BYTES));
-      this.#readEntries(bytes, offsetBytes + BATCH_HEAD_BYTES, end);
+      const entriesEnd = Math.min(bytes.length, entriesEndOf(head, offsetBytes));
+      this.#readEntries(bytes, offsetBytes + BATCH_HEAD_BYTES, entriesEnd);
+      end = entriesEnd + trailerBytesOf(head);
     }
   }
 

@@ -1,13 +1,15 @@
 // Replaces a log atomically. Does not use the log store, which would wait for space on a full disk instead of failing.
 import { FRAME_HEADER_BYTES, sealFrame } from '../../protocol/operations/entry-frame.ts';
 import { createSynced, type FileSystem, joinPath, removeIfThere } from '../files/file-system.ts';
+import { writtenFormat } from '../log/format-1.ts';
 import { noteNewest } from '../log/newest-segments.ts';
 import {
   BATCH_HEAD_BYTES,
+  emptyBatchBytes,
   SEGMENT_HEADER_BYTES,
+  sealBatch,
   segmentName,
   sequenceOfSegmentName,
-  writeBatchHead,
   writeSegmentHeader,
 } from '../log/segment-format.ts';
 import type { SurvivingLog } from '../surviving-log.ts';
@@ -29,12 +31,15 @@ export async function writeLog(
     (name) => sequenceOfSegmentName(name.replace(/\.bad$/, '')) ?? 0,
   );
   const sequence = Math.max(0, ...used) + 1;
+  const format = writtenFormat(fs);
+  const emptyBytes = emptyBatchBytes(format);
   const batchBytes = log.entries.reduce(
     (sum, { data }) => sum + FRAME_HEADER_BYTES + data.length,
-    BATCH_HEAD_BYTES,
+    emptyBytes,
   );
-  const bytes = new Uint8Array(Math.max(SEGMENT_BYTES, SEGMENT_HEADER_BYTES + batchBytes + BATCH_HEAD_BYTES));
+  const bytes = new Uint8Array(Math.max(SEGMENT_BYTES, SEGMENT_HEADER_BYTES + batchBytes + emptyBytes));
   writeSegmentHeader(bytes, {
+    format,
     logId,
     sequence,
     previousSequence: 0,
@@ -45,12 +50,6 @@ export async function writeLog(
   });
   const hardState = { currentTerm: log.currentTerm, votedFor: 0, commitIndex: log.committedIndex };
   const head = { logId, segmentSequence: sequence, hardState, refetchIndex: 0 };
-  writeBatchHead(bytes, SEGMENT_HEADER_BYTES, {
-    ...head,
-    batchSequence: 1,
-    batchBytes,
-    lastIndexBefore: baseIndex,
-  });
   let at = SEGMENT_HEADER_BYTES + BATCH_HEAD_BYTES;
   for (const entry of log.entries) {
     const record = bytes.subarray(at, at + FRAME_HEADER_BYTES + entry.data.length);
@@ -58,9 +57,12 @@ export async function writeLog(
     sealFrame(record, entry);
     at += record.length;
   }
-  // Without a later batch, damage to the entries would look like a torn write.
+  const first = { ...head, batchSequence: 1, batchBytes, lastIndexBefore: baseIndex };
+  sealBatch(bytes, SEGMENT_HEADER_BYTES, format, first);
+  // Without a later batch, a sector of zeros in the entries would look like a torn write.
   const lastIndexBefore = baseIndex + log.entries.length;
-  writeBatchHead(bytes, at, { ...head, batchSequence: 2, batchBytes: BATCH_HEAD_BYTES, lastIndexBefore });
+  const closing = { ...head, batchSequence: 2, batchBytes: emptyBytes, lastIndexBefore };
+  sealBatch(bytes, SEGMENT_HEADER_BYTES + batchBytes, format, closing);
   const segment = { name: segmentName(sequence), sizeBytes: bytes.length };
   await publishFile(fs, folder, segment.name, (path) => createSynced(fs, path, bytes));
   await noteNewest(fs, folder, { written: segment, next: segment });
