@@ -223,3 +223,32 @@ export const LAST_BATCH_LINK_SCENARIOS: Record<string, LinkScenario> = {
     'corrupt n2 1, restart n2, restart n3, timeout n2, settle, at n2 set y 2, settle, restart n1, timeout n2, settle',
   ),
 };
+
+function eachFollower(steps: (node: string, round: number) => string): string[] {
+  return ['n2', 'n3', 'n2', 'n3', 'n2', 'n3'].map(steps);
+}
+
+/** In these links, the outcome of a disk fault depends on the length and offset of a write in log format 1. */
+export const WRITE_LENGTH_LINK_SCENARIOS: Record<string, LinkScenario> = {
+  'torn-vote': paper(
+    3,
+    'fault n2 torn-write, timeout n1, deliver n1 n2, restart n2, timeout n3, deliver n3 n2, settle',
+  ),
+  'flipped-bits': paper(
+    3,
+    ELECT_N1,
+    ...eachFollower(
+      (node, round) =>
+        `fault ${node} bit-flip, set k ${'v'.repeat(1 + 40 * round)}, settle, kill ${node}, restart ${node}, ${ELECT_N1}`,
+    ),
+  ),
+  'torn-batches': paper(
+    3,
+    ELECT_N1,
+    ...eachFollower(
+      (node, round) =>
+        `fault ${node} sync-lies, set a 1, settle, set b ${'v'.repeat(150 * round + 1)}, settle, set c 3, settle, ` +
+        `power-cut ${node} ${round + 1}, restart ${node}, ${ELECT_N1}`,
+    ),
+  ),
+};
