@@ -22,8 +22,8 @@ export async function createMemoryBackend(options: MemoryBackendOptions): Promis
   const { min, max } = SANDBOX_NODES;
   if (sandbox && !(Number.isInteger(nodes) && nodes >= min && nodes <= max))
     throw new Error(`A sandbox has ${min} to ${max} nodes.`);
-  const isLegacy = sandbox !== undefined && legacyKind(sandbox) === sandbox;
-  const cluster = openMemoryCluster({ nodes, isSandbox: sandbox !== undefined, isLegacy, seed });
+  const emulatedRelease = sandbox && (legacyKind(sandbox) === sandbox ? '0.10' : '0.11');
+  const cluster = openMemoryCluster({ nodes, isSandbox: sandbox !== undefined, emulatedRelease, seed });
   if (sandbox) cluster.setRules?.(initialRules(sandbox));
   return createClusterBackend(options, {
     cluster,

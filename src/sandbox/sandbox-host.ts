@@ -10,7 +10,7 @@ import { isTakenBack, type PageCache, restartState, sandboxDisk } from './sandbo
 import { previewState } from './state-preview.ts';
 
 interface SandboxHostOptions
-  extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime' | 'tearsAnyBytes'> {
+  extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime' | 'emulatedRelease'> {
   onBypass?: BypassListener;
   edits?: () => CompiledEdits;
 }

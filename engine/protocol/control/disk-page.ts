@@ -39,15 +39,22 @@ export type DiskRecord = DiskPlace & {
     | { kind: 'batch'; batchSequence: number; term: number; votedFor: number; commitIndex: number }
     /** `isSuperseded`: a later record replaced this entry. */
     | { kind: 'entry'; index: number; term: number; text: string; isSuperseded: boolean }
-    /** Invalid bytes up to the next batch. `index` is null unless the stored index follows the preceding record. */
-    | { kind: 'bad'; damage: DiskDamage; reason: string; index: number | null }
+    /** Invalid bytes up to the next head or trailer. `index` is null unless the stored index follows the preceding record. */
+    | {
+        kind: 'bad';
+        damage: DiskDamage;
+        reason: string;
+        index: number | null;
+        /** Set if the bytes are the head or trailer of a batch whose other copy is valid. */
+        copy?: { kind: 'head' | 'trailer'; batchSequence: number; isBatchValid: boolean } | null;
+      }
   );
 
 export function isDamaged(record: DiskRecord): boolean {
   return record.kind === 'bad' && record.damage !== 'writing';
 }
 
-/** The records of one write that are on the page. A segment header is a group of its own. */
+/** The records of one write that are on the page, except a valid trailer. A segment header is a group of its own. */
 export interface DiskBatch extends DiskPlace {
   /** Null for a segment header, and if the batch head is invalid. */
   sequence: number | null;
@@ -99,6 +106,7 @@ export interface RecordField {
 
 export interface RecordDetail {
   record: DiskRecord;
+  /** The last field of a batch head is its trailer. */
   fields: RecordField[];
   /** Null if the record's length is invalid. */
   checksum: { stored: number; computed: number } | null;

@@ -22,7 +22,7 @@ export const FRAME_VERSION = 1;
 export const FRAME_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Kinds of frames that are no log entries; they never travel in AppendEntries. */
-export const RecordKind = { hardState: 64, segmentHeader: 65 } as const;
+export const RecordKind = { hardState: 64, segmentHeader: 65, trailer: 66 } as const;
 
 /**
  * An entry that stands, frame and all, somewhere in a larger piece of memory: a slab of proposals, or a message. Views

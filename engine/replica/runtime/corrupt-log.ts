@@ -3,8 +3,7 @@
 import type { CorruptionRequest, DamageOutlook } from '../../protocol/control/corruption-request.ts';
 import type { FileSystem } from '../../storage/files/file-system.ts';
 import { seededRandom } from '../../storage/files/seeded-random.ts';
-import { inspectLog } from '../../storage/log/log-inspect.ts';
-import { type CorruptedRecord, corruptRecord } from '../../storage/log/log-repair.ts';
+import { type CorruptedRecord, corruptibleRecords, corruptRecord } from '../../storage/log/log-repair.ts';
 import { pointOfName } from '../../storage/snapshots/snapshot-format.ts';
 
 /** Rejects if the log has no such entry. `batchEnd` is the last entry of the damaged batch. */
@@ -29,13 +28,13 @@ export async function corruptLog(
   const batch = batches.findLast((each) => each.includes(chosen)) ?? last;
   const batchEnd = Math.max(chosen, batch.at(-1) ?? 0);
   if (batchEnd <= snapshotIndex) return { ...done, batchEnd, outlook: 'covered' };
-  return { ...done, batchEnd, outlook: batch === last && fs.tearsAnyBytes ? 'torn' : undefined };
+  return { ...done, batchEnd, outlook: batch === last && fs.emulatedRelease === '0.10' ? 'torn' : undefined };
 }
 
 /** Returns the entry indexes of each batch, oldest first. */
 async function readBatches(fs: FileSystem, folder: string): Promise<number[][]> {
   const batches: number[][] = [[]];
-  for await (const record of inspectLog(fs, folder)) {
+  for await (const record of corruptibleRecords(fs, folder)) {
     if (record.kind === 'batch') batches.push([]);
     else if (record.kind === 'entry') batches.at(-1)?.push(record.index);
   }

@@ -55,7 +55,7 @@ const SETTLE_MS_MAX = 1000;
 
 class Faulty implements FaultyFileSystem {
   readonly inner: FileSystem;
-  readonly tearsAnyBytes: boolean | undefined;
+  readonly emulatedRelease: FileSystem['emulatedRelease'];
   readonly random: Random;
   readonly ledger = new UnsyncedWrites();
   hasFlippedBit = false;
@@ -72,7 +72,7 @@ class Faulty implements FaultyFileSystem {
 
   constructor(inner: FileSystem, options: FaultyFileSystemOptions) {
     this.inner = inner;
-    this.tearsAnyBytes = inner.tearsAnyBytes;
+    this.emulatedRelease = inner.emulatedRelease;
     const { clock } = options;
     this.random = clock.random;
     this.#wait = (ms) => wait(clock, ms);

@@ -155,20 +155,20 @@ export interface MemoryFileSystem extends FileSystem {
 export type AfterStep = (operation: FileSystemOperation, path: string) => void | Promise<void>;
 
 export function createMemoryFileSystem({
-  tearsAnyBytes,
-}: Pick<FileSystem, 'tearsAnyBytes'> = {}): MemoryFileSystem {
-  return new InMemory(new Map(), tearsAnyBytes);
+  emulatedRelease,
+}: Pick<FileSystem, 'emulatedRelease'> = {}): MemoryFileSystem {
+  return new InMemory(new Map(), emulatedRelease);
 }
 
 class InMemory implements MemoryFileSystem {
-  readonly tearsAnyBytes: boolean | undefined;
+  readonly emulatedRelease: FileSystem['emulatedRelease'];
   #afterStep: AfterStep | null = null;
   readonly #folders: Map<string, Folder>;
   readonly #locked = new Set<string>();
 
-  constructor(folders: Map<string, Folder>, tearsAnyBytes: boolean | undefined) {
+  constructor(folders: Map<string, Folder>, emulatedRelease: FileSystem['emulatedRelease']) {
     this.#folders = folders;
-    this.tearsAnyBytes = tearsAnyBytes;
+    this.emulatedRelease = emulatedRelease;
   }
 
   async open(path: string, mode: OpenMode): Promise<FileHandle> {
@@ -317,7 +317,7 @@ class InMemory implements MemoryFileSystem {
       survivor.durable = new Map(survivor.volatile);
       folders.set(path, survivor);
     }
-    return new InMemory(folders, this.tearsAnyBytes);
+    return new InMemory(folders, this.emulatedRelease);
   }
 
   #folder(path: string, operation: FileSystemOperation): Folder {

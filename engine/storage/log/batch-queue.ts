@@ -1,5 +1,5 @@
-// The batches that wait for the next write, and how their bytes are laid out for it. Every write goes through here, so the
-// queue uses several arrays instead of an object for each batch.
+// The batches that wait for the next write. Every write goes through here, so the queue uses several arrays instead of an
+// object for each batch.
 import { appendFrames } from '../../protocol/operations/entry-frame.ts';
 import type { HardState } from '../../raft/types.ts';
 import type { LogBatch } from '../types.ts';
@@ -112,53 +112,6 @@ export class BatchQueue {
     this.#lastIndexes = [];
     this.#lastTerms = [];
     this.#bytes = 0;
-  }
-}
-
-/** Chunks of up to this size are copied together, which costs less than writing each one as a buffer of its own. */
-const COPIED_BYTES_MAX = 4096;
-const STAGING_BYTES = 512 * 1024;
-
-/**
- * Makes the list of buffers for one write: room for the batch head, then the chunks, of which small ones are copied
- * together. One write at a time, because the next one uses the same memory.
- */
-export class WriteLayout {
-  /** Small until a write needs more, because many logs are opened only briefly. */
-  #staging = new Uint8Array(COPIED_BYTES_MAX);
-
-  /** The caller fills `head`, which is the beginning of `buffers[0]`. */
-  lay(
-    chunks: readonly Uint8Array[],
-    headBytes: number,
-  ): { head: Uint8Array; buffers: readonly Uint8Array[] } {
-    let staging = this.#staging;
-    const head = staging.subarray(0, headBytes);
-    const buffers: Uint8Array[] = [];
-    let start = 0;
-    let end = headBytes;
-    for (const chunk of chunks) {
-      const copied = chunk.length <= COPIED_BYTES_MAX;
-      if (!copied || end + chunk.length > staging.length) {
-        if (end > start) buffers.push(staging.subarray(start, end));
-        start = end;
-      }
-      if (!copied) {
-        buffers.push(chunk);
-        continue;
-      }
-      if (end + chunk.length > staging.length) {
-        // Goes on in new memory, because a system call takes only about a thousand buffers.
-        staging = new Uint8Array(STAGING_BYTES);
-        this.#staging = staging;
-        start = 0;
-        end = 0;
-      }
-      staging.set(chunk, end);
-      end += chunk.length;
-    }
-    if (end > start) buffers.push(staging.subarray(start, end));
-    return { head, buffers };
   }
 }
 

@@ -7,6 +7,7 @@ import { replayPrefix } from './log-prefix.ts';
 import { LogReplay } from './log-replay.ts';
 import { matchCase, SNAPSHOT_CASES, type SnapshotFacts } from './recovery-cases.ts';
 import { unusableLogVerdict } from './recovery-verdicts.ts';
+import { segmentName } from './segment-format.ts';
 import type { Survey } from './survey.ts';
 
 export function decideRecovery(survey: Survey): FoundLog {
@@ -26,6 +27,7 @@ export function decideRecovery(survey: Survey): FoundLog {
     tail: loss === null ? prefix.tail : null,
     lastWrite: prefix.lastWrite,
     previous: prefix.previous,
+    unused: findUnused(survey),
     nextSequence: Math.max(survey.highestSequence, loss?.lastSequence ?? 0) + 1,
     nextBatch: (loss ?? prefix).lastBatch + 1,
     lastDurableIndexKnown: Math.max(lastAcknowledgedIndex(replay, loss), survey.snapshot.index),
@@ -38,6 +40,12 @@ export function decideRecovery(survey: Survey): FoundLog {
   const found = fitLostSnapshot(survey, fitSnapshot(survey, log, loss !== null));
   assertConsistent(survey, found, loss !== null);
   return found;
+}
+
+function findUnused({ blank, chain, suspects, closingMark }: Survey): string[] {
+  const written = [...chain, ...suspects].map(({ sequence }) => sequence);
+  const newest = segmentName(Math.max(...written, closingMark?.head.segmentSequence ?? 0));
+  return blank.filter((name) => name > newest);
 }
 
 /**

@@ -4,7 +4,7 @@ import { type FileSystem, joinPath } from '../files/file-system.ts';
 import { PARTIAL_SUFFIX, pointOfName, TEMPORARY_SUFFIX } from '../snapshots/snapshot-format.ts';
 import { type LogView, lastIndexOf } from './log-view.ts';
 import { sequenceOfSegmentName } from './segment-format.ts';
-import { endOf, isIntact, type SegmentReader } from './segment-reader.ts';
+import { isValid, type SegmentReader } from './segment-reader.ts';
 
 type SegmentUse = Pick<Extract<DiskFile, { kind: 'segment' }>, 'state' | 'usedBytes' | 'entries'>;
 
@@ -55,9 +55,9 @@ async function segmentUse(
 async function readEnd(segment: SegmentReader): Promise<{ usedBytes: number; last: number }> {
   let usedBytes = 0;
   for await (const batch of segment.backward(segment.file.sizeBytes)) {
-    usedBytes ||= endOf(batch.records.at(-1) ?? batch);
+    usedBytes ||= batch.foundEndBytes;
     if (batch.head !== null)
-      return { usedBytes, last: isIntact(batch) ? lastIndexOf(batch) : batch.head.lastIndexBefore };
+      return { usedBytes, last: isValid(batch) ? lastIndexOf(batch) : batch.head.lastIndexBefore };
   }
   return { usedBytes, last: 0 };
 }

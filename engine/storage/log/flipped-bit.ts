@@ -1,7 +1,7 @@
-// Determines from a frame's CRC which changes would make the frame valid.
+// Determines from a frame's CRC which flipped bit would make the frame valid.
 import { crc32 } from '../../protocol/bytes/crc32.ts';
 import { readU32 } from '../../protocol/bytes/little-endian.ts';
-import { FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
+import { FRAME_BYTES_MAX, FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
 
 const POLYNOMIAL = 0xedb88320;
 /** Other damage matches a single bit with a probability of bits / 2^32, which is about 0.01% at this size. */
@@ -29,12 +29,11 @@ export function findFlippedBit(bytes: Uint8Array, searchedBytesMax = SEARCHED_BY
   return matches.length === 1 ? (matches[0] ?? null) : null;
 }
 
-/** Returns true if other values of the bytes in `[start, end)` can make the frame valid. Four bytes always can. */
-export function canRestoreCrc(frame: Uint8Array, start: number, end: number): boolean {
-  if (end - start >= 4 || start < 8) return true;
-  // Runs the CRC backward to `start`, which yields the only change of four bytes there that explains the mismatch.
-  let change = crc32(frame, 8) ^ readU32(frame, 4);
-  for (let bits = (frame.length - start) * 8; bits > 0; bits--)
-    change = change < 0 ? ((change ^ POLYNOMIAL) << 1) | 1 : change << 1;
-  return change >>> ((end - start) * 8) === 0;
+/** Returns a copy of `bytes` in which one inverted bit makes the first frame valid, or null. No entry is served from it. */
+export function correctFlippedBit(bytes: Uint8Array): Uint8Array | null {
+  const bit = findFlippedBit(bytes, FRAME_BYTES_MAX);
+  if (bit === null) return null;
+  const copy = new Uint8Array(bytes);
+  copy[bit >> 3] = (copy[bit >> 3] as number) ^ (1 << (bit & 7));
+  return copy;
 }

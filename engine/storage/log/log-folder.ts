@@ -1,9 +1,10 @@
 // Finds the segment files of a folder, and which of them make up the log: each one names the segment that it continues.
-import { type FileSystem, joinPath } from '../files/file-system.ts';
+import { type FileSystem, joinPath, readInto } from '../files/file-system.ts';
 import { LogStoreError } from '../types.ts';
 import { CLOSING_MARK_NAME, type ClosingMark, readClosingMark } from './closing-mark.ts';
 import {
   BATCH_HEAD_BYTES,
+  type BatchHead,
   isZero,
   readBatchHead,
   readSegmentHeader,
@@ -13,6 +14,7 @@ import {
   segmentName,
   sequenceOfSegmentName,
 } from './segment-format.ts';
+import { findTrailerOf } from './segment-scan.ts';
 
 export interface SegmentFile {
   name: string;
@@ -20,6 +22,8 @@ export interface SegmentFile {
   sizeBytes: number;
   /** The bytes from which the header and the first batch head were validated. */
   start: Uint8Array;
+  /** The head of the first batch, which may come from its trailer. Null unless the header counts. */
+  firstHead: BatchHead | null;
 }
 
 export interface ChainedSegment extends SegmentFile {
@@ -125,22 +129,29 @@ export async function readSegmentFile(
     const sizeBytes = (await fs.stat(joinPath(folder, name)))?.sizeBytes ?? 0;
     // If the header is zeros but the rest is not, the header was lost.
     const lostHeader = reading.status === 'blank' && !trustsHeader && !(await isBlank(handle, sizeBytes));
-    const sound = reading.status !== 'whole' || hasFirstHead(start, reading.header);
-    return { name, sequence, sizeBytes, start, reading: lostHeader || !sound ? { status: 'bad' } : reading };
+    const readAll = () => readInto(fs, joinPath(folder, name), new Uint8Array(sizeBytes));
+    const firstHead = reading.status === 'whole' ? await findFirstHead(reading.header, start, readAll) : null;
+    const isBad = lostHeader || (reading.status === 'whole' && firstHead === null);
+    return { name, sequence, sizeBytes, start, firstHead, reading: isBad ? { status: 'bad' } : reading };
   } finally {
     await handle.close();
   }
 }
 
-/** The first batch head was written together with the header. Without it the segment does not count. */
-function hasFirstHead(start: Uint8Array, header: SegmentHeader): boolean {
-  const head = readBatchHead(start, SEGMENT_HEADER_BYTES);
-  return (
-    head !== null &&
-    head.segmentSequence === header.sequence &&
+/** The first batch was written together with the header. Without its head or trailer, the segment does not count. */
+async function findFirstHead(
+  header: SegmentHeader,
+  start: Uint8Array,
+  readAll: () => Promise<Uint8Array>,
+): Promise<BatchHead | null> {
+  const head =
+    readBatchHead(start, SEGMENT_HEADER_BYTES) ??
+    findTrailerOf(await readAll(), SEGMENT_HEADER_BYTES, header);
+  const isOwn =
+    head?.segmentSequence === header.sequence &&
     head.batchSequence === header.firstBatch &&
-    sameBytes(head.logId, header.logId)
-  );
+    sameBytes(head.logId, header.logId);
+  return isOwn ? head : null;
 }
 
 async function isBlank(handle: Awaited<ReturnType<FileSystem['open']>>, sizeBytes: number): Promise<boolean> {

@@ -10,13 +10,19 @@ import { findMemoryLoss } from './memory-mark.ts';
 import { recoverLog } from './recovery.ts';
 import {
   BATCH_HEAD_BYTES,
+  type BatchHead,
+  entriesEndOf,
   isZero,
+  type LogFormat,
   lastNonZero,
   readBatchHead,
   readSegmentHeader,
+  readTrailer,
   SEGMENT_HEADER_BYTES,
   segmentName,
   sequenceOfSegmentName,
+  TRAILER_BYTES,
+  trailerBytesOf,
 } from './segment-format.ts';
 import { entryDefect, findLaterBatch } from './segment-scan.ts';
 
@@ -32,16 +38,26 @@ export type InspectedRecord = Located &
   (
     | {
         kind: 'segmentHeader';
+        format: LogFormat;
         sequence: number;
         previousSequence: number;
         previousEndBytes: number;
         baseIndex: number;
       }
-    | { kind: 'batch'; batchSequence: number; batchBytes: number; hardState: HardState; refetchIndex: number }
+    | ({ kind: 'batch' } & BatchHead)
+    | { kind: 'trailer'; batchSequence: number; zeroSectors: number }
     /** `data` is a view of the file's bytes. */
     | { kind: 'entry'; index: number; term: number; entryKind: keyof typeof EntryKinds; data: Uint8Array }
-    /** Bytes up to the next whole batch, or to the last that is not zero. */
-    | { kind: 'bad'; reason: string; bytes: Uint8Array }
+    /**
+     * Bytes up to the next head or trailer, or to the last that is not zero. `copy` is set if they are the head or trailer of a
+     * batch whose other copy is valid.
+     */
+    | {
+        kind: 'bad';
+        reason: string;
+        bytes: Uint8Array;
+        copy: { kind: 'head' | 'trailer'; head: BatchHead } | null;
+      }
     /** Zeros to the end of the file. */
     | { kind: 'blank' }
   );
@@ -93,47 +109,63 @@ export function* inspectSegment(
   const reading = readSegmentHeader(bytes);
   let offset = 0;
   if (reading.status === 'whole') {
-    const { previousSequence, previousEndBytes, baseIndex } = reading.header;
+    const { format, previousSequence, previousEndBytes, baseIndex } = reading.header;
     const located = locate(0, SEGMENT_HEADER_BYTES);
-    yield { ...located, kind: 'segmentHeader', sequence, previousSequence, previousEndBytes, baseIndex };
+    yield {
+      ...located,
+      kind: 'segmentHeader',
+      format,
+      sequence,
+      previousSequence,
+      previousEndBytes,
+      baseIndex,
+    };
     offset = SEGMENT_HEADER_BYTES;
   }
   const logId = reading.status === 'whole' ? reading.header.logId : knownId;
+  /** The last valid head, and the offset at which its trailer belongs. */
+  let open: { head: BatchHead; trailerAt: number } | null = null;
   while (offset < bytes.length) {
-    if (isZero(bytes, offset, bytes.length)) {
+    const lacksTrailer = offset === open?.trailerAt && offset + TRAILER_BYTES <= bytes.length;
+    if (!lacksTrailer && isZero(bytes, offset, bytes.length)) {
       yield { ...locate(offset, bytes.length - offset), kind: 'blank' };
       return;
     }
     const record = recordAt(bytes, offset);
     if (typeof record !== 'string') {
+      if (record.kind === 'batch' && trailerBytesOf(record) > 0)
+        open = { head: record, trailerAt: entriesEndOf(record, offset) };
       yield Object.assign(locate(offset, record.lengthBytes), record);
       offset += record.lengthBytes;
       continue;
     }
     const later = findLaterBatch(bytes, offset + 1, { logId, segmentSequence: sequence, afterBatch: 0 });
-    const end = later?.offsetBytes ?? lastNonZero(bytes) + 1;
-    yield {
-      ...locate(offset, end - offset),
-      kind: 'bad',
-      reason: record,
-      bytes: bytes.subarray(offset, end),
-    };
+    let copy: Extract<InspectedRecord, { kind: 'bad' }>['copy'] = null;
+    if (open !== null && lacksTrailer) copy = { kind: 'trailer', head: open.head };
+    else if (later?.offsetBytes === offset) copy = { kind: 'head', head: later.head };
+    let end = lastNonZero(bytes) + 1;
+    if (copy !== null) end = offset + BATCH_HEAD_BYTES;
+    else if (later !== null) end = later.offsetBytes > offset ? later.offsetBytes : later.foundAt;
+    const reason = copy === null ? record : `invalid ${copy.kind} of batch ${copy.head.batchSequence}`;
+    yield { ...locate(offset, end - offset), kind: 'bad', reason, bytes: bytes.subarray(offset, end), copy };
     offset = end;
   }
 }
 
 type FoundRecord = { lengthBytes: number } & (
   | Omit<Extract<InspectedRecord, { kind: 'batch' }>, keyof Located>
+  | Omit<Extract<InspectedRecord, { kind: 'trailer' }>, keyof Located>
   | Omit<Extract<InspectedRecord, { kind: 'entry' }>, keyof Located>
 );
 
 /** The record at `offset`, or why there is none. */
 function recordAt(bytes: Uint8Array, offset: number): FoundRecord | string {
   const head = readBatchHead(bytes, offset);
-  if (head !== null) {
-    const { batchSequence, batchBytes, hardState, refetchIndex } = head;
-    const lengthBytes = BATCH_HEAD_BYTES;
-    return { lengthBytes, kind: 'batch', batchSequence, batchBytes, hardState, refetchIndex };
+  if (head !== null) return { ...head, lengthBytes: BATCH_HEAD_BYTES, kind: 'batch' };
+  const trailer = readTrailer(bytes, offset);
+  if (trailer !== null) {
+    const { batchSequence, zeroSectors = 0 } = trailer;
+    return { lengthBytes: TRAILER_BYTES, kind: 'trailer', batchSequence, zeroSectors };
   }
   const defect = entryDefect(bytes, offset, bytes.length);
   if (defect !== null) return defect;

@@ -32,9 +32,15 @@ import {
   placeAfter,
 } from './log-view.ts';
 import { findMissingSegment } from './newest-segments.ts';
-import { recordDetail } from './record-detail.ts';
-import { sameBytes, segmentName, sequenceOfSegmentName } from './segment-format.ts';
-import { endOf, SegmentReader, type StoredBatch, type StoredRecord } from './segment-reader.ts';
+import { recordDetail, trailerField } from './record-detail.ts';
+import {
+  entriesEndOf,
+  sameBytes,
+  segmentName,
+  sequenceOfSegmentName,
+  trailerBytesOf,
+} from './segment-format.ts';
+import { endOf, isValid, SegmentReader, type StoredBatch, type StoredRecord } from './segment-reader.ts';
 import { frameLength } from './segment-scan.ts';
 
 /** A page of large values ends after about this many bytes in each direction. */
@@ -94,9 +100,14 @@ export class LogPager {
       if (record === undefined) return null;
       const start = record.offsetBytes;
       const storedEnd = start + (frameLength(await segment.read(start, start + 4)) ?? 0);
-      const end =
-        record.kind === 'bad' ? Math.max(storedEnd, endOf(record), endOf(row.batch)) : endOf(record);
-      return recordDetail(record, await segment.read(start, end));
+      const isUnbounded = record.kind === 'bad' && record.copy === null;
+      const end = isUnbounded ? Math.max(storedEnd, endOf(record), endOf(row.batch)) : endOf(record);
+      const detail = recordDetail(record, await segment.read(start, end));
+      const { head } = row.batch;
+      if (head === null || record.kind !== 'batch' || trailerBytesOf(head) === 0) return detail;
+      const trailerAt = entriesEndOf(head, start);
+      const trailer = trailerField(trailerAt, await segment.read(trailerAt, endOf(row.batch)));
+      return { ...detail, fields: [...detail.fields, trailer] };
     });
   }
 
@@ -233,12 +244,15 @@ async function describeRows(view: LogView, rows: readonly Row[]): Promise<DiskBa
     rows.map(({ record }) => record),
   );
   const batches: DiskBatch[] = [];
+  let found: DiskDamage | null = null;
   for (const row of rows) {
     const { file, offsetBytes, lengthBytes, head, records } = row.batch;
     let batch = batches.at(-1);
     if (batch === undefined || isBefore(batch, row.batch)) {
       const entries = records.filter(({ kind }) => kind === 'entry').length;
-      const damage = await damageOf(view, row.batch);
+      found = await damageOf(view, row.batch);
+      // Recovery keeps a write that lacks only a part of its head or trailer.
+      const damage = found === 'torn' && isValid(row.batch) ? null : found;
       batch = {
         file,
         offsetBytes,
@@ -251,7 +265,7 @@ async function describeRows(view: LogView, rows: readonly Row[]): Promise<DiskBa
       batches.push(batch);
     }
     // The two halves of a page are separate reads, between which a write can complete.
-    batch.records.push(describeRow(row, batch.damage ?? 'writing', superseded.has(row.record)));
+    batch.records.push(describeRow(row, found ?? 'writing', superseded.has(row.record)));
   }
   return batches;
 }
@@ -280,7 +294,14 @@ function describeRow({ batch, record }: Row, damage: DiskDamage, isSuperseded: b
           : describeEntry(record, ({ command }) => printable(describeCommand(command)));
       return { ...located, kind, index, term, text, isSuperseded };
     }
-    case 'bad':
-      return { ...located, kind: record.kind, damage, reason: record.reason, index: indexOf(batch, record) };
+    case 'bad': {
+      const { kind, reason, copy } = record;
+      const part = copy && {
+        kind: copy.kind,
+        batchSequence: copy.head.batchSequence,
+        isBatchValid: isValid(batch),
+      };
+      return { ...located, kind, damage, reason, index: indexOf(batch, record), copy: part };
+    }
   }
 }

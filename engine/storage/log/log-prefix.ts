@@ -11,12 +11,13 @@ import { matchCase, RUN_CASES, type RunFacts } from './recovery-cases.ts';
 import {
   corruptionVerdict,
   coveredVerdict,
+  damagedCopyVerdict,
   leftoverVerdict,
   tornVerdict,
   unusableLogVerdict,
 } from './recovery-verdicts.ts';
 import { SEGMENT_HEADER_BYTES } from './segment-format.ts';
-import type { Hole, Records, Run } from './segment-scan.ts';
+import type { DamagedCopy, Hole, Records, Run } from './segment-scan.ts';
 import type { Survey, SurveyedSegment } from './survey.ts';
 import { isNewer } from './vote-file.ts';
 
@@ -60,6 +61,8 @@ export function replayPrefix(survey: Survey): LogPrefix {
     const { segment, run } = place;
     if (isAfterGap) replay.adoptState(run.start.head);
     replay.add(run);
+    for (const copy of run.damagedCopies)
+      if (!isTornCopy(place, copy)) verdicts.push(damagedCopyVerdict(segment, copy));
     isStateLoose = run.head === null && (isAfterGap || isStateLoose);
     maxIndexes.set(segment, maxIndexOf(run, maxIndexes.get(segment) ?? 0));
     const { name, hole, next } = classifyEnd(survey, replay, place, places.slice(places.indexOf(place) + 1));
@@ -76,6 +79,11 @@ export function replayPrefix(survey: Survey): LogPrefix {
     isAfterGap = name === 'coveredDamage';
     place = next;
   }
+}
+
+/** A write that lacks only a part of its head or trailer is kept. It is normal after a crash, and ends its segment. [W7] */
+function isTornCopy({ segment, run }: Place, copy: DamagedCopy): boolean {
+  return copy.isIncomplete && copy.batchSequence === run.lastBatch && run === segment.runs.at(-1);
 }
 
 function emptyPrefix({ chain: [oldest], snapshot }: Survey): LogPrefix {
@@ -157,8 +165,11 @@ function endAtTail(
   const { endBytes } = run;
   // The header is written with the first batch, and needs that batch's head even if the rest is torn.
   const offsetBytes = run.lastBatchOffsetBytes === SEGMENT_HEADER_BYTES ? 0 : run.lastBatchOffsetBytes;
-  const bytes = newestBytes.subarray(offsetBytes, Math.max(endBytes, segment.start.length));
-  const zeroToBytes = hole === null ? endBytes : segment.usedBytes;
+  const lostCopy = run.damagedCopies.find(({ batchSequence }) => batchSequence === run.lastBatch);
+  // On a full disk, a trailer that was never written may have no block.
+  const writtenEnd = lostCopy?.kind === 'trailer' ? lostCopy.offsetBytes : endBytes;
+  const bytes = newestBytes.subarray(offsetBytes, Math.max(writtenEnd, segment.start.length));
+  const usedBytes = hole === null ? endBytes : segment.usedBytes;
   // Damage can hide that the base term conflicts with the snapshot. Recovery would then drop this segment, with any new
   // entries in it, as soon as the damaged segment is gone. [W6]
   const hasOutdatedBase =
@@ -174,17 +185,19 @@ function endAtTail(
   const verdict =
     hole &&
     (isCorrupt
-      ? coveredVerdict(segment, hole, zeroToBytes, false)
-      : tornVerdict(segment, hole, endBytes, zeroToBytes));
-  // A segment whose first batch was erased would be classified as destroyed. [E14]
-  const needsSegment =
-    keepsHead || replayed.isStateLoose || hasOutdatedBase || endBytes <= SEGMENT_HEADER_BYTES;
+      ? coveredVerdict(segment, hole, usedBytes, false)
+      : tornVerdict(segment, hole, endBytes, usedBytes));
+  // With one copy, a single flipped bit could pass as a tear, so a later segment must prove the batch durable. [W13]
+  const isSealed =
+    lostCopy !== undefined ||
+    keepsHead ||
+    replayed.isStateLoose ||
+    hasOutdatedBase ||
+    endBytes <= SEGMENT_HEADER_BYTES;
   return {
     replay,
     kept: keptSegments(maxIndexes),
-    tail: needsSegment
-      ? null
-      : { header, positionBytes: endBytes, sizeBytes: newestBytes.length, zeroToBytes },
+    tail: { header, positionBytes: endBytes, sizeBytes: newestBytes.length, usedBytes, isSealed },
     lastWrite: { name, offsetBytes, bytes },
     previous: { sequence, endBytes },
     verdicts: verdict === null ? verdicts : [...verdicts, verdict],

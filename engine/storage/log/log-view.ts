@@ -15,10 +15,12 @@ import {
 import {
   endOf,
   isIntact,
+  isValid,
   type SegmentReader,
   type StoredBatch,
   type StoredRecord,
 } from './segment-reader.ts';
+import { isIncompleteCopy } from './segment-scan.ts';
 
 export interface LogView {
   fs: FileSystem;
@@ -46,7 +48,7 @@ export async function* batchesFrom(view: LogView, place: DiskPlace): AsyncGenera
     if (segment.file.name < place.file) continue;
     const offset = segment.file.name === place.file ? place.offsetBytes : 0;
     for await (const batch of segment.forward(offset))
-      if (Math.max(endOf(batch), endOf(batch.records.at(-1) ?? batch)) > offset) yield batch;
+      if (Math.max(endOf(batch), batch.foundEndBytes) > offset) yield batch;
   }
 }
 
@@ -74,7 +76,9 @@ export async function damageOf(view: LogView, batch: StoredBatch): Promise<DiskD
     }
     // After a torn write, recovery may continue in a new segment with the same batch number.
     const wasDurable =
-      batch.head === null ? !isDiscarded : later.head.batchSequence > batch.head.batchSequence;
+      batch.head === null
+        ? !isDiscarded
+        : later.head.batchSequence > batch.head.batchSequence && !isValid(batch);
     return wasDurable ? 'corrupt' : damageOfLastWrite(view, batch);
   }
   if (!view.isLive) return damageOfLastWrite(view, batch);
@@ -86,6 +90,10 @@ export async function damageOf(view: LogView, batch: StoredBatch): Promise<DiskD
 async function damageOfLastWrite(view: LogView, batch: StoredBatch): Promise<DiskDamage> {
   const segment = view.segments.find(({ file }) => file.name === batch.file);
   if (segment === undefined) return 'torn';
+  if (isValid(batch))
+    return batch.records.some((record) => record.kind === 'bad' && isIncompleteCopy(record.bytes, 0))
+      ? 'torn'
+      : 'corrupt';
   const { sequence, sizeBytes } = segment.file;
   const { logId, closingMark } = view.directory;
   const { value: before } = await batchesBefore(view, batch).next();
@@ -93,8 +101,8 @@ async function damageOfLastWrite(view: LogView, batch: StoredBatch): Promise<Dis
     head: before?.file === batch.file ? before.head : null,
     maxIndex: before ? lastIndexOf(before) : 0,
   };
-  const written = { bytes: await segment.read(0, sizeBytes), sequence, logId, closingMark };
-  return examineWrite(view.fs, written, batch.offsetBytes, preceding).isTorn ? 'torn' : 'corrupt';
+  const written = { disk: view.fs, bytes: await segment.read(0, sizeBytes), sequence, logId, closingMark };
+  return examineWrite(written, batch.offsetBytes, preceding).isTorn ? 'torn' : 'corrupt';
 }
 
 function precedesClosingMark({ closingMark, logId }: LogFolder, batch: StoredBatch): boolean {
@@ -154,7 +162,7 @@ export async function findSuperseded(
   let pending = records.flatMap((record) => (record.kind === 'entry' && !record.givenUp ? [record] : []));
   if (pending[0] === undefined) return superseded;
   for await (const batch of batchesAffecting(view, pending[0], 0)) {
-    if (batch.head === null || ![null, 'corrupt'].includes(await damageOf(view, batch))) continue;
+    if (batch.head === null || !(isValid(batch) || (await damageOf(view, batch)) === 'corrupt')) continue;
     let lastIndex = batch.head.lastIndexBefore;
     for (const later of batch.records) {
       if (later.kind !== 'entry' || later.givenUp) continue;
@@ -175,7 +183,7 @@ export async function findSuperseded(
 /** Returns the index of an entry, or of an invalid record whose stored index follows the preceding record. */
 export function indexOf(batch: StoredBatch, record: StoredRecord): number | null {
   if (record.kind === 'entry') return record.index;
-  if (record.kind !== 'bad' || batch.head === null) return null;
+  if (record.kind !== 'bad' || record.copy !== null || batch.head === null) return null;
   const header = new Uint8Array(14);
   header.set(record.bytes.subarray(0, header.length));
   const index = readU48(header, 8);
@@ -204,7 +212,7 @@ export async function findIndex(view: LogView, index: number): Promise<StoredRec
   return found;
 }
 
-/** Finds the record that contains a byte. The unwritten part of a batch belongs to its last record. */
+/** Finds the record that contains a byte. A valid trailer belongs to the head, and an unwritten part to the last record. */
 export async function findPlace(
   view: LogView,
   place: DiskPlace,
@@ -212,6 +220,10 @@ export async function findPlace(
   if (!view.segments.some(({ file }) => file.name === place.file)) return null;
   const next = await batchesFrom(view, place).next();
   if (next.done) return null;
-  const record = next.value.records.findLast((candidate) => !isBefore(place, candidate));
-  return record === undefined ? null : { batch: next.value, record };
+  const batch = next.value;
+  const before = batch.records.findLast((candidate) => !isBefore(place, candidate));
+  const isInTrailer =
+    before !== undefined && place.offsetBytes >= endOf(before) && place.offsetBytes < batch.foundEndBytes;
+  const record = isInTrailer ? batch.records[0] : before;
+  return record === undefined ? null : { batch, record };
 }

@@ -2,12 +2,7 @@
 // lost, but the other segments still look like a complete log: only this file shows the loss. [E14]
 import { crc32 } from '../../protocol/bytes/crc32.ts';
 import { createSynced, type FileSystem, FileSystemError, joinPath, readInto } from '../files/file-system.ts';
-import {
-  readBatchHead,
-  readSegmentHeader,
-  SEGMENT_HEADER_BYTES,
-  sequenceOfSegmentName,
-} from './segment-format.ts';
+import { readSegmentHeader, SEGMENT_HEADER_BYTES, sequenceOfSegmentName } from './segment-format.ts';
 import { findLaterBatch } from './segment-scan.ts';
 
 export interface NotedSegment {
@@ -66,10 +61,15 @@ async function isBegun(fs: FileSystem, folder: string, { name, sizeBytes }: Note
   const segmentSequence = sequenceOfSegmentName(name) ?? 0;
   const { status } = readSegmentHeader(bytes);
   if (status === 'unknownVersion') return true;
-  const first = status === 'whole' ? readBatchHead(bytes, SEGMENT_HEADER_BYTES) : null;
-  if (first?.segmentSequence === segmentSequence) return true;
-  const wanted = { logId: null, segmentSequence, afterBatch: 0 };
-  return findLaterBatch(bytes, SEGMENT_HEADER_BYTES + 1, wanted) !== null;
+  const findAfter = (afterBatch: number) =>
+    findLaterBatch(bytes, SEGMENT_HEADER_BYTES, { logId: null, segmentSequence, afterBatch });
+  const first = findAfter(0);
+  if (first === null) return false;
+  return (
+    status === 'whole' ||
+    first.offsetBytes > SEGMENT_HEADER_BYTES ||
+    findAfter(first.head.batchSequence) !== null
+  );
 }
 
 async function isThere(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {

@@ -15,6 +15,7 @@ import { describeCommand } from '../../protocol/operations/command-text.ts';
 import { FRAME_HEADER_BYTES, RecordKind } from '../../protocol/operations/entry-frame.ts';
 import { EntryKind } from '../../raft/types.ts';
 import { findFlippedBit } from './flipped-bit.ts';
+import { isZero, readTrailer } from './segment-format.ts';
 import { frameLength } from './segment-scan.ts';
 
 const SHOWN_BYTES_MAX = 96;
@@ -26,22 +27,25 @@ type Span = Pick<RecordField, 'role' | 'label'> & { end: number };
 /** Field names by end offset. `#` is replaced with the field's value. */
 type Layout = Readonly<Record<number, string>>;
 
+const HEAD_LAYOUT: Layout = {
+  14: 'After index #',
+  24: 'Batch head',
+  32: 'Log ID',
+  38: 'Segment #',
+  44: 'Batch #',
+  48: 'Batch length #',
+  54: 'Vote #',
+  60: 'Commit index #',
+  66: 'Refetch index #',
+  70: 'Zero sectors #',
+  72: 'End',
+};
 const LAYOUTS: Readonly<Record<number, Layout>> = {
   [EntryKind.command]: { 24: 'Command' },
   [EntryKind.noop]: { 24: 'No-op' },
   [EntryKind.configuration]: { 24: 'Configuration' },
-  [RecordKind.hardState]: {
-    14: 'After index #',
-    24: 'Batch head',
-    32: 'Log ID',
-    38: 'Segment #',
-    44: 'Batch #',
-    48: 'Batch length #',
-    54: 'Vote #',
-    60: 'Commit index #',
-    66: 'Refetch index #',
-    72: 'Reserved',
-  },
+  [RecordKind.hardState]: HEAD_LAYOUT,
+  [RecordKind.trailer]: { ...HEAD_LAYOUT, 24: 'Trailer' },
   [RecordKind.segmentHeader]: {
     14: 'After index #',
     24: 'Segment header',
@@ -110,6 +114,15 @@ export function recordDetail(record: DiskRecord, bytes: Uint8Array): RecordDetai
     checksum: fits ? { stored: readU32(bytes, 4), computed: crc32(bytes, 8, length) } : null,
     flippedBit: flipped === null ? null : { offsetBytes: record.offsetBytes + flippedAt, bit: flipped & 7 },
   };
+}
+
+/** Describes the trailer of a batch as one field, because it repeats the head. */
+export function trailerField(offsetBytes: number, bytes: Uint8Array): RecordField {
+  const field = { offsetBytes, lengthBytes: bytes.length, bytes: [...bytes] };
+  if (readTrailer(bytes, 0) !== null) return { ...field, role: 'header', label: 'Trailer: repeats the head' };
+  if (isZero(bytes, 0, bytes.length))
+    return { ...field, role: 'zeros', label: 'Trailer: zeros or not written' };
+  return { ...field, role: 'data', label: 'Trailer: invalid' };
 }
 
 /** Shows undecoded bytes as ASCII, with a dot for each unprintable byte. */

@@ -1,4 +1,4 @@
-// The records of a segment file besides entries: its header, and the head of each batch. Also the names of these files.
+// The records of a segment file besides entries: its header, and the head and trailer of each batch. Also the names of these files.
 // docs/internals/storage-format.md has the bytes; entries are written as in engine/protocol/operations/entry-frame.ts.
 import { crc32 } from '../../protocol/bytes/crc32.ts';
 import { readU32, readU48, writeU32, writeU48 } from '../../protocol/bytes/little-endian.ts';
@@ -10,16 +10,22 @@ import {
   sealFrame,
 } from '../../protocol/operations/entry-frame.ts';
 import type { HardState } from '../../raft/types.ts';
+import { SECTOR_BYTES } from '../files/torn-write.ts';
 
-/** Version of segments and batches. */
-export const LOG_FORMAT_VERSION = 1;
+/** The version of a segment and its batches. Batches of format 1 have no trailer. */
+export type LogFormat = 1 | 2;
+export const LOG_FORMAT_VERSION = 2;
 export const LOG_ID_BYTES = 8;
 
-/** `QLOGSEG` and the format version as a digit. */
-const MAGIC = Uint8Array.of(0x51, 0x4c, 0x4f, 0x47, 0x53, 0x45, 0x47, 0x31);
+/** `QLOGSEG`, which the format version follows as a digit. */
+const MAGIC = Uint8Array.of(0x51, 0x4c, 0x4f, 0x47, 0x53, 0x45, 0x47);
+const DIGIT_ZERO = 0x30;
+/** The last byte of a head or trailer in format 2. Like their first byte, it cannot become zero by one flipped bit. */
+const END_BYTE = 0xff;
 
 /** The first record of a segment. It names the segment that this one continues. */
 export interface SegmentHeader {
+  format: LogFormat;
   /** Random bytes, drawn when the log was created. They tell its records from those of another log, or in clients' values. */
   logId: Uint8Array;
   /** From 1, rising; as in the file's name. */
@@ -36,32 +42,53 @@ export interface SegmentHeader {
 }
 
 /**
- * The first record of every write. A batch is written only when the one before is durable. So a valid head proves that
- * everything before it was on disk, which tells corruption from a torn write.
+ * The first record of every batch, which the trailer repeats as its last. A batch is written only when the one before is
+ * durable, so either copy proves that everything before the batch was on disk.
  */
 export interface BatchHead {
   logId: Uint8Array;
   segmentSequence: number;
   /** Rises by one with each batch of the log. */
   batchSequence: number;
-  /** Size of the whole batch, this record included. */
+  /** The size of the whole batch, including its head and trailer. */
   batchBytes: number;
   /** Last index of the log before this batch. */
   lastIndexBefore: number;
   hardState: HardState;
   /** Up to here, this log may have lost entries that it had acknowledged. 0: it has lost none, or has them back. */
   refetchIndex: number;
+  /** The number of sectors in which the batch's own bytes are all zeros. Absent if the batch has no trailer. */
+  zeroSectors?: number | undefined;
 }
 
 export { SEGMENT_HEADER_BYTES };
 export const BATCH_HEAD_BYTES = FRAME_HEADER_BYTES + 48;
+export const TRAILER_BYTES = BATCH_HEAD_BYTES;
+
+export function emptyBatchBytes(format: LogFormat): number {
+  return BATCH_HEAD_BYTES + (format === 1 ? 0 : TRAILER_BYTES);
+}
+
+export function trailerBytesOf(head: BatchHead): number {
+  return head.zeroSectors === undefined ? 0 : TRAILER_BYTES;
+}
+
+/** Returns the offset after the entries of the batch that begins at `offsetBytes`. */
+export function entriesEndOf(head: BatchHead, offsetBytes: number): number {
+  return offsetBytes + Math.max(head.batchBytes - trailerBytesOf(head), BATCH_HEAD_BYTES);
+}
+
+export function isEmptyBatch(head: BatchHead): boolean {
+  return entriesEndOf(head, 0) === BATCH_HEAD_BYTES;
+}
 
 /** Fills the first SEGMENT_HEADER_BYTES of `into`. */
 export function writeSegmentHeader(into: Uint8Array, header: SegmentHeader): void {
   const record = into.subarray(0, SEGMENT_HEADER_BYTES);
   record.fill(0);
   record.set(MAGIC, 24);
-  writeU32(record, 32, LOG_FORMAT_VERSION);
+  record[24 + MAGIC.length] = DIGIT_ZERO + header.format;
+  writeU32(record, 32, header.format);
   record.set(header.logId, 40);
   writeU48(record, 48, header.sequence);
   writeU48(record, 54, header.previousSequence);
@@ -81,14 +108,15 @@ export type SegmentHeaderReading =
 export function readSegmentHeader(bytes: Uint8Array): SegmentHeaderReading {
   if (isZero(bytes, 0, Math.min(bytes.length, SEGMENT_HEADER_BYTES))) return { status: 'blank' };
   if (!isSoundRecord(bytes, 0, SEGMENT_HEADER_BYTES, RecordKind.segmentHeader)) return { status: 'bad' };
-  for (let at = 0; at < MAGIC.length - 1; at++) {
+  for (let at = 0; at < MAGIC.length; at++) {
     if (bytes[24 + at] !== MAGIC[at]) return { status: 'bad' };
   }
   const version = readU32(bytes, 32);
-  if (version !== LOG_FORMAT_VERSION) return { status: 'unknownVersion', version };
+  if (version !== 1 && version !== LOG_FORMAT_VERSION) return { status: 'unknownVersion', version };
   return {
     status: 'whole',
     header: {
+      format: version,
       logId: bytes.slice(40, 40 + LOG_ID_BYTES),
       sequence: readU48(bytes, 48),
       previousSequence: readU48(bytes, 54),
@@ -102,6 +130,15 @@ export function readSegmentHeader(bytes: Uint8Array): SegmentHeaderReading {
 
 /** Fills BATCH_HEAD_BYTES of `into` from `at`. */
 export function writeBatchHead(into: Uint8Array, at: number, head: BatchHead): void {
+  writeCopy(into, at, head, RecordKind.hardState);
+}
+
+/** Fills TRAILER_BYTES of `into` from `at`. */
+export function writeTrailer(into: Uint8Array, at: number, head: BatchHead): void {
+  writeCopy(into, at, head, RecordKind.trailer);
+}
+
+function writeCopy(into: Uint8Array, at: number, head: BatchHead, kind: number): void {
   const record = into.subarray(at, at + BATCH_HEAD_BYTES);
   record.set(head.logId, 24);
   writeU48(record, 32, head.segmentSequence);
@@ -111,16 +148,25 @@ export function writeBatchHead(into: Uint8Array, at: number, head: BatchHead): v
   writeU48(record, 54, head.hardState.commitIndex);
   writeU48(record, 60, head.refetchIndex);
   record.fill(0, 66, BATCH_HEAD_BYTES);
-  sealFrame(record, {
-    index: head.lastIndexBefore,
-    term: head.hardState.currentTerm,
-    kind: RecordKind.hardState,
-  });
+  if (head.zeroSectors !== undefined) {
+    writeU32(record, 66, head.zeroSectors);
+    record[71] = END_BYTE;
+  }
+  sealFrame(record, { index: head.lastIndexBefore, term: head.hardState.currentTerm, kind });
 }
 
 /** Null when there is no valid head at `at`. */
 export function readBatchHead(bytes: Uint8Array, at: number): BatchHead | null {
-  if (!isSoundRecord(bytes, at, BATCH_HEAD_BYTES, RecordKind.hardState)) return null;
+  return readCopy(bytes, at, RecordKind.hardState);
+}
+
+/** Returns the head that the trailer at `at` repeats, or null if there is no valid trailer. */
+export function readTrailer(bytes: Uint8Array, at: number): BatchHead | null {
+  return readCopy(bytes, at, RecordKind.trailer);
+}
+
+function readCopy(bytes: Uint8Array, at: number, kind: number): BatchHead | null {
+  if (!isSoundRecord(bytes, at, BATCH_HEAD_BYTES, kind)) return null;
   return {
     logId: bytes.slice(at + 24, at + 24 + LOG_ID_BYTES),
     segmentSequence: readU48(bytes, at + 32),
@@ -133,7 +179,52 @@ export function readBatchHead(bytes: Uint8Array, at: number): BatchHead | null {
       commitIndex: readU48(bytes, at + 54),
     },
     refetchIndex: readU48(bytes, at + 60),
+    zeroSectors: bytes[at + 71] === END_BYTE ? readU32(bytes, at + 66) : undefined,
   };
+}
+
+/** Writes the head and trailer around the entries of the batch at `offsetBytes` in the bytes of a segment. */
+export function sealBatch(
+  segment: Uint8Array,
+  offsetBytes: number,
+  format: LogFormat,
+  head: BatchHead,
+): void {
+  if (format === 1) {
+    writeBatchHead(segment, offsetBytes, head);
+    return;
+  }
+  const trailerAt = offsetBytes + head.batchBytes - TRAILER_BYTES;
+  const entriesAt = offsetBytes + BATCH_HEAD_BYTES;
+  const sealed = {
+    ...head,
+    zeroSectors: countZeroSectors([segment.subarray(entriesAt, trailerAt)], entriesAt),
+  };
+  writeBatchHead(segment, offsetBytes, sealed);
+  writeTrailer(segment, trailerAt, sealed);
+}
+
+/**
+ * Counts the whole sectors of zeros in buffers that follow each other from the file offset `position`. For the entries of a
+ * batch this is its `zeroSectors`, because every other sector holds the first or last byte of the head or trailer.
+ */
+export function countZeroSectors(buffers: readonly Uint8Array[], position: number): number {
+  let count = 0;
+  let room = SECTOR_BYTES - (position % SECTOR_BYTES);
+  let isBlank = room === SECTOR_BYTES;
+  for (const buffer of buffers) {
+    for (let at = 0; at < buffer.length; ) {
+      const end = Math.min(buffer.length, at + room);
+      isBlank &&= isZero(buffer, at, end);
+      room -= end - at;
+      at = end;
+      if (room > 0) continue;
+      if (isBlank) count++;
+      room = SECTOR_BYTES;
+      isBlank = true;
+    }
+  }
+  return count;
 }
 
 /** The fast checks come first, because `findLaterBatch` calls this for every byte. */
@@ -148,6 +239,7 @@ function isSoundRecord(bytes: Uint8Array, at: number, length: number, kind: numb
 }
 
 export function isZero(bytes: Uint8Array, start: number, end: number): boolean {
+  if (start < end && bytes[start] !== 0) return false;
   let at = start;
   // Four bytes at a time: every start checks some 16 MiB.
   while (at < end && (bytes.byteOffset + at) % 4 !== 0) if (bytes[at++] !== 0) return false;

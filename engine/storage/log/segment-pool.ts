@@ -21,6 +21,10 @@ export interface SegmentPoolOptions {
   firstSequence: number;
   /** The segment that is written now. */
   written: NotedSegment;
+  /** The next segment, if an earlier process has prepared and noted it. */
+  ready: PreparedSegment | null;
+  /** Work that found the disk full at the start, and must complete before a segment is prepared. */
+  pendingCleanup: (() => Promise<void>) | null;
   /** True when there is no room for the next segment, false when there is again. */
   onNoSpace: (noSpace: boolean) => void;
   /** Another piece of the next segment is durable. */
@@ -48,10 +52,11 @@ export class SegmentPool {
    */
   #begun = Promise.resolve(true);
   #markBegun: (hasBegun: boolean) => void = () => {};
-  #ready: PreparedSegment | null = null;
+  #ready: PreparedSegment | null;
+  #pendingCleanup: (() => Promise<void>) | null;
   #preparing: Promise<PreparedSegment> | null = null;
   /** The next segment from its creation until it is handed out, whether or not it is ready. */
-  #next: PreparedSegment | null = null;
+  #next: PreparedSegment | null;
   #closed = false;
   /** The log waits for the next segment. */
   #isAwaited = false;
@@ -62,6 +67,8 @@ export class SegmentPool {
     this.#options = options;
     this.#nextSequence = options.firstSequence;
     this.#written = options.written;
+    this.#ready = this.#next = options.ready;
+    this.#pendingCleanup = options.pendingCleanup;
   }
 
   /** The size of the next segment; 0 until the file has reached its full size. */
@@ -141,6 +148,8 @@ export class SegmentPool {
     const { fs, folder, segmentBytes } = this.#options;
     const name = segmentName(sequence);
     const path = joinPath(folder, name);
+    if (this.#pendingCleanup !== null) await this.#untilRoom(this.#pendingCleanup);
+    this.#pendingCleanup = null;
     const handle = await this.#untilRoom(() =>
       fs.open(path, 'create', { overZeros: true, durableWrites: true }),
     );

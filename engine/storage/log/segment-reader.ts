@@ -18,13 +18,16 @@ import { findLaterBatch, frameLength, type LaterBatch } from './segment-scan.ts'
 const PART_BYTES = 16 * 1024;
 const SEARCH_BYTES_MAX = 1024 * 1024;
 
-export type StoredRecord = Exclude<InspectedRecord, { kind: 'blank' }>;
+export type StoredRecord = Exclude<InspectedRecord, { kind: 'blank' | 'trailer' }>;
 
 /** A batch, a segment header, or invalid bytes in the place of either. */
 export interface StoredBatch extends DiskPlace {
   head: BatchHead | null;
   lengthBytes: number;
+  /** All records but a valid trailer. */
   records: StoredRecord[];
+  /** The offset after the last record that was found, including the trailer. */
+  foundEndBytes: number;
 }
 
 export function endOf(range: { offsetBytes: number; lengthBytes: number }): number {
@@ -32,8 +35,15 @@ export function endOf(range: { offsetBytes: number; lengthBytes: number }): numb
 }
 
 export function isIntact(batch: StoredBatch): boolean {
-  const last = batch.records.at(-1);
-  return last !== undefined && last.kind !== 'bad' && endOf(last) === endOf(batch);
+  return batch.foundEndBytes === endOf(batch) && batch.records.every(({ kind }) => kind !== 'bad');
+}
+
+/** Returns true if recovery keeps the batch: its entries are valid, and so is its head or its trailer. */
+export function isValid(batch: StoredBatch): boolean {
+  return (
+    batch.foundEndBytes === endOf(batch) &&
+    batch.records.every((record) => record.kind !== 'bad' || record.copy !== null)
+  );
 }
 
 /** Serves one request. It finds the end of the data once, so that it never parses a write that began afterwards. */
@@ -145,9 +155,10 @@ export class SegmentReader {
     for (
       let found = findLaterBatch(bytes, 0, wanted);
       found !== null;
-      found = findLaterBatch(bytes, found.offsetBytes + BATCH_HEAD_BYTES, wanted)
+      found = findLaterBatch(bytes, found.foundAt + BATCH_HEAD_BYTES, wanted)
     )
-      heads.push({ head: found.head, offsetBytes: start + found.offsetBytes });
+      if (found.foundAt === found.offsetBytes)
+        heads.push({ head: found.head, offsetBytes: start + found.offsetBytes });
     return heads;
   }
 
@@ -184,26 +195,37 @@ export class SegmentReader {
       countedEnd: this.countedEnd,
     })) {
       const { offsetBytes, lengthBytes } = record;
-      if (record.kind === 'blank' || offsetBytes >= stop) break;
-      if (record.kind === 'bad') {
+      const last = batches.at(-1);
+      const isInLast = last !== undefined && offsetBytes < endOf(last);
+      // A trailer of zeros lies after the end of the data.
+      if (record.kind === 'blank' || (offsetBytes >= stop && !(isInLast && stop === this.#end))) break;
+      if (record.kind === 'trailer') {
+        if (last !== undefined) last.foundEndBytes = endOf(record);
+        continue;
+      }
+      if (record.kind === 'bad' && record.copy === null) {
         const end = offsetBytes + (frameLength(bytes.subarray(offsetBytes - start)) ?? 0);
         if (end > readTo && end <= sizeBytes) return this.#parse(start, stop, end);
       }
-      const head = record.kind === 'batch' ? readBatchHead(bytes, offsetBytes - start) : null;
-      const last = batches.at(-1);
-      if (head === null && last !== undefined && offsetBytes < endOf(last)) last.records.push(record);
-      else
-        batches.push({
-          file,
-          offsetBytes,
-          head,
-          lengthBytes: head?.batchBytes ?? lengthBytes,
-          records: [record],
-        });
-      if (head !== null && stop === this.#end) this.newestHead = offsetBytes;
+      const head = headOf(record);
+      const foundEndBytes = endOf(record);
+      if (head === null && isInLast) {
+        last.records.push(record);
+        last.foundEndBytes = foundEndBytes;
+      } else {
+        const batchBytes = head?.batchBytes ?? lengthBytes;
+        batches.push({ file, offsetBytes, head, lengthBytes: batchBytes, records: [record], foundEndBytes });
+      }
+      if (record.kind === 'batch' && stop === this.#end) this.newestHead = offsetBytes;
     }
     return batches;
   }
+}
+
+/** Returns the head of the batch that the record begins, which its trailer supplies if the record is invalid. */
+function headOf(record: StoredRecord): BatchHead | null {
+  if (record.kind === 'bad') return record.copy?.kind === 'head' ? record.copy.head : null;
+  return record.kind === 'batch' ? record : null;
 }
 
 /** Doubles the size of a search's reads as it proceeds. */

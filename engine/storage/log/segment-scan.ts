@@ -11,13 +11,16 @@ import type { Entry, EntryKind } from '../../raft/types.ts';
 import {
   BATCH_HEAD_BYTES,
   type BatchHead,
+  entriesEndOf,
   isZero,
   readBatchHead,
+  readTrailer,
   type SegmentHeader,
   sameBytes,
+  TRAILER_BYTES,
 } from './segment-format.ts';
 
-/** A valid batch head and its offset in the segment. */
+/** A batch with a valid head or trailer, and the offset in the segment at which it begins. */
 export interface LaterBatch {
   readonly offsetBytes: number;
   readonly head: BatchHead;
@@ -45,6 +48,16 @@ export interface Run extends Records {
   readonly hole: Hole | null;
   /** The valid records of the damaged batch, up to the hole. */
   readonly partial: Records;
+  /** The invalid heads and trailers of batches whose other copy is valid. */
+  readonly damagedCopies: readonly DamagedCopy[];
+}
+
+export interface DamagedCopy {
+  readonly kind: 'head' | 'trailer';
+  readonly offsetBytes: number;
+  readonly batchSequence: number;
+  /** The copy lacks its first or last byte, as after an interrupted write. */
+  readonly isIncomplete: boolean;
 }
 
 /** Damaged or missing records. */
@@ -73,6 +86,7 @@ const NO_DATA = new Uint8Array(0);
 export function scanRun(bytes: Uint8Array, range: ScanRange): Run {
   const { header, start, endBytes, snapshotIndex } = range;
   const entries: Entry[] = [];
+  const damagedCopies: DamagedCopy[] = [];
   let { lastIndex } = range;
   let offset = start.offsetBytes;
   let batch = start.head.batchSequence;
@@ -88,9 +102,11 @@ export function scanRun(bytes: Uint8Array, range: ScanRange): Run {
     lastIndex,
     hole,
     partial,
+    damagedCopies,
   });
   while (offset < endBytes) {
-    const head = readBatchHead(bytes, offset);
+    const ownHead = readBatchHead(bytes, offset);
+    const head = ownHead ?? findTrailerOf(bytes, offset, header);
     const reason = misplaced(head, { header, batch, lastIndex });
     if (head === null || reason !== null) {
       if (isZero(bytes, offset, endBytes)) break;
@@ -98,15 +114,21 @@ export function scanRun(bytes: Uint8Array, range: ScanRange): Run {
     }
     const first = offset + BATCH_HEAD_BYTES;
     const limit = Math.min(offset + head.batchBytes, endBytes);
-    let hole = checkRecords(bytes, first, limit, lastIndex);
+    const entriesEnd = Math.min(entriesEndOf(head, offset), limit);
+    let hole = checkRecords(bytes, first, entriesEnd, lastIndex);
     if (range.isNewest && limit < offset + head.batchBytes)
       hole ??= { offsetBytes: limit, reason: 'the file ends inside a batch' };
     if (hole !== null) {
       const valid: Entry[] = [];
-      readEntries(bytes, { start: first, end: hole.offsetBytes, snapshotIndex }, valid);
+      readEntries(bytes, { start: first, end: Math.min(hole.offsetBytes, entriesEnd), snapshotIndex }, valid);
       return endAt(hole, { head, entries: valid });
     }
-    readEntries(bytes, { start: first, end: limit, snapshotIndex }, entries);
+    readEntries(bytes, { start: first, end: entriesEnd, snapshotIndex }, entries);
+    if (limit === entriesEndOf(head, offset) + TRAILER_BYTES) {
+      if (ownHead === null) damagedCopies.push(damagedCopy(bytes, 'head', offset, batch));
+      else if (readTrailer(bytes, entriesEnd) === null)
+        damagedCopies.push(damagedCopy(bytes, 'trailer', entriesEnd, batch));
+    }
     lastIndex = entries.at(-1)?.index ?? lastIndex;
     last = head;
     lastBatchOffsetBytes = offset;
@@ -114,6 +136,34 @@ export function scanRun(bytes: Uint8Array, range: ScanRange): Run {
     batch++;
   }
   return endAt(null);
+}
+
+function damagedCopy(
+  bytes: Uint8Array,
+  kind: DamagedCopy['kind'],
+  offsetBytes: number,
+  batchSequence: number,
+): DamagedCopy {
+  return { kind, offsetBytes, batchSequence, isIncomplete: isIncompleteCopy(bytes, offsetBytes) };
+}
+
+/** Returns true if the head or trailer at `at` lacks its first or last byte, neither of which is written as zero. */
+export function isIncompleteCopy(bytes: Uint8Array, at: number): boolean {
+  return !bytes[at] || !bytes[at + BATCH_HEAD_BYTES - 1];
+}
+
+/** Returns the head that the trailer of the batch at `offset` repeats, or null. A null `logId` matches any log. */
+export function findTrailerOf(
+  bytes: Uint8Array,
+  offset: number,
+  { logId, sequence }: { logId: Uint8Array | null; sequence: number },
+): BatchHead | null {
+  const found = findLaterBatch(bytes, offset + BATCH_HEAD_BYTES, {
+    logId,
+    segmentSequence: sequence,
+    afterBatch: 0,
+  });
+  return found?.offsetBytes === offset ? found.head : null;
 }
 
 /** Why this is not the head of the next batch; null when it is, or when there is no head. */
@@ -133,7 +183,12 @@ function misplaced(
 }
 
 /** The first record in `[start, limit)` that is damaged or does not follow on the one before; null when there is none. */
-function checkRecords(bytes: Uint8Array, start: number, limit: number, lastIndexBefore: number): Hole | null {
+export function checkRecords(
+  bytes: Uint8Array,
+  start: number,
+  limit: number,
+  lastIndexBefore: number,
+): Hole | null {
   let at = start;
   let lastIndex = lastIndexBefore;
   while (at < limit) {
@@ -188,23 +243,24 @@ function readEntries(
 }
 
 /**
- * The first valid head from `start` on of a batch later than `afterBatch`. Tries every byte, because the lengths that lead
- * there may be damaged. The log's id makes sure that it is no client's value that looks like a head. `logId` null: any log,
- * if the only segment has lost its header.
+ * Finds the first valid head or trailer from `start` on of a batch later than `afterBatch`; `foundAt` is that record's offset.
+ * Tries every byte, because the lengths that lead there may be damaged. The log ID ensures that the record is not part of a
+ * client's value. A null `logId` matches any log, for an only segment that has lost its header.
  */
 export function findLaterBatch(
   bytes: Uint8Array,
   start: number,
   wanted: { logId: Uint8Array | null; segmentSequence: number; afterBatch: number },
-): LaterBatch | null {
-  // A head begins with its length. `indexOf` passes the zeros of a segment many times as fast as a loop does.
+): (LaterBatch & { foundAt: number }) | null {
+  // Either record begins with its length. `indexOf` passes the zeros of a segment many times as fast as a loop does.
   const next = (from: number) => bytes.indexOf(BATCH_HEAD_BYTES, from);
   for (let at = next(start); at >= 0 && at + BATCH_HEAD_BYTES <= bytes.length; at = next(at + 1)) {
-    const head = readBatchHead(bytes, at);
+    const trailer = readTrailer(bytes, at);
+    const head = trailer ?? readBatchHead(bytes, at);
     if (head === null || head.segmentSequence !== wanted.segmentSequence) continue;
     if (head.batchSequence <= wanted.afterBatch) continue;
     if (wanted.logId !== null && !sameBytes(wanted.logId, head.logId)) continue;
-    return { offsetBytes: at, head };
+    return { offsetBytes: trailer === null ? at : at + TRAILER_BYTES - head.batchBytes, head, foundAt: at };
   }
   return null;
 }
@@ -212,7 +268,7 @@ export function findLaterBatch(
 /** The last index of the log after the valid records at the beginning of the batch. */
 export function lastIndexOfBatch(bytes: Uint8Array, later: LaterBatch): number {
   const start = later.offsetBytes + BATCH_HEAD_BYTES;
-  const limit = Math.min(bytes.length, later.offsetBytes + later.head.batchBytes);
+  const limit = Math.min(bytes.length, entriesEndOf(later.head, later.offsetBytes));
   const end = checkRecords(bytes, start, limit, later.head.lastIndexBefore)?.offsetBytes ?? limit;
   let lastIndex = later.head.lastIndexBefore;
   for (let at = start; at < end; at += readU32(bytes, at)) lastIndex = readU48(bytes, at + 8);

@@ -5,21 +5,21 @@ import { type DamagedWrite, examineWrite, type Preceding } from './damaged-write
 import { type ChainedSegment, type LogFolder, readLogFolder, type SegmentFile } from './log-folder.ts';
 import type { SnapshotPoint } from './log-replay.ts';
 import { findMissingSegment } from './newest-segments.ts';
-import { BATCH_HEAD_BYTES, lastNonZero, readBatchHead, SEGMENT_HEADER_BYTES } from './segment-format.ts';
+import { BATCH_HEAD_BYTES, lastNonZero, SEGMENT_HEADER_BYTES } from './segment-format.ts';
 import { findLaterBatch, type LaterBatch, lastIndexOfBatch, type Run, scanRun } from './segment-scan.ts';
 
 /** What a segment shows even if its header or earlier batches are damaged. */
 export interface SurveyedFile extends Readonly<SegmentFile> {
   /** The offset after the last byte that is not zero. */
   readonly usedBytes: number;
-  /** The last valid batch head, with the last index of the log after that batch's valid records. */
+  /** The last batch with a valid head or trailer, with the last index of the log after that batch's valid records. */
   readonly newest: (LaterBatch & { readonly lastIndex: number }) | null;
   /** The segment's last write if it is damaged and no segment of the chain follows. */
   readonly damagedWrite: DamagedWrite | null;
 }
 
 export interface SurveyedSegment extends SurveyedFile, Readonly<ChainedSegment> {
-  /** At least one. Each further run begins at the first valid head after the hole that ends the run before it. */
+  /** At least one. Each further run begins at the first recognizable batch after the hole that ends the run before it. */
   readonly runs: readonly Run[];
   /** The offset at which the log ends in this segment, according to the next one. */
   readonly endBytes: number;
@@ -55,8 +55,7 @@ export async function surveyLog(
     preceding: Preceding,
   ): DamagedWrite =>
     examineWrite(
-      fs,
-      { bytes, sequence, logId: files.logId, closingMark: files.closingMark },
+      { disk: fs, bytes, sequence, logId: files.logId, closingMark: files.closingMark },
       offsetBytes,
       preceding,
     );
@@ -106,7 +105,7 @@ function surveySegment(
     isNewest || next.brokenBefore ? bytes.length : Math.min(bytes.length, next.header.previousEndBytes);
   const scanFrom = (start: LaterBatch, lastIndex: number): Run =>
     scanRun(bytes, { header, start, lastIndex, endBytes, isNewest, snapshotIndex });
-  const head = readBatchHead(segment.start, SEGMENT_HEADER_BYTES);
+  const head = segment.firstHead;
   assert(head !== null, `${segment.name} is in the chain without a batch head`);
   const runs: Run[] = [];
   let run = scanFrom({ offsetBytes: SEGMENT_HEADER_BYTES, head }, header.baseIndex);

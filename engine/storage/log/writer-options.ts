@@ -11,6 +11,8 @@ export interface WriterOptions {
   pool: SegmentPool;
   voteFile: VoteFile;
   onFatal: (error: LogStoreError) => void;
+  /** Called whenever a write finds the disk full. */
+  onNoSpace: () => void;
   /** See FileLogOptions. */
   onSynced?: ((firstIndex: number, lastIndex: number) => void) | undefined;
   /** Largest size of one write, unless a single batch is larger. */

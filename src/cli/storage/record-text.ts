@@ -7,6 +7,7 @@ import { commandMembers, describeCommand } from '../../../engine/protocol/operat
 import { sessionName } from '../../../engine/protocol/operations/session-name.ts';
 import { describeEntry } from '../../../engine/storage/log/entry-text.ts';
 import { hexView, type InspectedRecord } from '../../../engine/storage/log/log-inspect.ts';
+import { entriesEndOf, trailerBytesOf } from '../../../engine/storage/log/segment-format.ts';
 import { pc } from '../common/colours.ts';
 
 type Kind = InspectedRecord['kind'];
@@ -44,8 +45,12 @@ function describeRecord(record: InspectedRecord): string {
       const { currentTerm, votedFor, commitIndex } = hardState;
       const vote = votedFor === 0 ? 'no vote' : `voted for n${votedFor}`;
       const refetch = refetchIndex === 0 ? '' : `, refetching up to ${refetchIndex}`;
-      return `batch ${batchSequence}, ${batchBytes} bytes: term ${currentTerm}, ${vote}, commit ${commitIndex}${refetch}`;
+      const trailer =
+        trailerBytesOf(record) === 0 ? '' : `, trailer at ${entriesEndOf(record, record.offsetBytes)}`;
+      return `batch ${batchSequence}, ${batchBytes} bytes${trailer}: term ${currentTerm}, ${vote}, commit ${commitIndex}${refetch}`;
     }
+    case 'trailer':
+      return `trailer of batch ${record.batchSequence}`;
     case 'entry':
       return `entry ${record.index}, term ${record.term}: ${describeEntry(record, describeProposal)}`;
     case 'bad':
@@ -84,13 +89,15 @@ export function recordMembers(record: InspectedRecord): Record<string, unknown> 
 function ownMembers(record: InspectedRecord): Record<string, unknown> {
   switch (record.kind) {
     case 'segmentHeader': {
-      const { sequence, previousSequence, previousEndBytes, baseIndex } = record;
-      return { sequence, previousSequence, previousEndBytes, baseIndex };
+      const { format, sequence, previousSequence, previousEndBytes, baseIndex } = record;
+      return { format, sequence, previousSequence, previousEndBytes, baseIndex };
     }
     case 'batch': {
-      const { batchSequence, batchBytes, hardState, refetchIndex } = record;
-      return { batchSequence, batchBytes, ...hardState, refetchIndex };
+      const { batchSequence, batchBytes, hardState, refetchIndex, zeroSectors } = record;
+      return { batchSequence, batchBytes, ...hardState, refetchIndex, zeroSectors };
     }
+    case 'trailer':
+      return { batchSequence: record.batchSequence, zeroSectors: record.zeroSectors };
     case 'entry':
       return { index: record.index, term: record.term, kind: record.entryKind, ...entryMembers(record) };
     case 'bad':

@@ -50,7 +50,8 @@ function addDump(wal: Command): void {
       `
 Offsets are in bytes from the start of the segment file named above them. With --from or --to, only entries are
 printed. Invalid records are always printed, with a hex dump. If an index appears again later in the log, the later
-entry replaces the earlier one and all entries after it.
+entry replaces the earlier one and all entries after it. A batch's trailer has its own line only after damage, or with
+--json.
 
 Examples:
   quorumlab wal dump data/n1
@@ -77,11 +78,14 @@ async function dump(folder: NodeFolder, flags: DumpFlags): Promise<boolean> {
   let file = '';
   let printed = 0;
   let hadBad = false;
+  let isBatchDamaged = false;
   for await (const record of inspectLog(folder.fs, folder.path)) {
     // The reader has closed the pipe, as `| head` does.
     if (!process.stdout.writable) break;
     if (record.kind === 'bad' && !record.givenUp) hadBad = true;
-    if (!isWanted(record, flags)) continue;
+    const isImplied = record.kind === 'trailer' && !isBatchDamaged && !flags.json;
+    if (record.kind !== 'entry') isBatchDamaged = record.kind === 'bad';
+    if (isImplied || !isWanted(record, flags)) continue;
     if (printed === limit) {
       remark(`output limited to ${limit} records; the log contains more`);
       break;

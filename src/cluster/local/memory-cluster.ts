@@ -8,6 +8,7 @@ import {
   type SandboxRules,
 } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { FileSystem } from '../../../engine/storage/files/file-system.ts';
 import { createMemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
 import { LogPager } from '../../../engine/storage/log/log-pager.ts';
 import { movedTo } from '../../analysis/model/recording-line.ts';
@@ -37,8 +38,8 @@ interface MemoryClusterOptions {
   nodes: number;
   /** Runs sandbox nodes on a virtual clock. Otherwise, production nodes run in real time. */
   isSandbox: boolean;
-  /** Whether the sandbox has a legacy kind, whose nodes discard any damaged last batch. */
-  isLegacy?: boolean;
+  /** See FileSystem.emulatedRelease. */
+  emulatedRelease?: FileSystem['emulatedRelease'];
   /** Seeds the random numbers of production nodes. A sandbox always uses the same seed. */
   seed?: number | undefined;
 }
@@ -52,7 +53,7 @@ interface MemoryCluster extends ClusterHost {
 export function openMemoryCluster({
   nodes,
   isSandbox,
-  isLegacy = false,
+  emulatedRelease,
   seed,
 }: MemoryClusterOptions): MemoryCluster {
   let rules = DEFAULT_RULES;
@@ -61,7 +62,7 @@ export function openMemoryCluster({
   const create = (): MemoryHost =>
     isSandbox
       ? createSandboxHost(() => rules, {
-          tearsAnyBytes: isLegacy,
+          emulatedRelease,
           edits: () => edits,
           onBypass: (rule) => bypassedRules.set(rule, rule in edits ? 'edited' : 'off'),
         })

@@ -11,6 +11,7 @@ import type { NodeConfig } from '../../../engine/protocol/control/node-config.ts
 import { corruptLog } from '../../../engine/replica/runtime/corrupt-log.ts';
 import type { NodeVariant } from '../../../engine/replica/runtime/node-variant.ts';
 import { type PredictionRequest, predictRecovery } from '../../../engine/replica/runtime/predict-recovery.ts';
+import type { FileSystem } from '../../../engine/storage/files/file-system.ts';
 import { repairClusterLogs } from '../../../engine/storage/repair-cluster-logs.ts';
 import { ClientNetwork } from './client-network.ts';
 import { SimulatedClock } from './clock.ts';
@@ -29,8 +30,8 @@ export interface MemoryHostOptions {
   epochMs?: number;
   /** If present, time follows this clock. Otherwise it is virtual. */
   realTime?: RealTime;
-  /** See FileSystem.tearsAnyBytes. */
-  tearsAnyBytes?: boolean;
+  /** See FileSystem.emulatedRelease. */
+  emulatedRelease?: FileSystem['emulatedRelease'];
   /** Returns the variant for a process that starts in `directory`. Default: the production node. */
   variantOf?(directory: MemoryDirectory): NodeVariant;
   /** Called before a repair replaces the log in `directory`. */

@@ -44,13 +44,14 @@ export function failingOnce(disk: MemoryFileSystem, failing: number, code: strin
       },
     });
   const fs: FileSystem = new Proxy(disk, {
-    get:
-      (target, name: keyof FileSystem) =>
-      (...given: unknown[]) => {
+    get: (target, name: keyof FileSystem) => {
+      if (typeof target[name] !== 'function') return target[name];
+      return (...given: unknown[]) => {
         if (--left === 0) return Promise.reject(fail(name, String(given[0])));
         const result = Reflect.apply(target[name], target, given);
         return name === 'open' ? result.then(wrapHandle) : result;
-      },
+      };
+    },
   });
   const arm = () => {
     left = failing;

@@ -2,9 +2,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '../../../engine/platform/random.ts';
 import type { MemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
+import { SECTOR_BYTES } from '../../../engine/storage/files/torn-write.ts';
 import { inspectLog } from '../../../engine/storage/log/log-inspect.ts';
 import { readNote } from '../../../engine/storage/log/newest-segments.ts';
-import { readBatchHead, SEGMENT_HEADER_BYTES } from '../../../engine/storage/log/segment-format.ts';
+import { SEGMENT_HEADER_BYTES, TRAILER_BYTES } from '../../../engine/storage/log/segment-format.ts';
 import { isNewer } from '../../../engine/storage/log/vote-file.ts';
 import { FOLDER, type Image } from './lifetime.ts';
 
@@ -16,6 +17,11 @@ const CHANGES: Record<string, (bytes: Uint8Array, at: number) => Uint8Array | nu
   flipped: (bytes, at) => bytes.fill(bytes[at] ^ FLIPPED_BIT, at, at + 1),
   'partly zeroed': (bytes, at) => bytes.fill(0, at, at + 200),
   'zeroed to its end': (bytes, at) => bytes.fill(0, at),
+  'cleared by a bit': (bytes, at) => {
+    const setAt = bytes.findIndex((byte, offset) => offset >= at && byte !== 0);
+    return setAt < 0 ? bytes : bytes.fill(bytes[setAt] & (bytes[setAt] - 1), setAt, setAt + 1);
+  },
+  'zeroed in a byte': (bytes, at) => bytes.fill(0, at, at + 1),
   garbled: (bytes, at) => bytes.fill(0xa5, at, at + 8),
   truncated: (bytes, at) => bytes.slice(0, at),
   zeroed: (bytes) => bytes.fill(0),
@@ -30,7 +36,7 @@ const lastBatches = new WeakMap();
 export async function damaged(image: Image, earlier: Image, random: Random): Promise<Image | null> {
   if (!lastBatches.has(image)) lastBatches.set(image, await findLastBatch(image.fs));
   const lastBatch = lastBatches.get(image);
-  if (lastBatch === undefined) return null;
+  if (lastBatch === null) return null;
   const fs = image.fs.afterKill();
   const steps = [...image.steps];
   const earlierNote = earlier.fs.contentOf(NOTE);
@@ -44,18 +50,16 @@ export async function damaged(image: Image, earlier: Image, random: Random): Pro
   return { ...image, fs, steps, model: { ...image.model, damage: 'new' } };
 }
 
-/** Returns the last batch that is not torn. */
+/** Returns the last complete batch, or null unless it is in the current format. */
 async function findLastBatch(fs: MemoryFileSystem) {
-  const batches = [];
-  let endBytes = 0;
+  let last = null;
   let batch = null;
   for await (const record of inspectLog(fs, FOLDER)) {
     if (record.kind === 'batch') batch = record;
-    else if (record.kind !== 'entry' || record.offsetBytes !== endBytes) batch = null;
-    endBytes = record.offsetBytes + record.lengthBytes;
-    if (batch !== null && endBytes === batch.offsetBytes + batch.batchBytes) batches.push(batch);
+    else if (record.kind === 'trailer') last = batch ?? last;
+    if (record.kind !== 'batch' && record.kind !== 'entry') batch = null;
   }
-  return batches.at(-1);
+  return last;
 }
 
 /** Applies one kind of damage, and returns a description for each file. */
@@ -95,14 +99,22 @@ async function isUndetectable(fs: MemoryFileSystem, image: Image, lastBatch): Pr
   const start = offsetBytes === SEGMENT_HEADER_BYTES ? 0 : offsetBytes;
   const written = image.fs.contentOf(`${FOLDER}/${file}`).subarray(0, offsetBytes + batchBytes);
   const bytes = fs.contentOf(`${FOLDER}/${file}`) ?? new Uint8Array(0);
-  // Only zeros can pass for a torn write, and not if a flip has produced them.
-  const lastZeroed = written.findLastIndex(
-    (byte, at) => (bytes[at] ?? 0) === 0 && (byte & ~FLIPPED_BIT) !== 0,
-  );
-  if (lastZeroed === -1) return false;
-  // Zeros before the last batch are detected as long as a head after them still has the log ID.
-  const { logId } = readBatchHead(written, offsetBytes);
-  if (lastZeroed < start && Buffer.from(bytes).includes(logId, lastZeroed)) return false;
+  const end = written.length;
+  const changes = written.map((byte, at) => byte ^ (bytes[at] ?? 0)).filter(Boolean);
+  if (changes.length === 1 && (changes[0] & (changes[0] - 1)) === 0) return false;
+  const isZeroed = (from: number, to: number) =>
+    written.subarray(from, to).some(Boolean) && !bytes.subarray(from, to).some(Boolean);
+  // A file that ends inside the last batch is corrupt, unless zeros precede its end.
+  const isCutShort = bytes.length > start && bytes.length < end && bytes.at(-1) !== 0;
+  if (isCutShort && !written.some((byte, at) => byte !== 0 && bytes[at] === 0)) return false;
+  let isTornLike = isZeroed(end - TRAILER_BYTES, end);
+  for (let at = start - (start % SECTOR_BYTES); at < end; at += SECTOR_BYTES)
+    isTornLike ||= isZeroed(Math.max(at, start), Math.min(at + SECTOR_BYTES, end));
+  // Zeros in an earlier batch are detected as long as the last one has its head or its trailer.
+  const hasCopy =
+    isIntact(file, offsetBytes, offsetBytes + TRAILER_BYTES) || isIntact(file, end - TRAILER_BYTES, end);
+  isTornLike ||= !hasCopy && written.some((byte, at) => at < start && byte !== 0 && !bytes[at]);
+  if (!isTornLike) return false;
   const { sizeBytes } = await image.fs.stat(`${FOLDER}/${file}`);
   const isSegmentLost = bytes.length < sizeBytes || bytes.every((byte) => byte === bytes[0]);
   return !(

@@ -14,9 +14,11 @@ import {
   BATCH_HEAD_BYTES,
   readBatchHead,
   readSegmentHeader,
+  readTrailer,
   segmentName,
   writeBatchHead,
   writeSegmentHeader,
+  writeTrailer,
 } from '../../../engine/storage/log/segment-format.ts';
 import { scanRun } from '../../../engine/storage/log/segment-scan.ts';
 import {
@@ -49,6 +51,9 @@ function open(fs: MemoryFileSystem): Promise<{ store: LogStore; recovered: Recov
   });
 }
 
+const goldenSegmentName = (format: number, sequence: number) =>
+  `${format === 1 ? '' : `format-${format}-`}${segmentName(sequence)}`;
+
 async function matchesGolden(name: string, bytes: Uint8Array | null): Promise<void> {
   if (bytes === null) throw new Error(`${name} was not written`);
   if (process.env.GOLDEN === 'write') await writeFile(new URL(`${name}.golden`, GOLDEN), bytes);
@@ -57,8 +62,11 @@ async function matchesGolden(name: string, bytes: Uint8Array | null): Promise<vo
 }
 
 describe('golden files', () => {
-  it('[F1] the log is written byte for byte as ever', async () => {
-    const fs = createMemoryFileSystem();
+  it.each([
+    [1, '0.11'],
+    [2, undefined],
+  ])('[F1] log format %i is written byte for byte', async (format, emulatedRelease) => {
+    const fs = createMemoryFileSystem({ emulatedRelease });
     const { store } = await open(fs);
     await appended(store, batchOf([], { currentTerm: 2, votedFor: 3, commitIndex: 0 }));
     await appended(
@@ -69,21 +77,30 @@ describe('golden files', () => {
       store,
       batchOf([entry(3, 2 ** 40, 300)], { currentTerm: 2 ** 40, votedFor: 0, commitIndex: 2 }),
     );
-    await appended(store, batchOf([entry(4, 2 ** 40, 300)]));
+    const last = entry(4, 2 ** 40, format === 1 ? 300 : 1200);
+    if (format === 2) last.data.fill(0);
+    await appended(store, batchOf([last]));
     await store.close();
-    for (const sequence of [1, 2]) {
-      await matchesGolden(segmentName(sequence), fs.contentOf(`${FOLDER}/${segmentName(sequence)}`));
+    for (let sequence = 1; sequence <= format + 1; sequence++) {
+      await matchesGolden(
+        goldenSegmentName(format, sequence),
+        fs.contentOf(`${FOLDER}/${segmentName(sequence)}`),
+      );
     }
   });
 
-  it('[F1] a log of version 1 is read', async () => {
+  it.each([1, 2])('[F1] log format %i is read', async (format) => {
     const fs = createMemoryFileSystem();
-    for (const sequence of [1, 2]) {
-      const name = segmentName(sequence);
-      fs.plant(`${FOLDER}/${name}`, new Uint8Array(await readFile(new URL(`${name}.golden`, GOLDEN))));
+    for (let sequence = 1; sequence <= format + 1; sequence++) {
+      const golden = await readFile(new URL(`${goldenSegmentName(format, sequence)}.golden`, GOLDEN));
+      fs.plant(`${FOLDER}/${segmentName(sequence)}`, new Uint8Array(golden));
     }
     const { store, recovered } = await open(fs);
-    expect(described(recovered)).toBe(`1:2 2:2 3:${2 ** 40} 4:${2 ** 40}`);
+    const entries = recovered.entries.slice(0, 3);
+    expect(described({ ...recovered, entries })).toBe(`1:2 2:2 3:${2 ** 40}`);
+    expect(recovered.entries.slice(3)).toMatchObject([
+      { index: 4, data: { length: format === 1 ? 300 : 1200 } },
+    ]);
     expect(recovered.hardState).toEqual({ currentTerm: 2 ** 40, votedFor: 0, commitIndex: 2 });
     expect(recovered.verdicts).toEqual([]);
     await store.close();
@@ -114,6 +131,7 @@ describe('codecs', () => {
     await checkProperty(
       fc.property(
         fc.record({
+          format: fc.constantFrom(1, 2),
           logId,
           sequence: u48,
           previousSequence: u48,
@@ -131,7 +149,7 @@ describe('codecs', () => {
     );
   });
 
-  it('[F3] a batch head comes back as it was written, at any offset', async () => {
+  it('[F3] a batch head or trailer comes back as it was written, at any offset', async () => {
     const hardState = fc.record({ currentTerm: u48, votedFor: u48, commitIndex: u48 });
     await checkProperty(
       fc.property(
@@ -143,12 +161,15 @@ describe('codecs', () => {
           lastIndexBefore: u48,
           hardState,
           refetchIndex: u48,
+          zeroSectors: fc.option(fc.nat(), { nil: undefined }),
         }),
         fc.integer({ min: 0, max: 50 }),
         (head, at) => {
           const bytes = new Uint8Array(at + BATCH_HEAD_BYTES);
           writeBatchHead(bytes, at, head);
-          expect(readBatchHead(bytes, at)).toEqual(head);
+          expect([readBatchHead(bytes, at), readTrailer(bytes, at)]).toEqual([head, null]);
+          writeTrailer(bytes, at, head);
+          expect([readBatchHead(bytes, at), readTrailer(bytes, at)]).toEqual([null, head]);
         },
       ),
     );

@@ -29,7 +29,7 @@ test('[S1] a start deletes a third snapshot and the log before the older of the 
   const configuration = { voters: [1], votersOutgoing: [], learners: [] };
   for (let index = 1; index <= 3; index++) {
     // Each entry fills a segment.
-    await appended(log, batchOf([entry(index, 1, 700)]));
+    await appended(log, batchOf([entry(index, 1, 600)]));
     await (await snapshots.begin({ lastIncludedIndex: index, lastIncludedTerm: 1, configuration })).finish();
     for (const snapshot of snapshots.snapshots) snapshots.hold(snapshot);
   }

@@ -1,92 +1,161 @@
 // Damage to the last batch of a killed node: only what an interrupted write can leave counts as a torn write.
+import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
+import { Random } from '../../../engine/platform/random.ts';
+import { createFaultyFileSystem } from '../../../engine/storage/files/faulty-file-system.ts';
 import { createMemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
-import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
 import { verifyLog } from '../../../engine/storage/log/log-inspect.ts';
-import { LogPager } from '../../../engine/storage/log/log-pager.ts';
-import { PIECE_BYTES } from '../../../engine/storage/log/pieces.ts';
+import { repairLog } from '../../../engine/storage/log/log-repair.ts';
+import { PIECE_BYTES, piecesOf } from '../../../engine/storage/log/pieces.ts';
 import { segmentName } from '../../../engine/storage/log/segment-format.ts';
-import { appended, batchOf, entries, entry } from './log-store-contract.ts';
+import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
+import {
+  damageShown,
+  EARLIER,
+  FOLDER,
+  fill,
+  flip,
+  kindsOf,
+  logEndingIn,
+  open,
+  VOTE,
+  zeroEntry,
+} from './killed-log.ts';
+import { appended, batchOf, described, entries, entry, newestNoted } from './log-store-contract.ts';
+import { commandEntry } from './written-commands.ts';
 
-const FOLDER = '/log';
-const EARLIER = { currentTerm: 1, votedFor: 1, commitIndex: 0 };
-const VOTE = { currentTerm: 5, votedFor: 3, commitIndex: 3 };
 /** The offset of the batch after the entries 1 to 3. */
-const START = 88 + 72 + 72 + 3 * 44;
+const START = 88 + 144 + 144 + 3 * 44;
+const three = entries({ from: 4, to: 6 }, 5, 20);
+const THREE_END = START + 144 + 3 * 44;
 
-function open(fs, segmentBytes = 4096) {
-  return openFileLog({
-    fs,
-    folder: FOLDER,
-    clock: PROCESS_CLOCK,
-    segmentBytes,
-    idleMarkMs: 0,
-    onFatal: expect.fail,
+/** A batch of generated commands at any offset in a sector, or at the start of a segment. */
+async function generateBatch(random: Random) {
+  const salt = random.below(2 ** 30);
+  const last = Array.from({ length: random.below(4) }, (_, at) => commandEntry(4 + at, 5, salt));
+  const length = last.reduce((sum, { data }) => sum + 24 + data.length, 144);
+  const isFirst = random.chance(0.25);
+  const earlierBytes = 20 + random.below(512);
+  const earlierEnd = START + earlierBytes - 20;
+  const options = isFirst ? { segmentBytes: earlierEnd + 100, sequence: 2 } : { segmentBytes: 8192 };
+  const damaged = await logEndingIn(last, { ...options, earlierBytes });
+  const [start, end] = isFirst ? [0, 88 + length] : [earlierEnd, earlierEnd + length];
+  let written: Uint8Array;
+  damaged((bytes) => {
+    written = bytes;
   });
+  const sectors: [number, number][] = [];
+  for (let at = start - (start % 512); at < end; at += 512)
+    sectors.push([Math.max(at, start), Math.min(at + 512, end)]);
+  return { damaged, written, start, end, sectors, lastIndex: 3 + last.length };
 }
 
-/** Writes the entries 1 to 3 and then `last`. Returns a function that copies the killed node's disk with damage. */
-async function logEndingIn(last, { hardState = VOTE, segmentBytes = 4096, sequence = 1, disk = {} } = {}) {
-  const fs = createMemoryFileSystem(disk);
-  const { store } = await open(fs, segmentBytes);
-  await appended(store, batchOf(entries({ from: 1, to: 3 }, 1, 20), EARLIER));
-  await appended(store, batchOf(last, hardState));
-  const killed = fs.afterKill();
-  // The node can be killed before it notes a new segment.
-  await killed.unlink(`${FOLDER}/newest-segments`);
-  const path = `${FOLDER}/${segmentName(sequence)}`;
-  return (damage) => {
-    const copy = killed.afterKill();
-    const bytes = copy.contentOf(path);
-    damage(bytes);
-    copy.plant(path, bytes);
-    return copy;
-  };
+function countChangedBits(bytes: Uint8Array, written: Uint8Array): number {
+  let count = 0;
+  for (let at = 0; at < bytes.length; at++)
+    for (let bits = bytes[at] ^ written[at]; bits !== 0; bits &= bits - 1) count++;
+  return count;
 }
 
-const flip =
-  (at, bit = at % 8) =>
-  (bytes) =>
-    bytes.fill(bytes[at] ^ (1 << bit), at, at + 1);
-const fill =
-  (value, from, to = undefined) =>
-  (bytes) =>
-    bytes.fill(value, from, to);
-const zeroEntry = (index, bytes) => ({ ...entry(index, 5), data: new Uint8Array(bytes).fill(7, 0, 4) });
-const kindsOf = ({ verdicts }) => verdicts.map(({ kind }) => kind);
+describe('generated batches', () => {
+  const seeds = seedsFrom(SEED, 60 * VOLUME);
 
-async function damageShown(fs) {
-  const page = await new LogPager(fs, FOLDER).page({ anchor: { kind: 'newest' }, limit: 50, isLive: false });
-  return [...new Set(page.batches.flatMap(({ damage }) => damage ?? []))];
-}
-
-describe('[W8] a flipped bit is corruption, and the vote and the exact last index are known', () => {
-  const three = entries({ from: 4, to: 6 }, 5, 20);
-  const bytes = 72 + 3 * 44;
-  it.each([
-    ['a batch', three, {}, START, START + bytes],
-    ['a batch that fills its segment', three, { segmentBytes: START + bytes }, START, START + bytes],
-    ["a segment's header and first batch", three, { segmentBytes: 400, sequence: 2 }, 0, 88 + bytes],
-    [
-      'values with sectors of zeros',
-      [4, 5, 6].map((index) => zeroEntry(index, 1100)),
-      {},
-      START,
-      START + 3444,
-    ],
-  ])('at any byte of %s', async (_, last, options, from, to) => {
-    const damaged = await logEndingIn(last, options);
-    for (let at = from; at < to; at += to - from > 1000 ? 13 : 1) {
-      const found = await verifyLog(damaged(flip(at)), FOLDER);
-      expect(kindsOf(found), `byte ${at}`).toEqual(['corruption']);
-      expect(found, `byte ${at}`).toMatchObject({ hardState: VOTE, lastDurableIndexKnown: 6 });
-      expect(found.lastIndex).toBeLessThan(6);
+  it('[W7] a tear raises no alarm, unless it lacks exactly one bit', async () => {
+    for (const seed of seeds) {
+      const random = new Random(seed);
+      const { damaged, written, start, end, sectors, lastIndex } = await generateBatch(random);
+      for (let round = 0; round < 20; round++) {
+        let lacksOneBit = false;
+        const fs = damaged((bytes) => {
+          if (random.chance(0.5)) bytes.fill(0, random.within([start, end]));
+          if (random.chance(0.5))
+            for (const sector of sectors) if (random.chance(0.3)) bytes.fill(0, ...sector);
+          lacksOneBit = countChangedBits(bytes, written) === 1;
+        });
+        if (lacksOneBit) continue;
+        const found = await verifyLog(fs, FOLDER);
+        const label = `seed ${seed}, round ${round}: ${JSON.stringify(found)}`;
+        assert.ok(
+          kindsOf(found).every((kind) => kind === 'tornTail'),
+          label,
+        );
+        const isKept = found.hardState.currentTerm === VOTE.currentTerm;
+        assert.deepEqual(found.hardState, isKept ? VOTE : EARLIER, label);
+        assert.deepEqual(
+          [found.lastIndex, found.lastDurableIndexKnown],
+          Array(2).fill(isKept ? lastIndex : 3),
+          label,
+        );
+      }
     }
   });
 
+  it('[W8] [W13] other damage loses nothing silently, unless it zeroes a sector or the trailer', async () => {
+    for (const seed of seeds) {
+      const random = new Random(seed);
+      const { damaged, written, start, end, sectors, lastIndex } = await generateBatch(random);
+      for (let round = 0; round < 20; round++) {
+        let isUndetectable = false;
+        const fs = damaged((bytes) => {
+          for (let count = random.pick([1, 1, 2]); count > 0; count--) {
+            const at = random.within([start, end]);
+            const to = Math.min(end, at + 1 + random.below(random.pick([8, 600])));
+            const setAt = bytes.findIndex((byte, offset) => offset >= at && byte !== 0);
+            random.pick([
+              flip(at, random.below(8)),
+              fill(bytes[setAt] & (bytes[setAt] - 1), setAt, setAt + 1),
+              fill(0, at, to),
+              fill(random.below(256), at, to),
+            ])(bytes);
+          }
+          const isZeroed = (range) =>
+            [bytes, written].map((each) => each.subarray(...range).some(Boolean)).join() === 'false,true';
+          isUndetectable =
+            [...sectors, [end - 72, end]].some(isZeroed) && countChangedBits(bytes, written) > 1;
+        });
+        if (isUndetectable) continue;
+        const found = await verifyLog(fs, FOLDER);
+        if (kindsOf(found).includes('memoryLost')) continue;
+        const label = `seed ${seed}, round ${round}: ${JSON.stringify(found)}`;
+        assert.deepEqual(found.hardState, VOTE, label);
+        assert.ok(found.lastDurableIndexKnown >= lastIndex, label);
+      }
+    }
+  });
+});
+
+describe('[W13] a flipped bit is reported, and the vote and the exact last index are known', () => {
+  it.each([
+    ['a batch', {}, START, THREE_END],
+    ['a batch that fills its segment', { segmentBytes: THREE_END }, START, THREE_END],
+    ["a segment's header and first batch", { segmentBytes: 600, sequence: 2 }, 0, 88 + THREE_END - START],
+  ])('at any byte of %s, and a head or trailer costs no entry', async (_, options, start, end) => {
+    const damaged = await logEndingIn(three, options);
+    const entriesAt = end - 72 - 3 * 44;
+    for (let at = start; at < end; at++) {
+      const found = await verifyLog(damaged(flip(at)), FOLDER);
+      expect(kindsOf(found), `byte ${at}`).toEqual(['corruption']);
+      expect(found, `byte ${at}`).toMatchObject({ hardState: VOTE, lastDurableIndexKnown: 6 });
+      const isInCopy = at >= end - 72 || (at >= entriesAt - 72 && at < entriesAt);
+      expect(found.lastIndex === 6, `byte ${at}`).toBe(isInCopy);
+    }
+  });
+
+  it('also if it was the only set bit of a sector, unless a second sector is missing', async () => {
+    const bitmap = zeroEntry(4, 3000);
+    const dataAt = START + 72 + 24;
+    for (const at of [1100, 2100]) bitmap.data[at - dataAt] = 16;
+    const damaged = await logEndingIn([bitmap]);
+    expect(await verifyLog(damaged(flip(1100, 4)), FOLDER)).toMatchObject({
+      verdicts: [{ kind: 'corruption' }],
+      lastDurableIndexKnown: 4,
+    });
+    expect(kindsOf(await verifyLog(damaged(fill(0, 1024, 2560)), FOLDER))).toEqual(['tornTail']);
+  });
+
   it('also after another restart, and the Disk tab agrees', async () => {
-    const fs = (await logEndingIn(three))(flip(START + 40));
+    const fs = (await logEndingIn(three))(flip(START + 100));
     for (const start of ['first', 'second']) {
       expect(await damageShown(fs.afterKill()), start).toEqual(['corrupt']);
       const { store, recovered } = await open(fs);
@@ -99,76 +168,25 @@ describe('[W8] a flipped bit is corruption, and the vote and the exact last inde
     }
   });
 
-  it('also if an earlier batch is corrupt too', async () => {
-    const fs = (await logEndingIn(three))((bytes) => flip(START + 80)(flip(START - 5)(bytes)));
-    expect(await verifyLog(fs, FOLDER)).toMatchObject({ lastIndex: 2, lastDurableIndexKnown: 6 });
-  });
-
-  it('and costs nothing in a batch without entries', async () => {
-    const damaged = await logEndingIn([]);
-    for (let at = START; at < START + 72; at++) {
-      let fs = damaged(flip(at));
-      for (const start of ['first', 'second']) {
-        const { recovered } = await open(fs);
-        expect(recovered, `byte ${at}, ${start} start`).toMatchObject({
-          hardState: VOTE,
-          lastDurableIndexKnown: 3,
-          hasLostMemory: false,
-        });
-        fs = fs.afterKill();
-      }
-    }
-  });
-});
-
-describe('[W8] overwritten bytes are corruption', () => {
-  const nine = entries({ from: 4, to: 12 }, 5, 200);
-  it.each([
-    ['eight bytes of a value', nine, fill(0x5a, START + 400, START + 408)],
-    ['a sector', nine, fill(0xa5, 1024, 1536)],
-    [
-      'a value that ends in zeros',
-      [...nine.slice(0, 8), zeroEntry(12, 7)],
-      fill(0x5a, START + 1888, START + 1890),
-    ],
-  ])('%s', async (_, last, damage) => {
-    const found = await verifyLog((await logEndingIn(last))(damage), FOLDER);
-    expect(found).toMatchObject({
-      verdicts: [{ kind: 'corruption' }],
+  it('also in a batch that a start has kept without its trailer', async () => {
+    const fs = (await logEndingIn(three))(fill(0, THREE_END - 72));
+    expect(await damageShown(fs)).toEqual([]);
+    expect((await open(fs)).recovered).toMatchObject({
       hardState: VOTE,
-      lastDurableIndexKnown: 12,
+      entries: { length: 6 },
+      verdicts: [],
     });
-  });
-
-  it.each([
-    ['the term of an empty batch', [], fill(0x5a, START + 14, START + 16), 4],
-    ['the head of a batch', nine, fill(0x5a, START + 8, START + 56), 12],
-    ['zeros that extend from an earlier batch over the head', nine, fill(0, START - 9, START + 72), 12],
-    ['zeros in the place of an earlier batch and the start of the head', nine, fill(0, 160, START + 8), 12],
-  ])('[E14] and the vote counts as lost after %s', async (_, last, damage, lastDurableIndexKnown) => {
-    const { recovered } = await open((await logEndingIn(last))(damage));
-    expect(recovered).toMatchObject({ hasLostMemory: true, lastDurableIndexKnown });
+    const killed = fs.afterKill();
+    const path = `${FOLDER}/${segmentName(1)}`;
+    killed.plant(path, flip(START + 100)(killed.contentOf(path)));
+    expect(await verifyLog(killed, FOLDER)).toMatchObject({ lastIndex: 3, lastDurableIndexKnown: 6 });
   });
 });
-
-it.each([
-  ['a later batch', {}, START],
-  ["a segment's first batch", { segmentBytes: START + 10, sequence: 2 }, 88],
-])(
-  '[E14] an overwritten head of %s is not torn, although it ends in many zeros',
-  async (_, options, start) => {
-    const hardState = { currentTerm: 2, votedFor: 2, commitIndex: 0 };
-    const damaged = await logEndingIn([], { ...options, hardState });
-    for (let at = start; at < start + 72; at++) {
-      const { recovered } = await open(damaged(fill(0xa5, at, at + 8)));
-      expect(recovered.hasLostMemory, `byte ${at - start}`).toBe(true);
-    }
-  },
-);
 
 it.each([
   ['its head', START + 60, { hasLostMemory: true }],
   ['an entry', START + 100, { hardState: VOTE, lastDurableIndexKnown: 4 }],
+  ['its trailer', START + 150, { hardState: VOTE, verdicts: [{ kind: 'corruption' }] }],
 ])('[W8] the last batch is corrupt if the file ends inside %s', async (_, sizeBytes, expected) => {
   const fs = (await logEndingIn([entry(4, 5)]))(() => {});
   const path = `${FOLDER}/${segmentName(1)}`;
@@ -176,46 +194,99 @@ it.each([
   expect((await open(fs)).recovered).toMatchObject(expected);
 });
 
-describe('[W7] a tear needs no repair', () => {
-  async function expectTorn(fs, label = '') {
-    const found = await verifyLog(fs, FOLDER);
-    expect(kindsOf(found), label).toEqual(['tornTail']);
-    expect(found, label).toMatchObject({ lastIndex: 3, lastDurableIndexKnown: 3 });
+it('[W8] zeros that extend from the preceding trailer are not a tear', async () => {
+  const fs = (await logEndingIn(entries({ from: 4, to: 12 }, 5, 200)))(fill(0, START - 10, 1024));
+  expect(await verifyLog(fs, FOLDER)).toMatchObject({
+    hardState: VOTE,
+    lastIndex: 3,
+    lastDurableIndexKnown: 12,
+  });
+});
+
+it.each([
+  ['after a tear', (bytes) => flip(3000)(bytes.fill(0, START + 100)), 3],
+  ['where the next head belongs', flip(THREE_END + 71), 6],
+])('[W7] a flipped bit in unused space raises no alarm %s', async (_, damage, lastIndex) => {
+  const found = await verifyLog((await logEndingIn(three))(damage), FOLDER);
+  expect(found).toMatchObject({
+    verdicts: [{ kind: 'tornTail' }],
+    lastIndex,
+    lastDurableIndexKnown: lastIndex,
+  });
+});
+
+it('[W7] the pieces of a long write end at sector boundaries', () => {
+  const pieces = piecesOf([new Uint8Array(72), new Uint8Array(2 * PIECE_BYTES)], 700);
+  const lengths = pieces.map((piece) => piece.reduce((sum, { length }) => sum + length, 0));
+  expect(lengths).toEqual([PIECE_BYTES - 188, PIECE_BYTES, 260]);
+});
+
+describe.each([
+  ['after a tear', undefined, (bytes) => bytes.fill(0, START + 100), '1:1 2:1 3:1'],
+  ['after the upgrade', '0.11', (bytes) => bytes, '1:1 2:1 3:1 4:5 5:5 6:5'],
+])('%s', (_, emulatedRelease, damage, kept) => {
+  async function killedLog() {
+    const written = createMemoryFileSystem({ emulatedRelease });
+    const { store } = await open(written);
+    await appended(store, batchOf(entries({ from: 1, to: 3 }, 1, 20), EARLIER));
+    await appended(store, batchOf(three, VOTE));
+    await expect.poll(() => newestNoted(written, FOLDER)).toContain(segmentName(2));
+    const fs = createMemoryFileSystem();
+    for (const path of written.paths()) fs.plant(path, written.contentOf(path));
+    const path = `${FOLDER}/${segmentName(1)}`;
+    fs.plant(path, damage(fs.contentOf(path)));
+    return { fs, path };
   }
 
-  it.each([
-    ['without entries', []],
-    ['with entries', [entry(4, 5)]],
-  ])('if it cuts a head %s, also where only one bit is missing', async (_, last) => {
-    for (const hardState of [
-      { ...VOTE, votedFor: 2, commitIndex: 0 },
-      { ...EARLIER, commitIndex: 2 },
-    ]) {
-      const damaged = await logEndingIn(last, { hardState });
-      const used = hardState.commitIndex === 0 ? 49 : 55;
-      for (let cut = 1; cut < used; cut++) await expectTorn(damaged(fill(0, START + cut)), `cut at ${cut}`);
-    }
+  function withFullDisk(fs) {
+    const full = createFaultyFileSystem(fs, { clock: PROCESS_CLOCK });
+    full.setFaults([{ id: 'full', operations: ['write'], effect: { kind: 'error', code: 'ENOSPC' } }]);
+    return full;
+  }
+
+  it('[W7] the log continues in the preallocated segment', async () => {
+    const { fs, path } = await killedLog();
+    const before = fs.contentOf(path);
+    await open(fs);
+    expect(fs.contentOf(path)).toEqual(before);
+    expect(fs.contentOf(`${FOLDER}/${segmentName(2)}`).some(Boolean)).toBe(true);
+    expect(await verifyLog(fs, FOLDER)).toMatchObject({ sound: true, segments: 2 });
   });
 
-  it('if a bit has also flipped in the unused space after it', async () => {
-    const damaged = await logEndingIn(entries({ from: 4, to: 6 }, 5));
-    await expectTorn(damaged((bytes) => flip(3000)(bytes.fill(0, START + 100))));
-  });
+  it.each([true, false])(
+    '[W12] a full disk starts and votes; preallocated segment: %s',
+    async (isPreallocated) => {
+      const { fs } = await killedLog();
+      if (!isPreallocated) await fs.unlink(`${FOLDER}/newest-segments`);
+      const full = withFullDisk(fs);
+      const { store, recovered } = await open(full);
+      expect([described(recovered), store.health().noSpace]).toEqual([kept, true]);
+      const vote = { currentTerm: 9, votedFor: 2, commitIndex: 0 };
+      const written = appended(store, batchOf([entry(recovered.entries.length + 1, 9)], vote));
+      await new Promise((resolve) => store.saveVote(vote, resolve));
+      const restarted = (await open(fs.afterKill())).recovered;
+      expect([described(restarted), restarted.hardState.votedFor, restarted.hasLostMemory]).toEqual([
+        kept,
+        2,
+        false,
+      ]);
 
-  it('if its erasure was interrupted, and the Disk tab agrees', async () => {
-    const fs = (await logEndingIn(entries({ from: 4, to: 6 }, 5)))(fill(0, START, START + 90));
-    await expectTorn(fs);
-    expect(await damageShown(fs)).toEqual(['torn']);
-  });
+      full.setFaults([]);
+      await written;
+      await store.close();
+      expect(await verifyLog(fs, FOLDER)).toMatchObject({
+        sound: true,
+        lastIndex: recovered.entries.length + 1,
+      });
+    },
+  );
+});
 
-  it('if a later piece of a long write lacks only its first, partial sector', async () => {
-    const long = { ...entry(4, 5), data: new Uint8Array(PIECE_BYTES + 2000).fill(7) };
-    const damaged = await logEndingIn([long], { segmentBytes: 2 * PIECE_BYTES });
-    await expectTorn(damaged(fill(0, START + PIECE_BYTES, PIECE_BYTES + 512)));
+it('[W12] a repair on a full disk fails instead of waiting', async () => {
+  const full = createFaultyFileSystem((await logEndingIn(three))(fill(0, START + 100)), {
+    clock: PROCESS_CLOCK,
   });
-
-  it('on the disk of a legacy sandbox, whatever the damage', async () => {
-    const damaged = await logEndingIn([entry(4, 5)], { disk: { tearsAnyBytes: true } });
-    await expectTorn(damaged(flip(START + 100)));
-  });
+  full.setFaults([{ id: 'full', operations: ['write'], effect: { kind: 'error', code: 'ENOSPC' } }]);
+  const options = { fs: full, folder: FOLDER, clock: PROCESS_CLOCK, loseAcknowledged: false };
+  await expect(repairLog(options)).rejects.toMatchObject({ code: 'ENOSPC' });
 });

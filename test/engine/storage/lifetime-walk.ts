@@ -11,6 +11,7 @@ import { readSurvivingLog } from '../../../engine/storage/surviving-log.ts';
 import type { Recovered } from '../../../engine/storage/types.ts';
 import { damaged } from './file-damage.ts';
 import { FOLDER, type Image, Lifetime, logOf, type Model, matchIndexOf, open } from './lifetime.ts';
+import { commandEntry } from './written-commands.ts';
 
 export const LIFETIMES = 10;
 export const DAMAGES_PER_LIFETIME = 4;
@@ -21,6 +22,12 @@ function assertOneOf<Value>(name: string, value: Value, allowed: Value[]): void 
 }
 
 function assertPresentOrReported(recovered: Recovered, model: Model, lacksSnapshot: boolean): void {
+  for (const { index, term, data } of recovered.entries)
+    assert.equal(
+      Buffer.compare(data, commandEntry(index, term, model.salt).data),
+      0,
+      `entry ${index} has changed`,
+    );
   if (model.damage === 'none')
     for (const { kind } of recovered.verdicts)
       assertOneOf('a verdict', kind, ['tornTail', 'leftover', 'folderEmpty']);
@@ -66,23 +73,35 @@ async function check({ fs, model }: Image, random: Random): Promise<void> {
   if (range[1] > range[0]) assert.ok(surviving.damage.length > 0, 'recover reports no damage');
 }
 
-async function emptyImage(): Promise<Image> {
-  const fs = createMemoryFileSystem();
+async function emptyImage(random: Random, emulatedRelease = undefined): Promise<Image> {
+  const fs = createMemoryFileSystem({ emulatedRelease });
   await fs.mkdir(FOLDER);
   const model: Model = {
     logs: [{ terms: [], refetchIndex: 0 }],
     votes: [{ currentTerm: 0, votedFor: 0 }],
     hasLostMemory: [false],
     leader: { term: 1, terms: [], commitIndex: 0 },
+    salt: random.below(2 ** 30),
     damage: 'none',
   };
   return { fs, model, isClosed: false, steps: [] };
 }
 
+/** Returns a directory in log format 1 after a stop or a kill. format-1.test.ts covers its tears. */
+async function oldImage(random: Random): Promise<Image> {
+  const lifetime = new Lifetime(await emptyImage(random, '0.11'), random);
+  await lifetime.serve();
+  const image = random.pick(lifetime.images.filter(({ steps }) => !steps.at(-1).startsWith('power cut')));
+  const fs = createMemoryFileSystem();
+  await fs.mkdir(FOLDER);
+  for (const path of image.fs.paths()) fs.plant(path, image.fs.contentOf(path));
+  return { ...image, fs, steps: [...image.steps, 'upgrade'] };
+}
+
 /** Checks several ends of each lifetime, and continues from one of them. Returns the number of damaged images. */
 export async function checkLifetimes(seed: number, damagesPerLifetime: number): Promise<number> {
   const random = new Random(seed);
-  let image = await emptyImage();
+  let image = await (random.chance(0.25) ? oldImage(random) : emptyImage(random));
   let damagedCount = 0;
   for (let left = LIFETIMES; left > 0; left--) {
     const lifetime = new Lifetime(image, random);

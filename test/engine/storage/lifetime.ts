@@ -8,10 +8,11 @@ import { forgetLoss } from '../../../engine/storage/log/memory-mark.ts';
 import { type OpenedStorage, openStorage } from '../../../engine/storage/open-storage.ts';
 import { readSurvivingLog } from '../../../engine/storage/surviving-log.ts';
 import type { Recovered } from '../../../engine/storage/types.ts';
-import { appended, batchOf, entry } from './log-store-contract.ts';
+import { appended, batchOf } from './log-store-contract.ts';
+import { commandEntry } from './written-commands.ts';
 
 export const FOLDER = '/data';
-const SEGMENT_BYTES = 1024;
+const SEGMENT_BYTES = 2048;
 
 /** Each list holds the last acknowledged value, followed by those of pending writes. Recovery may find any of them. */
 export interface Model {
@@ -20,6 +21,8 @@ export interface Model {
   votes: { currentTerm: number; votedFor: number }[];
   hasLostMemory: boolean[];
   leader: { term: number; terms: number[]; commitIndex: number };
+  /** Selects the command of each entry. */
+  salt: number;
   /** Damage is `new` until a start has completed. It can remain in the files after that. */
   damage: 'none' | 'new' | 'known';
 }
@@ -71,12 +74,13 @@ function submit<Value>(list: Value[], value: Value): () => void {
 }
 
 /** The values in the lists never change, so copies share them. */
-function copyOf({ logs, votes, hasLostMemory, leader, damage }: Model): Model {
+function copyOf({ logs, votes, hasLostMemory, leader, salt, damage }: Model): Model {
   return {
     logs: [...logs],
     votes: [...votes],
     hasLostMemory: [...hasLostMemory],
     leader: { ...leader, terms: [...leader.terms] },
+    salt,
     damage,
   };
 }
@@ -200,11 +204,13 @@ export class Lifetime {
   }
 
   /** Appends the leader's next entries, which truncates any conflicting ones. */
-  #append(dataBytes = this.#random.within([0, 120])): void {
+  #append(): void {
     const firstIndex = this.#matchIndex + 1;
     const terms = this.#leaderTerms(this.#random.within([1, 4]));
     this.#steps.push(`append ${firstIndex} to ${terms.length}`);
-    const entries = terms.slice(firstIndex - 1).map((term, at) => entry(firstIndex + at, term, dataBytes));
+    const entries = terms
+      .slice(firstIndex - 1)
+      .map((term, at) => commandEntry(firstIndex + at, term, this.#model.salt));
     void this.#write({ ...this.#log, terms }, entries);
   }
 
@@ -224,7 +230,7 @@ export class Lifetime {
     void this.#write();
   }
 
-  /** Takes a snapshot, and compacts the log while a write is in flight. That write often begins a segment. */
+  /** Takes a snapshot, and compacts the log while a write is in flight. That write may begin a segment. */
   async #compact(): Promise<void> {
     const { log, snapshots } = this.#storage;
     await this.#lastWrite;
@@ -237,7 +243,7 @@ export class Lifetime {
     this.#stall = new Promise((resolve) => {
       resume = resolve;
     });
-    this.#append(180);
+    this.#append();
     await log.compact(snapshots.compactableIndex);
     this.#crash('compaction');
     resume();

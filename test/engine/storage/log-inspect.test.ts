@@ -137,7 +137,7 @@ describe('verify and repair', () => {
     fs = fs.afterKill();
     const file = (await dump(fs)).filter((record) => record.kind === 'entry').at(-1)?.file ?? '';
     const bytes = fs.contentOf(`${FOLDER}/${file}`) ?? new Uint8Array(0);
-    bytes.fill(0, bytes.findLastIndex((byte) => byte !== 0) - 9);
+    bytes.fill(0, bytes.findLastIndex((byte) => byte !== 0) - 81);
     fs.plant(`${FOLDER}/${file}`, bytes);
     expect((await verifyLog(fs, FOLDER)).verdicts).toMatchObject([{ kind: 'tornTail', file }]);
     expect(
@@ -206,7 +206,7 @@ describe('verify and repair', () => {
     });
     expect(repair).toMatchObject({
       outcome: 'harmless',
-      verdicts: [{ message: expect.stringContaining('contained no entries, so no data was lost') }],
+      verdicts: [{ message: expect.stringContaining('its trailer is intact, so no data was lost') }],
     });
     expect(await verifyLog(disk, FOLDER)).toMatchObject({
       sound: false,

@@ -18,7 +18,7 @@ import { seededRandom } from '../../../engine/storage/files/seeded-random.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
 import { type InspectedRecord, inspectLog, verifyLog } from '../../../engine/storage/log/log-inspect.ts';
 import { LogPager } from '../../../engine/storage/log/log-pager.ts';
-import { segmentName } from '../../../engine/storage/log/segment-format.ts';
+import { segmentName, TRAILER_BYTES } from '../../../engine/storage/log/segment-format.ts';
 import { appended, batchOf, entries, entry } from './log-store-contract.ts';
 
 const FOLDER = '/log';
@@ -60,7 +60,8 @@ function flip(fs: MemoryFileSystem, place: DiskPlace, bit: number): Promise<void
 
 async function dump(fs: MemoryFileSystem): Promise<InspectedRecord[]> {
   const records: InspectedRecord[] = [];
-  for await (const record of inspectLog(fs, FOLDER)) if (record.kind !== 'blank') records.push(record);
+  for await (const record of inspectLog(fs, FOLDER))
+    if (record.kind !== 'blank' && record.kind !== 'trailer') records.push(record);
   return records;
 }
 
@@ -113,7 +114,8 @@ describe('log pages', () => {
       else await overwrite(fs, place, new Uint8Array(below(3000)).fill(below(2) * 72));
       const bad = (await expectPagesEqualDump(fs)).find((record) => record.kind === 'bad');
       const [verdict] = (await verifyLog(fs, FOLDER)).verdicts;
-      if (bad !== undefined) expect(verdict?.kind).toBe(bad.damage === 'torn' ? 'tornTail' : 'corruption');
+      if (bad?.damage === 'torn') expect(verdict?.kind).toBe(bad.copy?.isBatchValid ? undefined : 'tornTail');
+      else if (bad !== undefined) expect(verdict?.kind).toBe('corruption');
       await expectPagesEqualDump((await write([], 65_536, fs)).fs.afterKill());
     },
   );
@@ -168,7 +170,7 @@ describe('log pages', () => {
     const fs = (await write(singles(1, 21))).fs.afterKill();
     const last = (await dump(fs)).at(-1) as InspectedRecord;
     const handle = await fs.open(`${FOLDER}/${last.file}`, 'write');
-    await handle.truncate(last.offsetBytes + last.lengthBytes + 1);
+    await handle.truncate(last.offsetBytes + last.lengthBytes + TRAILER_BYTES + 1);
     await expectPagesEqualDump(fs);
   });
 
@@ -189,6 +191,31 @@ describe('log pages', () => {
     expect((await pager.record(start, true))?.flippedBit).toBeNull();
   });
 
+  it('shows a trailer with its head, and as a record only if it is damaged', async () => {
+    const { fs, pager } = await write(singles(2, 20));
+    const first = (await read(pager, FIRST_ENTRY)).target as DiskPlace;
+    const [head, trailer] = [shifted(first, -72), shifted(first, 44)];
+    const intact = await pager.record(shifted(trailer, 5), false);
+    expect(intact?.record).toMatchObject({ kind: 'batch', ...head });
+    expect(intact?.fields.at(-1)).toMatchObject({
+      label: 'Trailer: repeats the head',
+      offsetBytes: trailer.offsetBytes,
+    });
+    for (const [kind, start] of [
+      ['head', head],
+      ['trailer', trailer],
+    ] as const) {
+      const place = shifted(start, 40);
+      await flip(fs, place, 3);
+      expect(await pager.record(place, false)).toMatchObject({
+        record: { kind: 'bad', damage: 'corrupt', copy: { kind, batchSequence: 2, isBatchValid: true } },
+        flippedBit: { offsetBytes: place.offsetBytes, bit: 3 },
+      });
+      expect((await expectPagesEqualDump(fs)).filter((record) => record.kind === 'entry')).toHaveLength(2);
+      await flip(fs, place, 3);
+    }
+  });
+
   it('reports an incomplete bulk write as torn only if the node is down, with its readable fields', async () => {
     const items = ['a', 'b'].map((key) => ({
       key: byteStringFromText(key),
@@ -201,14 +228,14 @@ describe('log pages', () => {
     });
     const { fs, pager } = await write([[bulk]]);
     const start = (await read(pager, FIRST_ENTRY)).target as DiskPlace;
-    // "@" has one bit set, so its absence alone cannot be distinguished from a flipped bit. [W8]
+    // "@" has one bit set.
     await overwrite(fs, shifted(start, bulk.frameBytes - 1), new Uint8Array(1));
     expect(await pager.record(start, false)).toMatchObject({
       record: { damage: 'corrupt' },
       flippedBit: { bit: 6 },
     });
     for (const missing of [2, 4]) {
-      await overwrite(fs, shifted(start, bulk.frameBytes - missing), new Uint8Array(missing));
+      await overwrite(fs, shifted(start, bulk.frameBytes - missing), new Uint8Array(missing + TRAILER_BYTES));
       expect((await pager.record(start, true))?.record).toMatchObject({ damage: 'writing' });
       const detail = await pager.record(start, false);
       expect(detail).toMatchObject({ record: { damage: 'torn', index: 1 }, flippedBit: null });

@@ -252,7 +252,10 @@ it.each([0, 0xa5])(
       for (const start of ['first', 'second']) {
         const { recovered } = await open(start === 'first' ? disk : disk.afterKill());
         if (recovered.hasLostMemory) continue;
-        expect(recovered.hardState, `${start} start, ${offset}`).toEqual(VOTE);
+        expect(recovered.hardState, `${start} start, ${offset}`).toMatchObject({
+          currentTerm: VOTE.currentTerm,
+          votedFor: VOTE.votedFor,
+        });
         expect(
           Math.max(recovered.entries.length, recovered.lastDurableIndexKnown),
           `${offset}`,

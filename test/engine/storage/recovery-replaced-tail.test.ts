@@ -7,7 +7,7 @@ import {
   type MemoryFileSystem,
 } from '../../../engine/storage/files/memory-file-system.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
-import { segmentName } from '../../../engine/storage/log/segment-format.ts';
+import { BATCH_HEAD_BYTES, segmentName } from '../../../engine/storage/log/segment-format.ts';
 import { appended, batchOf, entries } from './log-store-contract.ts';
 
 const FOLDER = '/log';
@@ -48,7 +48,7 @@ it.each([
   await appended(store, batchOf([], { currentTerm: 4, votedFor: 0, commitIndex: lastIndex }));
   const disk = fs.afterKill();
   const bytes = disk.contentOf(PATH) ?? new Uint8Array(0);
-  bytes[hole + 1] = (bytes[hole + 1] ?? 0) ^ 0xff;
+  bytes[hole + BATCH_HEAD_BYTES + 1] ^= 0xff;
   disk.plant(PATH, bytes);
 
   const { recovered } = await open(disk);

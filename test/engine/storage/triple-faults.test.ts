@@ -5,9 +5,10 @@ import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { createMemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
 import {
-  BATCH_HEAD_BYTES,
+  emptyBatchBytes,
   SEGMENT_HEADER_BYTES,
   segmentName,
+  TRAILER_BYTES,
 } from '../../../engine/storage/log/segment-format.ts';
 import { appended, batchOf, described, entries, entry } from './log-store-contract.ts';
 
@@ -26,10 +27,13 @@ function open(fs, snapshot = undefined) {
 
 const usedBytes = (fs) => fs.contentOf(FIRST_SEGMENT).findLastIndex((byte) => byte !== 0) + 1;
 
-/** Kills the node and zeroes the four bytes before `end` in its first segment. */
+/** Kills the node and zeroes the last four bytes of the entries in the batch that ends at `end`. */
 function killAndDamage(fs, end) {
   const copy = fs.afterKill();
-  copy.plant(FIRST_SEGMENT, copy.contentOf(FIRST_SEGMENT).fill(0, end - 4, end));
+  copy.plant(
+    FIRST_SEGMENT,
+    copy.contentOf(FIRST_SEGMENT).fill(0, end - TRAILER_BYTES - 4, end - TRAILER_BYTES),
+  );
   return copy;
 }
 
@@ -64,7 +68,7 @@ it('acknowledged entries are dropped if damage hid a conflict with an interrupte
   const first = await open(fs);
   // The second segment begins exactly at the snapshot's index, with a stale entry whose term is at least the snapshot's.
   // Release 0.10.3 and earlier also continued in such a segment without that entry.
-  const dataBytes = 1024 - SEGMENT_HEADER_BYTES - 2 * BATCH_HEAD_BYTES - 5 * 24;
+  const dataBytes = 1024 - SEGMENT_HEADER_BYTES - 2 * emptyBatchBytes(2) - 5 * 24;
   const stale = [...entries({ from: 1, to: 4 }, 7, 0), entry(5, 7, dataBytes)];
   await appended(first.store, batchOf(stale, { currentTerm: 9, votedFor: 2, commitIndex: 4 }));
   await appended(first.store, batchOf([entry(6, 9)]));

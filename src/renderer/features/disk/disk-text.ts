@@ -12,6 +12,8 @@ export const DAMAGE_LABELS: Record<DiskDamage, string> = {
 export function recordTitle(record: DiskRecord): string {
   if (record.kind === 'segmentHeader') return `Header of segment ${count(record.sequence)}`;
   if (record.kind === 'batch') return `Head of batch ${count(record.batchSequence)}`;
+  if (record.kind === 'bad' && record.copy)
+    return `${record.copy.kind === 'head' ? 'Head' : 'Trailer'} of batch ${count(record.copy.batchSequence)}`;
   return record.index === null ? 'Record' : `Entry ${count(record.index)}`;
 }
 

@@ -36,6 +36,12 @@ export function RecordBytes({ name, detail, onNavigate }: RecordBytesProps) {
       </div>
       <p className={isDamaged ? 'font-medium text-bad' : 'text-dim'}>{verdictOf(detail)}</p>
       <FlippedBit detail={detail} />
+      {isDamaged && record.copy?.isBatchValid ? (
+        <p>
+          The batch is valid, because its entries and its {record.copy.kind === 'head' ? 'trailer' : 'head'}{' '}
+          are intact.
+        </p>
+      ) : null}
       <dl className="disk-fields">
         {fields.map((field) => (
           <Field
