@@ -199,6 +199,7 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
       if (COMMAND_TABLE[command.type].isClient && !readsOnly(command)) mustBePermitted(source);
       return panelConsole.perform(command);
     }),
+    'console:watches': () => watches.list(),
     ...keys,
     'keys:write': (asked) => keys['keys:write'](mustBePermitted(asked)),
     'keys:delete': (asked) => keys['keys:delete'](mustBePermitted(asked)),

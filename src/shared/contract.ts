@@ -170,6 +170,8 @@ export interface Calls {
   command: [{ command: ConsoleCommand } & Permitted & Confirmed, ConsoleReply];
   /** Parses the line and performs it like `command`. */
   'console:execute': [{ line: string } & Permitted & Confirmed, ConsoleReply];
+  /** The console's active watches, which outlive a page. `subject` describes the watched keys. */
+  'console:watches': [undefined, readonly { watchId: number; subject: string }[]];
   /**
    * In the order of keys. `filter`: how keys begin, or a pattern (see PATTERN_CHARACTERS). `after`: the last key of the page
    * before, or any other.
@@ -179,12 +181,15 @@ export interface Calls {
   'keys:read': [{ key: ByteString; nodeId: NodeId | null }, KeyRecord | null];
   /** Each node's copy of a key. A `key` of null selects the last key that the user wrote; without one, the result is null. */
   'keys:copies': [{ key: ByteString | null }, KeyCopies | null];
-  /** Only if the key has this revision (0: there is none); `value` null deletes it. `ttlMs` null removes the TTL, and omitting it keeps the TTL. */
+  /**
+   * Writes only if the key has this revision (0: it is missing), or with a null `revision` if it exists. A null `value` deletes
+   * the key, and omitting it keeps the value. A null `ttlMs` removes the TTL, and omitting it keeps the TTL.
+   */
   'keys:write': [
     {
       key: ByteString;
-      value: StoredBytes | null;
-      revision: number;
+      value?: StoredBytes | null | undefined;
+      revision: number | null;
       ttlMs?: number | null | undefined;
     } & Permitted,
     { written: boolean },
@@ -211,10 +216,10 @@ export interface Calls {
   ];
   /**
    * How many keys are written, how many of them were there before, and the first few of these. `from`: what a restore of the
-   * same file had reached when it ended early, which is left out now.
+   * same file had reached when it ended early, which is left out now. `checkId` is the `id` of the file's `restore:check`.
    */
   'restore:write': [
-    { id: string; text: string | null; from: RestorePoint | null } & Permitted,
+    { id: string; checkId?: string | undefined; text: string | null; from: RestorePoint | null } & Permitted,
     {
       keys: number;
       replaced: number;

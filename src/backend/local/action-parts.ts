@@ -37,6 +37,7 @@ export interface ActionParts {
   steps: StepMode;
   experiment: KillLeader;
   panelConsole: PanelConsole;
+  watches: ConsoleWatches;
   lessons: LessonRunner;
   typed: TypedLines;
   keys: KeyBrowser;
@@ -102,6 +103,7 @@ export function createActionParts(context: Context): ActionParts {
     demoLoad,
     steps,
     panelConsole,
+    watches,
     experiment,
     lessons: createLessons(context, { changes, workload, panelConsole, steps }),
     typed: new TypedLines({ panelConsole, tape, supervisor, engine: cluster.folder.engine }),
