@@ -254,6 +254,9 @@ module.exports = {
       dependencyTypes: ['local'],
       pathNot: ['engine', 'package.json'].map(at),
     }),
+    forbid('the meaning of old lines is frozen', '^src/shared/legacy/(words|grammar|json-request)-v1', {
+      path: at('src/shared/console'),
+    }),
     forbid('no cycles, even of types', '^(engine|src)/', { circular: true }),
     {
       ...forbid('no cycles between features', '^src/renderer/features/[^/]+$', { circular: true }),

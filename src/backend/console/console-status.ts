@@ -4,6 +4,7 @@ import { profileOf, reports } from '../../../engine/protocol/control/engine-prof
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { entriesBehind } from '../../analysis/model/lag.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import {
@@ -19,10 +20,9 @@ export function statusLines(view: ClusterView): ConsoleLine[] {
   const leader = leaderOf(view) ?? followedLeader(view);
   const term = leader?.status?.raft.role === 'leader' ? ` in term ${leader.status.raft.currentTerm}` : '';
   const up = view.nodes.filter(isResponsive).length;
+  const running = `${up} of ${counted(view.nodes.length, 'node')} ${up === 1 ? 'is' : 'are'} running`;
   const head =
-    leader === null
-      ? `No leader; ${up} of ${view.nodes.length} nodes are running`
-      : `${nameOf(leader.process)} is the leader${term}; ${up} of ${view.nodes.length} nodes are running`;
+    leader === null ? `No leader; ${running}` : `${nameOf(leader.process)} is the leader${term}; ${running}`;
   return [{ tone: 'note', text: head }, ...view.nodes.map(statusLine)];
 }
 

@@ -28,6 +28,7 @@ export interface ConsoleWatchesOptions {
 
 interface Running {
   watch: Watch;
+  subject: string;
   waiting: ConsoleLine[];
   /** Set when no more events arrive. The last waiting line then states why. */
   hasEnded: boolean;
@@ -59,7 +60,13 @@ export class ConsoleWatches {
       fromRevision: fromRevision ?? undefined,
     });
     const watchId = this.#nextId++;
-    const running: Running = { watch, waiting: [], hasEnded: false, timer: null };
+    const running: Running = {
+      watch,
+      subject: subjectOf(command),
+      waiting: [],
+      hasEnded: false,
+      timer: null,
+    };
     this.#running.set(watchId, running);
     try {
       const from = await Promise.race([watch.started, sleep(START_MS_MAX, { ref: false }).then(() => null)]);
@@ -72,6 +79,10 @@ export class ConsoleWatches {
       const isClosed = error instanceof ClientError && error.code === 'CLOSED';
       throw isClosed ? new Error('The watch was canceled before it started.') : error;
     }
+  }
+
+  list(): { watchId: number; subject: string }[] {
+    return Array.from(this.#running, ([watchId, { subject }]) => ({ watchId, subject }));
   }
 
   /** Returns an ID under which a pending request reports its result. */
@@ -140,6 +151,11 @@ export class ConsoleWatches {
     else if (running.waiting.length > 0) this.#schedule(watchId, running);
     this.#options.onLines(watchId, lines, isLast);
   }
+}
+
+/** Describes the keys of a watch. */
+export function subjectOf({ key, prefix }: Extract<ConsoleCommand, { type: 'watch' }>): string {
+  return key ?? (prefix === null ? `every key except ${APP_PREFIX}*` : `${prefix}*`);
 }
 
 function fellBehind(revision: number): ConsoleLine {

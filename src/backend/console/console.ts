@@ -16,6 +16,7 @@ import {
   type SteppingCommand,
 } from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
+import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
 import { NOT_WHEN_ATTACHED } from '../../shared/console/refusal.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
@@ -25,7 +26,7 @@ import type { Answer } from './console-keys.ts';
 import { isKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
 import { answerRedisCommand } from './console-redis.ts';
 import { memberLines, statusLines } from './console-status.ts';
-import type { ConsoleWatches } from './console-watches.ts';
+import { type ConsoleWatches, subjectOf } from './console-watches.ts';
 import { needlessStart, performLine, replyTo, succeeded } from './replies.ts';
 import { trackKeyCommand, trackRedisCommand } from './tracked-commands.ts';
 import type { WriteTracker } from './write-tracker.ts';
@@ -63,7 +64,7 @@ export class PanelConsole {
 
   /** Parses and performs a line of a lesson. */
   execute(line: string): Promise<ConsoleReply> {
-    return performLine(line, async (command) => {
+    return performLine(parseConsoleLine(line), async (command) => {
       const needless = needlessStart(command, this.#options.view());
       if (needless !== null) return needless;
       const isLinkFault = command.type === 'partition' || command.type === 'link';
@@ -93,8 +94,7 @@ export class PanelConsole {
 
   async #watch(command: Extract<ConsoleCommand, { type: 'watch' }>): Promise<ConsoleReply> {
     const { watchId, from } = await this.#options.watches.begin(command);
-    const what =
-      command.key ?? (command.prefix === null ? 'every key except quorumlab:*' : `${command.prefix}*`);
+    const what = subjectOf(command);
     const since = from === null ? 'waiting for a leader' : `from revision ${from}`;
     const star = what.endsWith('**')
       ? '. The trailing * of the prefix is literal; omit it to watch more keys'

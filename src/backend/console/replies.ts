@@ -5,7 +5,8 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { keywordAsKeyHint, punctuationHint } from '../../shared/console/dialects.ts';
-import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import type { ParsedLine } from '../../shared/console/grammar.ts';
+import { parseTypedLine } from '../../shared/console/guards/typed-line.ts';
 import { modeRefusalOf } from '../../shared/console/refusal.ts';
 import type { Confirmed, ConsoleReply, Permitted } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
@@ -21,7 +22,7 @@ export function commandHandlers(perform: Perform): CallHandlers<'command' | 'con
   return {
     command: ({ command, ...source }) => perform(command, source),
     'console:execute': (source) =>
-      performLine(source.line, async (command) => {
+      performLine(parseTypedLine(source.line), async (command) => {
         const reply = await perform(command, source);
         const text = keywordAsKeyHint(command) ?? punctuationHint(source.line, command);
         if (text === null) return reply;
@@ -35,10 +36,9 @@ export function commandHandlers(perform: Perform): CallHandlers<'command' | 'con
 }
 
 export async function performLine(
-  line: string,
+  parsed: ParsedLine,
   perform: (command: ConsoleCommand) => Promise<ConsoleReply>,
 ): Promise<ConsoleReply> {
-  const parsed = parseConsoleLine(line);
   if (!parsed.ok) return failed('SYNTAX', parsed.message);
   return parsed.command === null ? succeeded([]) : perform(parsed.command);
 }

@@ -3,7 +3,7 @@ import { namesSession } from '../../../engine/client/options.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import type { TransactionRequest } from '../../../engine/protocol/json-lines/client-operation.ts';
-import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { parseTypedLine } from '../../shared/console/guards/typed-line.ts';
 import { splitWords } from '../../shared/console/line.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { lineAt, parseJsonDocument } from '../common/json-document.ts';
@@ -22,7 +22,7 @@ export function parseTransaction(text: string): JsonText | TransactionRequest {
   // A file whose lines end with CR alone has no line feed.
   const lines = text.includes('\n') ? text : text.replaceAll('\r', '\n');
   const source = `txn\n${lines.replace(LEADING_TXN, '')}`;
-  const parsed = parseConsoleLine(source);
+  const parsed = parseTypedLine(source);
   if (parsed.ok) {
     if (parsed.command?.type === 'txn') return parsed.command.request;
     throw new UsageError('invalid transaction: expected "if … then … else …" or a JSON object');
@@ -57,7 +57,7 @@ function commentThatFails(source: string, position: number): string | null {
   const candidates = words.filter(({ text, quoted }) => !quoted && COMMENT.test(text));
   for (const word of candidates.slice(0, 2)) {
     const cut = start + word.start;
-    const without = parseConsoleLine(source.slice(0, cut) + source.slice(end));
+    const without = parseTypedLine(source.slice(0, cut) + source.slice(end));
     if (without.ok || (without.position ?? 0) > cut) return source.slice(cut, end).trimEnd();
   }
   return null;

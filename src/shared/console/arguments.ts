@@ -51,8 +51,10 @@ export function splitOptions<Table extends OptionTable>(
       wrongArguments(help, `Unknown option ${written}.`);
     let given = equals < 0 ? '' : word.text.slice(equals + 1);
     if (equals < 0 && option.takes !== undefined) {
-      position += 1;
-      given = words[position]?.text ?? '';
+      const texts = words.slice(position + 1, position + 1 + (option.wordsMax ?? 1)).map(({ text }) => text);
+      while (texts.length > 1 && option.read(texts.join(' ')) === null) texts.pop();
+      position += texts.length;
+      given = texts.join(' ');
     }
     options[name] =
       option.read(given) ??

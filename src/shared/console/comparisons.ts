@@ -32,19 +32,6 @@ export function withLegacyComparisons(command: ConsoleCommand): ConsoleCommand {
   return { ...command, request };
 }
 
-/** Returns whether `withLegacyComparisons` changes what the command does. */
-export function dependsOnComparisons(command: ConsoleCommand): boolean {
-  if (command.type === 'at') return dependsOnComparisons(command.command);
-  if (command.type === 'operations') return command.operations.some(matchesJson);
-  if (command.type !== 'txn') return false;
-  const { compare = [], success = [], failure = [] } = command.request;
-  return compare.some(isOrdering) || [...compare, ...success, ...failure].some(matchesJson);
-}
-
-function matchesJson(part: TransactionOperation | TransactionCondition): boolean {
-  return 'orJson' in part && part.orJson === true;
-}
-
 function isOrdering(condition: TransactionCondition): boolean {
   return 'value' in condition && (condition.op === '<' || condition.op === '>');
 }

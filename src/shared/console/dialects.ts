@@ -1,13 +1,13 @@
 // Parses the forms of redis-cli and etcdctl. The name of a command and the shape of its arguments select them.
 import { refuse } from './arguments.ts';
-import { isOpeningBracket } from './brackets.ts';
+import { isOpeningBracket, startsLikeJson } from './brackets.ts';
 import type { CommandHelp, ConsoleCommand } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { findCommand } from './commands.ts';
 import { NO_OPEN_TRANSACTION, NO_TABLES } from './equivalents.ts';
 import { parseJsonBatch } from './json-request.ts';
 import { parseOperationCommand, rejectBulkOptions } from './key-grammar.ts';
-import { malformedJson, splitWords, type Word, withoutPrefixes } from './line.ts';
+import { excerpt, malformedJson, splitWords, type Word, withoutPrefixes } from './line.ts';
 import { optionArguments, SET_OPTIONS } from './options.ts';
 import { parseRedisCommand, REDIS_HELP } from './redis-grammar.ts';
 
@@ -88,6 +88,10 @@ function parseBulkDialect(help: CommandHelp, name: string, words: readonly Word[
   if (words.length === 1 && first.isJson) return parseJsonBatch(first.text);
   if (words.length === 1 && !first.quoted && isOpeningBracket(first.text[0]))
     refuse(malformedJson(first.text));
+  if (words.length === 1 && first.quoted && startsLikeJson(first.text, 0))
+    refuse(
+      `The quotes make ${excerpt(first.text)} one key without a value. Remove them to set a JSON batch.`,
+    );
   // As in Redis, the first of several arguments of MSET is a key.
   if (first.isJson && name !== 'mset') return null;
   return parseRedisCommand('mset', words);

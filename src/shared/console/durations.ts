@@ -14,11 +14,22 @@ export function unitMs(name: string): number | null {
   return Object.entries(UNITS_MS).find(([unit]) => UNIT_NAMES[unit]?.test(name))?.[1] ?? null;
 }
 
-/** `500ms`, `30s`, `2min`, `1.5h`: whole milliseconds, at least one. Null for anything else. */
+/** A number and its unit. As in printed durations, milliseconds may have grouped digits, and a space may precede the unit. */
+const TERM =
+  /((?:[1-9]\d{0,2}(?:,\d{3}){1,5}(?=\s?ms)|\d{1,20})(?:\.\d{1,20})?)\s?([a-z]{1,12})(?:\s(?=\d))?/gy;
+
+/** Parses `500ms`, `1.5h`, `1h30m` or `2 min 5 s` into whole milliseconds, at least one. Returns null for other text. */
 export function parseDuration(text: string): number | null {
-  const match = /^(\d+(?:\.\d+)?)([a-z]+)$/.exec(text);
-  const ms = match === null ? 0 : Math.round(Number(match[1]) * (unitMs(match[2] ?? '') ?? 0));
-  return Number.isSafeInteger(ms) && ms >= 1 ? ms : null;
+  let [sum, length, previousUnit] = [0, 0, Infinity];
+  for (const [term, amount = '', name = ''] of text.matchAll(TERM)) {
+    const unit = unitMs(name);
+    if (unit === null || unit >= previousUnit) return null;
+    sum += Number(amount.replaceAll(',', '')) * unit;
+    length += term.length;
+    previousUnit = unit;
+  }
+  const ms = Math.round(sum);
+  return length === text.length && Number.isSafeInteger(ms) && ms >= 1 ? ms : null;
 }
 
 /** Two units at most: `1h 5m`, `1.2s`, `30ms`. */

@@ -55,7 +55,7 @@ export type ParsedLine =
   | { ok: true; command: ConsoleCommand | null }
   | { ok: false; message: string; position?: number };
 
-/** Parses a line of the prompt, a lesson or a link, or the input of `quorumlab txn`. */
+/** Parses a stored line, as of a lesson or a link. For new input, `parseTypedLine` adds the guards. */
 export function parseConsoleLine(line: string): ParsedLine {
   // The semicolons of a transaction do not count against the limit.
   const words = splitWords(line, 2 * WORDS_MAX + 1);
@@ -136,7 +136,7 @@ function checkWord({ text, quoted, error }: Word, typed: string): void {
 }
 
 /** Parses the words of a command that is in the console's own form. Throws a Refusal. */
-export function parseOwnForm([first, ...rest]: readonly Word[]): ConsoleCommand {
+function parseOwnForm([first, ...rest]: readonly Word[]): ConsoleCommand {
   const name = first?.text ?? '';
   return parseCommand(findCommand(name) ?? refuse(unknownCommand(name)), rest);
 }

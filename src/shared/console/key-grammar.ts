@@ -22,17 +22,18 @@ import { matchingJson } from './comparisons.ts';
 import { longDashRefusal } from './copy-damage.ts';
 import { parseDuration } from './durations.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
-import type { Word } from './line.ts';
+import { excerpt, type Word } from './line.ts';
 import {
   CAS_OPTIONS,
   DURATION,
+  flagOf,
   SCAN_LIMIT_DEFAULT,
   SCAN_OPTIONS,
   SET_OPTIONS,
   type ValuesOf,
   WATCH_OPTIONS,
 } from './options.ts';
-import { CLI_SYNTAX, CONDITION, isSyntax, shownKey } from './quoting.ts';
+import { CLI_SYNTAX, CONDITION, isSyntax, shownKey, shownValue } from './quoting.ts';
 
 const INT64_CHARS_MAX = String(-(2n ** 63n)).length;
 /** The operations of a line are sent concurrently. */
@@ -80,10 +81,8 @@ function parseOperations(
       return [accepted(help, casOperation(key as string, values, options))];
     }
     case 'expire':
-      checkCount(help, words, 2, 2);
-      return [
-        { command: 'expire', key: textOf(help, words[0]), ttlMs: durationOf(help, textOf(help, words[1])) },
-      ];
+      checkCount(help, words, 2, Infinity);
+      return [{ command: 'expire', key: textOf(help, words[0]), ttlMs: durationOf(help, words.slice(1)) }];
     default:
       return wrongArguments(help, `${name} is not a key operation.`);
   }
@@ -164,11 +163,22 @@ const OPTION_OF_REDIS = /^(?:[EP]X(?:AT)?|[NX]X|KEEPTTL|GET)$/i;
 function parseSet(help: CommandHelp, words: readonly Word[]): TransactionOperation {
   // The key and the value come first: either may look like an option.
   const { plain, options } = splitOptions(help, words.slice(2), SET_OPTIONS);
+  if (plain.length > 0 && isSetOption(words[1])) wrongArguments(help, missingValue(words[1]));
   if (OPTION_OF_REDIS.test(plain[0]?.text ?? ''))
     wrongArguments(help, 'Options start with --, as in --ttl 30s. Quote a value that contains spaces.');
   if (plain.length > 0) wrongArguments(help, 'Quote a value that contains spaces.');
   checkCount(help, words, 2, Infinity);
   return accepted(help, setOperation(textOf(help, words[0]), textOf(help, words[1]), options));
+}
+
+/** Returns whether the word is an option of `set` without quotes. */
+export function isSetOption(word: Word | undefined): word is Word {
+  const name = word?.quoted === false ? word.text.split('=', 1)[0]?.toLowerCase() : undefined;
+  return Object.keys(SET_OPTIONS).some((option) => flagOf(option) === name);
+}
+
+export function missingValue(option: Word): string {
+  return `The value is missing before ${excerpt(option.text)}. Add it, or use "expire" to change only the TTL. If ${excerpt(option.text)} is the value, put it in quotes.`;
 }
 
 function accepted<Operation>(help: CommandHelp, operation: Operation | string): Operation {
@@ -200,7 +210,9 @@ export function casOperation(
   return { command: 'cas', key, expected, value: values.at(-1) ?? null, ...matchingJson(expected) };
 }
 
-function durationOf(help: CommandHelp, given: string): number {
+/** A duration may have several words, as `1h 5m` has. */
+function durationOf(help: CommandHelp, words: readonly Word[]): number {
+  const given = words.map(({ text }) => text).join(' ');
   return parseDuration(given) ?? wrongArguments(help, `"${given}" is not ${DURATION}.`);
 }
 
@@ -216,8 +228,16 @@ export function rejectBulkOptions(help: CommandHelp, words: readonly Word[]): vo
 }
 
 function pairOf(help: CommandHelp, word: Word): { key: string; value: string } {
-  if (word.equals < 1) wrongArguments(help, `Invalid pair "${word.text}": expected key=value.`);
+  if (word.equals < 1) wrongArguments(help, invalidPair(word));
   return { key: word.text.slice(0, word.equals), value: word.text.slice(word.equals + 1) };
+}
+
+function invalidPair({ text, quoted, equals, isJson }: Word): string {
+  if (equals === 0 || isJson) return `Invalid pair "${excerpt(text)}": expected key=value.`;
+  const at = text.indexOf('=');
+  if (!quoted || at < 1) return `The key "${excerpt(text)}" has no value: expected key=value.`;
+  const pair = `${shownKey(text.slice(0, at))}=${shownValue(text.slice(at + 1))}`;
+  return `The quotes around "${excerpt(text)}" make it one key without a value. Quote only the value, as in ${excerpt(pair)}.`;
 }
 
 export function parseScan(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
@@ -332,10 +352,21 @@ function conditionOf(help: CommandHelp, words: readonly Word[]): TransactionCond
     return { key, op, ...operandOf(last, op) };
   }
   const written = words.map((part) => part.text).join(' ');
-  return wrongArguments(
-    help,
-    `Invalid condition "${written}": expected k = v, k exists, k missing or k revision = 12.`,
-  );
+  return wrongArguments(help, `Invalid condition "${written}": ${conditionAdvice(words)}.`);
+}
+
+function conditionAdvice(words: readonly Word[]): string {
+  const syntax = words.map(({ text, quoted }) => (quoted ? '_' : text)).join(' ');
+  const [operator] = /[<>]=|<>|[!=]?=|[<>]/.exec(syntax) ?? [];
+  if (operator === '<>') return 'there is no <>. Use !=';
+  if (operator === '>=' || operator === '<=') {
+    const [strict, opposite, bound] = operator === '>=' ? ['>', '<', 4] : ['<', '>', 6];
+    return `there is no ${operator}. For an integer, write k ${strict} ${bound} instead of k ${operator} 5. Otherwise use ${opposite} and exchange the operations of "then" and "else"`;
+  }
+  if (operator !== undefined && syntax.endsWith(` ${operator}`))
+    return `the value after ${operator} is missing. Write "" for empty text, or nil for a missing key`;
+  if (operator !== undefined && !syntax.split(' ').includes(operator)) return `put spaces around ${operator}`;
+  return 'expected k = v, k exists, k missing or k revision = 12';
 }
 
 function operandOf({ text, quoted }: Word, op: string): { value: ClientValue; orJson?: boolean } {

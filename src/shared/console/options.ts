@@ -8,6 +8,8 @@ export interface OptionHelp<Value = unknown> {
   /** For errors: `a whole number from 1 to 1000`. */
   expects?: string;
   choices?: readonly string[];
+  /** The number of console words that the value may have, as `1 h 5 min` has four. The default is 1. */
+  wordsMax?: number;
   about: string;
   /** Null for a text that is none. */
   read(text: string): Value | null;
@@ -52,6 +54,7 @@ export const SET_OPTIONS = {
   ttl: {
     takes: 'duration',
     expects: DURATION,
+    wordsMax: 10,
     about: `expire the key after ${DURATION}`,
     read: parseDuration,
   },

@@ -6,17 +6,25 @@ import type { ReplyValue } from '../../../engine/protocol/json-lines/client-valu
 import { findCommand } from './commands.ts';
 import { curlyQuoteIn, longDashRefusal } from './copy-damage.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
+import { isGarbledPath } from './windows-paths.ts';
 
-/** The console does not read these escapes of JSON, because they are common in Windows paths. */
-const UNREAD_ESCAPES: Readonly<Record<string, string>> = { '\\b': '\\u0008', '\\f': '\\u000c' };
+/** The escapes of JSON that can also be a separator of a Windows path and the letter after it. */
+const UNICODE_ESCAPES: Readonly<Record<string, string>> = {
+  '\\b': '\\u0008',
+  '\\f': '\\u000c',
+  '\\n': '\\u000a',
+  '\\r': '\\u000d',
+  '\\t': '\\u0009',
+};
 
 export function shownValue(value: ReplyValue): string {
   if (value instanceof Uint8Array) return bytesText(value);
   if (value instanceof JsonText) return escapeInvisible(value.text);
-  const json = JSON.stringify(value);
-  return escapeInvisible(
-    /[\b\f]/.test(String(value)) ? json.replace(/\\./g, (found) => UNREAD_ESCAPES[found] ?? found) : json,
-  );
+  const json = escapeInvisible(JSON.stringify(value));
+  // The console has no \b and \f, and rejects the other escapes in text that looks like a path.
+  const isAmbiguous =
+    typeof value === 'string' && (/[\b\f]/.test(value) || isGarbledPath(json.slice(1, -1), 'nrt'));
+  return isAmbiguous ? json.replace(/\\./g, (found) => UNICODE_ESCAPES[found] ?? found) : json;
 }
 
 const HEX_DIGITS = '0123456789abcdef';

@@ -11,6 +11,7 @@ import { type ExpiryUnit, parseSetOptions } from '../../../engine/protocol/redis
 import { refuse, wrongArguments } from './arguments.ts';
 import type { CommandHelp, ConsoleCommand } from './command.ts';
 import { findCommand } from './commands.ts';
+import { parseDuration } from './durations.ts';
 import { parseOperationCommand } from './key-grammar.ts';
 import type { Word } from './line.ts';
 import { SCAN_LIMIT_DEFAULT } from './options.ts';
@@ -107,7 +108,9 @@ export function parseRedisCommand(name: string, words: readonly Word[]): Console
   if (!fits) return null;
   if (name === 'set') return args.length > 2 ? set(args, help) : null;
   if (name === 'scan') return scan(args);
-  if (name === 'expire' && INTEGER.test(args[1] ?? '')) return expire('seconds')(args, help, words);
+  const hasUnit = name === 'expire' && parseDuration(args.slice(1).join(' ')) !== null;
+  if (name === 'expire' && !hasUnit && INTEGER.test(args[1] ?? ''))
+    return expire('seconds')(args, help, words);
   // A key=value pair or a semicolon indicates a mistake in the console's own form.
   const isOwnForm = words.some(
     ({ text, quoted }, at) => !quoted && (text.endsWith(';') || (at % 2 === 0 && text.includes('='))),

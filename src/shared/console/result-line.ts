@@ -4,6 +4,7 @@ import type { TransactionOperation } from '../../../engine/protocol/json-lines/c
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { counted } from '../../analysis/model/counted.ts';
 import { describeDuration } from './durations.ts';
 
 /** A note says that there was nothing to read, or that nothing was done. `operation`: what was asked for, if that is known. */
@@ -17,7 +18,7 @@ export function resultLine(
   if (success === true && operation?.command === 'set' && operation.returnPrevious) {
     return { tone: 'value', text: value === null ? '(nil)' : shown(value) };
   }
-  if (success === true) return { tone: 'ok', text: count === null ? 'OK' : `OK, ${count} keys` };
+  if (success === true) return { tone: 'ok', text: count === null ? 'OK' : `OK, ${counted(count, 'key')}` };
   if (success === false) {
     const isThere = revision !== null || count !== null;
     const why = isThere ? 'the existing data is unchanged' : 'the key does not exist';

@@ -1,15 +1,21 @@
 // Converts the console lines of lessons in format 1, links in versions 1 and 2, and work in version 1. It converts word by word
-// and leaves most words as they are, so that a variable such as `$leader` remains.
+// and leaves most words as they are, so that a variable such as `$leader` remains. Only words-v1.ts and grammar-v1.ts decide
+// what a line meant. The current console is used only to write a known text.
 import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
-import { Refusal } from '../console/arguments.ts';
 import { Brackets, isOpeningBracket } from '../console/brackets.ts';
-import { dependsOnComparisons } from '../console/comparisons.ts';
 import { curlyQuoteIn, longDashRefusal } from '../console/copy-damage.ts';
-import { parseConsoleLine, parseOwnForm } from '../console/grammar.ts';
 import { splitWords } from '../console/line.ts';
-import { CLI_SYNTAX, shownValue } from '../console/quoting.ts';
-import { upgradeJsonRequest } from './json-request-v1.ts';
-import { BULK_SET, type OldWord, splitOldWords, splitSemicolons, TRANSACTION } from './words-v1.ts';
+import { shownValue } from '../console/quoting.ts';
+import { comparesTypes, hasSeveralRequests, isOwnForm } from './grammar-v1.ts';
+import { jsonComparesTypes, upgradeJsonRequest } from './json-request-v1.ts';
+import {
+  BULK_SET,
+  hasCurlyQuote,
+  type OldWord,
+  splitOldWords,
+  splitSemicolons,
+  TRANSACTION,
+} from './words-v1.ts';
 
 /** Gave a line the escapes \x and \u, and made a command with several keys atomic. */
 const EXACT = /^\s*exact\s+(?=\S)/i;
@@ -28,29 +34,29 @@ export function upgradeLine(written: string): string {
   const nameAt = first.text.toLowerCase() === 'at' ? 2 : 0;
   const start = words[nameAt]?.start ?? line.length;
   const prefix = joined(line, withCommands(words.slice(0, nameAt)));
-  const own = withCommands(words.slice(nameAt));
+  if (line[start] === '{') {
+    const request = upgradeJsonRequest(line.slice(start));
+    return `${jsonComparesTypes(request.replace(VARIABLE, '1')) ? 'legacy ' : ''}${`${prefix} ${request}`.trim()}`;
+  }
+  const plain = withCommands(words.slice(nameAt));
   // JSON counted as one word only if the line was invalid otherwise.
-  const body =
-    line[start] === '{'
-      ? upgradeJsonRequest(line.slice(start))
-      : joined(
-          line,
-          isValid(line, own)
-            ? own
-            : withCommands(splitOldWords(line, { escapes: isExact, json: true }).slice(nameAt)),
-        );
+  const own = isValid(line, plain)
+    ? plain
+    : withCommands(splitOldWords(line, { escapes: isExact, json: true }).slice(nameAt));
   // `start` also restarted a running node.
-  const upgraded = `${prefix} ${body}`.trim().replace(/^(["']?)start\1(?=\s)/i, 'restart');
-  return modifierOf(upgraded, isExact) + upgraded;
+  const upgraded = `${prefix} ${joined(line, own)}`.trim().replace(/^(["']?)start\1(?=\s)/i, 'restart');
+  return modifierOf(sampleOf(own), isExact) + upgraded;
 }
 
 /** The IDs of later messages depend on the number of requests, and the results on the comparisons. */
-function modifierOf(line: string, isExact: boolean): string {
-  const parsed = parseConsoleLine(line.replace(VARIABLE, '1'));
-  if (!parsed.ok || parsed.command === null) return '';
-  const command = parsed.command.type === 'at' ? parsed.command.command : parsed.command;
-  if (dependsOnComparisons(command)) return 'legacy ';
-  return !isExact && command.type === 'operations' && command.operations.length > 1 ? 'separately ' : '';
+function modifierOf(words: readonly OldWord[], isExact: boolean): string {
+  if (comparesTypes(words)) return 'legacy ';
+  return !isExact && hasSeveralRequests(words) ? 'separately ' : '';
+}
+
+/** Replaces each variable with a value that is valid wherever a variable is. */
+function sampleOf(words: readonly OldWord[]): OldWord[] {
+  return words.map((word) => ({ ...word, text: word.text.replace(VARIABLE, '1') }));
 }
 
 function withCommands(words: readonly OldWord[]): Argument[] {
@@ -74,10 +80,7 @@ function withCommands(words: readonly OldWord[]): Argument[] {
   });
 }
 
-/**
- * Returns whether 0.10 accepted the words in the console's own form. It relies on the current rules for arguments, so a
- * change to those needs an exception here. console-v1-lines.jsonl in the tests pins the results of 0.10.12.
- */
+/** Returns whether 0.10 accepted the words in the console's own form. */
 function isValid(line: string, words: readonly Argument[]): boolean {
   const isMalformed = (word: Argument, at: number): boolean => {
     const before = words[at - 1];
@@ -85,29 +88,14 @@ function isValid(line: string, words: readonly Argument[]): boolean {
       before?.end === word.start &&
       (before.quoted || before.text !== ';') &&
       (word.quoted || !word.text.startsWith(';'));
-    // Single quotes also had the escapes \' and \\.
-    const unescaped = line.slice(word.start, word.end).replace(/\\[\\']/g, '_');
-    return word.open === true || isGlued || curlyQuoteIn(unescaped) !== null;
+    return word.open === true || isGlued || hasCurlyQuote(line.slice(word.start, word.end));
   };
-  if (words.some(isMalformed)) return false;
-  try {
-    parseOwnForm(
-      words.map((word) => ({
-        ...word,
-        text: word.text.replace(VARIABLE, '1'),
-        quoted: word.quoted || isNowSyntax(word),
-      })),
-    );
-    return true;
-  } catch (error) {
-    if (error instanceof Refusal) return false;
-    throw error;
-  }
+  return !words.some(isMalformed) && isOwnForm(sampleOf(words));
 }
 
 /** Returns whether a word that was data would now be rejected as an option or as SQL. */
 function isNowSyntax({ text, command, equals, isFirst }: Argument): boolean {
-  if (BULK_SET.test(command)) return equals < 0 && CLI_SYNTAX.test(text);
+  if (BULK_SET.test(command)) return equals < 0 && /^(--|-[a-z]$|<$)/i.test(text);
   const isOption = isFirst && text.startsWith('--');
   return /^(del|delete|persist|unlink)$/.test(command) && (isOption || /^\*?from$/i.test(text));
 }

@@ -1,4 +1,5 @@
 // Converts a JSON request in a line of 0.10. It edits the text, because parsing would round large numbers.
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import { bytesOfBase64 } from '../../../engine/protocol/operations/json-value.ts';
 
@@ -39,6 +40,13 @@ export function upgradeJsonRequest(json: string): string {
     levels.pop();
   }
   return result.replace(/\r/g, ' ');
+}
+
+/** Returns whether the request orders values, or has the field `or_json`, which 0.10 ignored. */
+export function jsonComparesTypes(json: string): boolean {
+  const request: Record<string, unknown> = Object(parseJson(json));
+  const parts = [request, request.compare, request.then, request.else].flat().map(Object);
+  return parts.some((part) => part.or_json === true || ('value' in part && ['<', '>'].includes(part.op)));
 }
 
 /** Converts the request or operation with which `text` ends. */

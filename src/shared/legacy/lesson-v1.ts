@@ -1,8 +1,6 @@
 // Converts a lesson in format 1 to the current syntax and initial rules, and back.
+import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import { legacyKind, type SandboxKind } from '../../../engine/protocol/control/stepping.ts';
-import { withBytes } from '../console/escapes.ts';
-import { splitWords } from '../console/line.ts';
-import { shownValue } from '../console/quoting.ts';
 import type { Lesson, Step } from '../lessons/lesson.ts';
 import { requote, upgradeLine } from './console-v1.ts';
 import { splitOldWords } from './words-v1.ts';
@@ -44,11 +42,20 @@ function upgradeExpectation(written: string): string {
         BEFORE_OPERAND.test(before) &&
         AFTER_OPERAND.test(after);
       // `answer` also matches a reply as the console prints it.
-      const isPrinted =
-        /^answer/i.test(before) && shownValue(withBytes(splitWords(source)[0]?.text ?? '')) === source;
+      const isPrinted = /^answer/i.test(before) && isAsPrinted(source);
       return isOperand && !isPrinted ? ` ${requote(source, word.text)}` : texts[at];
     })
     .join('');
+}
+
+/** Returns whether the console printed a value in exactly this form, which has the escapes \xHH and \uHHHH. */
+function isAsPrinted(source: string): boolean {
+  const text = splitOldWords(source, { escapes: true })[0]?.text ?? '';
+  if (!text.isWellFormed()) return /^"(\\x[\da-f]{2})+"$/.test(source);
+  const controls: Readonly<Record<string, string>> = { '\\b': '\\u0008', '\\f': '\\u000c' };
+  return (
+    escapeInvisible(JSON.stringify(text).replace(/\\./g, (found) => controls[found] ?? found)) === source
+  );
 }
 
 /** Returns the lesson with the lines of its file, on which the checksums of work depend. */

@@ -1,7 +1,7 @@
 // Splits a line into words as 0.10 did for lessons and links. Stored documents depend on every detail, so do not change it.
-import { Brackets, isOpeningBracket } from '../console/brackets.ts';
-import { readDoubleQuoted } from '../console/escapes.ts';
-import type { Word } from '../console/line.ts';
+import { byteStringFromText, textFromByteString } from '../../../engine/protocol/bytes/byte-string.ts';
+import { refusalToParse } from '../../../engine/protocol/bytes/json-source.ts';
+import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 
 /** `escapes`: double quotes have \xHH and \uHHHH. `json`: a JSON object or array is one word. */
 interface Reading {
@@ -9,18 +9,32 @@ interface Reading {
   json?: boolean;
 }
 
-export interface OldWord extends Word {
+export interface OldWord {
+  /** A byte that is not part of valid UTF-8 is an unpaired surrogate from U+DC80 to U+DCFF. */
+  text: string;
+  start: number;
+  end: number;
+  quoted: boolean;
+  /** The position in `text` of the first `=` outside quotes, or -1. */
+  equals: number;
+  beginsLine?: true;
+  isJson?: true;
   /** The closing quote is missing. */
   open?: true;
 }
 
 export const BULK_SET = /^(bulk[-_]set|mset)$/i;
 export const TRANSACTION = /^(txn|transaction)$/i;
+const ESCAPE = /\\(.)/gs;
+const EXACT_ESCAPE =
+  /\\(x[\da-fA-F]{2}|u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|u(?![dD][89a-fA-F])[\da-fA-F]{4}|.)/gs;
+const SIMPLE_ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '"': '"', '\\': '\\' };
+const BYTE_BASE = 0xdc00;
 
 /** Text directly after a closing quote is another word. */
 export function splitOldWords(line: string, reading: Reading = {}): OldWord[] {
   const words: OldWord[] = [];
-  const brackets = new Brackets(line);
+  const unclosed = new Set<number>();
   let seeksJson = reading.json === true;
   let command: string | null = null;
   let isTransaction = false;
@@ -33,7 +47,7 @@ export function splitOldWords(line: string, reading: Reading = {}): OldWord[] {
     const isOption = command === 'scan' && line.startsWith('--', position);
     const isBulkArgument = BULK_SET.test(command ?? '');
     const plain = readWord(line, position, isOption || isBulkArgument, reading);
-    const extended = seeksJson ? extendOverJson(line, plain, isBulkArgument, brackets) : plain;
+    const extended = seeksJson ? extendOverJson(line, plain, isBulkArgument, unclosed) : plain;
     seeksJson &&= extended !== null;
     const word = extended ?? plain;
     if (isOption) word.quoted = false;
@@ -48,7 +62,11 @@ export function splitOldWords(line: string, reading: Reading = {}): OldWord[] {
 }
 
 /** Returns the name of the command to which the next word belongs, or null if that word is a command. */
-function commandAfter({ text, quoted }: Word, command: string | null, isTransaction: boolean): string | null {
+function commandAfter(
+  { text, quoted }: OldWord,
+  command: string | null,
+  isTransaction: boolean,
+): string | null {
   if (!isTransaction) return command === 'at' ? null : (command ?? text.toLowerCase());
   if (!quoted && (/^(then|else)$/i.test(text) || text.endsWith(';'))) return null;
   const semicolon = quoted ? -1 : text.lastIndexOf(';');
@@ -83,26 +101,73 @@ function readQuoted(line: string, word: OldWord, escapes: boolean): void {
   let end = word.end + 1;
   while (end < line.length && line[end] !== quote) end += line[end] === '\\' ? 2 : 1;
   const written = line.slice(word.end + 1, end);
-  const literal = (found: string): string => (!escapes && /[xu]/.test(found) ? `\\${found}` : found);
-  word.text +=
-    quote === "'"
-      ? written.replace(/\\([\\'])/g, '$1')
-      : readDoubleQuoted(`"${written.replace(/\\./gs, literal)}`, 0).text;
+  word.text += quote === "'" ? written.replace(/\\([\\'])/g, '$1') : readEscapes(written, escapes);
   word.quoted = true;
   word.end = Math.min(end + 1, line.length);
   if (end >= line.length) word.open = true;
 }
 
+function readEscapes(written: string, isExact: boolean): string {
+  const text = written.replace(isExact ? EXACT_ESCAPE : ESCAPE, (found, name: string) => {
+    if (name.length === 1) return SIMPLE_ESCAPES[name] ?? found;
+    if (name.startsWith('u')) return JSON.parse(`"${found}"`);
+    const byte = Number.parseInt(name.slice(1), 16);
+    return String.fromCharCode(byte < 0x80 ? byte : BYTE_BASE + byte);
+  });
+  if (text.isWellFormed()) return text;
+  const bytes = text.replace(/([\udc80-\udcff])|[^\udc80-\udcff]+/gu, (run, byte?: string) =>
+    byte === undefined ? byteStringFromText(run) : String.fromCharCode(byte.charCodeAt(0) - BYTE_BASE),
+  );
+  return textFromByteString(bytes) ?? text;
+}
+
 /** Extends a word over the JSON that starts it or its value. Returns null for malformed JSON, after which none is recognized. */
-function extendOverJson(line: string, word: OldWord, isPair: boolean, brackets: Brackets): OldWord | null {
+function extendOverJson(line: string, word: OldWord, isPair: boolean, unclosed: Set<number>): OldWord | null {
   const equals = isPair && !isOpeningBracket(line[word.start]) ? word.equals : -1;
   const start = word.start + equals + 1;
   if (word.quoted || !isOpeningBracket(line[start])) return word;
-  const end = brackets.endOf(start) ?? line.length;
+  const end = endOfBrackets(line, start, unclosed) ?? line.length;
   if (end < word.end && line[end] !== ';') return word;
-  if (brackets.isJson(line.slice(start, end)))
+  if (isJson(line.slice(start, end)))
     return { ...word, text: line.slice(word.start, end), end, quoted: true, equals, isJson: true };
   return end > word.end ? null : word;
+}
+
+function isOpeningBracket(character: string | undefined): boolean {
+  return character === '{' || character === '[';
+}
+
+/** Returns the position after the bracket that closes the one at `start`, or null. `unclosed` prevents repeated searches. */
+function endOfBrackets(line: string, start: number, unclosed: Set<number>): number | null {
+  if (unclosed.has(start)) return null;
+  const open: number[] = [];
+  let isInString = false;
+  for (let at = start; at < line.length; at++) {
+    const character = line[at];
+    if (character === '\\') at++;
+    else if (character === '"') isInString = !isInString;
+    else if (isInString) continue;
+    else if (isOpeningBracket(character)) open.push(at);
+    else if (character === '}' || character === ']') {
+      open.pop();
+      if (open.length === 0) return at + 1;
+    }
+  }
+  for (const position of open) unclosed.add(position);
+  return null;
+}
+
+export function isJson(text: string): boolean {
+  return refusalToParse(text) === null && parseJson(text) !== undefined;
+}
+
+/** Returns whether a curly quote opens a quotation in the word as it was written, which made the line invalid. */
+export function hasCurlyQuote(written: string): boolean {
+  // Single quotes also had the escapes \' and \\.
+  const outside = written
+    .replace(/\\[\\']/g, '_')
+    .replace(/"(\\.|[^"\\])*("|\\?$)|(?<=^|=)'[^']*('|$)/gs, '_');
+  return /[“„‟]|(^|=)[”‘‚‛]/.test(outside) || (/(^|=)’/.test(outside) && written.endsWith('’'));
 }
 
 function skip(line: string, pattern: RegExp, position: number): number {

@@ -228,7 +228,7 @@ describe('a refused line names the way out', () => {
     ['set k "open', /Unterminated quote/],
     ['get "a"b', /space between the closing quote and "b"/],
     ['set "a"=b c', /space between the closing quote/],
-    ['bulk-set a', /Invalid pair "a": expected key=value/],
+    ['bulk-set a', /The key "a" has no value: expected key=value/],
     ['bulk-set =1', /expected key=value/],
     ['incr n 1.5', /not an integer/],
     ['append a', /append requires <value>/],

@@ -3,11 +3,12 @@ import { expect, test } from 'vitest';
 import { JsonText } from '../../../../engine/protocol/bytes/json-text.ts';
 import { findCommand } from '../../../../src/shared/console/commands.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
+import { parseTypedLine } from '../../../../src/shared/console/guards/typed-line.ts';
 import { parseArguments } from '../../../../src/shared/console/key-grammar.ts';
 import { shownKey, shownValue } from '../../../../src/shared/console/quoting.ts';
 import { property } from '../../../support/property.ts';
 
-const typed = parseConsoleLine;
+const typed = parseTypedLine;
 const hex = (data) => Buffer.from(data).toString('hex');
 const awkward = fc.constantFrom(
   ...'\\"\'=;#-—“’(]}< \n\r\b\f\0xubfn{[ä\u00a0\u200b\u200d\u2028\ufeff😀🏴\u3164\u{e0041}',
@@ -99,6 +100,7 @@ test.each([
   ['txn set a [{x:1; delete cache', 'put it in single quotes'],
   ['mset a=[1, b=2]', 'put it in single quotes'],
   ['mset b={c:"d e=f"}', 'put it in single quotes'],
+  ["mset k a='b'", 'its quotes would be stored'],
   ['bulk-set -f prices.csv', 'quorumlab bulk-set --file'],
   ['mset --file="prices.csv"', 'quorumlab bulk-set --file'],
 ])('%s is rejected', (line, message) => {
@@ -137,7 +139,7 @@ test.each([
 });
 
 test('a long line can have many unclosed brackets', () => {
-  expect(typed(`get ${'[ '.repeat(1_000_000)}`).message).toContain('25000 words');
+  expect(parseConsoleLine(`get ${'[ '.repeat(1_000_000)}`).message).toContain('25000 words');
   expect(typed(`get ${'[0 '.repeat(900)}${'x'.repeat(5_000_000)}`).command.operations).toHaveLength(901);
 });
 
@@ -188,7 +190,7 @@ test.each([
       ['name', 'Ann Lee'],
     ],
   ],
-  ["mset k a='b'", [['k', "a='b'"]]],
+  [`mset k "a='b'"`, [['k', "a='b'"]]],
   [
     String.raw`mset dir='C:\a\' note="it's"`,
     [
@@ -211,7 +213,7 @@ test.each([
       ['b', '{"k":"x y=z"}'],
     ],
   ],
-  ['MSET {"a":"b=c"} 1', [['{"a":"b=c"}', '1']]],
+  [`MSET '{"a":"b=c"}'=1`, [['{"a":"b=c"}', '1']]],
   [
     'mset {user}:1=ann {"user"}:2=bob [1]=[2]',
     [
@@ -240,7 +242,7 @@ const bulkSet = fc.constantFrom('bulk-set', 'MSET', 'at n2 mset', 'bulk_set');
 
 /** Returns the keys and values of a typed line, which must be accepted. */
 function itemsOfTyped(line) {
-  const parsed = typed(line);
+  const parsed = parseConsoleLine(line);
   expect(parsed.message, line).toBeUndefined();
   const { command } = parsed;
   return itemsOf(command.type === 'txn' ? { command: { operations: command.request.success } } : parsed);

@@ -1,0 +1,95 @@
+// Parses a line that a user has just typed or pasted. After the grammar, guards reject a line that has a second plausible
+// reading. A guard never changes a meaning, and stored lessons, links and work skip the guards, so a new guard needs no
+// new format.
+import { Refusal, refuse } from '../arguments.ts';
+import { findCommand } from '../commands.ts';
+import { findAnyCommand } from '../dialects.ts';
+import { type ParsedLine, parseConsoleLine } from '../grammar.ts';
+import { isSetOption, missingValue } from '../key-grammar.ts';
+import { excerpt, splitWords, WORDS_MAX, type Word, withoutPrefixes } from '../line.ts';
+import { shownKey, shownValue } from '../quoting.ts';
+import { ambiguityOfBatch, type BatchWord, equalsIn, type Item } from './batch-forms.ts';
+import { rejectJsonPaths, rejectQuotedPaths } from './quoted-paths.ts';
+import { rejectStrayQuotes } from './stray-quotes.ts';
+
+const QUOTED_VALUE = /^[^=]+=["']/;
+
+export function parseTypedLine(line: string): ParsedLine {
+  const parsed = parseConsoleLine(line);
+  if (parsed.ok && parsed.command === null) return parsed;
+  const start = line.length - withoutPrefixes(line).length;
+  const words = splitWords(line, 2 * WORDS_MAX).filter((word) => word.start >= start);
+  try {
+    // A stray quote also explains the errors of the grammar that it causes.
+    if (findAnyCommand(words[0]?.text ?? '') !== null) rejectStrayQuotes(line, words);
+    if (parsed.ok) guard(line, words);
+    return parsed;
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    const { message, position } = error;
+    return { ok: false, message, ...(position !== undefined && line.includes('\n') && { position }) };
+  }
+}
+
+function guard(line: string, [first, ...args]: readonly Word[]): void {
+  if (first === undefined) return;
+  const typedName = first.text.toLowerCase();
+  const name = findCommand(typedName)?.name ?? typedName;
+  if (first.isJson) rejectJsonPaths(first.text);
+  else if (name === 'bulk-set' && args.length === 1 && args[0]?.equals === -1) rejectJsonPaths(args[0].text);
+  rejectQuotedPaths(line, args);
+  if (name === 'bulk-set') guardBatch(args);
+  else if (name === 'txn') guardTransaction(args);
+  else if (name === 'set' || name === 'put') guardSet(args);
+  else if (name === 'msetnx') guardPairsAsKeys(name, args);
+}
+
+/** In a transaction, a batch consists of pairs. */
+function guardTransaction(words: readonly Word[]): void {
+  let operation: Word[] = [];
+  const guardOperation = (): void => {
+    const [first, ...args] = operation;
+    const name = findCommand(first?.text ?? '')?.name;
+    if (name === 'bulk-set') guardBatch(args);
+    else if (name === 'set') guardSet(args);
+    operation = [];
+  };
+  for (const word of words) {
+    const isSeparator = !word.quoted && /^(;|then|else)$/i.test(word.text);
+    if (isSeparator || word.beginsLine) guardOperation();
+    if (!isSeparator) operation.push(word);
+  }
+  guardOperation();
+}
+
+function guardSet(words: readonly Word[]): void {
+  if (isSetOption(words[1])) refuse(missingValue(words[1]));
+  guardPairsAsKeys('set', words.slice(0, 2));
+}
+
+/** Rejects `set a=1 b=2`, which would store the key `a=1`. */
+function guardPairsAsKeys(name: string, words: readonly Word[]): void {
+  const [key] = words;
+  if (key === undefined || key.quoted || !words.every(({ text }) => equalsIn(text) > 0)) return;
+  refuse(
+    `${name} does not take key=value pairs, so ${excerpt(key.text)} would be a key. Use bulk-set for pairs, or put that key in quotes.`,
+  );
+}
+
+function guardBatch(words: readonly Word[]): void {
+  const arePairs = (words[0]?.equals ?? -1) >= 0;
+  const batch = words.map(
+    ({ text, quoted, equals }): BatchWord => ({ text, quoted, equals: arePairs ? equals : equalsIn(text) }),
+  );
+  const message = ambiguityOfBatch(batch, arePairs, writePairs);
+  if (message !== null) refuse(message);
+  const pair = arePairs ? undefined : words.find(({ text, quoted }) => !quoted && QUOTED_VALUE.test(text));
+  if (pair !== undefined)
+    refuse(
+      `${excerpt(pair.text)} is a pair, but the first argument is not, so its quotes would be stored. Write every item as key=value, or put this whole word in quotes.`,
+    );
+}
+
+function writePairs(items: readonly Item[]): string {
+  return items.map(([key, value]) => `${shownKey(key)}=${shownValue(value)}`).join(' ');
+}
