@@ -2,7 +2,6 @@
 // to it is decided by the Dispatcher.
 import type { OkReply, Outcome, Reply } from '../protocol/json-lines/client.ts';
 import { isUuid } from '../protocol/json-lines/client-id.ts';
-import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { ClientError, type ClientErrorCode, type WriteSession } from './client-error.ts';
 import type { NextWrite } from './client-session.ts';
 import type { Exchange, NodeLink } from './node-link.ts';
@@ -59,7 +58,6 @@ export interface OperationOptions {
   host: OperationHost;
   id: number;
   line: string;
-  jsonForm: JsonForm;
   effect: Effect;
   target: Target;
   deadlineMs: number;
@@ -71,7 +69,6 @@ export interface OperationOptions {
 export class Operation implements Exchange {
   /** Increases with each call. Waiting operations are sent in this order. */
   readonly id: number;
-  readonly jsonForm: JsonForm;
   readonly effect: Effect;
   readonly target: Target;
   readonly trace: WriteTrace | undefined;
@@ -112,7 +109,6 @@ export class Operation implements Exchange {
     this.line = options.line;
     this.#request = options.line;
     this.chars = options.line.length;
-    this.jsonForm = options.jsonForm;
     this.effect = options.effect;
     this.target = options.target;
     this.trace = options.trace;

@@ -58,6 +58,16 @@ export interface Client {
   delete(key: ClientKey, options?: WriteOptions): Promise<WithReceipt & { existed: boolean }>;
   /** Writes all items atomically. If a key appears more than once, the last item wins. */
   bulkSet(items: Iterable<BulkItem>, options?: WriteOptions): Promise<WithReceipt & { count: number }>;
+  /**
+   * Sends a `bulk_load` request with items that are already valid JSON.
+   * @internal
+   */
+  bulkLoad(
+    itemsJson: readonly string[],
+    options?: WriteOptions & { baseRevision?: number },
+  ): Promise<
+    WithReceipt & { count: number; replaced: number; replacedAt: readonly number[]; revision: number | null }
+  >;
   /** Adds `by` (default 1) to a signed 64-bit integer and returns the result. A missing key is treated as 0. */
   incr(
     key: ClientKey,

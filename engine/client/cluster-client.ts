@@ -9,13 +9,14 @@ import type {
   TransactionRequest,
 } from '../protocol/json-lines/client-operation.ts';
 import { operationResult } from '../protocol/json-lines/client-result.ts';
-import type { ClientKey, ClientValue, JsonForm } from '../protocol/json-lines/client-value.ts';
+import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../protocol/json-lines/client-value.ts';
 import { isRead, type Operation } from '../protocol/operations/command.ts';
 import type { CallOptions, Effect, Settled, Target, WriteTrace } from './call.ts';
 import type { BackupPage, BulkItem, Client } from './client-api.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
 import type { Dial } from './dial.ts';
 import { Dispatcher } from './dispatcher.ts';
+import { JsonSources, spells } from './json-sources.ts';
 import { createMembers } from './members.ts';
 import {
   asOptions,
@@ -46,6 +47,9 @@ export class ClusterClient implements Client {
   readonly #deadlineMs: () => number;
   readonly #writeEffect: Effect;
   readonly #json: JsonForm;
+  readonly #sources = new JsonSources();
+  /** Whether the client chooses its own sequence numbers, so that a call may use two. */
+  readonly #ownsSequence: boolean;
   readonly #watches = new Set<WatchStream>();
   readonly #watchHost: WatchHost;
   /** With the option `stay`: the only node to use. */
@@ -61,6 +65,7 @@ export class ClusterClient implements Client {
     this.#deadlineMs = typeof deadlineMs === 'function' ? deadlineMs : () => deadlineMs;
     this.#writeEffect = options.sessions === false || options.stay === true ? 'plainWrite' : 'sessionWrite';
     this.#json = options.json ?? 'parsed';
+    this.#ownsSequence = options.clientId === undefined;
     const link = {
       connectTimeoutMs: options.connectTimeoutMs ?? 1_000,
       replyCharsMax: REPLY_CHARS_MAX,
@@ -120,14 +125,15 @@ export class ClusterClient implements Client {
       onlyIf,
       returnPrevious,
     } as const;
-    const { reply, receipt } = await this.#write(command, how);
+    const { reply, receipt } = await this.#write(this.#sources.operation(command), how);
     const { success, value: previous, revision } = reply;
-    return { written: success !== false, previous, revision, receipt };
+    return { written: success !== false, previous: this.#decode(undefined, previous), revision, receipt };
   }
 
   async get(key: ClientKey, options?: ReadOptions) {
     const { reply, receipt } = await this.#read({ command: 'get', key }, options);
-    return { found: reply.revision !== null, value: reply.value, revision: reply.revision, receipt };
+    const { value, revision } = reply;
+    return { found: revision !== null, value: this.#decode(key, value), revision, receipt };
   }
 
   async delete(key: ClientKey, options?: WriteOptions) {
@@ -137,8 +143,21 @@ export class ClusterClient implements Client {
 
   async bulkSet(items: Iterable<BulkItem>, options?: WriteOptions) {
     const pairs = Array.from(items, bulkItemFields);
-    const { reply, receipt } = await this.#write({ command: 'bulk_set', items: pairs }, options);
+    const { reply, receipt } = await this.#write(
+      this.#sources.operation({ command: 'bulk_set', items: pairs }),
+      options,
+    );
     return { count: reply.count ?? pairs.length, receipt };
+  }
+
+  async bulkLoad(itemsJson: readonly string[], options: WriteOptions & { baseRevision?: number } = {}) {
+    const { baseRevision, ...how } = options;
+    const { reply, receipt } = await this.#write(
+      { command: 'bulk_load', itemsJson, base_revision: baseRevision },
+      how,
+    );
+    const { replaced, replaced_at: replacedAt } = reply.fields as { replaced: number; replaced_at: number[] };
+    return { count: reply.count ?? 0, replaced, replacedAt, revision: reply.revision, receipt };
   }
 
   async incr(key: ClientKey, by: number | bigint = 1, options?: WriteOptions) {
@@ -152,8 +171,12 @@ export class ClusterClient implements Client {
   }
 
   async cas(key: ClientKey, expected: ClientValue, value: ClientValue, options?: WriteOptions) {
-    const { reply, receipt } = await this.#write({ command: 'cas', key, expected, value }, options);
-    return { swapped: reply.success === true, current: reply.value, receipt };
+    const {
+      success,
+      value: current,
+      receipt,
+    } = await this.run({ command: 'cas', key, expected, value }, options);
+    return { swapped: success === true, current, receipt };
   }
 
   async ttl(key: ClientKey, options?: ReadOptions) {
@@ -200,16 +223,38 @@ export class ClusterClient implements Client {
   async run(operation: TransactionOperation, options?: ReadOptions & WriteOptions) {
     // The catalogue's name: by another one a read would go out as a write.
     const name = operation.command satisfies Operation['type'] | 'bulk_set';
-    const { reply, receipt } = await (isRead(name)
-      ? this.#read(operation, options)
-      : this.#write(operation, options));
-    return { ...operationResult(reply.fields, reply.value), receipt };
+    const send = () =>
+      isRead(name)
+        ? this.#read(operation, options)
+        : this.#write(this.#sources.operation(operation), options);
+    let { reply, receipt } = await send();
+    if (
+      operation.command === 'cas' &&
+      !reply.success &&
+      this.#ownsSequence &&
+      options?.session === undefined
+    ) {
+      // The key may hold the expected value in a spelling that this client has not read yet.
+      const current = reply.value;
+      if (current instanceof JsonText && spells(current.text, operation.expected)) {
+        this.#sources.parse(operation.key, current);
+        ({ reply, receipt } = await send());
+      }
+    }
+    return { ...operationResult(reply.fields, this.#decode(keyOfValue(operation), reply.value)), receipt };
   }
 
   async txn(request: TransactionRequest | JsonText, options?: WriteOptions) {
-    const parts = request instanceof JsonText ? { json: request } : request;
+    const given = request instanceof JsonText ? null : request;
+    const parts = request instanceof JsonText ? { json: request } : this.#sources.transaction(request);
     const { reply, receipt } = await this.#write({ command: 'txn', ...parts }, options);
-    return { succeeded: reply.fields.succeeded === true, results: reply.results ?? [], receipt };
+    const succeeded = reply.fields.succeeded === true;
+    const operations = succeeded ? given?.success : given?.failure;
+    const results = (reply.results ?? []).map((result, at) => ({
+      ...result,
+      value: this.#decode(keyOfValue(operations?.[at]), result.value),
+    }));
+    return { succeeded, results, receipt };
   }
 
   async openSession({ deadlineMs }: CallOptions = {}) {
@@ -246,7 +291,9 @@ export class ClusterClient implements Client {
       { command: 'scan', ...range, ...preview },
       { deadlineMs, consistency },
     );
-    const page = { items: reply.items ?? [], cursor: reply.cursor, receipt };
+    const items = reply.items ?? [];
+    for (const item of items) item.value = this.#decode(item.key, item.value);
+    const page = { items, cursor: reply.cursor, receipt };
     return typeof reply.fields.digest === 'string' ? { ...page, digest: reply.fields.digest } : page;
   }
 
@@ -267,7 +314,7 @@ export class ClusterClient implements Client {
     let cursor: string | undefined;
     do {
       const command = { command: 'backup', cursor } as const;
-      const how = { effect: 'read', target, deadlineMs, session: null, json: 'text' } as const;
+      const how = { effect: 'read', target, deadlineMs, session: null } as const;
       const { reply, receipt }: Settled = await this.#submit(command, how);
       yield { revision: reply.revision ?? 0, count: reply.count ?? 0, items: reply.items ?? [] };
       target = this.#dispatcher.finder.link(receipt.node);
@@ -301,6 +348,11 @@ export class ClusterClient implements Client {
     this.#dispatcher.close();
     clearInterval(this.#lookout ?? undefined);
     for (const watch of this.#watches) watch.close();
+  }
+
+  /** Replies have JSON values as text. Returns the form that the caller has chosen. */
+  #decode(key: ClientKey | undefined, value: ReplyValue): ReplyValue {
+    return this.#json === 'text' ? value : this.#sources.parse(key, value);
   }
 
   async #write(request: ClientCommand, options: TracedOptions = {}): Promise<Settled> {
@@ -348,7 +400,6 @@ export class ClusterClient implements Client {
       target: Target;
       deadlineMs: number | undefined;
       session: WriteSession | null;
-      json?: JsonForm;
       trace?: WriteTrace | undefined;
     },
   ): Promise<Settled> {
@@ -363,7 +414,6 @@ export class ClusterClient implements Client {
     return this.#dispatcher.submit({
       // Without the line end, because the session may still be added.
       line: line.slice(0, -1),
-      jsonForm: how.json ?? this.#json,
       effect: how.effect,
       target: how.target,
       deadlineMs: how.deadlineMs ?? this.#deadlineMs(),
@@ -371,4 +421,9 @@ export class ClusterClient implements Client {
       trace: how.trace,
     });
   }
+}
+
+/** Returns the key whose current value the operation's result holds. */
+function keyOfValue(operation: TransactionOperation | undefined): ClientKey | undefined {
+  return operation?.command === 'get' || operation?.command === 'cas' ? operation.key : undefined;
 }

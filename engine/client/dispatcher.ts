@@ -7,7 +7,6 @@ import {
   type RedirectReply,
   type Reply,
 } from '../protocol/json-lines/client.ts';
-import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { backoffMs } from './backoff.ts';
 import type { WriteTrace } from './call.ts';
 import {
@@ -58,7 +57,6 @@ export interface DispatcherOptions {
 export interface Submission {
   /** The request as one line of JSON, without the session or a trailing newline. */
   line: string;
-  jsonForm: JsonForm;
   effect: Effect;
   target: Target;
   deadlineMs: number;
@@ -129,7 +127,6 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     const line = encodeRequest({ command: 'open_session' }, { forward }).slice(0, -1);
     // May be repeated like a read: a session too many does no harm.
     const how = {
-      jsonForm: 'parsed',
       effect: 'read',
       target: 'leader',
       deadlineMs: OPEN_SESSION_MS,

@@ -2,7 +2,6 @@
 // of the event loop in one write. Leaders, retries and deadlines are the Dispatcher's business.
 import { isLoopback } from '../protocol/control/member-address.ts';
 import { parseReply, type Reply } from '../protocol/json-lines/client.ts';
-import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { type Connection, type Dial, dialRouted, splitAddress } from './dial.ts';
 import type { Route } from './route.ts';
 import { startTimer, type Timer } from './timer.ts';
@@ -11,8 +10,6 @@ import { startTimer, type Timer } from './timer.ts';
 export interface Exchange {
   /** The encoded request, without a trailing newline. */
   readonly line: string;
-  /** How JSON values in the reply are returned. Default: `parsed`. */
-  readonly jsonForm?: JsonForm;
   /** If true, later requests are held until the reply to this request arrives. */
   readonly isGate?: boolean;
   answered(reply: Reply, link: NodeLink): void;
@@ -214,7 +211,7 @@ export class NodeLink {
   #answer(line: string): boolean {
     const socket = this.#socket;
     const exchange = this.#awaiting[this.#awaitingHead];
-    const reply = parseReply(line, exchange?.jsonForm);
+    const reply = parseReply(line, 'text');
     if (reply === null) {
       this.abandon(`not a Quorumlab client port: the server replied ${JSON.stringify(line.slice(0, 80))}`);
       return false;

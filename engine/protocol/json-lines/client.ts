@@ -31,6 +31,8 @@ export type ClientCommand =
       known_digest?: string | undefined;
       consistency?: Consistency | undefined;
     }
+  /** Each item is valid JSON without a line feed. */
+  | { command: 'bulk_load'; itemsJson: readonly string[]; base_revision?: number | undefined }
   | { command: 'backup'; cursor?: string | undefined }
   | MemberCommand
   | { command: 'open_session' }
@@ -51,6 +53,7 @@ export interface RequestOptions {
 }
 
 function membersOf(request: ClientCommand): Record<string, unknown> {
+  if (request.command === 'bulk_load') return { ...request, itemsJson: undefined };
   if (request.command !== 'txn') return lineMembers(request);
   return 'json' in request ? { command: 'txn' } : transactionMembers(request);
 }
@@ -59,6 +62,7 @@ function membersOf(request: ClientCommand): Record<string, unknown> {
 export function encodeRequest(request: ClientCommand, options: RequestOptions = {}): string {
   // JSON.stringify leaves out what is undefined.
   const line = JSON.stringify({ ...options, ...membersOf(request) });
+  if (request.command === 'bulk_load') return `{"items":[${request.itemsJson.join(',')}],${line.slice(1)}\n`;
   if (request.command !== 'txn' || !('json' in request)) return `${line}\n`;
   // It goes into the line as it is: with a line end in it, it would be two requests.
   JSON.parse(request.json.text);

@@ -159,7 +159,7 @@ export class StepConnection implements KeyClient {
       };
       const options = { forward: true, quorumlab_trace: trace?.id, ...(isWrite && this.#nextIdentity()) };
       const line = encodeRequest(command, options).slice(0, -1);
-      if (this.#link.state === 'open') this.#link.send({ line, jsonForm: 'text', answered, lost });
+      if (this.#link.state === 'open') this.#link.send({ line, answered, lost });
       else lost(false);
       this.#onSend();
       this.#wakeWaiters();
