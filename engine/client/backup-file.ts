@@ -11,6 +11,7 @@ import { JsonText } from '../protocol/bytes/json-text.ts';
 import { printable } from '../protocol/bytes/printable.ts';
 import { ParseContext, Refusal } from '../protocol/json-lines/body.ts';
 import type { ReplyItem } from '../protocol/json-lines/client.ts';
+import { lineMembers } from '../protocol/json-lines/client-operation.ts';
 import {
   type ClientKey,
   type ClientValue,
@@ -23,6 +24,7 @@ import { ValueKind } from '../protocol/operations/command.ts';
 import { jsonString } from '../protocol/operations/json-value.ts';
 import type { BulkItem, Client } from './client-api.ts';
 import { ClientError } from './client-error.ts';
+import { RepeatedKeys } from './repeated-keys.ts';
 
 const FORMAT = 'quorumlab-backup';
 const VERSION = 1;
@@ -70,12 +72,11 @@ export function itemLine({ key, value, expiresAt }: Omit<ReplyItem, 'revision'>)
   return `{${keyMember(key)},${valueMember(value)}${end}}`;
 }
 
-/** A line of a file, whose values are kept character by character. */
-class ExactLine extends ParseContext {
-  override exactText(source: () => string | null): string | null {
-    return source();
-  }
+/** Encodes an item for a request. */
+export function itemJson([key, value, expiry]: BulkItem): string {
+  return JSON.stringify(lineMembers({ key, value, ...expiry }));
 }
+
 /** What is too large is for the cluster to say, which may be set otherwise. */
 const NO_LIMITS = { ...DEFAULT_JSON_LIMITS, keyBytesMax: Infinity, valueBytesMax: Infinity };
 
@@ -85,7 +86,11 @@ export function readItem(line: string): BulkItem | string {
   if (refusal !== null) return refusal;
   try {
     const parsed: unknown = JSON.parse(line);
-    const { key, value, kind, expiry } = itemOf(parsed, 'the item', new ExactLine(line, NO_LIMITS));
+    const { key, value, kind, expiry } = itemOf(
+      parsed,
+      'the item',
+      new ParseContext(line, NO_LIMITS).keepSources(),
+    );
     if (expiry.type === 'keep') return '"keep_ttl" is not supported here; use "expires_at"';
     const ends = 'ms' in expiry ? { [expiry.type === 'at' ? 'expiresAt' : 'ttlMs']: expiry.ms } : {};
     const text = (parsed as Fields).encoding === 'base64' ? null : textFromByteString(value);
@@ -161,14 +166,17 @@ export interface BackupSummary {
   keys: number;
   revision: number;
   takenAt: string;
+  repeats: RepeatedKeys;
 }
+
+type BackupHead = Pick<BackupSummary, 'revision' | 'takenAt'>;
 
 /** Checks a file before it is restored. Throws a BackupFileError for the first line that a restore could not use. */
 export async function checkBackup(lines: AsyncIterable<string>): Promise<BackupSummary> {
   let number = 0;
   let last = 0;
-  let head: Omit<BackupSummary, 'keys'> | null = null;
-  let keys = 0;
+  let head: BackupHead | null = null;
+  const repeats = new RepeatedKeys();
   let end: Fields | null = null;
   for await (const line of lines) {
     number++;
@@ -182,16 +190,19 @@ export async function checkBackup(lines: AsyncIterable<string>): Promise<BackupS
     end = endOf(line);
     if (end !== null) {
       if (typeof end.keys !== 'number') throw wrongType(number, 'keys', end.keys);
-      if (end.keys === keys) continue;
-      throw new BackupFileError(number, `the backup declares ${end.keys} keys but contains ${keys}`);
+      if (end.keys === repeats.count) continue;
+      throw new BackupFileError(
+        number,
+        `the backup declares ${end.keys} ${end.keys === 1 ? 'key' : 'keys'} but contains ${repeats.count}`,
+      );
     }
     const item = readItem(line);
     if (typeof item === 'string') throw new BackupFileError(number, item);
-    keys++;
+    repeats.add(item);
   }
   if (head === null) throw new BackupFileError(1, 'the file is empty');
   if (end === null) throw new BackupFileError(last, 'the backup is truncated: its end marker is missing');
-  return { keys, ...head };
+  return { keys: repeats.count, ...head, repeats };
 }
 
 function wrongType(line: number, field: string, value: unknown): BackupFileError {
@@ -206,7 +217,7 @@ function describeValue(value: unknown): string {
   return Array.isArray(value) ? 'an array' : 'an object';
 }
 
-function headOf(line: string, number: number): Omit<BackupSummary, 'keys'> {
+function headOf(line: string, number: number): BackupHead {
   const head = fieldsOf(line);
   if (/^\s*(#|\/\/|```)/.test(line))
     throw new BackupFileError(number, 'a backup cannot contain a comment or a code fence; remove this line');
@@ -240,16 +251,14 @@ function fieldsOf(line: string): Fields {
   }
 }
 
-/** The items of a file that `checkBackup` has passed. */
-export async function* itemsOf(lines: AsyncIterable<string>): AsyncGenerator<BulkItem, void, undefined> {
+/** Yields the JSON of each item of a file that `checkBackup` has passed. */
+export async function* itemsOf(lines: AsyncIterable<string>): AsyncGenerator<string[], void, undefined> {
   let isHead = true;
   for await (const line of lines) {
     if (line.trim() === '') continue;
-    const item = isHead || endOf(line) !== null ? null : readItem(line);
-    // A restore that has lost its beginning must not go on from the middle.
+    // A restore that has lost its beginning must not continue from the middle.
     if (isHead) headOf(line, 1);
+    else if (endOf(line) === null) yield [line];
     isHead = false;
-    if (typeof item === 'string') throw new Error(`the file has changed since it was checked: ${item}`);
-    if (item !== null) yield item;
   }
 }

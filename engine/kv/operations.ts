@@ -3,6 +3,7 @@
 
 import type { ByteString } from '../protocol/bytes/byte-string.ts';
 import { U48_MAX } from '../protocol/bytes/little-endian.ts';
+import { REPLACED_LISTED_MAX, skippedItems } from '../protocol/operations/bulk-load.ts';
 import type {
   Expiry,
   FailedResult,
@@ -61,6 +62,8 @@ export function execute(store: KeyStore, index: number, operation: Operation): O
       return setWith(store, index, operation);
     case 'bulkSetWith':
       return bulkSetWith(store, index, operation);
+    case 'bulkLoad':
+      return bulkLoad(store, index, operation);
     case 'deleteMany': {
       let count = 0;
       for (const key of operation.keys) if (remove(store, index, key)) count++;
@@ -151,6 +154,22 @@ function bulkSetWith(store: KeyStore, index: number, operation: Of<'bulkSetWith'
     putUntil(store, index, item.key, item, endOf(store, item.expiry, store.factsOf(item.key)));
   }
   return { type: 'bulkSet', count: items.length, revision: index };
+}
+
+function bulkLoad(store: KeyStore, index: number, { items, baseRevision }: Of<'bulkLoad'>): OperationResult {
+  const skipped = skippedItems(items, ({ expiry }) => expiry.type === 'at' && expiry.ms <= store.time);
+  const newestCounted = Math.min(baseRevision, index - 1);
+  const replacedAt: number[] = [];
+  let [count, replaced] = [0, 0];
+  for (const [at, item] of items.entries()) {
+    if (skipped[at]) continue;
+    const before = store.factsOf(item.key);
+    if (before !== undefined && before.revision <= newestCounted && ++replaced <= REPLACED_LISTED_MAX)
+      replacedAt.push(at);
+    store.put(item.key, item, index, endOf(store, item.expiry, before));
+    count++;
+  }
+  return { type: 'bulkLoad', count, replaced, replacedAt, revision: count === 0 ? 0 : index };
 }
 
 function increment(store: KeyStore, index: number, { key, by }: Of<'incr'>): OperationResult {

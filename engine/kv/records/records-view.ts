@@ -38,6 +38,7 @@ export class RecordsView {
   readonly #keptArena = new ByteArena();
   readonly #keptOrder = new KeyOrder(this.#keptArena);
   readonly #fields = emptyFields();
+  #keptBytes = 0;
 
   constructor({ arena, order, lastRevision, counts, onRelease }: RecordsViewOptions) {
     this.#arena = arena;
@@ -45,6 +46,11 @@ export class RecordsView {
     this.#lastRevision = lastRevision;
     this.counts = counts;
     this.#onRelease = onRelease;
+  }
+
+  /** The size of the copies that the view holds. */
+  get keptBytes(): number {
+    return this.#keptBytes;
   }
 
   /** The record at this address is about to change: copies it if the view still needs it. */
@@ -60,6 +66,7 @@ export class RecordsView {
     const present = order.at(order.lowerBound(page, keyStart, keyEnd));
     // Already copied: an entry changed the record, undid that, and the record now changes again.
     if (present !== NO_ADDRESS && this.#compareKept(present, page, keyStart, keyEnd) === 0) return;
+    this.#keptBytes += recordBytes(fields);
     const kept = this.#keptArena.allocate(recordBytes(fields));
     writeRecord(this.#keptArena.bytesOf(kept), this.#keptArena.offsetOf(kept), fields);
     order.add(kept, page, keyStart, keyEnd);

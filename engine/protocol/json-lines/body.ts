@@ -45,6 +45,7 @@ export class ParseContext {
   readonly #text: () => string;
   readonly #line: ParseContext | null;
   #isSafe: boolean | null = null;
+  #keepsSources = false;
   #budget: ParseBudget | null = null;
   #elements: Map<string, readonly string[]> | null = null;
 
@@ -60,9 +61,16 @@ export class ParseContext {
    */
   exactText(source: () => string | null): string | null {
     if (this.#line !== null) return this.#line.exactText(source);
+    if (this.#keepsSources) return source();
     this.#isSafe ??= !mayHaveRiskyNumber(this.#text());
     const text = this.#isSafe ? null : source();
     return text !== null && hasRiskyNumber(text) ? text : null;
+  }
+
+  /** Makes every JSON value of the line keep its source text, as the values of a file do. */
+  keepSources(): this {
+    this.#keepsSources = true;
+    return this;
   }
 
   /** The parse budget for this line's values that have the encoding "json". */

@@ -1,5 +1,6 @@
 // Parses requests on keys into operations of the state machine, whether alone on a line or inside a transaction.
 import { textFromByteString } from '../bytes/byte-string.ts';
+import { U48_MAX } from '../bytes/little-endian.ts';
 import {
   argumentsOf,
   type Command,
@@ -100,12 +101,27 @@ function refuseTooMany(items: number, { limits }: ParseContext): void {
   if (refusal !== null) throw new Refusal('TOO_LARGE', refusal);
 }
 
-function bulkSetOf(body: Body, context: ParseContext): Operation {
-  const { items } = body;
+function itemsOf({ items }: Body, context: ParseContext): ExpiringItem[] {
   if (!Array.isArray(items)) invalid('"items" must be an array of objects or pairs');
   if (items.length === 0) invalid('"items" is empty');
   refuseTooMany(items.length, context);
-  const read = items.map((item: unknown, at) => itemOf(item, `item ${at}`, context.element('items', at)));
+  return items.map((item: unknown, at) => itemOf(item, `item ${at}`, context.element('items', at)));
+}
+
+/** Throws a Refusal if a field of `body` is invalid. */
+export function bulkLoadOf(body: Body, context: ParseContext): Operation {
+  refuseStrayMembers('bulk_load', body);
+  const baseRevision = body.base_revision ?? 0;
+  if (typeof baseRevision !== 'number' || !Number.isSafeInteger(baseRevision) || baseRevision < 0)
+    invalid('"base_revision" must be a non-negative integer');
+  const items = itemsOf(body, context.keepSources());
+  if (items.some(({ expiry }) => expiry.type === 'keep'))
+    invalid('bulk_load does not support "keep_ttl"; use bulk_set');
+  return { type: 'bulkLoad', baseRevision: Math.min(baseRevision, U48_MAX), items };
+}
+
+function bulkSetOf(body: Body, context: ParseContext): Operation {
+  const read = itemsOf(body, context);
   const ifAllAbsent = wordOf(body, 'only_if', ['always', 'absent']) === 'absent';
   if (!ifAllAbsent && read.every((item) => item.expiry.type === 'none')) {
     return { type: 'bulkSet', items: read.map(plainItem) };

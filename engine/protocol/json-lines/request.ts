@@ -43,7 +43,7 @@ import {
   type WriteRequest,
 } from './line.ts';
 import { type MemberRequest, memberRequestOf } from './members.ts';
-import { operationOf, transactionOf } from './operation.ts';
+import { bulkLoadOf, operationOf, transactionOf } from './operation.ts';
 import { errorReply } from './reply.ts';
 import { decodeCursor } from './scan-cursor.ts';
 import { rejectUnknownCommand } from './unknown-command.ts';
@@ -86,7 +86,13 @@ const CONSISTENCIES = ['linearizable', 'stale'] as const;
 /** Every event of the watch repeats the name. */
 const WATCH_ID_CHARACTERS_MAX = 64;
 /** Commands whose entry may take more bytes than their line, and must therefore be checked. */
-const MANY_PARTS: ReadonlySet<Command['type']> = new Set(['bulkSet', 'bulkSetWith', 'txn', 'cas']);
+const MANY_PARTS: ReadonlySet<Command['type']> = new Set([
+  'bulkSet',
+  'bulkSetWith',
+  'bulkLoad',
+  'txn',
+  'cas',
+]);
 
 function writeRequest(id: RequestId, body: Body, command: Command, context: ParseContext): WriteRequest {
   const proposal = proposalOf(command, body);
@@ -189,6 +195,8 @@ function requestOf(id: RequestId, name: unknown, body: Body, context: ParseConte
   switch (name) {
     case 'txn':
       return writeRequest(id, body, transactionOf(body, context), context);
+    case 'bulk_load':
+      return writeRequest(id, body, bulkLoadOf(body, context), context);
     case 'open_session':
       return writeRequest(id, body, { type: 'openSession' }, context);
     case 'watch':

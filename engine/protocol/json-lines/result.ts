@@ -20,6 +20,8 @@ export function resultMembers(result: Succeeded): string {
       return `"success":${result.existed}`;
     case 'bulkSet':
       return `"success":${result.revision !== 0},"count":${result.count}`;
+    case 'bulkLoad':
+      return `"count":${result.count},"replaced":${result.replaced},"replaced_at":[${result.replacedAt}]`;
     case 'incr':
     case 'incrbyfloat':
       return `"value":${result.value}`;

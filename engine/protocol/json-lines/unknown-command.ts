@@ -6,7 +6,7 @@ const NAME_CHARACTERS_MAX = 64;
 
 export const COMMANDS: readonly string[] = [
   ...'get set delete bulk_set incr cas append getrange strlen expire ttl persist txn scan'.split(' '),
-  ...'watch unwatch open_session auth backup status ping'.split(' '),
+  ...'watch unwatch open_session auth backup bulk_load status ping'.split(' '),
   ...'list add promote remove replace update'.split(' ').map((verb) => `member_${verb}`),
 ];
 

@@ -15,6 +15,7 @@ const MEMBERS: Readonly<Record<string, readonly string[]>> = {
   incr: ['key', 'by'],
   expire: ['key', ...EXPIRY, 'only_if'],
   bulk_set: ['items', 'only_if'],
+  bulk_load: ['items', 'base_revision'],
   item: ['key', 'value', ...EXPIRY, 'revision'],
   txn: ['compare', 'then', 'else', 'on_failure'],
   scan: [

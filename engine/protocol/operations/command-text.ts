@@ -32,6 +32,8 @@ export function describeCommand(command: Command): string {
       return `delete ${quoted(command.key)}`;
     case 'bulkSet':
       return `bulk-set of ${command.items.length}: ${listOf(command.items)}`;
+    case 'bulkLoad':
+      return `bulk load of ${command.items.length}: ${listOf(command.items)}`;
     case 'incr':
       return `incr ${quoted(command.key)} by ${command.by}`;
     case 'append':

@@ -269,6 +269,14 @@ export const OPERATIONS = {
   keys: { code: 26, layout: { range }, reads: true },
   /** Returns one of the first 4,096 keys, selected by `seed`, a 32-bit random number from the proposer. */
   randomKey: { code: 27, layout: { seed: varint }, reads: true },
+  /**
+   * Sets several keys, but leaves a key unchanged if its last item has expired. It counts the replaced keys whose revision
+   * was at most `baseRevision`.
+   */
+  bulkLoad: {
+    code: 31,
+    layout: { baseRevision: u48, items: list(fields<ExpiringItem>({ ...item, expiry }), 4) },
+  },
 } as const satisfies Record<string, OperationEntry | KeyOperationEntry>;
 
 type Entries = typeof OPERATIONS;
@@ -396,6 +404,8 @@ export type OperationResult =
   | { type: 'delete'; existed: boolean; revision: number }
   /** The result of bulkSet and bulkSetWith. `count` is 0 if an existing key prevented the write. */
   | { type: 'bulkSet'; count: number; revision: number }
+  /** `count` excludes the skipped items. `replacedAt` has the positions of the first items that `replaced` counts. */
+  | { type: 'bulkLoad'; count: number; replaced: number; replacedAt: readonly number[]; revision: number }
   | { type: 'incr'; value: string; revision: number }
   | { type: 'cas'; swapped: boolean; current: StoredValue | null; revision: number }
   /** `previous` is null if the key did not exist or its value was not requested. */

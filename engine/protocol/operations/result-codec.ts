@@ -47,6 +47,10 @@ const succeeded = union<Succeeded>('a result', {
   expiry: { code: 15, layout: { exists: flag, expiresAt: optional(u48), time: u48, revision: u48 } },
   sessionOpened: { code: 20, layout: { session: byteString, revision: u48 } },
   keys: { code: 16, layout: { keys: list(byteString, 1), next: optional(byteString), revision: u48 } },
+  bulkLoad: {
+    code: 21,
+    layout: { count: varint, replaced: varint, replacedAt: list(varint, 1), revision: u48 },
+  },
 });
 
 const failedEntry = fields<{ unknown: boolean; message: string }>({ unknown: flag, message: text });

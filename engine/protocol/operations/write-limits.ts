@@ -8,6 +8,7 @@ function itemsOf(command: Command): number {
   switch (command.type) {
     case 'bulkSet':
     case 'bulkSetWith':
+    case 'bulkLoad':
       return command.items.length;
     case 'deleteMany':
     case 'getMany':

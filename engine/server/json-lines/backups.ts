@@ -44,6 +44,9 @@ interface Page {
 
 const BACKUPS_MAX = 4;
 const IDLE_MS_MAX = 30_000;
+/** A connected client may pause for longer, as at a passphrase prompt, while its view holds few copies. */
+const PAUSE_MS_MAX = 30 * 60_000;
+const PAUSED_BYTES_MAX = 64 * 1024 * 1024;
 const IDLE_MS_WHEN_FULL = 3000;
 const PAGE_BYTES = 256 * 1024;
 const NOT_UNDER_WAY =
@@ -109,9 +112,12 @@ export class Backups {
     );
   }
 
-  /** Ends backups whose client has not asked for a page for 30 s. `now`: milliseconds of the node's monotonic clock. */
+  /** Ends the backups that are idle for too long. `now`: milliseconds of the node's monotonic clock. */
   expire(now: number): void {
-    for (const [id, backup] of this.#backups) if (now - backup.usedAt > IDLE_MS_MAX) this.#end(id, backup);
+    for (const [id, backup] of this.#backups) {
+      const mayPause = !backup.client.closed && backup.records.keptBytes <= PAUSED_BYTES_MAX;
+      if (now - backup.usedAt > (mayPause ? PAUSE_MS_MAX : IDLE_MS_MAX)) this.#end(id, backup);
+    }
   }
 
   #end(id: number, { records }: Backup): void {

@@ -33,6 +33,7 @@ function operationInClusterTime(command: Operation, datesAhead: number): Operati
     case 'expire':
       return shifted(command, datesAhead);
     case 'bulkSetWith':
+    case 'bulkLoad':
       return { ...command, items: command.items.map((item) => shifted(item, datesAhead)) };
     default:
       return command;

@@ -85,6 +85,7 @@ export function valueBytesWritten(keyspace: Keyspace, command: Command, writtenB
       return valueBytesOf(keyspace, command.from, writtenBytes);
     case 'bulkSet':
     case 'bulkSetWith':
+    case 'bulkLoad':
       return command.items.reduce((longest, { value }) => Math.max(longest, value.length), 0);
     case 'txn':
       return [...command.success, ...command.failure].reduce(

@@ -8,17 +8,24 @@ import {
   itemsOf,
   takeBackup,
 } from '../../../engine/client/backup-file.ts';
+import { type LoadProgress, loadItems } from '../../../engine/client/bulk-loader.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
-import { type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
 import { byteStringFromText, readByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import type { CallArgument, CallResult } from '../../shared/contract.ts';
 import { linesOf } from '../../shared/text/formats.ts';
 
+/** As many as there can be pages. */
+const TRANSFERS_MAX = 32;
+/** The result of a check holds a filter of 16 MiB. */
+const CHECKS_MAX = 4;
+
 export class KeyTransfers {
   readonly #client: () => Client;
-  readonly #backups = new Transfers<{ pieces: AsyncGenerator<string>; progress: BackupProgress }>();
-  readonly #checks = new Transfers<SentFile<BackupSummary>>();
-  readonly #restores = new Transfers<SentFile<RestoreProgress>>();
+  readonly #backups = new Transfers<{ pieces: AsyncGenerator<string>; progress: BackupProgress }>(
+    TRANSFERS_MAX,
+  );
+  readonly #checks = new Transfers<SentFile<BackupSummary>>(CHECKS_MAX);
+  readonly #restores = new Transfers<SentFile<LoadProgress>>(TRANSFERS_MAX);
 
   constructor(client: () => Client) {
     this.#client = client;
@@ -28,8 +35,7 @@ export class KeyTransfers {
   handlers() {
     return {
       'backup:next': (asked: CallArgument<'backup:next'>) => this.#next(asked),
-      'restore:check': ({ id, text }: CallArgument<'restore:check'>) =>
-        this.#checks.of(id, () => new SentFile(checkBackup)).send(text),
+      'restore:check': (asked: CallArgument<'restore:check'>) => this.#check(asked),
       'restore:write': (asked: CallArgument<'restore:write'>) => this.#write(asked),
     };
   }
@@ -43,11 +49,22 @@ export class KeyTransfers {
     return { text: done === true ? null : value, ...progress };
   }
 
-  async #write({ id, text, from }: CallArgument<'restore:write'>): Promise<CallResult<'restore:write'>> {
+  async #check({ id, text }: CallArgument<'restore:check'>): Promise<CallResult<'restore:check'>> {
+    const summary = await this.#checks.of(id, () => new SentFile(checkBackup)).send(text);
+    return summary && { keys: summary.keys, revision: summary.revision, takenAt: summary.takenAt };
+  }
+
+  async #write({
+    id,
+    checkId = '',
+    text,
+    from,
+  }: CallArgument<'restore:write'>): Promise<CallResult<'restore:write'>> {
     const begin = () =>
-      new SentFile<RestoreProgress>((lines, onProgress) =>
-        restoreItems(this.#client(), itemsOf(lines), { from, onProgress }),
-      );
+      new SentFile<LoadProgress>(async (lines, onProgress) => {
+        const { repeats } = await this.#checks.of(checkId, requireCheck).result;
+        return loadItems(this.#client(), itemsOf(lines), { repeats, from, onProgress, isSequential: true });
+      });
     const restore = this.#restores.of(id, begin);
     // What was written before an error is told with it: the restore goes on from there.
     const [end, more] = await restore.send(text).then(
@@ -63,12 +80,18 @@ export class KeyTransfers {
   }
 }
 
-/** As many as there can be pages. */
-const TRANSFERS_MAX = 32;
+function requireCheck(): never {
+  throw new Error('The file must be checked again. Close this message, and select the file.');
+}
 
 /** Those under way, by their ids. */
 class Transfers<T> {
   readonly #all = new Map<string, T>();
+  readonly #sizeMax: number;
+
+  constructor(sizeMax: number) {
+    this.#sizeMax = sizeMax;
+  }
 
   of(id: string, begin: () => T): T {
     const found = this.#all.get(id) ?? begin();
@@ -76,7 +99,7 @@ class Transfers<T> {
     this.#all.set(id, found);
     // What nobody has asked for longest was stopped.
     const [oldest] = this.#all.keys();
-    if (this.#all.size > TRANSFERS_MAX && oldest !== undefined) this.#all.delete(oldest);
+    if (this.#all.size > this.#sizeMax && oldest !== undefined) this.#all.delete(oldest);
     return found;
   }
 }
@@ -87,16 +110,16 @@ class SentFile<T> {
   #give: (text: string | null) => void = () => {};
   #onAsked: () => void = () => {};
   #piece = this.#nextPiece();
-  readonly #result: Promise<T>;
+  readonly result: Promise<T>;
 
   constructor(work: (lines: AsyncIterable<string>, show: (progress: T) => void) => Promise<T>) {
     // The window sends text that it has already decompressed.
     const lines = linesOf(this.#pieces(), 'backup', (chunks) => chunks);
-    this.#result = work(lines, (progress) => {
+    this.result = work(lines, (progress) => {
       this.progress = progress;
     });
     // `send` reports the error.
-    this.#result.catch(() => undefined);
+    this.result.catch(() => undefined);
   }
 
   /**
@@ -108,8 +131,8 @@ class SentFile<T> {
       this.#onAsked = resolve;
     });
     this.#give(text);
-    if (text === null) return await this.#result;
-    await Promise.race([asked, this.#result]);
+    if (text === null) return await this.result;
+    await Promise.race([asked, this.result]);
     return null;
   }
 

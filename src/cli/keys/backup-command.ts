@@ -1,10 +1,8 @@
 // backup and restore: every key of a cluster into one file, and back.
 
-import { randomUUID } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, realpath, rename, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { realpath, rename, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { type Command, InvalidArgumentError } from 'commander';
 import {
@@ -14,9 +12,9 @@ import {
   takeBackup,
   writeBackup,
 } from '../../../engine/client/backup-file.ts';
+import { type LoadPoint, type LoadProgress, loadItems } from '../../../engine/client/bulk-loader.ts';
 import type { Client } from '../../../engine/client/client.ts';
 import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
-import { type RestorePoint, type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
 import { syncDirectory } from '../../../engine/node/disk/durable-rename.ts';
 import { retryWhileBusy } from '../../../engine/node/disk/retry-busy.ts';
 import { groupDigits } from '../../../engine/protocol/bytes/group-digits.ts';
@@ -24,6 +22,7 @@ import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import { readLines } from '../../backend/read-lines.ts';
+import { describeDuration } from '../../shared/console/durations.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type CommonFlags, withClient, withClientOptions } from '../common/client-options.ts';
 import { CliExitCode, EXIT_CODES_HELP, WRONG_REQUESTS } from '../common/exit-code.ts';
@@ -31,6 +30,8 @@ import { removeAtEnd } from '../common/remove-at-end.ts';
 import { whenAskedToStop } from '../common/stop-signals.ts';
 import { printFatal, printJson, printLine, remark, showProgress, writeOut } from '../common/terminal.ts';
 import { shownInline } from '../common/values.ts';
+import { leftOutText, progressText } from './load-text.ts';
+import { rereadableInput } from './rereadable-input.ts';
 
 export function addBackup(program: Command): void {
   withClientOptions(
@@ -65,7 +66,8 @@ async function backUp(name: string | undefined, flags: CommonFlags): Promise<voi
   }
   const done = await withClient(flags, async (client) => {
     const progress = showProgress();
-    const show = ({ keys, keysTotal }: BackupProgress) => progress.show(share('backed up', keys, keysTotal));
+    const show = ({ keys, keysTotal }: BackupProgress) =>
+      progress.show(progressText('backed up', keys, keysTotal));
     try {
       return await (file === undefined
         ? toStandardOutput(takeBackup(client, show))
@@ -100,11 +102,22 @@ type Done = { keys: number; revision: number };
 
 /** Null when the reader has closed standard output. */
 async function toStandardOutput(backup: Backup): Promise<Done | null> {
-  for (;;) {
-    const step = await backup.next();
+  for (let pausedMs = 0; ; ) {
+    const step = await backup.next().catch((error: unknown) => explainPause(error, pausedMs));
     if (step.done === true) return step.value;
+    const writtenFrom = performance.now();
     if (!(await writeOut(step.value))) return null;
+    pausedMs = performance.now() - writtenFrom;
   }
+}
+
+/** A node can discard a backup that is idle for this long. */
+const PAUSE_MS_MIN = 3000;
+
+function explainPause(error: unknown, pausedMs: number): never {
+  if (!(error instanceof ClientError) || error.code !== 'REFUSED' || pausedMs < PAUSE_MS_MIN) throw error;
+  const message = `the node discarded the backup while the reader of the output paused for ${describeDuration(Math.round(pausedMs))}. Write the backup to a file first`;
+  throw new ClientError(message, error);
 }
 
 async function toFile(file: string, client: Client, show: (progress: BackupProgress) => void): Promise<Done> {
@@ -161,34 +174,19 @@ Examples:
 ${EXIT_CODES_HELP}`,
     )
     .action(async (name: string | undefined, flags: RestoreFlags) => {
-      const file = name === '-' ? undefined : name;
-      if (file === undefined && process.stdin.isTTY)
+      const file = name ?? '-';
+      if (file === '-' && process.stdin.isTTY)
         throw new UsageError('no backup to restore: pass a file name, or pipe the backup to standard input');
-      const there = file === undefined ? null : await stat(file).catch(() => null);
-      if (file !== undefined && !there?.isFIFO()) return restore(file, flags);
-      // The backup is read twice, to check it and to restore it, so a pipe is copied into a file first.
-      const folder = join(tmpdir(), `quorumlab-restore-${randomUUID()}`);
-      removeAtEnd(folder);
-      const copy = join(folder, 'backup.jsonl');
-      try {
-        await mkdir(folder, { mode: 0o700 });
-        const source = file === undefined ? process.stdin : createReadStream(file);
-        await pipeline(source, createWriteStream(copy, { mode: 0o600 }));
-      } catch (error) {
-        throw new UsageError(
-          `cannot copy the backup to a temporary file (${(error as Error).message}). Pass a file name, or set TMPDIR to a directory with free space. Nothing was restored`,
-        );
-      }
-      await restore(copy, flags);
+      await restore(await rereadableInput(file), flags);
     });
 }
 
 interface RestoreFlags extends CommonFlags {
-  from?: RestorePoint & { backup: number | null };
+  from?: LoadPoint & { backup: number | null };
 }
 
 /** `12000@8123@412`: keys that are written, the revision before them, and that of the backup. */
-function placeOf(text: string): RestorePoint & { backup: number | null } {
+function placeOf(text: string): LoadPoint & { backup: number | null } {
   const [, keys, began, backup] = /^(\d{1,15})@(\d{1,16})(?:@(\d{1,16}))?$/.exec(text) ?? [];
   if (keys === undefined)
     throw new InvalidArgumentError('Expected the position that the interrupted restore printed.');
@@ -201,6 +199,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
     keys: keysTotal,
     revision,
     takenAt,
+    repeats,
   } = await checkBackup(lines()).catch((error: Error) => {
     throw new UsageError(`${error.message}. Nothing was restored`);
   });
@@ -211,15 +210,15 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   const progress = showProgress();
   const stop = new AbortController();
   whenAskedToStop(() => stop.abort());
-  let reached: RestoreProgress | null = null;
+  let reached: LoadProgress | null = null;
   const done = await withClient(flags, (client) =>
-    restoreItems(client, itemsOf(lines()), {
+    loadItems(client, itemsOf(lines()), {
+      repeats,
       from: flags.from,
       signal: stop.signal,
-      readsAhead: true,
       onProgress(now) {
         reached = now;
-        progress.show(share('restored', now.reached.done, keysTotal));
+        progress.show(progressText('restored', now.reached.done, keysTotal));
       },
     }),
   )
@@ -230,7 +229,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
         throw new ClientError(`${why}. Some keys may have been restored. Run the same command again`, error);
       const condition = WRONG_REQUESTS.has(error.code) ? 'Fix the cause, then resume' : 'Resume';
       const { leftOut } = reached;
-      const without = leftOut === undefined ? '' : `. ${leftOutWords(leftOut)}`;
+      const without = leftOut === undefined ? '' : `. ${leftOutText('restored', leftOut)}`;
       const message = `${partWords(reached, keysTotal)}. The restore then failed: ${why}. ${condition} ${wayOn(reached, revision)}${without}`;
       throw new ClientError(message, { ...error, outcome: 'unknown' });
     })
@@ -252,7 +251,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
     });
     return;
   }
-  if (done.leftOut !== undefined) printFatal(`error: ${leftOutWords(done.leftOut)}`);
+  if (done.leftOut !== undefined) printFatal(`error: ${leftOutText('restored', done.leftOut)}`);
   else if (isWhole) printLine(`OK ${keys}`);
   if (expired > 0) remark(`skipped ${counted(expired, 'expired key')}`);
   if (!isWhole) {
@@ -265,29 +264,21 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   remark(replacedWords(done));
 }
 
-function placeWords({ done, began }: RestorePoint, backup: number): string {
+function placeWords({ done, began }: LoadPoint, backup: number): string {
   return `${done}@${began}@${backup}`;
 }
 
-function wayOn({ reached }: RestoreProgress, backup: number): string {
+function wayOn({ reached }: LoadProgress, backup: number): string {
   return `with the same file and --from ${placeWords(reached, backup)}`;
 }
 
-function partWords(progress: RestoreProgress, keysTotal: number): string {
+function partWords(progress: LoadProgress, keysTotal: number): string {
   const of = `${counted(progress.reached.done, 'key')} of ${groupDigits(keysTotal)}`;
   return `restored ${of}; ${replacedWords(progress)}`;
 }
 
-function leftOutWords({ keys, first, why }: NonNullable<RestoreProgress['leftOut']>): string {
-  return `${counted(keys, 'key')} could not be restored, starting with ${shownInline(first) || '""'}: ${why}`;
-}
-
-function replacedWords({ replaced, replacedFirst }: RestoreProgress): string {
+function replacedWords({ replaced, replacedFirst }: LoadProgress): string {
   if (replaced === 0) return 'no existing keys replaced';
   const names = replacedFirst.map(shownInline).join(', ');
   return `${counted(replaced, 'key')} replaced: ${names}${replaced > replacedFirst.length ? ', …' : ''}`;
-}
-
-function share(done: string, keys: number, keysTotal: BackupProgress['keysTotal']): string {
-  return `${done} ${counted(keys, 'key')} of ${groupDigits(keysTotal)}`;
 }

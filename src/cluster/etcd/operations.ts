@@ -1,6 +1,7 @@
 // Translates operations on keys into requests of etcd, and its answers back. A condition becomes a transaction, which may stand
 // inside another one. Values are bytes there: JSON is stored as its text, and comes back as text.
 import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
+import { REPLACED_LISTED_MAX, skippedItems } from '../../../engine/protocol/operations/bulk-load.ts';
 import {
   type Expiry,
   type Guard,
@@ -175,6 +176,8 @@ export function translate(operation: Operation, leaseFor: LeaseFor): Translation
       return translateBulk({ items: operation.items.map((item) => ({ ...item, expiry: NEVER })) }, leaseFor);
     case 'bulkSetWith':
       return translateBulk(operation, leaseFor);
+    case 'bulkLoad':
+      return translateLoad(operation, leaseFor);
     case 'cas':
       return translateSwap(operation);
     case 'expire':
@@ -256,6 +259,35 @@ function translateBulk(
       answer?.succeeded === true
         ? { type: 'bulkSet', count: items.length, revision }
         : { type: 'bulkSet', count: 0, revision: 0 },
+  };
+}
+
+function translateLoad(
+  { items, baseRevision }: Extract<Operation, { type: 'bulkLoad' }>,
+  leaseFor: LeaseFor,
+): Translation {
+  const skipped = skippedItems(items, ({ expiry }) => leaseFor(expiry) === ENDED);
+  const live = items.flatMap((item, at) => (skipped[at] ? [] : { item, at }));
+  // etcd rejects a transaction that writes a key twice.
+  const last = [...new Map(live.map((each) => [each.item.key, each])).values()];
+  const success = last.map(({ item }) =>
+    putOf(item, { lease: leaseFor(item.expiry) ?? '0', prev_kv: baseRevision > 0 }),
+  );
+  return {
+    request: { request_txn: { compare: [], success, failure: [] } },
+    result: ({ response_txn: answer }, revision) => {
+      const replaced = last.filter((_, position) => {
+        const before = foundIn(answer?.responses?.[position]);
+        return before !== null && revisionOf(before) <= baseRevision;
+      });
+      return {
+        type: 'bulkLoad',
+        count: live.length,
+        replaced: replaced.length,
+        replacedAt: replaced.slice(0, REPLACED_LISTED_MAX).map(({ at }) => at),
+        revision: live.length === 0 ? 0 : revision,
+      };
+    },
   };
 }
 

@@ -1,6 +1,7 @@
 // The keys of an etcd cluster, asked as our own nodes are asked: commands in, results out. An end of a key is a lease there,
 // in whole seconds.
 import { type ByteString, readByteString } from '../../../engine/protocol/bytes/byte-string.ts';
+import { compact } from '../../../engine/protocol/bytes/json-source.ts';
 import type {
   Command,
   CommandResult,
@@ -140,16 +141,17 @@ export class EtcdStore {
   }
 
   /**
-   * etcd compares a key with a single value. If an operand matches a text and a differently spelled JSON value, such as
-   * `{"a": 1}` and `{"a":1}`, this selects the form that the key holds. The comparison itself remains atomic.
+   * etcd compares a key with a single value, and holds JSON as text without white space. If an operand matches both forms,
+   * such as `{"a": 1}` and `{"a":1}`, this selects the form that the key holds. The comparison itself remains atomic.
    */
   async #withStoredForm<Part extends Guard | Operation>(part: Part): Promise<Part> {
     const given: Guard | Operation = part;
     if (given.type !== 'cas' && given.type !== 'value') return part;
     const operand = given.type === 'cas' ? given.expected : given.value;
-    if (!operand?.json || operand.json === operand.value) return part;
+    const stored = operand?.json && /^[[{]/.test(operand.json) ? compact(operand.value) : null;
+    if (stored === null || stored === operand?.value) return part;
     const { result } = await this.read({ type: 'get', key: given.key }, false);
-    if (result.type !== 'value' || result.value?.value !== operand.json) return part;
+    if (result.type !== 'value' || result.value?.value !== stored) return part;
     return { ...part, [given.type === 'cas' ? 'expected' : 'value']: result.value };
   }
 
@@ -343,7 +345,8 @@ function isChange(result: OperationResult, { revision }: AnswerHeader): boolean 
 }
 
 function expiriesOf(operation: Operation): readonly Expiry[] {
-  if (operation.type === 'bulkSetWith') return operation.items.map(({ expiry }) => expiry);
+  if (operation.type === 'bulkSetWith' || operation.type === 'bulkLoad')
+    return operation.items.map(({ expiry }) => expiry);
   return 'expiry' in operation ? [operation.expiry] : [];
 }
 

@@ -11,6 +11,8 @@ export const TEXT_FORMATS = {
   backup: { lineCharactersMax: 64 * MIB, bytesMax: 1024 * 1024 * MIB, isJsonLines: true },
   /** The lines of bulk-set input as they are written. */
   rows: { lineCharactersMax: 64 * MIB, bytesMax: 256 * MIB, isJsonLines: false },
+  /** The same with --batches, which streams them. */
+  batchedRows: { lineCharactersMax: 64 * MIB, bytesMax: 1024 * 1024 * MIB, isJsonLines: false },
   transaction: { lineCharactersMax: 64 * MIB, bytesMax: 256 * MIB, isJsonLines: false },
   /** Certificates and keys. */
   document: { lineCharactersMax: 4 * MIB, bytesMax: 4 * MIB, isJsonLines: false },

@@ -11,9 +11,9 @@ import {
   takeBackup,
   writeBackup,
 } from '../../../engine/client/backup-file.ts';
+import { type LoadProgress, loadItems } from '../../../engine/client/bulk-loader.ts';
 import type { BackupPage, Client } from '../../../engine/client/client.ts';
 import { refusedLocally } from '../../../engine/client/client-error.ts';
-import { type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
 import { Keyspace } from '../../../engine/kv/keyspace.ts';
 import type { ScanItem } from '../../../engine/kv/records/key-record.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
@@ -42,17 +42,17 @@ class OneNode {
     this.keyspace.apply(this.keyspace.lastApplied + 1, 1, data);
   }
 
-  readonly client: Pick<Client, 'backup' | 'txn' | 'run'> = {
-    run: async () => ({ time: this.keyspace.time }),
+  readonly client: Pick<Client, 'backup' | 'bulkLoad'> = {
     backup: () => this.#backup(),
-    txn: (request) => {
-      if (request instanceof JsonText) throw new Error('not in this test');
-      const parsed = parseRequest(encodeRequest({ command: 'txn', ...request }).trimEnd());
-      if (parsed.type !== 'write') throw new Error(JSON.stringify(parsed));
+    bulkLoad: async (itemsJson, { baseRevision }) => {
+      const request = encodeRequest({ command: 'bulk_load', itemsJson, base_revision: baseRevision });
+      const parsed = parseRequest(request.trimEnd());
+      if (parsed.type !== 'write') throw refusedLocally(parsed.code, parsed.reply);
       const { data } = encodeProposal(parsed.proposal);
-      const reply = okOf(writeReply(null, this.keyspace.apply(this.keyspace.lastApplied + 1, 1, data)));
-      const receipt = { node: '', nodeId: 1, index: 1, term: 1, attempts: 1, elapsedMs: 1 };
-      return Promise.resolve({ succeeded: true, results: reply.results ?? [], receipt });
+      const { fields, revision } = okOf(
+        writeReply(null, this.keyspace.apply(this.keyspace.lastApplied + 1, 1, data)),
+      );
+      return { ...fields, replacedAt: fields.replaced_at, revision };
     },
   };
 
@@ -89,6 +89,16 @@ async function linesOf(node: OneNode, whenPaged: () => void = () => {}): Promise
 
 async function* each(lines: readonly string[]): AsyncGenerator<string> {
   yield* lines;
+}
+
+async function restore(client, lines: readonly string[], options = {}) {
+  const { repeats } = await checkBackup(each(lines));
+  return loadItems(client, itemsOf(each(lines)), { repeats, ...options });
+}
+
+function fileOf(items: readonly (object | string)[]): string[] {
+  const lines = items.map((item) => (typeof item === 'string' ? item : JSON.stringify(item)));
+  return ['{"format":"quorumlab-backup","version":1}', ...lines, `{"end":true,"keys":${items.length}}`];
 }
 
 const NOW = Date.UTC(2200, 0, 1);
@@ -132,11 +142,11 @@ test('any state comes back as it was: keys of any bytes, values of every kind, e
       const lines = await linesOf(from);
       expect(await checkBackup(each(lines))).toMatchObject({ keys: from.dump().length });
       const to = new OneNode();
-      const first = await restoreItems(to.client, itemsOf(each(lines)));
+      const first = await restore(to.client, lines);
       expect(first).toMatchObject({ keys: from.dump().length, replaced: 0, replacedFirst: [] });
       expect(to.dump()).toEqual(from.dump());
       // Once more changes nothing, and says so.
-      const { keys: count, replaced } = await restoreItems(to.client, itemsOf(each(lines)));
+      const { keys: count, replaced } = await restore(to.client, lines);
       expect(replaced).toBe(count);
       expect((await linesOf(to)).slice(1)).toEqual(lines.slice(1));
     }),
@@ -158,7 +168,7 @@ test('a backup is of one revision, whatever is written between its pages', async
   expect(pages).toBeGreaterThan(4);
   expect(JSON.parse(lines[0] ?? '')).toMatchObject({ revision: 20 });
   const to = new OneNode();
-  await restoreItems(to.client, itemsOf(each(lines)));
+  await restore(to.client, lines);
   expect(to.dump()).toEqual(before);
 });
 
@@ -169,7 +179,7 @@ test('a restore that ended early goes on, and does not take its own keys for old
   const to = new OneNode();
   for (const key of ['k1000', 'k1001', 'k4000']) to.write({ type: 'set', key, value: 'old', kind: 0 });
   const stop = new AbortController();
-  const first = await restoreItems(to.client, itemsOf(each(lines)), {
+  const first = await restore(to.client, lines, {
     signal: stop.signal,
     onProgress: () => stop.abort(),
   });
@@ -177,41 +187,74 @@ test('a restore that ended early goes on, and does not take its own keys for old
   expect(first.reached).toEqual({ done: 1000, began: 3 });
   // As if the last keys had been written, and the reply been lost.
   const before = { ...first.reached, done: 500 };
-  const second = await restoreItems(to.client, itemsOf(each(lines)), { from: before });
+  const second = await restore(to.client, lines, { from: before });
   expect(second).toMatchObject({ keys: 3000, replaced: 1, replacedFirst: ['k4000'] });
   expect(second.reached).toEqual({ done: 3500, began: 3 });
   expect((await linesOf(to)).slice(1)).toEqual(lines.slice(1));
 });
 
-test.each(['the write', 'the file'])(
-  'a restore reads ahead, but writes no further batch and leaves none in flight after %s fails',
-  async (failing) => {
-    const node = new OneNode();
-    let onReadAhead = () => {};
-    const readAhead = new Promise<void>((resolve) => {
-      onReadAhead = resolve;
-    });
-    const failure = new Error(failing);
-    let writes = 0;
-    const txn: Client['txn'] = async (request) => {
-      writes++;
-      await readAhead;
-      await setImmediate();
-      if (failing === 'the write') throw failure;
-      return node.client.txn(request);
-    };
-    async function* items(): AsyncGenerator<[string, string]> {
-      for (let at = 0; at < 3000; at++) {
-        if (at === 1500) onReadAhead();
-        if (at === 1500 && failing === 'the file') throw failure;
-        if (at > 1500) await setImmediate();
-        yield [`k${at}`, 'x'];
+test('the last item for a key decides, whatever is delayed, fails or is resumed', async () => {
+  const item = fc.record({ key: fc.nat(150).map(String), isExpired: fc.nat(5).map((n) => n === 0) });
+  const delays = fc.array(fc.nat(6), { minLength: 20 });
+  await checkProperty(
+    fc.asyncProperty(fc.array(item, { size: 'large' }), delays, fc.nat(30), async (items, turns, failAt) => {
+      const node = new OneNode();
+      const expected = new Map(Array.from({ length: 100 }, (_, at) => [String(at), 'old']));
+      for (const [key, value] of expected) node.write({ type: 'set', key, value, kind: 0 }, 1000);
+      for (const { key } of items) {
+        const last = items.findLastIndex((each) => each.key === key);
+        if (!items[last].isExpired) expected.set(key, `v${last}`);
       }
-    }
-    await expect(restoreItems({ txn }, items(), { readsAhead: true })).rejects.toBe(failure);
-    expect([writes, node.dump().length]).toEqual([1, failing === 'the write' ? 0 : 1000]);
-  },
-);
+      const lines = fileOf(
+        items.map(({ key, isExpired }, at) => ({
+          key,
+          value: `v${at}`,
+          expires_at: isExpired ? 5 : undefined,
+        })),
+      );
+      let [calls, inFlight, from] = [0, 0, null];
+      const bulkLoad = async (itemsJson, options) => {
+        if (itemsJson.length > 3) throw refusedLocally('TOO_LARGE', 'setting bulkItemsMax');
+        const call = calls++;
+        inFlight++;
+        for (let turn = 0; turn < turns[call % turns.length]; turn++) await setImmediate();
+        inFlight--;
+        if (call === failAt) throw refusedLocally('UNAVAILABLE', 'no leader');
+        return node.client.bulkLoad(itemsJson, options);
+      };
+      const onProgress = ({ reached }) => (from = reached);
+      await restore({ bulkLoad }, lines, { onProgress }).catch((error) => {
+        expect([error.code, inFlight]).toEqual(['UNAVAILABLE', 0]);
+        return restore({ bulkLoad }, lines, { from });
+      });
+      expect(new Map(node.dump().map(({ key, value }) => [key, value]))).toEqual(expected);
+    }),
+  );
+});
+
+test('batches are concurrent unless a key repeats, and a failed one stops the progress', async () => {
+  const items = Array.from({ length: 9000 }, (_, at) => ({
+    key: at === 5500 ? 'k4500' : `k${at}`,
+    value: `${at}`,
+  }));
+  const node = new OneNode();
+  let [calls, inFlight, inFlightMax, from] = [0, 0, 0, null];
+  const bulkLoad = async (itemsJson, options) => {
+    const call = calls++;
+    inFlightMax = Math.max(inFlightMax, ++inFlight);
+    // Later batches overtake earlier ones.
+    for (let turn = call; turn < 20; turn++) await setImmediate();
+    inFlight--;
+    if (call === 6) throw refusedLocally('UNAVAILABLE', 'no leader');
+    return node.client.bulkLoad(itemsJson, options);
+  };
+  const onProgress = ({ reached }) => (from = reached);
+  await expect(restore({ bulkLoad }, fileOf(items), { onProgress })).rejects.toThrow('no leader');
+  expect([inFlightMax, inFlight, from.done, node.dump().length]).toEqual([4, 0, 6000, 7999]);
+  expect(await restore({ bulkLoad }, fileOf(items), { from })).toMatchObject({ keys: 3000, replaced: 0 });
+  expect(node.dump()).toHaveLength(8999);
+  expect(node.keyspace.get('k4500').value).toBe('5500');
+});
 
 test('a restore leaves out the keys that etcd does not take, and ends when it takes none', async () => {
   const from = new OneNode();
@@ -220,30 +263,27 @@ test('a restore leaves out the keys that etcd does not take, and ends when it ta
   }
   const lines = await linesOf(from);
   const to = new OneNode();
-  let isFull = false;
-  const client: Pick<Client, 'txn'> = {
-    txn: async (request) => {
-      const { success = [] } = request instanceof JsonText ? {} : request;
-      const hasNoKey = success.some((operation) => 'key' in operation && operation.key === '');
-      if (isFull) throw refusedLocally('NO_SPACE', 'etcdserver: mvcc: database space exceeded');
-      if (success.length > 128)
+  let isFull = true;
+  const client: Pick<Client, 'bulkLoad'> = {
+    bulkLoad: async (itemsJson, options) => {
+      if (to.dump().length > 100 && isFull)
+        throw refusedLocally('NO_SPACE', 'etcdserver: mvcc: database space exceeded');
+      if (itemsJson.length > 64)
         throw refusedLocally('INVALID_ARGUMENT', 'etcdserver: too many operations in txn request');
-      if (hasNoKey) throw refusedLocally('INVALID_ARGUMENT', 'etcdserver: key is not provided');
-      return to.client.txn(request);
+      if (itemsJson.some((json) => JSON.parse(json).key === ''))
+        throw refusedLocally('INVALID_ARGUMENT', 'etcdserver: key is not provided');
+      return to.client.bulkLoad(itemsJson, options);
     },
   };
-  const told: RestoreProgress[] = [];
-  const onProgress = (now: RestoreProgress) => {
-    told.push(now);
-    isFull = now.keys > 100;
-  };
-  const restored = restoreItems(client, itemsOf(each(lines)), { onProgress });
+  const told: LoadProgress[] = [];
+  const onProgress = (now: LoadProgress) => told.push(now);
+  const restored = restore(client, lines, { onProgress });
   await expect(restored).rejects.toMatchObject({ code: 'NO_SPACE' });
   const last = told.at(-1);
   expect(last?.leftOut).toEqual({ keys: 1, first: '', why: 'etcdserver: key is not provided' });
   expect(last?.reached.done).toBe(to.dump().length + 1);
   isFull = false;
-  const rest = await restoreItems(client, itemsOf(each(lines)), { from: last?.reached });
+  const rest = await restore(client, lines, { from: last?.reached });
   expect(rest).toMatchObject({ replaced: 0, reached: { done: 201 } });
   expect(to.dump()).toHaveLength(200);
 });
@@ -283,11 +323,12 @@ test('a page that got lost ends the backup, and so does a long silence; the view
   const { cursor } = okOf(backups.begin(null, OPEN, 0));
   backups.continue(null, OPEN, String(cursor), 0);
   expect(parseReply(backups.continue(null, OPEN, String(cursor), 0))).toMatchObject({ code: 'REFUSED' });
-  const slow = okOf(backups.begin(null, OPEN, 20_000)).cursor;
+  const slow = okOf(backups.begin(null, { closed: true }, 20_000)).cursor;
   backups.expire(45_000);
-  const next = okOf(backups.continue(null, OPEN, String(slow), 45_000)).cursor;
+  const next = okOf(backups.continue(null, { closed: true }, String(slow), 45_000)).cursor;
   backups.expire(80_000);
   expect(parseReply(backups.continue(null, OPEN, String(next), 80_000))).toMatchObject({ code: 'REFUSED' });
+  backups.expire(Infinity);
   // There is room for four. Who has asked for no page in a while makes way, first of all who is gone.
   const gone = { closed: true };
   const begun = [OPEN, gone, OPEN, OPEN].map((client) => okOf(backups.begin(null, client, 80_000)).cursor);
@@ -304,6 +345,25 @@ test('a page that got lost ends the backup, and so does a long silence; the view
   const old = okOf(before.begin(null, OPEN, 0)).cursor;
   expect(parseReply(after.continue(null, OPEN, String(old), 0))).toMatchObject({ code: 'REFUSED' });
 });
+
+test.each([
+  { minutes: 10, rewrites: 0, status: 'ok' },
+  { minutes: 31, rewrites: 0, status: 'error' },
+  { minutes: 1, rewrites: 70, status: 'error' },
+])(
+  'a backup that pauses for $minutes min while $rewrites MiB change: $status',
+  ({ minutes, rewrites, status }) => {
+    const node = new OneNode();
+    const write = (at: number) =>
+      node.write({ type: 'set', key: `k${at}`, value: 'x'.repeat(2 ** 20), kind: 0 });
+    for (let at = 0; at < Math.max(2, rewrites); at++) write(at);
+    const backups = new Backups(node.keyspace, clockWith(0));
+    const { cursor } = okOf(backups.begin(null, OPEN, 0));
+    for (let at = 0; at < rewrites; at++) write(at);
+    backups.expire(minutes * 60_000);
+    expect(parseReply(backups.continue(null, OPEN, String(cursor), minutes * 60_000)).status).toBe(status);
+  },
+);
 
 describe('a file that is not whole is refused by its line, before anything is written', () => {
   const head = '{"format":"quorumlab-backup","version":1,"revision":1,"taken_at":"now"}';
@@ -342,10 +402,10 @@ test('a reformatted backup is restored, and an expired entry is counted and leav
     '{ "keys": 2, "end": true }',
     '  ',
   ];
-  expect(await checkBackup(each(lines))).toEqual({ keys: 2, revision: 1, takenAt: 'now' });
+  expect(await checkBackup(each(lines))).toMatchObject({ keys: 2, revision: 1, takenAt: 'now' });
   const node = new OneNode();
   node.write({ type: 'set', key: 'end', value: 'live', kind: 0 }, 1000);
-  const restored = await restoreItems(node.client, itemsOf(each(lines)));
+  const restored = await restore(node.client, lines);
   expect(restored).toMatchObject({ keys: 1, replaced: 0, expired: 1, reached: { done: 2 } });
   expect(node.dump()).toMatchObject([{ key: 'b' }, { key: 'end', value: 'live' }]);
 });
@@ -354,7 +414,7 @@ test('a value with as many JSON values as a node accepts is restored', async () 
   const value = new JsonText(`[${Array(500_000).fill(1_700_000_000)}]`);
   const line = itemLine({ key: Uint8Array.of(0xff), value, expiresAt: NOW });
   const node = new OneNode();
-  await restoreItems(node.client, itemsOf(each(['{"format":"quorumlab-backup","version":1}', line])));
+  await restore(node.client, fileOf([line]));
   expect(node.dump()[0]?.value === value.text).toBe(true);
 });
 

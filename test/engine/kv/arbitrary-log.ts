@@ -91,6 +91,11 @@ const write: fc.Arbitrary<Operation> = fc.oneof(
         ifAllAbsent,
       };
     }),
+  fc
+    .tuple(fc.array(fc.tuple(item, expiry), { maxLength: 4 }), fc.nat(60))
+    .map(([items, baseRevision]): Operation => {
+      return { type: 'bulkLoad', baseRevision, items: items.map(([one, end]) => ({ ...one, expiry: end })) };
+    }),
   keys.map((list): Operation => ({ type: 'deleteMany', keys: list })),
   fc
     .tuple(key, fc.constantFrom('0.25', '-0.25', '1e2', '.5', '3', 'x', '', '.', '1e400'))

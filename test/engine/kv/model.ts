@@ -223,6 +223,20 @@ export class ModelKeyspace {
           return { type: 'bulkSet', count: 0, revision: 0 };
         for (const item of command.items) this.#putUntil(item, index, this.#end(item.expiry, item.key));
         return { type: 'bulkSet', count: command.items.length, revision: index };
+      case 'bulkLoad': {
+        const isLive = ({ key, expiry }) => expiry.type !== 'at' || this.#end(expiry, key) > this.time;
+        const lastFor = (item) => command.items.findLast(({ key }) => key === item.key);
+        const live = command.items.filter((item) => isLive(item) && isLive(lastFor(item)));
+        const replaced = live
+          .filter((item, at) => live.findIndex(({ key }) => key === item.key) === at)
+          .filter(
+            ({ key }) => (this.#find(key)?.revision ?? index) <= Math.min(command.baseRevision, index - 1),
+          );
+        for (const item of live) this.#putUntil(item, index, this.#end(item.expiry, item.key));
+        const replacedAt = replaced.slice(0, 5).map((item) => command.items.indexOf(item));
+        const revision = live.length > 0 ? index : 0;
+        return { type: 'bulkLoad', count: live.length, replaced: replaced.length, replacedAt, revision };
+      }
       case 'delete': {
         const existed = this.#remove(command.key, index);
         return { type: 'delete', existed, revision: existed ? index : 0 };

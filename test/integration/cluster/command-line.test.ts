@@ -251,6 +251,28 @@ describe('bulk-set and scan', () => {
     expect((await quorumlab(['scan', 'c:'])).stdout).toBe(listed.stdout.replaceAll('b:', 'c:'));
   });
 
+  test('--batches writes what one request cannot hold, after it has validated everything', async () => {
+    const rows = Array.from({ length: 10_500 }, (_, at) => `batch:${at},${at},`);
+    const csv = [
+      'key,value,expires_at',
+      'batch:kept,early,',
+      ...rows,
+      'batch:0,last,',
+      'batch:kept,x,100000000000',
+    ].join('\n');
+    await quorumlab(['set', 'batch:kept', 'live']);
+    expect((await quorumlab(['bulk-set'], csv)).stderr).toContain('Pass --batches');
+    expect(await quorumlab(['bulk-set', '--batches'], `${csv}\nbroken`)).toMatchObject({ code: 2 });
+    expect((await quorumlab(['scan', 'batch:', '--all'])).stdout).toBe('batch:kept\tlive\n');
+    expect(JSON.parse((await quorumlab(['bulk-set', '--batches', '--json'], csv)).stdout)).toEqual({
+      count: 10_501,
+      expired: 1,
+      left_out: 0,
+    });
+    const lines = (await quorumlab(['scan', 'batch:', '--all'])).stdout.trimEnd().split('\n');
+    expect([lines.length, lines[0], lines.at(-1)]).toEqual([10_501, 'batch:0\tlast', 'batch:kept\tlive']);
+  });
+
   test('[K11] backup and restore: a file, a pipe, and a file that is cut off', async () => {
     await quorumlab(
       ['bulk-set'],

@@ -1,9 +1,9 @@
 // The window's host over an etcd cluster that somebody else has started, with certificates that the test makes.
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { itemsOf, takeBackup } from '../../../engine/client/backup-file.ts';
+import { checkBackup, itemsOf, takeBackup } from '../../../engine/client/backup-file.ts';
+import { loadItems } from '../../../engine/client/bulk-loader.ts';
 import { createClient } from '../../../engine/client/client.ts';
-import { restoreItems } from '../../../engine/client/restore.ts';
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
@@ -87,7 +87,7 @@ describe('attached to etcd', () => {
       await own.set('lease', 'ends', { ttlMs: 3_600_000 });
       await own.set('', 'no name');
       await own.set('large', 'x'.repeat(2_500_000));
-      const over = await restoreItems(theirs, itemsOf(linesOf(takeBackup(own))));
+      const over = await copyKeys(own, theirs);
       expect(over).toMatchObject({ keys: 303, replaced: 0, leftOut: { keys: 2, first: '' } });
       expect(over.leftOut?.why).toContain('key is not provided');
       expect(etcd.etcdctl('get', 'many:', '--prefix', '--keys-only').match(/many:/g)).toHaveLength(300);
@@ -98,7 +98,7 @@ describe('attached to etcd', () => {
       expect((await theirs.set('json', 'late', past)).previous).toBe('{"n":[1,2]}');
       expect(etcd.etcdctl('get', 'json')).toBe('');
       await own.bulkSet(many.map(([key]) => [key, 'changed']));
-      await restoreItems(own, itemsOf(linesOf(takeBackup(theirs))));
+      await copyKeys(theirs, own);
       expect(await own.get('many:299')).toMatchObject({ value: 'value 299' });
       expect(await own.get('bytes')).toMatchObject({ value: new Uint8Array([0, 255]) });
       expect((await own.ttl('lease')).ttlMs).toBeGreaterThan(3_500_000);
@@ -163,6 +163,11 @@ describe('attached to etcd', () => {
     expect(await run('get greeting')).toBe('"bye"');
   });
 });
+
+async function copyKeys(from, to) {
+  const { repeats } = await checkBackup(linesOf(takeBackup(from)));
+  return loadItems(to, itemsOf(linesOf(takeBackup(from))), { repeats });
+}
 
 async function* linesOf(pieces: AsyncIterable<string>): AsyncGenerator<string> {
   for await (const piece of pieces) yield* piece.split('\n').slice(0, -1);

@@ -10,6 +10,8 @@ import { afterAll, expect, test } from 'vitest';
 import { checkBackup } from '../../../engine/client/backup-file.ts';
 import { readLines, readText } from '../../../src/backend/read-lines.ts';
 import { readConfigFile } from '../../../src/cli/cluster/config-file.ts';
+import { collectItems } from '../../../src/cli/keys/bulk-input/collect-items.ts';
+import { ItemList } from '../../../src/cli/keys/bulk-input/item-list.ts';
 import { readItems } from '../../../src/cli/keys/bulk-input/read-items.ts';
 import { parseConsoleLine } from '../../../src/shared/console/grammar.ts';
 import { parseLesson } from '../../../src/shared/lessons/parse-lesson.ts';
@@ -107,7 +109,7 @@ test.each([
 });
 
 const source = (bytes: Bytes) => Readable.from([Buffer.from(bytes)]);
-const items = (bytes: Bytes) => readItems(source(bytes), '-', {});
+const items = (bytes: Bytes) => collectItems(readItems(source(bytes), '-', {}, new ItemList({})));
 
 test.each([
   ['a backup', BACKUP, (bytes: Bytes) => checkBackup(readLines(source(bytes), 'backup'))],

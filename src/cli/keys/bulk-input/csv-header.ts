@@ -1,5 +1,6 @@
 // Decides whether a CSV row is a header, and which columns it names. A row that could be either is rejected.
-import { COMMENT, isHeader, namesOf } from './csv-layout.ts';
+import { couldBeHeader } from './csv-first-row.ts';
+import { isHeader, namesOf } from './csv-layout.ts';
 import { failAt, type ItemList, quoted } from './item-list.ts';
 
 export const PLAIN_COLUMNS: readonly string[] = ['key', 'value'];
@@ -8,22 +9,8 @@ export const COLUMNS: readonly string[] = [...PLAIN_COLUMNS, 'expires_at', 'ttl_
 const MISNAMED_COLUMN = /^(ttl|p?expir|time.?to.?live|(key.?|value.?)?encoding$)|[ _-]ttl/;
 const NAME_CHARACTERS_MAX = 1000;
 
-/** Values that do not name a column: a number, date or time, a JSON literal, object or array, a URL, and an email address. */
-const DATA_VALUE =
-  /^[^\p{L}\d]*\d[^\p{L}]*$|^[\d.+-]+e[+-]?\d+$|^(true|false|null)$|^\{|^\[[^\p{L}]|:\/\/|\w@\w/u;
-/** A key with an ID, such as user:1. */
-const DATA_KEY = /\w[:/]\d/;
-const YEAR = /^(19|20)\d\d$/;
-
 export function columnNames(row: readonly string[]): string[] {
   return namesOf(row.map((field) => field.slice(0, NAME_CHARACTERS_MAX)));
-}
-
-/** Whether the names could be those of columns, like `name,price` but unlike `apples,3`. */
-export function couldBeHeader([key = '', value = '']: readonly string[]): boolean {
-  // pandas numbers the columns that have no names.
-  if (COMMENT.test(key) || YEAR.test(value) || (key === '0' && value === '1')) return true;
-  return !DATA_KEY.test(key) && !DATA_VALUE.test(value);
 }
 
 export interface HeaderContext {
@@ -31,13 +18,15 @@ export interface HeaderContext {
   header: boolean | undefined;
   /** Whether one comment or title precedes the row, which may be the line that --header refers to. */
   followsTitle: boolean;
+  /** The first rows below the row. */
+  below: readonly (readonly string[])[];
 }
 
 /** Returns the columns if the first row is a header, or null if it is an item. */
 export function readHeader(
   row: readonly string[],
   line: number,
-  { header, followsTitle }: HeaderContext,
+  { header, followsTitle, below }: HeaderContext,
   list: ItemList,
 ): readonly string[] | null {
   if (header === false) return null;
@@ -50,7 +39,7 @@ export function readHeader(
     );
   const namesKeyOrValue = /^keys?$/.test(names[0] ?? '') || /^val(ues?)?$/.test(names[1] ?? '');
   if (header && (!followsTitle || namesKeyOrValue || !list.acceptsText(row[1] ?? ''))) return PLAIN_COLUMNS;
-  if (row.length < 2 || !couldBeHeader(names)) return null;
+  if (row.length < 2 || !couldBeHeader(names, below.map(columnNames))) return null;
   const text = quoted(row.slice(0, 2).join(','));
   const advice = header ? 'Remove the line above it, and pass' : 'Pass';
   return failAt(

@@ -4,13 +4,15 @@ import { U48_MAX } from '../../../../engine/protocol/bytes/little-endian.ts';
 import { counted } from '../../../analysis/model/counted.ts';
 import { COLUMNS, columnNames, PLAIN_COLUMNS, readHeader } from './csv-header.ts';
 import { COMMENT, type CsvLayout, failBelowTop, isHeader } from './csv-layout.ts';
-import { type CsvRecord, forEachRecord } from './csv-records.ts';
-import { failAt, type ItemList, quoted } from './item-list.ts';
+import { type CsvRecord, CsvRecords, rejectSwallowedRows } from './csv-records.ts';
+import { failAt, HELD_CHARACTERS_MAX, type ItemList, type ItemReader, quoted } from './item-list.ts';
 
 /** The two parts of a number that contains a comma, such as $1,250.00 or 1.250,5. */
 const BEFORE_COMMA = /^[-+(\s\p{Sc}]*([A-Z]{3} )?\d+(\.\d{3})*$/u;
 const AFTER_COMMA = /^\d{1,3}(?![\d/:-])/;
 const PADDED_FIELD = /^ *"(.*)" *$/;
+/** The first row is compared with this many rows below it. */
+const COMPARED_ROWS = 50;
 const DELIMITER_ADVICE = 'Quote a value that contains the delimiter';
 
 export interface CsvOptions extends CsvLayout {
@@ -21,38 +23,78 @@ export interface CsvOptions extends CsvLayout {
   parse: boolean | undefined;
 }
 
-export function readCsv(lines: readonly string[], list: ItemList, options: CsvOptions): void {
-  const { delimiter, header, start, titleLine } = options;
-  if (titleLine !== undefined)
-    list.notice(titleLine, `the text above the header on line ${start + 1} was skipped`);
-  let columns: readonly string[] | undefined;
-  let headerText: string | undefined;
-  let titles = 0;
-  forEachRecord(lines, start, delimiter, (record) => {
+export class CsvItems implements ItemReader {
+  readonly #list: ItemList;
+  readonly #options: CsvOptions;
+  readonly #records: CsvRecords;
+  /** The first records, while it is undecided whether they start with a header. */
+  #head: CsvRecord[] | null = [];
+  #headCharacters = 0;
+  #titles = 0;
+  #columns = PLAIN_COLUMNS;
+  #headerText: string | undefined;
+
+  constructor(list: ItemList, options: CsvOptions) {
+    this.#list = list;
+    this.#options = options;
+    this.#records = new CsvRecords(options.delimiter, (record) => this.#take(record));
+    if (options.titleLine !== undefined)
+      list.notice(options.titleLine, `the text above the header on line ${options.start + 1} was skipped`);
+  }
+
+  push(text: string, line: number): void {
+    if (line > this.#options.start) this.#records.push(text, line);
+  }
+
+  finish(): void {
+    this.#records.finish();
+    this.#readHead();
+  }
+
+  #take(record: CsvRecord): void {
     const { fields, line } = record;
     const isComment = fields.length === 1 && COMMENT.test(fields[0] ?? '');
-    const isTitle = header && columns === undefined && titles === 0 && fields.slice(1).join('').trim() === '';
-    if (isComment || isTitle) {
-      titles++;
-      list.notice(line, isComment ? 'a comment was skipped' : 'a title was skipped');
-      return;
+    const mayBeTitle = this.#options.header && this.#head?.length === 0 && this.#titles === 0;
+    if (isComment || (mayBeTitle && fields.slice(1).join('').trim() === '')) {
+      if (this.#head?.length === 0) this.#titles++;
+      this.#list.notice(line, isComment ? 'a comment was skipped' : 'a title was skipped');
+    } else if (this.#head === null) this.#readLaterRow(record);
+    else {
+      this.#headCharacters += record.source.length;
+      if (this.#head.push(record) > COMPARED_ROWS || this.#headCharacters > HELD_CHARACTERS_MAX)
+        this.#readHead();
     }
-    const unpadded = withoutPadding(record, [], options);
-    if (columns === undefined) {
-      const named = readHeader(unpadded, line, { header, followsTitle: titles === 1 }, list);
-      columns = named ?? PLAIN_COLUMNS;
-      if (named !== null) {
-        headerText = columnNames(unpadded).join();
-        return;
-      }
-    } else if (header !== false && (isHeader(unpadded) || columnNames(unpadded).join() === headerText))
-      failBelowTop(line);
-    const row = withoutPadding(record, columns, options);
-    if (row.some((text, at) => text !== fields[at]))
-      list.notice(line, 'the quotes of a field and the spaces outside them were removed');
-    rejectCutValue(record, columns, delimiter);
-    addRow(row, line, columns, list);
-  });
+  }
+
+  #readHead(): void {
+    const [first, ...others] = this.#head ?? [];
+    this.#head = null;
+    if (first === undefined) return;
+    const row = withoutPadding(first, [], this.#options);
+    const below = others.map((record) => withoutPadding(record, [], this.#options));
+    const context = { header: this.#options.header, followsTitle: this.#titles === 1, below };
+    rejectSwallowedRows(first, this.#options.delimiter, row.length);
+    const named = readHeader(row, first.line, context, this.#list);
+    if (named === null) this.#readRow(first);
+    else [this.#columns, this.#headerText] = [named, columnNames(row).join()];
+    for (const record of others) this.#readLaterRow(record);
+  }
+
+  #readLaterRow(record: CsvRecord): void {
+    const row = withoutPadding(record, [], this.#options);
+    if (this.#options.header !== false && (isHeader(row) || columnNames(row).join() === this.#headerText))
+      failBelowTop(record.line);
+    rejectSwallowedRows(record, this.#options.delimiter, this.#columns.length);
+    this.#readRow(record);
+  }
+
+  #readRow(record: CsvRecord): void {
+    const row = withoutPadding(record, this.#columns, this.#options);
+    if (row.some((text, at) => text !== record.fields[at]))
+      this.#list.notice(record.line, 'the quotes of a field and the spaces outside them were removed');
+    rejectCutValue(record, this.#columns, this.#options.delimiter);
+    addRow(row, record.line, this.#columns, this.#list);
+  }
 }
 
 /** Returns the fields, and unquotes those that have spaces outside their quotes, as in `zip, "12345"`. */

@@ -1,5 +1,6 @@
-// Reads a .env file with the syntax of dotenv. Shell syntax is not interpreted.
-import { failAt, type ItemList, quoted } from './item-list.ts';
+// Reads a .env file. Shell syntax is not interpreted.
+import { isGarbledPath } from '../../../shared/console/windows-paths.ts';
+import { failAt, HELD_CHARACTERS_MAX, type ItemList, type ItemReader, quoted } from './item-list.ts';
 
 export const ASSIGNMENT = /^\s*(?:export\s+)?([^\s=#"',;]+)\s*=/;
 export const BLANK_OR_COMMENT = /^\s*(#|$)/;
@@ -9,20 +10,82 @@ const ESCAPES_MAX = 4_000_000;
 
 /** dotenv also accepts a colon and a space instead of the equals sign. */
 const COLON_ASSIGNMENT = /^\s*(?:export\s+)?([\w.-]+):\s/;
+/** A variable with a value. A line of base64 has nothing but padding after its first equals sign. */
+const VARIABLE = /^\s*(?:export\s+)?([A-Za-z_][\w.-]*)(?:\s*=\s*[^=\s]|:\s+\S)/;
 
-export function readEnv(lines: readonly string[], list: ItemList): void {
-  for (let at = 0; at < lines.length; at++) {
-    const [line, number] = [lines[at] ?? '', at + 1];
-    if (BLANK_OR_COMMENT.test(line)) continue;
-    const [head, key] = ASSIGNMENT.exec(line) ?? COLON_ASSIGNMENT.exec(line) ?? [];
+/** A quoted value whose closing quote has not been read yet. */
+interface OpenValue {
+  key: string;
+  line: number;
+  quote: string;
+  /** The lines of the value as they are written. */
+  lines: string[];
+  characters: number;
+}
+
+export class EnvItems implements ItemReader {
+  readonly #list: ItemList;
+  #open: OpenValue | null = null;
+  /** The previous line, if its unquoted value ends with a backslash. */
+  #backslashLine: string | null = null;
+
+  constructor(list: ItemList) {
+    this.#list = list;
+  }
+
+  push(text: string, line: number): void {
+    if (this.#open !== null) {
+      this.#readQuoted(this.#open, text);
+      return;
+    }
+    const previous = this.#backslashLine;
+    this.#backslashLine = null;
+    if (BLANK_OR_COMMENT.test(text)) return;
+    if (previous !== null && continues(previous, text))
+      failAt(
+        line - 1,
+        'the line ends with a backslash, but a value cannot continue that way. Join the lines, or put the value in single quotes to keep the backslash',
+      );
+    const [head, key] = ASSIGNMENT.exec(text) ?? COLON_ASSIGNMENT.exec(text) ?? [];
     if (head === undefined || key === undefined)
-      failAt(number, `expected NAME=value, but found ${quoted(line)}`);
-    const rest = line.slice(head.length);
+      failAt(line, `expected NAME=value, but found ${quoted(text)}`);
+    const rest = text.slice(head.length);
     const quote = rest.trimStart()[0];
-    let value: string;
-    if (quote === '"' || quote === "'" || quote === '`') ({ value, at } = readQuoted(lines, at, quote, list));
-    else value = readUnquoted(rest, number, list);
-    list.addText(number, key, value);
+    if (quote === '"' || quote === "'" || quote === '`') {
+      this.#open = { key, line, quote, lines: [], characters: 0 };
+      this.#readQuoted(this.#open, rest.slice(rest.indexOf(quote) + 1));
+      return;
+    }
+    const value = readUnquoted(rest, line, this.#list);
+    if (value.endsWith('\\') && text.trimEnd().endsWith(value)) this.#backslashLine = text.trimEnd();
+    this.#list.addText(line, key, value);
+  }
+
+  finish(): void {
+    if (this.#open !== null) failAt(this.#open.line, `the value has no closing quote (${this.#open.quote})`);
+  }
+
+  #readQuoted(open: OpenValue, text: string): void {
+    const { key, line, quote, lines } = open;
+    const end = closingQuoteIn(text, quote);
+    lines.push(end < 0 ? text : text.slice(0, end));
+    open.characters += text.length;
+    if (open.characters > HELD_CHARACTERS_MAX) this.finish();
+    if (end < 0) return;
+    this.#open = null;
+    const after = text.slice(end + 1);
+    const lastLine = line + lines.length - 1;
+    if (!/^(\s*$|\s+#)/.test(after)) {
+      const where = lastLine === line ? '' : ` on line ${lastLine}`;
+      failAt(line, `${quoted(after)} follows the closing quote${where}. Remove it, or check the quotes`);
+    }
+    if (swallowsVariables(open))
+      failAt(
+        line,
+        `the quote of ${quoted(key)} is closed only on line ${lastLine}, so the variables up to there would be part of its value. For separate variables, close the quote, or enclose the value in the other kind of quotes. For one value, write its line breaks as \\n in double quotes`,
+      );
+    const written = lines.join('\n');
+    this.#list.addText(line, key, quote === '"' ? readEscapes(written, line, this.#list) : written);
   }
 }
 
@@ -36,45 +99,50 @@ function readUnquoted(text: string, number: number, list: ItemList): string {
   return value;
 }
 
-/** Reads the value that starts in `lines[first]`. `at` is the index of its last line. */
-function readQuoted(
-  lines: readonly string[],
-  first: number,
-  quote: string,
-  list: ItemList,
-): { value: string; at: number } {
-  const special = quote === '"' ? /\\[nrt"\\$]|"/g : new RegExp(quote, 'g');
-  let [value, escapes, hasControls] = ['', 0, false];
-  for (let at = first; at < lines.length; at++) {
-    const line = lines[at] ?? '';
-    let from = at === first ? line.indexOf(quote) + 1 : 0;
-    special.lastIndex = from;
-    for (let match = special.exec(line); match !== null; match = special.exec(line)) {
-      value += line.slice(from, match.index);
-      from = special.lastIndex;
-      const escaped = match[0][1];
-      if (escaped !== undefined) {
-        if (++escapes > ESCAPES_MAX) failAt(first + 1, 'the value exceeds the limit of 4,000,000 escapes');
-        hasControls ||= 'nrt'.includes(escaped);
-        value += ESCAPES[escaped];
-        continue;
-      }
-      const after = line.slice(from);
-      if (!/^(\s*$|\s+#)/.test(after)) {
-        const where = at === first ? '' : ` on line ${at + 1}`;
-        failAt(
-          first + 1,
-          `${quoted(after)} follows the closing quote${where}. Remove it, or check the quotes`,
-        );
-      }
-      if (hasControls)
-        list.notice(
-          first + 1,
-          '\\n, \\r or \\t was read as an escape. Use single quotes to keep backslashes',
-        );
-      return { value, at };
-    }
-    value += `${line.slice(from)}\n`;
+/** Returns whether `next` continues a line that ends with a backslash. A directory such as `C:\temp\` ends that way too. */
+function continues(line: string, next: string): boolean {
+  const isIndented = next.search(/\S/) > line.search(/\S/);
+  const isVariable = /^\s*(export\s+)?[\p{L}\d_][\p{L}\d_.:/-]*(\s*=|:\s)/u.test(next);
+  return isIndented || !isVariable || /[\s,;&|]\\$/.test(line.slice(-2));
+}
+
+function closingQuoteIn(text: string, quote: string): number {
+  if (quote !== '"') return text.indexOf(quote);
+  for (let at = 0; at < text.length; at++) {
+    if (text[at] === '"') return at;
+    if (text[at] === '\\') at++;
   }
-  return failAt(first + 1, `the value has no closing quote (${quote})`);
+  return -1;
+}
+
+/** Returns whether the later lines of a value are variables like its own, as `B=27"` is below `A="5 inch`. */
+function swallowsVariables({ key, lines }: OpenValue): boolean {
+  const [first = '', last = ''] = [lines[0], lines.at(-1)];
+  // A list of settings starts with one, or has its quotes on lines of their own.
+  if (lines.length === 1 || first.trim() === '' || last.trim() === '' || VARIABLE.test(first)) return false;
+  const isUpperCase = (name: string): boolean => name === name.toUpperCase();
+  const isVariable = (text: string): boolean => {
+    const name = VARIABLE.exec(text)?.[1];
+    return name !== undefined && (isUpperCase(name) || !isUpperCase(key));
+  };
+  const others = lines.slice(1).filter((text) => !BLANK_OR_COMMENT.test(text));
+  return others.some(isVariable) && others.every((text) => isVariable(text) || ASSIGNMENT.test(text));
+}
+
+function readEscapes(written: string, line: number, list: ItemList): string {
+  if (isGarbledPath(written, 'nrt$'))
+    failAt(
+      line,
+      `${quoted(written)} looks like a Windows path, but in double quotes its backslashes start escapes. For the path, use single quotes, or double each backslash. For a tab or a line break, put that character itself between the quotes`,
+    );
+  let [value, from, escapes, hasControls] = ['', 0, 0, false];
+  for (const { 1: escaped = '', index } of written.matchAll(/\\([nrt"\\$])/g)) {
+    if (++escapes > ESCAPES_MAX) failAt(line, 'the value exceeds the limit of 4,000,000 escapes');
+    hasControls ||= 'nrt'.includes(escaped);
+    value += written.slice(from, index) + ESCAPES[escaped];
+    from = index + 2;
+  }
+  if (hasControls)
+    list.notice(line, '\\n, \\r or \\t was read as an escape. Use single quotes to keep backslashes');
+  return value + written.slice(from);
 }

@@ -6,31 +6,17 @@ import { counted } from '../../../analysis/model/counted.ts';
 import { UsageError } from '../../../shared/usage-error.ts';
 import { parseValue, type ValueFlags } from '../../common/values.ts';
 
-/** The highest value of the setting `bulkItemsMax`. */
-const ITEMS_MAX = 1_000_000;
+/** Limits the text that a reader holds until it can interpret it, such as a quoted value. */
+export const HELD_CHARACTERS_MAX = 64 * 1024 * 1024;
 /** The end of 1970 in milliseconds. As seconds, it is in the year 2969. */
 const END_OF_1970 = Date.UTC(1971, 0, 1);
 const QUOTED_CHARACTERS_MAX = 60;
-/** No node accepts a longer request, and building one could exhaust the memory. */
-const REQUEST_CHARACTERS_MAX = 64 * 1024 * 1024;
 /** Parsing shorter JSON cannot exhaust the memory. */
 const UNCHECKED_CHARACTERS_MAX = 4 * 1024 * 1024;
 
 /** Returns an error message if `json` is too expensive to parse, or null. */
 export function refusalOfJson(json: string): string | null {
   return json.length > UNCHECKED_CHARACTERS_MAX ? refusalToParse(json) : null;
-}
-
-/** Returns a lower bound of the length of a key or value in a request, where most control characters take six. */
-function requestCharacters(data: unknown): number {
-  if (data instanceof Uint8Array) return data.length;
-  const text = String(data);
-  let characters = text.length;
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (unit < 0x08 || (unit > 0x0d && unit < 0x20) || unit === 0x0b) characters += 5;
-  }
-  return characters;
 }
 
 export function failAt(line: number, reason: string): never {
@@ -43,11 +29,20 @@ export function quoted(text: string): string {
   return `"${printable(text.slice(0, QUOTED_CHARACTERS_MAX))}${more}"`;
 }
 
+/** Reads one format line by line, and adds its items to a list. */
+export interface ItemReader {
+  /** `line` is the number of the line. */
+  push(text: string, line: number): void;
+  finish(): void;
+}
+
 export class ItemList {
+  /** The items that the caller has not removed yet. */
   readonly items: BulkItem[] = [];
+  /** The number of all items that were added. */
+  count = 0;
   readonly #flags: ValueFlags;
   readonly #notices = new Map<string, { line: number; more: number }>();
-  #characters = 0;
 
   constructor(flags: ValueFlags) {
     this.#flags = flags;
@@ -102,14 +97,7 @@ export class ItemList {
         `"expires_at" is ${expiresAt}, which is in 1970: it is probably in seconds, not milliseconds. Multiply it by 1000, or use "ttl_ms" for a duration`,
       );
     }
-    this.#characters += requestCharacters(item[0]) + requestCharacters(item[1]);
-    if (this.#characters > REQUEST_CHARACTERS_MAX)
-      throw new UsageError(
-        `the keys and values exceed the limit of ${counted(REQUEST_CHARACTERS_MAX, 'character')}. Split the input`,
-      );
-    if (this.items.push(item) > ITEMS_MAX)
-      throw new UsageError(
-        `the input exceeds the limit of ${counted(ITEMS_MAX, 'item')}. Split it; a node accepts 10,000 by default (setting bulkItemsMax)`,
-      );
+    this.items.push(item);
+    this.count++;
   }
 }

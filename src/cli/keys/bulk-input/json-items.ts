@@ -4,7 +4,7 @@ import { counted } from '../../../analysis/model/counted.ts';
 import { TEXT_FORMATS } from '../../../shared/text/formats.ts';
 import { describeJsonMistake, lineAt } from '../../common/json-document.ts';
 import { rejectForeignJson } from './foreign-json.ts';
-import { failAt, type ItemList, quoted, refusalOfJson } from './item-list.ts';
+import { failAt, type ItemList, type ItemReader, quoted, refusalOfJson } from './item-list.ts';
 
 const CHARACTERS_MAX = TEXT_FORMATS.rows.lineCharactersMax;
 const INVALID_JSON = 'invalid JSON: ';
@@ -14,7 +14,7 @@ const FROM_PANDAS = 'If pandas wrote the file, use to_json(orient="records")';
 /** The source text of a field's name, with its quotes, and of its value. */
 type FieldSource = [name: string, value: string];
 
-export class JsonItems {
+export class JsonItems implements ItemReader {
   readonly #list: ItemList;
   readonly #isArray: boolean;
   /** The lines of the value that is being read. */
@@ -32,12 +32,8 @@ export class JsonItems {
     this.#mayBeKeys = !isArray;
   }
 
-  /** Whether the next line continues a value. */
-  get isInValue(): boolean {
-    return this.#pending.length > 0;
-  }
-
   push(text: string, line: number): void {
+    if (this.#pending.length === 0 && text.trim() === '') return;
     if (this.#keys !== null) failAt(this.#keys.line, `${this.#keys.reason}. ${ITEM_FORM}`);
     if (this.#pending.push(text) === 1) this.#line = line;
     this.#pendingCharacters += text.length;
@@ -62,7 +58,7 @@ export class JsonItems {
   #readPending(): void {
     const [json, line, mayBeKeys] = [this.#pending.join('\n'), this.#line, this.#mayBeKeys];
     [this.#pending, this.#pendingCharacters, this.#depth, this.#mayBeKeys] = [[], 0, 0, false];
-    if (this.#list.items.length === 0 && refusalOfJson(json) === null) rejectForeignJson(json);
+    if (this.#list.count === 0 && refusalOfJson(json) === null) rejectForeignJson(json);
     const item = readItem(json);
     if (typeof item !== 'string') {
       this.#list.add(line, item);

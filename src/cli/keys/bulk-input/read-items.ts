@@ -1,6 +1,7 @@
 // Determines the format of a bulk-set file and reads its items. docs/reference/bulk-input.md describes the rules.
 import { basename } from 'node:path';
 import { readItem } from '../../../../engine/client/backup-file.ts';
+import type { BulkItem } from '../../../../engine/client/client.ts';
 import { counted } from '../../../analysis/model/counted.ts';
 import { readLines } from '../../../backend/read-lines.ts';
 import { TEXT_FORMATS } from '../../../shared/text/formats.ts';
@@ -8,22 +9,25 @@ import { asJsonLines } from '../../../shared/text/json-lines.ts';
 import type { Chunks } from '../../../shared/text/read-text.ts';
 import { UsageError } from '../../../shared/usage-error.ts';
 import type { ValueFlags } from '../../common/values.ts';
-import { readCsv } from './csv-items.ts';
+import { CsvItems } from './csv-items.ts';
 import { DELIMITERS, findLayout } from './csv-layout.ts';
-import { ASSIGNMENT, BLANK_OR_COMMENT, readEnv } from './env-items.ts';
-import { failAt, ItemList, quoted } from './item-list.ts';
+import { ASSIGNMENT, BLANK_OR_COMMENT, EnvItems } from './env-items.ts';
+import { failAt, HELD_CHARACTERS_MAX, type ItemList, type ItemReader, quoted } from './item-list.ts';
 import { JsonItems } from './json-items.ts';
 
 const CSV_FORMATS = ['csv', 'csv-semicolon', 'tsv'] as const;
 export const ITEM_FORMATS = ['json', ...CSV_FORMATS, 'env'] as const;
 type ItemFormat = (typeof ITEM_FORMATS)[number];
 
-const LINES_MAX = 5_000_000;
-/** CSV and .env files are held in memory. */
-const TEXT_CHARACTERS_MAX = 64 * 1024 * 1024;
+/** An input that has more lines without an item may have no end. */
+const LINES_WITHOUT_ITEM_MAX = 5_000_000;
+/** Items are yielded when there are this many, or after this much text. */
+const CHUNK_ITEMS = 1000;
+const CHUNK_CHARACTERS = 1024 * 1024;
 /** The delimiter is determined from this much of the file. */
 const SAMPLE_LINES = 1000;
 const SAMPLE_LINE_CHARACTERS = 65_536;
+const SAMPLE_CHARACTERS = 16 * SAMPLE_LINE_CHARACTERS;
 
 /** A JSON item that starts in what would be the key of a CSV row. Its comma must not be taken for a delimiter. */
 const JSON_ITEM = /^[^,;\t="]*(\{\s*"(key|value)"\s*:|\[\s*"[^"]*"\s*,)/;
@@ -31,19 +35,23 @@ const JSON_ITEM = /^[^,;\t="]*(\{\s*"(key|value)"\s*:|\[\s*"[^"]*"\s*,)/;
 export interface InputFlags extends ValueFlags {
   format?: ItemFormat;
   header?: boolean;
+  batches?: true;
 }
 
-/** Throws a UsageError that names the first invalid line. `file` is the file's name, or `-`. */
-export async function readItems(source: Chunks, file: string, flags: InputFlags): Promise<ItemList> {
-  const list = new ItemList(flags);
+/**
+ * Yields the items in chunks, and leaves the notices in `list`. Throws a UsageError that names the first invalid line.
+ * `file` is the file's name, or `-`.
+ */
+export async function* readItems(
+  source: Chunks,
+  file: string,
+  flags: InputFlags,
+  list: ItemList,
+): AsyncGenerator<BulkItem[], void, undefined> {
   const name = basename(file).toLowerCase().replace(/\.gz$/, '');
-  const lines: string[] = [];
-  let isJson = flags.format === undefined ? undefined : flags.format === 'json';
-  let [number, characters] = [0, 0];
-  let json: JsonItems | undefined;
   let firstCharacter: string | undefined;
   async function* sourceLines(): AsyncGenerator<string, void, undefined> {
-    for await (const line of readLines(source, 'rows')) {
+    for await (const line of readLines(source, flags.batches ? 'batchedRows' : 'rows')) {
       if (line.includes('\0'))
         throw new UsageError(
           'the input contains a NUL character, so it is binary, or UTF-16 without a byte order mark. Save it as UTF-8 text',
@@ -52,52 +60,81 @@ export async function readItems(source: Chunks, file: string, flags: InputFlags)
       yield line;
     }
   }
-  const input =
-    isJson === false ? sourceLines() : asJsonLines(sourceLines(), TEXT_FORMATS.rows.lineCharactersMax);
+  const mayBeJson = (flags.format ?? 'json') === 'json';
+  const input = mayBeJson ? asJsonLines(sourceLines(), TEXT_FORMATS.rows.lineCharactersMax) : sourceLines();
+  const reader = new HeldLines((head) => {
+    const first = head.find((line) => line.trim() !== '') ?? '';
+    const isJson = flags.format === 'json' || (mayBeJson && startsJson(first, name));
+    return isJson ? new JsonItems(list, firstCharacter === '[') : rowReader(head, name, flags, list);
+  });
+  let [number, lastItemLine, count, characters] = [0, 0, 0, 0];
   for await (const line of input) {
-    if (++number > LINES_MAX) throw overLimit(counted(LINES_MAX, 'line'));
-    const isBlank = line.trim() === '';
-    if (!isBlank) isJson ??= startsJson(line, name);
-    if (isJson) {
-      if (isBlank && !json?.isInValue) continue;
-      json ??= new JsonItems(list, firstCharacter === '[');
-      json.push(line, number);
-      continue;
-    }
+    reader.push(line, ++number);
     characters += line.length;
-    if (characters > TEXT_CHARACTERS_MAX)
-      throw overLimit(`${counted(TEXT_CHARACTERS_MAX, 'character')} for CSV and .env`);
-    lines.push(line);
+    if (list.count > count) [count, lastItemLine] = [list.count, number];
+    if (number - lastItemLine > LINES_WITHOUT_ITEM_MAX)
+      throw new UsageError(
+        `the input exceeds the limit of ${counted(LINES_WITHOUT_ITEM_MAX, 'line')} without an item`,
+      );
+    if (list.items.length < CHUNK_ITEMS && characters < CHUNK_CHARACTERS) continue;
+    characters = 0;
+    yield list.items.splice(0);
   }
-  json?.finish();
-  if (isJson === false) readRows(lines, name, flags, list);
-  return list;
+  reader.finish();
+  yield list.items.splice(0);
 }
 
-function readRows(
-  lines: readonly string[],
+/** Holds the first lines until they suffice to choose a reader. */
+class HeldLines implements ItemReader {
+  readonly #choose: (head: readonly string[]) => ItemReader;
+  readonly #head: string[] = [];
+  #rows = 0;
+  #characters = 0;
+  #reader: ItemReader | undefined;
+
+  constructor(choose: (head: readonly string[]) => ItemReader) {
+    this.#choose = choose;
+  }
+
+  push(text: string, line: number): void {
+    if (this.#reader !== undefined) {
+      this.#reader.push(text, line);
+      return;
+    }
+    this.#head.push(text);
+    this.#characters += text.length;
+    if (!BLANK_OR_COMMENT.test(text)) this.#rows++;
+    const charactersMax = this.#rows > 1 ? SAMPLE_CHARACTERS : HELD_CHARACTERS_MAX;
+    if (this.#rows > 2 * SAMPLE_LINES || this.#characters > charactersMax) this.#release();
+  }
+
+  finish(): void {
+    (this.#reader ?? this.#release()).finish();
+  }
+
+  #release(): ItemReader {
+    const reader = this.#choose(this.#head);
+    for (const [at, text] of this.#head.splice(0).entries()) reader.push(text, at + 1);
+    this.#reader = reader;
+    return reader;
+  }
+}
+
+function rowReader(
+  head: readonly string[],
   name: string,
   { format, header, parse }: InputFlags,
   list: ItemList,
-): void {
+): ItemReader {
   const isCsv = format === undefined ? /\.(csv|tsv)$/.test(name) : format !== 'env';
-  if (!isCsv && (format === 'env' || /^\.env\.|\.env$/.test(name))) {
-    readEnv(lines, list);
-    return;
-  }
-  const layout = findLayout(lines, { isCsv, header });
+  if (!isCsv && (format === 'env' || /^\.env\.|\.env$/.test(name))) return new EnvItems(list);
+  const layout = findLayout(head, { isCsv, header });
   // "--format csv" does not contradict a file that declares another delimiter.
   const isDeclared = layout.delimiter !== undefined && (format === undefined || format === 'csv');
-  const chosen = isDeclared ? 'csv' : (format ?? detectFormat(lines, layout.start, name));
-  if (chosen === 'env') readEnv(lines, list);
-  else if (chosen !== 'json') {
-    const delimiter = (isDeclared ? layout.delimiter : undefined) ?? DELIMITERS[chosen];
-    readCsv(lines, list, { ...layout, delimiter, header, parse });
-  }
-}
-
-function overLimit(limit: string): UsageError {
-  return new UsageError(`the input exceeds the limit of ${limit}. Split it`);
+  const chosen = isDeclared ? 'csv' : (format ?? detectFormat(head, layout.start, name));
+  if (chosen === 'env' || chosen === 'json') return new EnvItems(list);
+  const delimiter = (isDeclared ? layout.delimiter : undefined) ?? DELIMITERS[chosen];
+  return new CsvItems(list, { ...layout, delimiter, header, parse });
 }
 
 function startsJson(line: string, name: string): boolean {
@@ -140,7 +177,7 @@ function sampleRows(lines: readonly string[]): string[] {
   const sample = lines.slice(0, SAMPLE_LINES).map((line) => line.slice(0, SAMPLE_LINE_CHARACTERS));
   const outsideQuotes = sample
     .join('\n')
-    .slice(0, 16 * SAMPLE_LINE_CHARACTERS)
+    .slice(0, SAMPLE_CHARACTERS)
     .replaceAll(/"[^"]*("|$)/g, '""');
   return outsideQuotes.split('\n').filter((row) => row.trim() !== '' && !/^\s*#[^,;\t]*$/.test(row));
 }

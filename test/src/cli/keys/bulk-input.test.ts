@@ -4,12 +4,17 @@ import { gzipSync } from 'node:zlib';
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
 import { JsonText } from '../../../../engine/protocol/bytes/json-text.ts';
+import { collectItems } from '../../../../src/cli/keys/bulk-input/collect-items.ts';
+import { ItemList } from '../../../../src/cli/keys/bulk-input/item-list.ts';
 import { type InputFlags, readItems } from '../../../../src/cli/keys/bulk-input/read-items.ts';
 import { UsageError } from '../../../../src/shared/usage-error.ts';
 
 type Input = string | Buffer;
-const read = (input: Input, flags: InputFlags = {}, file = '-') =>
-  readItems(Readable.from([Buffer.from(input)]), file, flags);
+async function read(input: Input, flags: InputFlags = {}, file = '-') {
+  const list = new ItemList(flags);
+  const items = await collectItems(readItems(Readable.from([Buffer.from(input)]), file, flags, list));
+  return { items, notices: () => list.notices() };
+}
 const pairs = async (...args: Parameters<typeof read>) =>
   (await read(...args)).items.map(([key, value]) => [key, value]);
 
@@ -80,7 +85,7 @@ test.each([
   ['key,value\na,60.0', 'stored with its ".0"'],
   ['Title,\nkey,value\na,1', 'line 1: the text above the header on line 2'],
   ['{"a":1}', 'each of its fields was read as a key'],
-  ['a="C:\\new"', 'was read as an escape'],
+  ['a="one\\new"', 'was read as an escape'],
   ['key,value\na, 1', 'line 2: white space'],
 ])('reports how it read %j', async (input, notice) => {
   expect((await read(input)).notices()).toEqual([expect.stringContaining(notice)]);
@@ -172,7 +177,7 @@ test.each<[Input, string]>([
     'line 2: invalid JSON: Expected double-quoted property name in the item',
   ],
   ['{\n"key": "YQ==",\n"mod_revision": 2,\n"value": "MQ=="\n}', 'etcdctl'],
-  ['a=1 \\\n  2', 'line 2: expected NAME=value'],
+  ['a=1 \\\n  2', 'line 1: the line ends with a backslash'],
   ['a=1\nb="2";', '";" follows the closing quote'],
   ['{"k":"a","v":1}\n{"k":"b","v":2}', 'line 1: '],
   ['[{"k":"a","v":1}]', 'Write each item as'],

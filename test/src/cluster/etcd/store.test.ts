@@ -22,3 +22,13 @@ test.each(['{"a":1}', '{"a": 1}'])('text that also stands for JSON matches %s in
   const txn = { command: 'txn', compare, else: [{ command: 'delete', key: 'k' }] };
   expect([await comparedValue(stored, cas), await comparedValue(stored, txn)]).toEqual([stored, stored]);
 });
+
+test.each([
+  ['1.1', '1.10'],
+  ['10', '10.0'],
+  ['100', '1e2'],
+  ['{"a":1}', '{"a": 1.0}'],
+])('the text %s in etcd does not match %s', async (stored, expected) => {
+  const cas = { command: 'cas', key: 'k', or_json: true, expected, value: 'new' };
+  expect(await comparedValue(stored, cas)).toBe(expected);
+});

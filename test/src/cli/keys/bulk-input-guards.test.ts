@@ -1,0 +1,111 @@
+// Input of bulk-set that has two plausible readings, beside similar input that has one.
+import { Readable } from 'node:stream';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { collectItems } from '../../../../src/cli/keys/bulk-input/collect-items.ts';
+import { ItemList } from '../../../../src/cli/keys/bulk-input/item-list.ts';
+import { readItems } from '../../../../src/cli/keys/bulk-input/read-items.ts';
+import { asyncProperty } from '../../../support/property.ts';
+
+const { raw } = String;
+
+async function read(text: string, file: string) {
+  const items = await collectItems(readItems(Readable.from([Buffer.from(text)]), file, {}, new ItemList({})));
+  return items.map(([key, value]) => [key, value]);
+}
+
+test.each([
+  '1,Sam|2,Kim',
+  '1999,Sam|2004,Kim',
+  '10.0.0.1,web|10.0.0.2,db',
+  'fe80::1,web|::1,db',
+  '2027-01-01,New Year|2027-05-01,May Day',
+  '1/2/2027,rent|12/11/2027,food',
+  'sam@example.com,admin|kim@example.com,editor',
+  '7c9e6679-7425-40de-944b-e07fc1f90ae7,Sam|16fd2706-8baf-433b-82eb-8c7fada847da,Kim',
+  'user:alice,admin|group:staff,editor',
+  '用户:1,张三|用户:2,李四',
+  '/config/db/host,localhost|/config/db/name,shop',
+  'db.host,localhost|db.name,shop',
+  'DB_HOST,localhost|DB_USER,shop',
+  'key1,value1|key2,value2',
+  'Sam,1999|Kim,2004',
+  'Sam,2024-01|Kim,2024-03',
+  'Sam,admin|Kim,admin',
+  'start,2024-01-01|host,localhost|port,80',
+  'apples,3|pears,many',
+])('the first row of %s is an item', async (rows) => {
+  expect(await read(rows.replaceAll('|', '\n'), 'a.csv')).toEqual(
+    rows.split('|').map((row) => row.split(',')),
+  );
+});
+
+test.each([
+  'name,city|Sam,Paris',
+  'name,price|apples,3',
+  'Product,2024-01|apples,3|pears,5',
+  'Product,31/01/2024|apples,3',
+  'Product,2024|apples,3|pears,2000',
+  'Task,2024-01|a,done|b,open',
+  '2024,Revenue|Jan,100',
+  '2023,2024|10,20',
+  '0,1|a,b',
+  'V1,V2|x1,y1',
+  'id,100|1,20|2,30',
+  'user_id,role|user_alice,admin',
+  'user:id,role|user:1,admin',
+  'Date/Time,Temperature|2024-01-01 10:00,3',
+])('the first row of %s may be a header', async (rows) => {
+  await expect(read(rows.replaceAll('|', '\n'), 'a.csv')).rejects.toThrow('may be a header');
+});
+
+test.each([
+  ['a.tsv', 'key\tvalue\nsize\t"5 inch\nwidth\t3\nscreen\t27"', 'closed only on line 4'],
+  ['a.tsv', 'size\t"5 inch\n\nscreen\t27"', 'closed only on line 3'],
+  ['a.csv', 'key,value,ttl_ms\nsize,"5 inch,\nscreen,27",', 'closed only on line 3'],
+  ['.env', 'SIZE="5 inch\nWIDTH=3\n# a note\nSCREEN=27"', 'closed only on line 4'],
+  ['.env', "A='tis\nB=dogs'", 'closed only on line 2'],
+  ['.env', 'OPTS=-Xmx1g \\\n  -Dlevel=debug', 'ends with a backslash'],
+  ['.env', 'LIST=a=1,\\\nb=2', 'ends with a backslash'],
+  ['.env', 'TEXT=one\\\ntwo', 'ends with a backslash'],
+  ['.env', raw`DIR="C:\temp"`, 'Windows path'],
+  ['.env', raw`DIR="\\nas\share"`, 'Windows path'],
+  ['.env', raw`DIR="C:\$Recycle.Bin"`, 'Windows path'],
+  ['a.json', '[{"key":"a","flags":0,"value":"MQ=="}]', 'Consul'],
+  ['a.json', '[{"LockIndex":0,"Key":"dir/","Flags":0,"Value":null}]', 'Consul'],
+])('%s with %j is rejected', async (file, text, cause) => {
+  await expect(read(text, file)).rejects.toThrow(cause);
+});
+
+test.each([
+  ['a.csv', 'key,value\na,"12 Main St\nParis, France"', '12 Main St\nParis, France'],
+  ['a.csv', 'key,value\na,"x,y\n1,2"', 'x,y\n1,2'],
+  ['a.tsv', 'key\tvalue\na\t"all:\n\tmake"', 'all:\n\tmake'],
+  ['a.tsv', 'key\tvalue\n"a"\t"5 inch\nscreen\t27"', '5 inch\nscreen\t27'],
+  ['.env', 'a="-----BEGIN\nMIIB\ndGVzdA==\n-----END"', '-----BEGIN\nMIIB\ndGVzdA==\n-----END'],
+  ['.env', 'a="MIIB\ndmFsdWU="', 'MIIB\ndmFsdWU='],
+  ['.env', 'a="x=1\ny=2"', 'x=1\ny=2'],
+  ['.env', 'A="[server]\nport=80"', '[server]\nport=80'],
+  ['.env', 'a=C:\\temp\\\nb=2', 'C:\\temp\\'],
+  ['.env', raw`a="C:\\temp\\new"`, raw`C:\temp\new`],
+  ['.env', raw`a="C:\Program Files\Java"`, raw`C:\Program Files\Java`],
+  ['a.json', '[{"key":"a","flags":0,"value":"plain text"}]', 'plain text'],
+])('%s with %j loads', async (file, text, value) => {
+  expect((await read(text, file))[0][1]).toBe(value);
+});
+
+test('records that span the chunks of a long CSV file are read whole, with their line numbers', async () => {
+  const value = fc
+    .tuple(fc.constantFrom('x', 'a "b"\n', '\n\n'), fc.nat(40_000))
+    .map(([unit, count]) => `v${unit.repeat(count)}`);
+  await asyncProperty(
+    fc.array(value, { minLength: 10, maxLength: 14 }),
+    async (values) => {
+      const text = `key,value\n${values.map((each, at) => `k${at},"${each.replaceAll('"', '""')}"\n\n`).join('')}`;
+      const items = await read(text, 'a.csv');
+      expect(items.map(([, each], at) => each === values[at])).toEqual(values.map(() => true));
+      await expect(read(`${text}last`, 'a.csv')).rejects.toThrow(`on line ${text.split('\n').length}:`);
+    },
+    { runs: 2 },
+  );
+});
