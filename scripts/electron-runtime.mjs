@@ -10,7 +10,9 @@ import {
   FALLBACK_DIR,
   holdsFallback,
   installFallback,
+  isFallbackRecent,
   RETRY_COMMAND,
+  renewFallback,
 } from './lib/electron-fallback.mjs';
 import { inProject } from './lib/paths.mjs';
 import { run } from './lib/processes.mjs';
@@ -79,7 +81,7 @@ export function isFallbackAllowed() {
 
 /**
  * Returns an installed runtime: that of ELECTRON_OVERRIDE_DIST_PATH, of node_modules/electron, or the cached fallback.
- * Without one, tries the official download and then conda-forge.
+ * Without one, tries the official download and then conda-forge. With the fallback, it tries the download once a day.
  * @param {{ retryDownload?: boolean }} [options] `retryDownload` fetches a runtime again, and replaces the installed one
  * @returns {Promise<ElectronRuntime>}
  * @throws {PlainError} naming every way that was tried
@@ -97,8 +99,7 @@ export async function resolveElectronRuntime({ retryDownload = false } = {}) {
 /** @param {boolean} retryDownload @returns {Promise<ElectronRuntime>} */
 async function fetchRuntime(retryDownload) {
   const allowsFallback = isFallbackAllowed();
-  if (allowsFallback && !retryDownload && holdsFallback(FALLBACK_DIR))
-    return runtimeIn(FALLBACK_DIR, 'cache');
+  if (allowsFallback && !retryDownload && isFallbackRecent()) return runtimeIn(FALLBACK_DIR, 'cache');
   const failure = await downloadOfficialRuntime().then(
     () => "Electron's installer left no runtime",
     (/** @type {Error} */ error) => error.message,
@@ -108,7 +109,8 @@ async function fetchRuntime(retryDownload) {
   say(`  ${failure}`);
   try {
     if (!allowsFallback) throw new PlainError('QUORUMLAB_ELECTRON_FALLBACK=off forbids the fallback runtime');
-    await installFallback(retryDownload);
+    if (retryDownload || !holdsFallback(FALLBACK_DIR)) await installFallback(retryDownload);
+    await renewFallback();
     return runtimeIn(FALLBACK_DIR, 'cache');
   } catch (error) {
     const isKept = allowsFallback && holdsFallback(FALLBACK_DIR);

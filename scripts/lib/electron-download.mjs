@@ -1,11 +1,15 @@
 // Runs Electron's own installer, which downloads and verifies the official runtime.
+import { statSync } from 'node:fs';
 import { copyFile, mkdtemp, rename, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { filesBelow } from './hashing.mjs';
 import { inProject } from './paths.mjs';
 import { run } from './processes.mjs';
 import { PlainError, step } from './terminal.mjs';
 
 const DOWNLOAD_LIMIT_MINUTES = 30;
+const SILENCE_LIMIT_MS = 30_000;
 const INSTALLER_FILES = ['install.js', 'package.json', 'checksums.json'];
 const UNZIP_FAILURE =
   'Electron was downloaded, but its unzip library failed to load. On Windows, that library needs VCRUNTIME140.dll, so install the Microsoft Visual C++ Redistributable first';
@@ -22,15 +26,16 @@ export function proxyEnvironment({ env } = process) {
  * Lets the electron package fetch its own runtime.
  * @throws {PlainError} with the reason when it did not arrive
  */
-export async function downloadOfficialRuntime(electronPackage = inProject('node_modules', 'electron')) {
-  const env = { ...process.env, ...proxyEnvironment(), ELECTRON_GET_NO_PROGRESS: '1' };
-  const options = { env, timeLimitMs: DOWNLOAD_LIMIT_MINUTES * 60_000 };
+export async function downloadOfficialRuntime(
+  electronPackage = inProject('node_modules', 'electron'),
+  silenceLimitMs = SILENCE_LIMIT_MS,
+) {
   await step("trying Electron's official download", async () => {
-    const { code, output, timedOut } = await run(
-      process.execPath,
-      [join(electronPackage, 'install.js')],
-      options,
-    );
+    const { code, output, timedOut, wasSilent } = await runInstaller(electronPackage, silenceLimitMs);
+    if (wasSilent)
+      throw new PlainError(
+        `Electron's official download received nothing for ${silenceLimitMs / 1000} seconds`,
+      );
     if (timedOut)
       throw new PlainError(`Electron's official download took over ${DOWNLOAD_LIMIT_MINUTES} minutes`);
     if (code === 0) return;
@@ -38,6 +43,39 @@ export async function downloadOfficialRuntime(electronPackage = inProject('node_
     const cause = /^\w*Error\b.*/m.exec(output)?.[0] ?? `exit code ${code}`;
     throw new PlainError(`Electron's official download failed (${cause})`);
   });
+}
+
+/**
+ * Runs the installer while its files change. It downloads into a temporary directory, and then extracts into dist/.
+ * @param {string} electronPackage
+ * @param {number} silenceLimitMs
+ */
+async function runInstaller(electronPackage, silenceLimitMs) {
+  const temporary = await mkdtemp(join(tmpdir(), 'quorumlab-electron-'));
+  const directories = { TMPDIR: temporary, TEMP: temporary, TMP: temporary };
+  const env = { ...process.env, ...proxyEnvironment(), ...directories, ELECTRON_GET_NO_PROGRESS: '1' };
+  const silence = new AbortController();
+  const measure = () => bytesBelow(temporary) + bytesBelow(join(electronPackage, 'dist'));
+  let bytes = measure();
+  const timer = setInterval(() => {
+    const before = bytes;
+    bytes = measure();
+    if (bytes === before) silence.abort();
+  }, silenceLimitMs);
+  const options = { env, timeLimitMs: DOWNLOAD_LIMIT_MINUTES * 60_000, signal: silence.signal };
+  const result = await run(process.execPath, [join(electronPackage, 'install.js')], options);
+  clearInterval(timer);
+  await rm(temporary, { recursive: true, force: true, maxRetries: 5 });
+  return { ...result, wasSilent: silence.signal.aborted };
+}
+
+/** Returns NaN, which equals no earlier size, if a file was moved during the count. @param {string} directory */
+function bytesBelow(directory) {
+  try {
+    return filesBelow(directory).reduce((sum, file) => sum + statSync(file).size, 0);
+  } catch {
+    return Number.NaN;
+  }
 }
 
 /**

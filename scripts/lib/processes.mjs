@@ -27,8 +27,8 @@ function exitCodeOf(code, signal) {
  * Runs a program to its end. It gets a process group of its own, which is killed when time is up or this process ends.
  * @param {string} command
  * @param {string[]} args
- * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, timeLimitMs?: number, show?: boolean }} [options]
- *   `timeLimitMs` may be Infinity.
+ * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, timeLimitMs?: number, show?: boolean, signal?: AbortSignal }} [options]
+ *   `timeLimitMs` may be Infinity. `signal` ends the program early.
  * @returns {Promise<RunResult>}
  */
 export function run(command, args, options = {}) {
@@ -58,6 +58,7 @@ export function run(command, args, options = {}) {
       timedOut = true;
       endGroup();
     };
+    options.signal?.addEventListener('abort', endGroup);
     const timer = Number.isFinite(timeLimitMs) ? setTimeout(timeIsUp, timeLimitMs) : undefined;
     const finish = (/** @type {number} */ code) => {
       clearTimeout(timer);

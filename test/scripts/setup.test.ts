@@ -1,7 +1,8 @@
 // The setup scripts in a temporary checkout. npm and Electron's installer are stubs, so nothing is downloaded.
-import { writeFileSync } from 'node:fs';
+import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { downloadOfficialRuntime } from '../../scripts/lib/electron-download.mjs';
 import { EXECUTABLE_SHA256 } from '../../scripts/lib/electron-fallback.mjs';
 import { checkout, RESOLVER, runScript } from '../support/script-checkout.ts';
 
@@ -84,6 +85,30 @@ testOnLinuxX64(
     expect(stderr.match(/Using a fallback runtime|official download/g)).toEqual(['Using a fallback runtime']);
   },
 );
+
+testOnLinuxX64.each([
+  ['throw new Error("offline")', 'electron-41.1.0'],
+  [
+    "fs.mkdirSync(__dirname + '/dist'); fs.writeFileSync(__dirname + '/dist/electron', ''); fs.writeFileSync(__dirname + '/path.txt', 'electron')",
+    'dist/electron',
+  ],
+])('after a day with the fallback, the official download is tried once: %s', (installer, runtime) => {
+  const cwd = checkout({
+    ...CACHED,
+    'node_modules/electron/package.json': '{}',
+    'node_modules/electron/install.js': `fs = require('node:fs'); ${installer}`,
+  });
+  const twoDaysAgo = new Date(Date.now() - 48 * 3_600_000);
+  utimesSync(join(cwd, 'quorumlab/electron-41.1.0/quorumlab-runtime.txt'), twoDaysAgo, twoDaysAgo);
+  const runs = [runScript(cwd, RESOLVER), runScript(cwd, RESOLVER)];
+  expect(runs.map(({ stderr }) => stderr.includes('official download'))).toEqual([true, false]);
+  for (const { stdout } of runs) expect(stdout).toContain(runtime);
+});
+
+test('a download that receives nothing is aborted', async () => {
+  const cwd = checkout({ 'silent/package.json': '{}', 'silent/install.js': 'setInterval(() => {}, 1000)' });
+  await expect(downloadOfficialRuntime(join(cwd, 'silent'), 50)).rejects.toThrow('received nothing');
+});
 
 test('npm run dev installs the dependencies before it looks for Electron', () => {
   const { stderr } = runScript(checkout(), 'scripts/dev.mjs', { DISPLAY: 'unused' });
