@@ -1,10 +1,11 @@
 // Saves the window's downloads. Chromium writes each into a private directory, and the app then asks where it belongs,
-// because Chromium's own dialog on Linux can replace a file without a question, and its files follow the umask.
+// because Chromium's own dialog on Linux can replace a file without a question, and its files follow the umask. If the
+// volume of that directory is full, the download is repeated into a private directory at the chosen location.
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { app, type BrowserWindow, dialog } from 'electron';
+import { app, type BrowserWindow, type DownloadItem, dialog } from 'electron';
 import { removeTree } from '../../engine/node/disk/remove-path.ts';
 import type { SavedFile } from '../shared/contract.ts';
 import { replaceFile } from './replace-file.ts';
@@ -17,28 +18,63 @@ let lastDirectory: string | null = null;
 export function saveDownloads(window: BrowserWindow, stagingDir: string): void {
   // A killed app may have left a download.
   removeTree(stagingDir);
-  mkdirSync(stagingDir, { mode: 0o700 });
-  window.webContents.session.on('will-download', (_event, item) => {
-    const name = item.getFilename();
-    const staged = join(stagingDir, randomUUID());
-    item.setSavePath(staged);
-    item.once('done', async (_done, state) => {
-      let saved: SavedFile = { name, path: null };
-      if (state === 'interrupted') saved.error = `Writing a temporary file in ${stagingDir} failed.`;
-      // A test driver that accepts downloads has put the file elsewhere.
-      if (state === 'completed')
-        saved = existsSync(staged) ? await save(window, name, staged) : { name, path: name };
-      await rm(staged, { force: true });
-      if (!window.isDestroyed()) window.webContents.send('file:saved', saved);
+  // On a full volume, the download fails too, and is then repeated.
+  mkdir(stagingDir, { mode: 0o700 }).catch(() => {});
+  /** The receivers of repeated downloads, by URL. */
+  const repeated = new Map<string, (item: DownloadItem) => void>();
+  const repeat = (url: string, path: string): Promise<string> =>
+    new Promise((resolve) => {
+      repeated.set(url, (item) => resolve(download(item, path)));
+      window.webContents.downloadURL(url);
     });
+  window.webContents.session.on('will-download', async (_event, item) => {
+    const [name, url] = [item.getFilename(), item.getURL()];
+    const receive = repeated.get(url);
+    if (repeated.delete(url)) return receive?.(item);
+    const staged = join(stagingDir, randomUUID());
+    const state = await download(item, staged);
+    let saved: SavedFile = { name, path: null };
+    if (state === 'interrupted')
+      saved = await save(window, name, (path, mode) => saveBeside(path, mode, (file) => repeat(url, file)));
+    // A test driver that accepts downloads has put the file elsewhere.
+    else if (state === 'completed' && !existsSync(staged)) saved.path = name;
+    else if (state === 'completed')
+      saved = await save(window, name, (path, mode) => replaceFile(staged, path, mode));
+    await rm(staged, { force: true });
+    if (!window.isDestroyed()) window.webContents.send('file:saved', saved);
   });
 }
 
-async function save(window: BrowserWindow, name: string, staged: string): Promise<SavedFile> {
+/** Resolves to the final state of the download. */
+function download(item: DownloadItem, path: string): Promise<string> {
+  item.setSavePath(path);
+  return new Promise((resolve) => item.once('done', (_event, state) => resolve(state)));
+}
+
+async function saveBeside(
+  path: string,
+  mode: number,
+  downloadTo: (file: string) => Promise<string>,
+): Promise<void> {
+  const directory = await mkdtemp(join(dirname(path), 'quorumlab-'));
+  try {
+    const file = join(directory, 'download');
+    if ((await downloadTo(file)) !== 'completed') throw new Error('the volume may be full');
+    await replaceFile(file, path, mode);
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+async function save(
+  window: BrowserWindow,
+  name: string,
+  write: (path: string, mode: number) => Promise<void>,
+): Promise<SavedFile> {
   const path = await choosePath(window, name);
   if (path === null) return { name, path };
   try {
-    await replaceFile(staged, path, PRIVATE_NAME.test(name) ? 0o600 : 0o666);
+    await write(path, PRIVATE_NAME.test(name) ? 0o600 : 0o666);
     return { name, path };
   } catch (error) {
     return { name, path: null, error: `Writing ${path} failed: ${(error as Error).message}.` };

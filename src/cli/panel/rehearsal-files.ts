@@ -1,6 +1,7 @@
 // Writes the recording of a rehearsal, as a tape and as an HTML page. Of several runs it keeps the last that failed, or else the last.
-import { writeFile } from 'node:fs/promises';
+
 import { writeTextPage } from '../recordings/tape-page.ts';
+import { writeWithMode } from '../recordings/write-output.ts';
 
 export interface RehearsalFilesOptions {
   recording?: string | undefined;
@@ -27,7 +28,7 @@ export class RehearsalFiles {
     if (!this.wants(held)) return;
     const { recording, report, rendererDir } = this.#options;
     this.#hasFailure ||= !held;
-    if (recording !== undefined) await writeFile(recording, text);
+    if (recording !== undefined) await writeWithMode(recording, text, 0o600);
     if (report === undefined) return;
     await writeTextPage([text], { file: 'rehearsal.tape.jsonl', rendererDir, output: report });
   }
