@@ -15,7 +15,7 @@ import { useFramedForms } from './features/workspace/use-framed-forms.ts';
 import { Workspace } from './features/workspace/workspace.tsx';
 import { closeInspector } from './store/interface-store.ts';
 import { useCluster, useInterface, usePanel, useTape } from './store/panel-context.tsx';
-import { followWatches } from './store/watch-lines.ts';
+import { followWatches, showEarlierWatches } from './store/watch-lines.ts';
 
 const AttachDialog = deferred('AttachDialog');
 const LessonList = deferred('LessonList');
@@ -29,8 +29,9 @@ export function App() {
   useShortcuts();
   useFramedForms();
   useDeferredLoading();
-  const { cluster, ui, tape } = usePanel();
+  const { cluster, ui, tape, actions } = usePanel();
   useEffect(() => followWatches(cluster, ui), [cluster, ui]);
+  useEffect(() => showEarlierWatches(cluster, ui, actions.listWatches), [cluster, ui, actions]);
   // An answer is about what was shown when it was asked for.
   useEffect(
     () =>

@@ -13,6 +13,7 @@ import {
 } from '../../../engine/protocol/bytes/byte-string.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
+import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
 import { decodeCursor, encodeCursor } from '../../../engine/protocol/json-lines/scan-cursor.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -28,6 +29,7 @@ import {
   type StoredBytes,
 } from '../../shared/key-view.ts';
 import { CopyReader, type CopyReaderOptions } from './key-copies.ts';
+import { KeyPattern } from './key-pattern.ts';
 
 const PREVIEW_CHARACTERS_MAX = 160;
 /** The user would not wait longer for a list. */
@@ -99,21 +101,13 @@ export class KeyBrowser {
     this.#writtenKey = null;
   }
 
-  async write({
-    key,
-    value,
-    revision,
-    ttlMs,
-  }: CallArgument<'keys:write'>): Promise<CallResult<'keys:write'>> {
+  async write(asked: CallArgument<'keys:write'>): Promise<CallResult<'keys:write'>> {
+    const { key, revision } = asked;
     const name = bytesFromByteString(key);
-    const expiry = ttlMs === undefined ? { keepTtl: true } : { ttlMs: ttlMs ?? undefined };
-    const operation =
-      value === null
-        ? ({ command: 'delete', key: name } as const)
-        : ({ command: 'set', key: name, value: clientValue(value), ...expiry } as const);
+    const condition = revision === null ? { key: name, exists: true } : { key: name, revision };
     const { succeeded } = await this.#options
       .client()
-      .txn({ compare: [{ key: name, revision }], success: [operation] });
+      .txn({ compare: [condition], success: [operationOf(name, asked)] });
     if (succeeded) this.#writtenKey = key;
     return { written: succeeded };
   }
@@ -155,13 +149,13 @@ export class KeyBrowser {
   }
 
   async #page(filter: string, after: ByteString | null, limit: number, valueBytesMax = 0) {
-    const chosen = PATTERN_CHARACTERS.test(filter)
-      ? { match: filter.replace(/[\\[]/g, '\\$&') }
-      : { prefix: filter };
+    const pattern = PATTERN_CHARACTERS.test(filter) ? new KeyPattern(filter) : null;
+    const chosen = pattern === null ? { prefix: filter } : { match: pattern.glob };
     const cursor = after === null ? undefined : encodeCursor(after);
     const page = await this.#scan(this.#options.client(), { ...chosen, cursor, valueBytesMax, limit }, null);
     const next = page.cursor === null ? null : decodeCursor(page.cursor);
-    return { items: page.items, next, index: page.receipt.index ?? 0, node: page.receipt.node };
+    const items = pattern === null ? page.items : page.items.filter(({ key }) => pattern.matches(key));
+    return { items, next, index: page.receipt.index ?? 0, node: page.receipt.node };
   }
 
   /** Reads a page. The node sends the items only if they differ from the previous result of the same scan. */
@@ -223,6 +217,14 @@ async function readBinaryKey(
     client.ttl(name, how),
   ]);
   return { items: found ? [{ key: name, value, revision: revision ?? 0, expiresAt }] : [], receipt };
+}
+
+function operationOf(key: Uint8Array, { value, ttlMs }: CallArgument<'keys:write'>): TransactionOperation {
+  if (value === null) return { command: 'delete', key };
+  if (value === undefined)
+    return ttlMs === null ? { command: 'persist', key } : { command: 'expire', key, ttlMs };
+  const expiry = ttlMs === undefined ? { keepTtl: true } : { ttlMs: ttlMs ?? undefined };
+  return { command: 'set', key, value: clientValue(value), ...expiry };
 }
 
 function keyBytes(key: ReplyItem['key']): ByteString {

@@ -67,6 +67,7 @@ const RESET: Record<keyof Parts, ResetSteps> = {
   panelConsole: {},
   keys: { between: ({ keys }) => keys.reset() },
   transfers: {},
+  watches: {},
 };
 
 export function createParts(

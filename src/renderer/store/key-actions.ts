@@ -2,6 +2,8 @@
 
 import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import { counted } from '../../analysis/model/counted.ts';
+import { describeDuration } from '../../shared/console/durations.ts';
 import type { AttachedTo, CallArgument } from '../../shared/contract.ts';
 import { count } from '../model/text/format.ts';
 import { keyWords } from '../model/text/keys.ts';
@@ -14,6 +16,7 @@ export function keyActions(options: KeyActionsOptions) {
   const perform = keyWork(options);
   return {
     listKeys: (asked: CallArgument<'keys:list'>) => bridge.call('keys:list', asked),
+    listWatches: () => bridge.call('console:watches', undefined),
     readKey: (asked: CallArgument<'keys:read'>) => bridge.call('keys:read', asked),
     readCopies: (asked: CallArgument<'keys:copies'>) => bridge.call('keys:copies', asked),
     writeKey: async (asked: CallArgument<'keys:write'>) => {
@@ -25,14 +28,14 @@ export function keyActions(options: KeyActionsOptions) {
     deleteKeys: ({ filter, revision, total }: { filter: string; revision: number; total: number }) =>
       perform(async (show) => {
         const permission = await permit(
-          `delete ${count(total)} keys${filter === '' ? '' : ` matching ${filter}`}`,
+          `delete ${counted(total, 'key')}${filter === '' ? '' : ` matching ${filter}`}`,
         );
         // What it had restored may be among them.
         ui.setState({ begunRestore: null });
         let [deleted, kept] = [0, 0];
         let after: ByteString | null = null;
         do {
-          show(`${count(deleted)} of ${count(total)} keys deleted.`, deleted / total);
+          show(`${count(deleted)} of ${counted(total, 'key')} deleted.`, deleted / total);
           const batch: { deleted: number; kept: number; next: ByteString | null } = await bridge.call(
             'keys:delete',
             { filter, after, revision, ...permission },
@@ -40,7 +43,7 @@ export function keyActions(options: KeyActionsOptions) {
           [deleted, kept, after] = [deleted + batch.deleted, kept + batch.kept, batch.next];
         } while (after !== null);
         const stayed = kept === 0 ? '' : ` ${count(kept)} skipped because of concurrent changes.`;
-        return `${count(deleted)} keys deleted.${stayed}`;
+        return `${counted(deleted, 'key')} deleted.${stayed}`;
       }).finally(() => lookForKeysAgain(ui)),
     ...backupActions(options, perform),
     /** A restore that could go on begins anew after that. */
@@ -54,11 +57,18 @@ export function keyActions(options: KeyActionsOptions) {
 const WRITE_VERBS = { quorumlab: { set: 'set', delete: 'delete' }, etcdctl: { set: 'put', delete: 'del' } };
 
 /** The same write as a command in a terminal, with the cluster's own tool. */
-function writeCommand({ key, value }: CallArgument<'keys:write'>, attached: AttachedTo | null): string {
+function writeCommand(
+  { key, value, ttlMs }: CallArgument<'keys:write'>,
+  attached: AttachedTo | null,
+): string {
   const { tool } = PROFILES[attached?.engine ?? 'quorumlab'];
   const verbs = WRITE_VERBS[tool];
   const name = keyWords(key);
   if (value === null) return `${tool} ${verbs.delete} ${name}`;
-  const size = `(${count(value.bytes.length)} bytes)`;
+  if (value === undefined)
+    return ttlMs == null
+      ? `remove the TTL of ${name}`
+      : `set the TTL of ${name} to ${describeDuration(ttlMs)}`;
+  const size = `(${counted(value.bytes.length, 'byte')})`;
   return `${tool} ${verbs.set} ${name} ${size}`;
 }

@@ -1,5 +1,6 @@
 // Puts the lines of watches into the console, below the latest command. They may arrive a moment before the watch's reply.
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { CallResult } from '../../shared/contract.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 import { type ConsoleEntry, type InterfaceStore, WATCH_LINES_MAX } from './interface-store.ts';
 
@@ -39,14 +40,35 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
   };
 }
 
+/** Shows the watches that an earlier page has started, whenever the window shows another cluster. Returns the unsubscribe. */
+export function showEarlierWatches(
+  cluster: ClusterFeed,
+  ui: InterfaceStore,
+  listWatches: () => Promise<CallResult<'console:watches'>>,
+): () => void {
+  let clusterId: string | null = null;
+  const show = async (): Promise<void> => {
+    if (cluster.clusterId === clusterId) return;
+    clusterId = cluster.clusterId;
+    // A lab has no watches, and rejects the call.
+    const active = await listWatches().catch(() => []);
+    const entries = ui.getState().consoleEntries;
+    const unknown = active.filter(({ watchId }) => !entries.some(({ reply }) => reply?.watchId === watchId));
+    if (unknown.length === 0) return;
+    const added = unknown.map(({ watchId, subject }) => continuation(watchId, subject));
+    ui.setState({ consoleEntries: [...entries, ...added] });
+  };
+  void show();
+  return cluster.store.subscribe(() => void show());
+}
+
 /** The IDs of commands are positive. */
 let continuationId = 0;
 
 /** Returns an entry for a watch whose own entry is above later commands, or is gone. */
-function continuation(watchId: number): ConsoleEntry {
-  const lines = [
-    { tone: 'note', text: `Watch ${watchId} continues. Run unwatch ${watchId} to stop it.` },
-  ] as const;
+function continuation(watchId: number, subject?: string): ConsoleEntry {
+  const text = `Watch ${watchId} continues${subject === undefined ? '' : `: ${subject}`}. Run unwatch ${watchId} to stop it.`;
+  const lines = [{ tone: 'note', text }] as const;
   const reply = { ok: true, lines, receipt: null, watchId };
   return { id: --continuationId, line: 'watch', reply, watched: [], forgotten: 0, isQuiet: true };
 }

@@ -52,6 +52,7 @@ export class MemoryBridge implements Bridge {
     const known: { [K in CallChannel]?: unknown } = {
       'cluster:view': this.view,
       'app:info': INFO,
+      'console:watches': [],
       command: { ok: true, lines: [], receipt: null },
       'tape:outline': OutlineBuilder.from(this.view).outline(),
     };

@@ -36,9 +36,11 @@ export function KeyConflict(props: {
       <Button size="small" onClick={onTake}>
         {current === null ? 'Discard edit' : isOwnSave ? 'Close' : 'Keep theirs'}
       </Button>
-      <Button size="small" kind="danger" onClick={onOverwrite}>
-        {hasLostTtl ? 'Save without a TTL' : 'Overwrite'}
-      </Button>
+      {draft.isTruncated ? null : (
+        <Button size="small" kind="danger" onClick={onOverwrite}>
+          {hasLostTtl ? 'Save without a TTL' : 'Overwrite'}
+        </Button>
+      )}
     </div>
   );
 }

@@ -39,21 +39,40 @@ export function useKeyDraft(name: ByteString | null) {
   };
 }
 
-function draftOf(
-  record: KeyRecord | null,
-): Pick<KeyDraft, 'form' | 'text' | 'bytes' | 'isJson' | 'base' | 'expiresAt'> {
-  if (record === null) return { form: 'text', text: '', bytes: null, isJson: null, base: 0, expiresAt: null };
+type RecordFields = 'form' | 'text' | 'bytes' | 'isJson' | 'base' | 'baseBytes' | 'isTruncated' | 'expiresAt';
+
+const NEW_KEY: Pick<KeyDraft, RecordFields> = {
+  form: 'text',
+  text: '',
+  bytes: null,
+  isJson: null,
+  base: 0,
+  baseBytes: null,
+  isTruncated: false,
+  expiresAt: null,
+};
+
+function draftOf(record: KeyRecord | null): Pick<KeyDraft, RecordFields> {
+  if (record === null) return NEW_KEY;
   const usual = usualForm(record);
   // A text field makes \n of every \r\n.
   const form = usual === 'text' && record.bytes.includes('\r') ? 'hex' : usual;
   const { bytes, isJson, revision: base, expiresAt } = record;
-  return { form, text: valueText(record, form) ?? '', bytes, isJson, base, expiresAt };
+  const text = valueText(record, form) ?? '';
+  const isTruncated = bytes.length < record.valueBytes;
+  return { form, text, bytes, isJson, base, baseBytes: bytes, isTruncated, expiresAt };
 }
 
 /** Returns the value that Save would store, or the reason why the draft is invalid. */
 export function valueOfDraft({ text, form, bytes, isJson }: KeyDraft): StoredBytes | string {
   const typed = storedFrom(text, form, isJson);
   return typeof typed === 'string' || typed.isJson || bytes === null ? typed : { bytes, isJson: false };
+}
+
+/** Returns whether Save changes only the TTL. It then leaves the key's current value in place, whatever that is. */
+export function changesOnlyTtl(draft: KeyDraft, value: StoredBytes | string): boolean {
+  if (draft.isTruncated) return true;
+  return draft.ttl.trim() !== '' && typeof value !== 'string' && value.bytes === draft.baseBytes;
 }
 
 /** Returns the changes that display the same value in another form, or the reason why that is impossible. */
@@ -75,13 +94,12 @@ export const NO_TTL = 'none';
 
 /** Returns the TTL to write (null removes it, and none keeps it), or the reason why the text is invalid. */
 export function ttlOfDraft({ ttl }: KeyDraft): { ttlMs?: number | null } | string {
-  const text = ttl
-    .replaceAll(/(?<=\d)\s+(?=\D)/g, '')
-    .trim()
-    .toLowerCase();
+  const text = ttl.trim().replaceAll(/\s+/g, ' ').toLowerCase();
   if (text === '') return {};
   if (text === NO_TTL) return { ttlMs: null };
   // A number without a unit means seconds, as in the console's `expire`.
-  const ttlMs = parseDuration(text) ?? parseDuration(`${text}s`);
-  return ttlMs === null ? `Invalid TTL. Enter a duration such as 30s, 5m or 2h, or "${NO_TTL}".` : { ttlMs };
+  const ttlMs = parseDuration(/^[\d.]+$/.test(text) ? `${text}s` : text);
+  return ttlMs === null
+    ? `Invalid TTL. Enter a duration such as 30s, 5m or 1h30m, or "${NO_TTL}".`
+    : { ttlMs };
 }

@@ -9,7 +9,7 @@ import type { KeyDraft } from '../../store/interface-store.ts';
 import { useActions } from '../../store/panel-context.tsx';
 import { FormChoice } from './form-choice.tsx';
 import { KeyConflict } from './key-conflict.tsx';
-import { inForm, ttlOfDraft, useKeyDraft, valueOfDraft } from './key-draft.ts';
+import { changesOnlyTtl, inForm, ttlOfDraft, useKeyDraft, valueOfDraft } from './key-draft.ts';
 import { TtlField } from './ttl-field.tsx';
 
 export interface KeyEditorProps {
@@ -30,14 +30,16 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
   const [isDiscarding, setDiscarding] = useState(false);
   if (draft === null) return null;
   const { newName, text, base, unconfirmed, isEdited, isSaving } = draft;
-  const hasChanged = name !== null && current !== undefined && (current?.revision ?? 0) !== base;
   const key = name ?? byteStringFromText(newName);
   const stored = valueOfDraft(draft);
   const ttl = ttlOfDraft(draft);
+  const isTtlOnly = changesOnlyTtl(draft, stored);
+  const isOutdated = name !== null && current !== undefined && (current?.revision ?? 0) !== base;
+  const hasChanged = isOutdated && (!isTtlOnly || current === null);
   const invalid = [stored, ttl].find((each) => typeof each === 'string');
   // A conflict supersedes the error of a save and the hint.
   const error = formError ?? (hasChanged ? null : saveError);
-  const hint = hasChanged || typeof stored === 'string' ? null : hintOf(draft, stored);
+  const hint = hasChanged || typeof stored === 'string' ? null : hintOf(draft, stored, isOutdated);
   const close = (written: ByteString | null) => {
     end();
     onClose(written);
@@ -47,16 +49,19 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
     setSaveError(null);
     setFormError(null);
   };
-  const save = async (revision: number) => {
+  /** A null `revision` writes only the TTL. */
+  const save = async (revision: number | null) => {
     if (typeof stored === 'string' || typeof ttl === 'string' || isSaving) return;
-    change({ base: revision, isSaving: true });
+    if (revision === null && ttl.ttlMs === undefined) return close(null);
+    change({ base: revision ?? base, isSaving: true });
     setFormError(null);
     try {
-      const { written } = await actions.writeKey({ key, value: stored, revision, ...ttl });
+      const value = revision === null ? undefined : stored;
+      const { written } = await actions.writeKey({ key, value, revision, ...ttl });
       if (written) close(key);
       else setSaveError(name === null ? existsText(key, draft) : 'The key has changed or no longer exists.');
     } catch (thrown) {
-      change({ unconfirmed: [...unconfirmed, stored.bytes] });
+      if (revision !== null) change({ unconfirmed: [...unconfirmed, stored.bytes] });
       setSaveError(thrown instanceof Error ? thrown.message : String(thrown));
     } finally {
       change({ isSaving: false });
@@ -74,7 +79,7 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
       data-takes-escape={true}
       onSubmit={(event) => {
         event.preventDefault();
-        void save(base);
+        void save(isTtlOnly ? null : base);
       }}
       onKeyDown={(event) => {
         // The events of the dialog bubble here too.
@@ -106,9 +111,9 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
         className="key-text"
         aria-label="Value"
         // biome-ignore lint/a11y/noAutofocus: what is typed or pasted next would go to the console.
-        autoFocus={name !== null}
+        autoFocus={name !== null && !draft.isTruncated}
         spellCheck={false}
-        readOnly={isSaving}
+        readOnly={isSaving || draft.isTruncated}
         value={text}
         onChange={(event) => edit({ text: event.target.value, bytes: null })}
       />
@@ -164,7 +169,7 @@ function EditorHead({ name, draft, canSave, onRename, onConvert, onCancel }: Edi
           <bdi>{keyWords(name)}</bdi>
         </h2>
       )}
-      <FormChoice form={form} isPossible={() => !isSaving} onChoose={onConvert} />
+      <FormChoice form={form} isPossible={() => !isSaving && !draft.isTruncated} onChoose={onConvert} />
       <Button size="small" disabled={isSaving} onClick={onCancel}>
         Cancel
       </Button>
@@ -180,7 +185,12 @@ function existsText(key: ByteString, { unconfirmed }: KeyDraft): string {
   return `${keyWords(key)} already exists.${cause}`;
 }
 
-function hintOf(draft: KeyDraft, stored: StoredBytes): string {
+function hintOf(draft: KeyDraft, stored: StoredBytes, isOutdated: boolean): string {
+  if (draft.isTruncated) return 'The value is too large to edit here. Only the TTL is saved.';
+  if (changesOnlyTtl(draft, stored))
+    return isOutdated
+      ? 'Only the TTL is saved. The key has changed, and keeps its new value.'
+      : 'Only the TTL is saved.';
   if (draft.base === 0)
     return `The key is created as ${stored.isJson ? 'JSON' : 'text or bytes'}, and only if it does not exist.`;
   if (draft.form === 'hex' && usualForm(stored) === 'text' && stored.bytes.includes('\r'))

@@ -14,8 +14,10 @@ export function TtlField({ draft, onChange }: { draft: KeyDraft; onChange: (ttl:
         TTL
         <input
           className="field w-28 font-mono"
-          title="A duration such as 30s, 5m or 2h, counted from the save"
+          title="A duration such as 30s, 5m or 1h30m, counted from the save"
           placeholder={endWords(expiresAt, now) ?? NO_TTL}
+          // biome-ignore lint/a11y/noAutofocus: it is the only field that can be edited.
+          autoFocus={draft.isTruncated}
           spellCheck={false}
           readOnly={isSaving}
           value={ttl}

@@ -138,7 +138,10 @@ test('a backup goes out in pieces and comes back in others, and says what it rep
   };
   const total = Number(/"keys":(\d+)/.exec(file.slice(-40))?.[1]);
   expect(await send(transfers['restore:check'], 'check')).toMatchObject({ keys: total });
-  const done = await send((piece) => transfers['restore:write']({ ...piece, from: null }), 'write');
+  const done = await send(
+    (piece) => transfers['restore:write']({ ...piece, checkId: 'check', from: null }),
+    'write',
+  );
   expect(done).toMatchObject({ keys: total, replaced: total - 1 });
   const after = await browser.list({ filter: '', after: null, limit: 1000 });
   const known = ({ rows }: typeof before) => rows.map(({ revision: _new, ...row }) => row);
@@ -147,7 +150,7 @@ test('a backup goes out in pieces and comes back in others, and says what it rep
   const halves = [file.slice(0, file.length / 2), file.slice(file.length / 2), null];
   let ends: unknown[] = [];
   for (const text of halves) {
-    const give = (id: string) => transfers['restore:write']({ id, text, from: null });
+    const give = (id: string) => transfers['restore:write']({ id, checkId: 'check', text, from: null });
     ends = await Promise.all([give('left'), give('right')]);
   }
   expect(ends).toMatchObject([{ keys: total }, { keys: total }]);
@@ -159,7 +162,9 @@ test('the reply to a piece of a restore counts every key that is written if no p
   const items = Array.from({ length: 1500 }, (_, at) => `{"key":"stopped:${at}","value":"v"}\n`);
   const text = `{"format":"quorumlab-backup","version":1}\n${items.join('')}`;
   const transfers = new KeyTransfers(() => client).handlers();
-  const reply = await transfers['restore:write']({ id: 'stopped', text, from: null });
+  for (const piece of [text, '{"end":true,"keys":1500}', null])
+    await transfers['restore:check']({ id: 'check', text: piece });
+  const reply = await transfers['restore:write']({ id: 'stopped', checkId: 'check', text, from: null });
   const written = await client.scanPage({ prefix: 'stopped:', limit: 2000, valueBytesMax: 0 });
   expect([reply.keys, written.items.length]).toEqual([1000, 1000]);
 });
@@ -223,4 +228,28 @@ test('a write sets, keeps or removes the TTL', async () => {
 test('invalid preview options are rejected', async () => {
   await expect(client.scanPage({ valueBytesMax: -1 })).rejects.toThrow('must be a non-negative integer');
   await expect(client.scanPage({ knownDigest: 'a' })).rejects.toThrow('requires "value_bytes_max"');
+});
+
+test('a TTL is set and removed without writing the value, unless the key is missing', async () => {
+  await client.set('ttl-only', 'x'.repeat(2 * SHOWN_BYTES_MAX));
+  const write = (key, ttlMs) => browser.write({ key, revision: null, ttlMs });
+  expect(await write('ttl-only', 60_000)).toEqual({ written: true });
+  expect((await client.ttl('ttl-only')).ttlMs).toBeGreaterThan(0);
+  expect(await write('ttl-only', null)).toEqual({ written: true });
+  expect(await browser.read({ key: 'ttl-only', nodeId: null })).toMatchObject({
+    valueBytes: 2 * SHOWN_BYTES_MAX,
+    expiresAt: null,
+  });
+  expect(await write('ttl-missing', 60_000)).toEqual({ written: false });
+});
+
+test.each([
+  ['q:?', ['q:a', 'q:é', 'q:张', 'q:😀']],
+  ['q:??', ['q:ab', 'q:张三']],
+  ['q:*?三', ['q:张三']],
+  ['q:[a]?', ['q:[a].']],
+])('in the filter %s, ? matches one character', async (filter, keys) => {
+  await client.bulkSet(['', 'a', 'ab', 'é', '张', '张三', '😀', '[a].'].map((name) => [`q:${name}`, '']));
+  const { rows } = await browser.list({ filter, after: null, limit: 100 });
+  expect(rows.map(({ key }) => Buffer.from(key, 'latin1').toString())).toEqual(keys);
 });

@@ -405,3 +405,22 @@ test('a restore whose page has gone is gone on with by the next one', async () =
   expect(bridge.asked('restore:write').at(-1)).toMatchObject({ from: reached });
   expect(createInterfaceStore().getState().begunRestore).toBeNull();
 });
+
+test.each([
+  ['a value that has changed', 'Edit', {}],
+  ['a large value', 'Edit TTL', { valueBytes: 1_000_000 }],
+])('a new TTL for %s is saved without the value', async (_, button, size) => {
+  const { bridge, write } = store();
+  const read = bridge.answers['keys:read'];
+  bridge.answers['keys:read'] = () => ({ ...read(), ...size });
+  const save = vi.fn(() => ({ written: true }));
+  bridge.answers['keys:write'] = save;
+  await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: button }));
+  fireEvent.change(screen.getByRole('textbox', { name: 'TTL' }), { target: { value: '1 h 30 min' } });
+  write('black');
+  fireEvent.click(screen.getByRole('button', { name: 'Save' }));
+  await screen.findByTestId('key');
+  expect(save.mock.calls).toEqual([[{ key: 'colour', revision: null, ttlMs: 5_400_000 }]]);
+});
