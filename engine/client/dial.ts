@@ -36,7 +36,12 @@ export interface Dial {
   (address: string, listener: ConnectionListener, nodeAddress?: string): Connection;
   /** The client password of the nodes that it reaches, for every client that is given none of its own. */
   readonly password?: string | undefined;
+  /** Set if the app manages the nodes that it reaches. Its JSON connections then begin with `APP_GREETING`. */
+  readonly isFromApp?: true;
 }
+
+/** Lets a node distinguish the app's connections from those of the user's clients. Its reply is ignored. */
+export const APP_GREETING = '{"command":"ping","id":"app","quorumlab_app":true}';
 
 /** Opens a connection to the place where `route` locates the node. */
 export function dialRouted(

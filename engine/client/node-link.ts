@@ -2,7 +2,7 @@
 // of the event loop in one write. Leaders, retries and deadlines are the Dispatcher's business.
 import { isLoopback } from '../protocol/control/member-address.ts';
 import { parseReply, type Reply } from '../protocol/json-lines/client.ts';
-import { type Connection, type Dial, dialRouted, splitAddress } from './dial.ts';
+import { APP_GREETING, type Connection, type Dial, dialRouted, splitAddress } from './dial.ts';
 import type { Route } from './route.ts';
 import { startTimer, type Timer } from './timer.ts';
 
@@ -158,6 +158,7 @@ export class NodeLink {
     const { password } = this.#options;
     if (needsProbe(this.address, password)) this.send(PROBE);
     if (password !== null) this.send(authentication(password));
+    if (this.#options.dial.isFromApp) this.send(GREETING);
     this.#listener.linkOpened(this);
   }
 
@@ -251,6 +252,8 @@ export function needsProbe(address: string, password: string | null): boolean {
 }
 
 const PROBE: Exchange = { line: '{"command":"ping"}', isGate: true, answered: () => {}, lost: () => {} };
+
+const GREETING: Exchange = { line: APP_GREETING, answered: () => {}, lost: () => {} };
 
 /** Its reply can be ignored: if the password is wrong, every request after it gets an error that says so. */
 function authentication(password: string): Exchange {

@@ -51,7 +51,7 @@ export function sendRedis(
           // If AUTH failed and the node requires it, the command fails with NOAUTH.
           if (!isSent && reply.endsWith('\r\n')) send();
         },
-        closed,
+        closed: (reason) => closed(isSent ? 'the connection closed before the reply' : reason),
       },
     );
     const timer = setTimeout(() => closed(`no reply within ${deadlineMs} ms`), deadlineMs);

@@ -5,7 +5,7 @@ import type { ClientKey, ReplyValue } from '../protocol/json-lines/client-value.
 import { type JsonForm, replyKey, replyValue } from '../protocol/json-lines/client-value.ts';
 import { backoffMs } from './backoff.ts';
 import { ClientError, refusedLocally } from './client-error.ts';
-import { type Connection, type Dial, dialRouted } from './dial.ts';
+import { APP_GREETING, type Connection, type Dial, dialRouted } from './dial.ts';
 import { needsProbe } from './node-link.ts';
 import type { Route } from './route.ts';
 import { startTimer, type Timer } from './timer.ts';
@@ -265,6 +265,7 @@ export class WatchStream implements Watch {
   #subscribe(socket: Connection): void {
     const { password } = this.#host;
     if (password !== null) socket.write(`${JSON.stringify({ command: 'auth', id: 'auth', password })}\n`);
+    if (this.#host.dial.isFromApp) socket.write(`${APP_GREETING}\n`);
     socket.write(`${JSON.stringify({ command: 'status', id: 'status' })}\n`);
     const { prefix, key } = this.#options;
     const from = this.#overlap.begin(this.#next);

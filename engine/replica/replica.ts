@@ -11,7 +11,7 @@ import type { NodeAction } from '../protocol/control/control.ts';
 import type { EntriesRead } from '../protocol/control/entry-view.ts';
 import { NO_FAULTS, type NodeFaults } from '../protocol/control/faults.ts';
 import type { NodeConfig } from '../protocol/control/node-config.ts';
-import type { HostEvent, NodeEvent, NodeStatus } from '../protocol/control/node-status.ts';
+import type { HostEvent, NodeEvent, NodeStatus, OutsideClient } from '../protocol/control/node-status.ts';
 import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { NodeId, RaftEvent } from '../raft/types.ts';
@@ -37,6 +37,7 @@ import { IdleDetector } from './driver/idle-detector.ts';
 import { carryOutAction } from './driver/node-actions.ts';
 import { NodeMembers } from './driver/node-members.ts';
 import { NodeSnapshots, type SnapshotSizes } from './driver/node-snapshots.ts';
+import { countOutsideClients } from './driver/outside-clients.ts';
 import { tickIntervalMsOf } from './driver/raft-options.ts';
 import { recoveryEvent } from './driver/recovery-event.ts';
 import { RecoveryTracker } from './driver/recovery-tracker.ts';
@@ -398,6 +399,10 @@ export class Replica {
     return readEntries(this.#parts.raft, this.#entryTimes, range);
   }
 
+  outsideClients(): OutsideClient[] {
+    return countOutsideClients(this.clients.connections, (connection) => this.#resp.nameOf(connection));
+  }
+
   get counters(): ClientCounters {
     return this.#counters;
   }
@@ -433,6 +438,11 @@ export class Replica {
     this.#loop.wake();
     const deadline = clock.now() + config.electionTimeoutMs[1];
     while (raft.role === 'leader' && clock.now() <= deadline) await wait(clock, POLL_MS);
+  }
+
+  /** See `HostLoop.beforeReady`. */
+  inspectReadys(inspect: HostLoop['beforeReady']): void {
+    this.#loop.beforeReady = inspect;
   }
 
   /** Stops the node's work: from now on it answers no client and no peer. */

@@ -2,10 +2,12 @@
 // messages of its parent process, and reports to it.
 import { printable } from '../../protocol/bytes/printable.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
+import type { KillPointReport, KillTrigger } from '../../protocol/control/kill-point.ts';
 import { ParentProtocol, type ServedNode } from '../../replica/runtime/parent-protocol.ts';
 import { FOREGROUND_CLOCK } from '../process/process-clock.ts';
 import { blockEventLoop } from './block-event-loop.ts';
 import type { ControlChannel } from './control-channel.ts';
+import { claimKillToken } from './kill-token.ts';
 
 export type { ServedNode };
 
@@ -32,6 +34,13 @@ export function fail(code: number, message: string): void {
   say('warn', {}, message);
   process.exitCode = code;
   setTimeout(() => process.exit(code), EXIT_GRACE_MS);
+}
+
+/** See `NodeHost.killAtPoint`. */
+export function killAtPoint({ tokenPath }: KillTrigger, report: KillPointReport): boolean {
+  if (tokenPath === undefined || !claimKillToken(tokenPath, report)) return false;
+  setTimeout(() => process.kill(process.pid, 'SIGKILL'), EXIT_GRACE_MS);
+  return true;
 }
 
 /** Without a channel, the protocol discards its messages. */

@@ -3,6 +3,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { EntriesRead } from './entry-view.ts';
 import type { NodeFaults } from './faults.ts';
+import type { KillTrigger } from './kill-point.ts';
 import type { NodeEvent, NodeStatus } from './node-status.ts';
 import type { CapturedMessage, Explanation, StepRequest } from './step-request.ts';
 
@@ -20,6 +21,8 @@ export type NodeAction =
 export type ParentMessage =
   | { type: 'setFaults'; requestId: number; faults: NodeFaults }
   | { type: 'act'; requestId: number; action: NodeAction }
+  /** Makes the node kill itself if it reaches the kill point as the leader. Null disarms it. */
+  | { type: 'armKill'; requestId: number; trigger: KillTrigger | null }
   /** Sets the status interval: at least 20 ms, or 0 to stop status reports. */
   | { type: 'setStatusInterval'; requestId: number; intervalMs: number }
   /** Requests up to ENTRIES_READ_MAX log entries, starting at index `from`. The reply is an `entries` message. */

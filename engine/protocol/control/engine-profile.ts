@@ -10,6 +10,7 @@ export type Capability =
   | 'wipe'
   | 'loss'
   | 'entries'
+  | 'killPoints'
   | 'members'
   | 'timeouts'
   | 'timing'
@@ -68,6 +69,7 @@ export const ETCD_PROFILE = {
     snapshots: 'etcd cannot take a snapshot on request. It takes one automatically every 100,000 entries',
     loss: 'etcd links do not support packet loss, because its peers use TCP. Cut or delay the link instead',
     entries: 'etcd does not expose its log entries',
+    killPoints: 'etcd cannot be killed at a point of a write. Run "kill leader" without --at',
     members: 'etcd membership cannot be changed from Quorumlab. Use etcdctl member add, promote or remove',
     timeouts: 'etcd randomizes its election timeouts, so they cannot be set per node',
     timing:

@@ -146,6 +146,13 @@ export interface SnapshotStatus {
   receiveError?: string;
 }
 
+/** Connections that do not belong to the app, with the same Redis client name. */
+export interface OutsideClient {
+  /** Empty for connections without a name. */
+  name: string;
+  connections: number;
+}
+
 /** Client statistics since this process started. */
 export interface ClientStatus {
   connections: number;
@@ -247,6 +254,8 @@ export interface NodeStatus {
   snapshots?: SnapshotStatus;
   links: readonly LinkStatus[];
   clients: ClientStatus;
+  /** Only a Quorumlab process reports them, and only to its parent, because `CLIENT LIST` requires the password. */
+  outsideClients?: readonly OutsideClient[];
   keyspace: KeyspaceStatus;
   process: ProcessStatus;
   faults: NodeFaults;

@@ -113,6 +113,8 @@ export interface StatusRequest {
 export interface PingRequest {
   type: 'ping';
   id: RequestId;
+  /** Set if the connection belongs to the app that manages the node. */
+  isFromApp?: true;
 }
 
 /** Subscribes to the changes of a key or prefix, from now or from a revision. Any node can serve it. */

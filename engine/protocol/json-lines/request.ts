@@ -230,7 +230,7 @@ function requestOf(id: RequestId, name: unknown, body: Body, context: ParseConte
     case 'status':
       return { type: 'status', id };
     case 'ping':
-      return { type: 'ping', id };
+      return body.quorumlab_app === true ? { type: 'ping', id, isFromApp: true } : { type: 'ping', id };
     case undefined:
       return invalid('"command" is missing');
     default:

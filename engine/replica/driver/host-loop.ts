@@ -65,6 +65,8 @@ const TURN_MS_MAX = 25;
 const APPLIED_AT_ONCE_MAX = 64;
 
 export class HostLoop {
+  /** Inspects each Ready before it is executed, and may stop the loop. Null unless a kill point is armed. */
+  beforeReady: ((ready: Ready) => void) | null = null;
   readonly #parts: HostLoopParts;
   #peers: Pick<PeerTransport, 'sendNow'> | null = null;
   #diverted: ((messages: readonly Message[]) => void) | null = null;
@@ -169,7 +171,10 @@ export class HostLoop {
     queue.submit();
     if (this.#diverted === null) this.#pacer.pace(startedAt);
     while (raft.hasReady() && !this.#stopped) {
-      this.#carryOut(raft.ready(this.#appliedAtOnceMax));
+      const ready = raft.ready(this.#appliedAtOnceMax);
+      this.beforeReady?.(ready);
+      if (this.#stopped) break;
+      this.#carryOut(ready);
       if (clock.now() - startedAt < this.#turnMsMax) continue;
       this.wake();
       break;

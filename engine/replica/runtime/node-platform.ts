@@ -57,6 +57,8 @@ export interface NodePlatform {
   /** Timers that keep the process alive, unlike those of `clock`. Startup and shutdown wait on them. */
   foregroundTimers: Pick<Clock, 'after'>;
   process: ProcessFacts;
+  /** Set if other programs can connect to the node. */
+  isReachable?: true;
   markers: DirectoryMarkers;
   dial: Dial;
   /** Returns a random integer in [min, max). */

@@ -9,8 +9,9 @@ import {
 } from '../../protocol/control/control.ts';
 import type { EntriesRead } from '../../protocol/control/entry-view.ts';
 import type { NodeFaults } from '../../protocol/control/faults.ts';
+import type { KillTrigger } from '../../protocol/control/kill-point.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
-import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
+import type { NodeEvent, NodeStatus, OutsideClient } from '../../protocol/control/node-status.ts';
 import { ActionRefused } from '../driver/node-actions.ts';
 import type { StepMode } from '../steps/step-mode.ts';
 import type { NodeHost } from './running-node.ts';
@@ -32,7 +33,10 @@ export interface ServedNode {
   readonly steps?: StepMode;
   /** Null while there is nothing new to say. */
   status(): NodeStatus | null;
+  outsideClients?(): OutsideClient[] | undefined;
   setFaults(faults: NodeFaults): void;
+  /** Absent when the node has no kill points. */
+  armKill?(trigger: KillTrigger | null): void;
   act(action: NodeAction): Promise<void>;
   readEntries(of: { from: number; count: number }): EntriesRead;
   stop(reason: string): Promise<void>;
@@ -113,6 +117,11 @@ export class ParentProtocol {
       this.#sendStatus();
       return { type: 'stepped', requestId, explanation };
     }
+    if (message.type === 'armKill') {
+      if (node.armKill === undefined) throw new ActionRefused('kill points need Quorumlab nodes');
+      node.armKill(message.trigger);
+      return { type: 'done', requestId };
+    }
     // The parent needs the final commit index to detect the entries that the power cut loses.
     if (message.type === 'act' && message.action.kind === 'powerCut') this.#sendStatus();
     if (message.type === 'setFaults') node.setFaults(message.faults);
@@ -124,7 +133,9 @@ export class ParentProtocol {
 
   #sendStatus(): NodeStatus | null {
     const status = this.#node === null || this.#node.hasFailed ? null : this.#node.status();
-    if (status !== null) this.#send({ type: 'status', status });
+    if (status === null) return null;
+    const outsideClients = this.#node?.outsideClients?.();
+    this.#send({ type: 'status', status: outsideClients ? { ...status, outsideClients } : status });
     return status;
   }
 }

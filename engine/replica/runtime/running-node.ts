@@ -8,14 +8,16 @@ import type { NodeAction } from '../../protocol/control/control.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
 import type { EntriesRead } from '../../protocol/control/entry-view.ts';
 import { diskOperationName, type NodeFaults } from '../../protocol/control/faults.ts';
+import type { KillPointReport, KillTrigger } from '../../protocol/control/kill-point.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
-import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
+import type { NodeEvent, NodeStatus, OutsideClient } from '../../protocol/control/node-status.ts';
 import { members } from '../../raft/quorum.ts';
 import type { Raft } from '../../raft/raft.ts';
 import { EntryKind, type NodeId } from '../../raft/types.ts';
 import { readMarker } from '../../storage/number-marker.ts';
 import type { LogStoreError } from '../../storage/types.ts';
 import { createCore } from '../driver/core.ts';
+import { KillPointDetector } from '../driver/kill-point-detector.ts';
 import { configurationOf } from '../driver/raft-options.ts';
 import { Replica } from '../replica.ts';
 import type { HoldMessages, StepMode } from '../steps/step-mode.ts';
@@ -36,6 +38,8 @@ export interface NodeHost {
   onActive?(): void;
   /** If present, the node starts in step mode and hands its peer messages to this function. */
   hold?: HoldMessages | undefined;
+  /** Ends the process with SIGKILL once its last reports are sent. Returns false if the trigger is no longer valid. */
+  killAtPoint?(trigger: KillTrigger, report: KillPointReport): boolean;
 }
 
 /** A stop waits for the disk only so long. Everything that was acknowledged is synced already. */
@@ -293,11 +297,31 @@ export class RunningNode {
     };
   }
 
+  outsideClients(): OutsideClient[] | undefined {
+    return this.#platform.isReachable ? this.#replica.outsideClients() : undefined;
+  }
+
   /** Replaces all faults. */
   setFaults(faults: NodeFaults): void {
     this.#replica.faultsChanged(faults);
     this.#disk.setFaults(faults.disk);
     this.#open.peers.setLinkFaults(faults.links);
+  }
+
+  /** Arms a kill point, or disarms it with null. */
+  armKill(trigger: KillTrigger | null): void {
+    this.#replica.inspectReadys(null);
+    if (trigger === null) return;
+    const detector = new KillPointDetector(this.#raft, trigger);
+    this.#replica.inspectReadys((ready) => {
+      const report = detector.inspect(ready);
+      if (report === null) return;
+      this.armKill(null);
+      if (!this.#host.killAtPoint?.(trigger, report)) return;
+      // The ports stay open, so clients and peers see only the kill.
+      this.#replica.silence();
+      this.#platform.clock.soon(() => this.#host.onActive?.());
+    });
   }
 
   /** Called also when a fault ends by itself. */

@@ -137,6 +137,7 @@ export class JsonRequests {
         this.statusWaiters.add(() => sendReply(to, this.#options.statusReply(to.id)));
         return;
       case 'ping':
+        if (request.isFromApp) to.connection.isFromApp = true;
         sendReply(to, pingReply(to.id));
         return;
       case 'watch':

@@ -18,6 +18,7 @@ export interface Identified {
 
 export interface JsonConnection extends WatchConnection {
   readonly isFull: boolean;
+  isFromApp?: boolean;
   hasRoomFor(slot: number): boolean;
   /** Called when the client has read enough replies that there is room for more. */
   onDrained: (() => void) | null;

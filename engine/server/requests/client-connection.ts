@@ -54,6 +54,8 @@ export class ClientConnection implements GatedConnection {
   replyEncoding: 'utf8' | 'latin1' = 'utf8';
   /** Called when the client has read enough replies that there is room for more. Set by the protocol. */
   onDrained: (() => void) | null = null;
+  /** Whether the client has identified itself as the app that manages the node. Set by the protocol. */
+  isFromApp = false;
   readonly #stream: ByteStream;
   readonly #inflow: Inflow;
   readonly #host: ConnectionHost;
@@ -105,6 +107,11 @@ export class ClientConnection implements GatedConnection {
 
   get clock(): Clock {
     return this.#host.clock;
+  }
+
+  /** Whether a client other than the app has sent a request, and may send more. */
+  get isOutsideClient(): boolean {
+    return this.#handler !== null && !this.isFromApp && !this.#inputEnded;
   }
 
   get closed(): boolean {

@@ -91,6 +91,10 @@ export class ClientPort implements ConnectionHost {
     return this.#heldBytes;
   }
 
+  get connections(): ReadonlySet<ClientConnection> {
+    return this.#connections;
+  }
+
   status(): ClientPortStatus {
     return {
       connections: this.#connections.size + this.#httpStreams.size,

@@ -2,6 +2,7 @@
 // The process host provides them with the operating system, and the memory host with objects in this process.
 
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
+import type { KillToken } from '../../../engine/protocol/control/kill-point.ts';
 import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
 import type { RuleEdits, SafetyRule, SandboxRules } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -100,6 +101,8 @@ export interface ClusterHost {
   /** Resolves when the nodes in memory have done all work that is due. Resolves immediately for processes. */
   idle(): Promise<void>;
   openReader(dataDir: string): DirectoryReader;
+  /** Absent in memory. */
+  readonly createKillToken?: (() => KillToken) | undefined;
   /** Present only in a sandbox. The rules apply to running, paused and future nodes. */
   readonly setRules?: ((rules: SandboxRules, edits?: RuleEdits) => void) | undefined;
   /** The safety rules whose absence has changed a decision or lost an entry since the last reset. */

@@ -6,6 +6,7 @@ import type { CorruptionRequest } from '../../../engine/protocol/control/corrupt
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { type EntriesRead, shiftedLife } from '../../../engine/protocol/control/entry-view.ts';
 import { INJECTED_DETAIL, NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
+import type { KillPointReport, KillTrigger } from '../../../engine/protocol/control/kill-point.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
@@ -18,7 +19,8 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { movedTo } from '../../analysis/model/recording-line.ts';
 import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
-import type { NodeLauncher, NodeProcess, NodeSettings, ParentRequest, ProcessEnd } from './node-launcher.ts';
+import type { NodeLauncher, NodeProcess, NodeSettings, ProcessEnd } from './node-launcher.ts';
+import { NodeRequests, REPLY_MS_MAX } from './node-requests.ts';
 import { type PowerCutLoss, powerCutLoss } from './power-cut-report.ts';
 import { SilenceWatch } from './silence-watch.ts';
 import { nodeLeadOf, wallClockMs } from './wall-clock.ts';
@@ -29,7 +31,6 @@ const READY_MS_MAX = 60_000;
 const STOP_MS_MAX = 4_000;
 /** How long the system may take to end a killed process. On a busy machine that can be seconds. */
 const GONE_MS_MAX = 20_000;
-const REPLY_MS_MAX = 5_000;
 /** A step waits for the node's disk. */
 const STEP_MS_MAX = 60_000;
 /** A snapshot of a large state on a slow disk. */
@@ -61,19 +62,18 @@ export interface ManagedNodeOptions {
   listener: ManagedNodeListener;
 }
 
-interface Waiting<Answer = void> {
-  resolve: (answer: Answer) => void;
-  reject: (error: Error) => void;
-}
-
 /** Waits for the next change that satisfies `done`. */
-interface Watcher extends Waiting {
+interface Watcher {
+  resolve: () => void;
+  reject: (error: Error) => void;
   done: (process: ProcessView) => boolean;
 }
 
 export class ManagedNode {
   /** What a power cut discarded when the last process exited, or null if it reported none. */
   lastPowerCut: PowerCutLoss | null = null;
+  /** The entry at which the last process killed itself, if it had reached an armed kill point. */
+  lastKillPoint: KillPointReport | undefined;
   /** Whether a power cut is in progress. It may have discarded data even if a signal then ends the process. */
   isLosingPower = false;
   /** The disk failure because of which the latest process is exiting or has exited. */
@@ -94,8 +94,7 @@ export class ManagedNode {
   #struckAt: number | null = null;
   #ending = false;
   #starts = 0;
-  #nextRequestId = 1;
-  readonly #requests = new Map<number, Waiting<NodeMessage>>();
+  readonly #requests: NodeRequests;
   readonly #watchers = new Set<Watcher>();
   #lead = nodeLeadOf(wallClockMs);
   readonly #silence = new SilenceWatch((silentSince) => {
@@ -109,6 +108,7 @@ export class ManagedNode {
     this.#options = options;
     this.nodeId = settings.nodeId;
     this.name = `n${settings.nodeId}`;
+    this.#requests = new NodeRequests(this.name, (message) => this.#process?.send(message));
     this.#view = {
       nodeId: settings.nodeId,
       state: 'stopped',
@@ -204,7 +204,7 @@ export class ManagedNode {
     if (this.#view.state === 'starting') throw new Error(`${this.name} is still starting.`);
     // Frozen while it exits, it may be taken for gone and never be woken.
     if (this.#struckAt !== null) throw new Error(`${this.name} is exiting.`);
-    this.#pauseStarted = this.#process?.pause((request) => this.#request(request));
+    this.#pauseStarted = this.#process?.pause((request) => this.#requests.send(request));
     this.#change('paused');
   }
 
@@ -233,7 +233,7 @@ export class ManagedNode {
     if (this.#view.state === 'paused') this.resume();
     this.#stopping = true;
     this.#ending = true;
-    this.#request({ type: 'stop' }).catch(() => undefined);
+    this.#requests.send({ type: 'stop' }).catch(() => undefined);
     await this.gone(STOP_MS_MAX).catch(() => {
       this.#options.listener.onRemark(
         `${this.name} did not stop within ${STOP_MS_MAX / 1000} s; ${this.#view.isSimulated ? 'killing it' : 'sending SIGKILL'}`,
@@ -252,13 +252,13 @@ export class ManagedNode {
   async act(action: NodeAction): Promise<void> {
     this.mustAnswer();
     const timeoutMs = action.kind === 'snapshot' ? SNAPSHOT_MS_MAX : REPLY_MS_MAX;
-    await this.#request({ type: 'act', action }, timeoutMs);
+    await this.#requests.send({ type: 'act', action }, timeoutMs);
   }
 
   /** For the Stepper. A paused node replies when it is resumed. */
   async step(request: StepRequest): Promise<Explanation | null> {
     this.#mustBeAlive();
-    const answer = await this.#request({ type: 'step', request }, STEP_MS_MAX);
+    const answer = await this.#requests.send({ type: 'step', request }, STEP_MS_MAX);
     return answer.type === 'stepped' ? answer.explanation : null;
   }
 
@@ -284,16 +284,22 @@ export class ManagedNode {
     this.#change('stopped', { ...failure, exit: { code: null, signal: null, reason, at: wallClockMs() } });
   }
 
+  /** Arms a kill point, or disarms it with null. A paused node does so when it is resumed. */
+  async armKill(trigger: KillTrigger | null): Promise<void> {
+    this.#mustBeAlive();
+    await this.#requests.send({ type: 'armKill', trigger });
+  }
+
   /** How often the node reports its status, in milliseconds. 0: never. */
   async setStatusInterval(intervalMs: number): Promise<void> {
     this.mustAnswer();
-    await this.#request({ type: 'setStatusInterval', intervalMs });
+    await this.#requests.send({ type: 'setStatusInterval', intervalMs });
   }
 
   /** Reads up to `count` entries (at most 200) of its log, with times by `wallClockMs`. Rejects when the node is not running. */
   async readEntries(from: number, count: number): Promise<EntriesRead> {
     this.mustAnswer();
-    const answer = await this.#request({ type: 'readEntries', from, count });
+    const answer = await this.#requests.send({ type: 'readEntries', from, count });
     if (answer.type !== 'entries')
       throw new Error(`${this.name} sent an unexpected reply of type ${answer.type}.`);
     const { firstIndex, lastIndex } = answer;
@@ -313,15 +319,11 @@ export class ManagedNode {
     const before = this.#faults;
     this.#faults = faults;
     try {
-      await this.#request({ type: 'setFaults', faults });
+      await this.#requests.send({ type: 'setFaults', faults });
     } catch (error) {
       this.#faults = before;
       throw error;
     }
-  }
-
-  #named(message: string): string {
-    return message.startsWith(`${this.name} `) ? message : `${this.name}: ${message}`;
   }
 
   #mustBeAlive(): void {
@@ -369,10 +371,8 @@ export class ManagedNode {
       case 'stepped':
       case 'done':
       case 'entries':
-        this.#requests.get(message.requestId)?.resolve(message);
-        break;
       case 'refused':
-        this.#requests.get(message.requestId)?.reject(new Error(this.#named(message.message)));
+        this.#requests.receive(message);
         break;
     }
   }
@@ -391,6 +391,7 @@ export class ManagedNode {
     // Electron can drop the last reports of a process that exits.
     if (end.code === ExitCode.diskFailed) this.#diskFailed(end.errorTail, wallClockMs());
     this.lastPowerCut = powerCutLoss(end.errorTail);
+    this.lastKillPoint = end.killPoint;
     this.#process = null;
     this.#status = null;
     const lastingIds = this.faults.links.map(({ id }) => id);
@@ -399,7 +400,8 @@ export class ManagedNode {
     );
     const asked = this.#stopping && end.code === 0;
     // Windows reports a kill as an exit code. That code is 1 when a stopping node kills itself because its disk hangs.
-    const killedItself = end.hidesSignal === true && this.#stopping && end.code === 1;
+    const killedItself =
+      end.killPoint !== undefined || (end.hidesSignal === true && this.#stopping && end.code === 1);
     const signal =
       end.signal ?? (killedItself || (this.#killed !== null && end.code !== 0) ? 'SIGKILL' : null);
     const purpose = this.#killed?.purpose;
@@ -409,9 +411,7 @@ export class ManagedNode {
     const at = this.#struckAt ?? this.#killed?.at ?? wallClockMs();
     const exit = { code: end.code, signal, reason, at };
     this.#change(asked ? 'stopped' : 'crashed', { pid: 0, exit, at });
-    for (const request of [...this.#requests.values()]) {
-      request.reject(new Error(`${this.name} exited before it replied: ${reason}.`));
-    }
+    this.#requests.processExited(reason);
     // With a purpose all nodes end, and perhaps their cluster.
     if (hadFaults && purpose === undefined)
       this.#options.listener.onRemark(
@@ -443,31 +443,6 @@ export class ManagedNode {
     for (const watcher of [...this.#watchers]) {
       if (watcher.done(this.#view)) watcher.resolve();
     }
-  }
-
-  #request(request: ParentRequest, timeoutMs = REPLY_MS_MAX): Promise<NodeMessage> {
-    const requestId = this.#nextRequestId++;
-    const what = request.type === 'act' ? request.action.kind : request.type;
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => {
-        reject(new Error(`${this.name} did not reply to ${what} within ${timeoutMs / 1000} s.`));
-      }, timeoutMs);
-      const settle = () => {
-        clearTimeout(timer);
-        this.#requests.delete(requestId);
-      };
-      this.#requests.set(requestId, {
-        resolve: (answer) => {
-          settle();
-          resolve(answer);
-        },
-        reject: (error) => {
-          settle();
-          reject(error);
-        },
-      });
-      this.#process?.send({ ...request, requestId });
-    });
   }
 
   #until(done: (view: ProcessView) => boolean, timeoutMs: number, failure: string): Promise<void> {

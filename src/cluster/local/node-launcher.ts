@@ -3,6 +3,7 @@
 
 import type { NodeMessage, ParentMessage } from '../../../engine/protocol/control/control.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
+import type { KillPointReport } from '../../../engine/protocol/control/kill-point.ts';
 import type { Secrets } from '../../../engine/protocol/control/secrets.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
@@ -40,6 +41,8 @@ export interface ProcessEnd {
   hidesSignal?: boolean;
   /** The last lines it wrote to standard error. */
   errorTail: string;
+  /** Present if the node killed itself at an armed kill point. */
+  killPoint?: KillPointReport | undefined;
 }
 
 export interface NodeProcessListener {

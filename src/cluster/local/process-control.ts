@@ -2,8 +2,11 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { createKillToken, takeKillReport } from '../../../engine/node/control/kill-token.ts';
 import { removeFile } from '../../../engine/node/disk/remove-path.ts';
 import type { NodeMessage } from '../../../engine/protocol/control/control.ts';
+import type { KillToken } from '../../../engine/protocol/control/kill-point.ts';
+import type { ClusterFolder } from './cluster-host.ts';
 import type { NodeLaunch, NodeProcess, ProcessEnd } from './node-launcher.ts';
 import { guardProcess } from './process-guard.ts';
 
@@ -50,10 +53,11 @@ export function controlProcess(
       listener.onMessage(message);
     },
     exited(end) {
+      const killPoint = takeKillReport(dirname(logPath), pid);
       pid = 0;
       pause?.release();
       pause = null;
-      listener.onExit({ ...end, hidesSignal: process.platform === 'win32' });
+      listener.onExit({ ...end, killPoint, hidesSignal: process.platform === 'win32' });
     },
     methods: {
       pausesBySignal: pauseMethod === 'signal',
@@ -82,6 +86,11 @@ export function controlProcess(
       },
     },
   };
+}
+
+/** Creates the token of a kill point beside the nodes' logs, where `controlProcess` looks for the claim. */
+export function killTokenOf(folder: ClusterFolder): KillToken {
+  return createKillToken(resolve(dirname(folder.logPath(1))));
 }
 
 function pauseBySignal(pid: number): ProcessPause {

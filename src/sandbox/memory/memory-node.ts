@@ -3,6 +3,7 @@
 import type { Clock } from '../../../engine/platform/clock.ts';
 import type { ProcessFacts } from '../../../engine/platform/process-facts.ts';
 import { ExitCode, type NodeMessage, type ParentMessage } from '../../../engine/protocol/control/control.ts';
+import type { KillPointReport } from '../../../engine/protocol/control/kill-point.ts';
 import { type NodeConfig, parseNodeConfig } from '../../../engine/protocol/control/node-config.ts';
 import type { NodePlatform } from '../../../engine/replica/runtime/node-platform.ts';
 import type { NodeVariant } from '../../../engine/replica/runtime/node-variant.ts';
@@ -28,7 +29,12 @@ export interface MemoryLaunch {
     onSpawned(pid: number): void;
     onMessage(message: NodeMessage): void;
     onLine(line: string): void;
-    onExit(end: { code: number | null; signal: string | null; errorTail: string }): void;
+    onExit(end: {
+      code: number | null;
+      signal: string | null;
+      errorTail: string;
+      killPoint?: KillPointReport | undefined;
+    }): void;
   };
 }
 
@@ -45,6 +51,8 @@ export interface MemoryNodeParts {
 
 /** Virtual time passes for at most this long while a node starts or works on a request. A step waits up to 20 s for a disk. */
 const WAIT_MS_MAX = 45_000;
+/** The time in which a node at a kill point still answers its parent. */
+const KILL_DELAY_MS = 1;
 const HTTP_REFUSAL = 'HTTP/1.1 501 Not Implemented\r\nConnection: close\r\nContent-Length: 0\r\n\r\n';
 
 /** A node in memory has no process ID, and its use of memory and CPU is not measured. */
@@ -113,6 +121,10 @@ export class MemoryNode {
         ...this.#protocol.callbacks(stepping === true),
         fatal: (code, message) => this.#fail(code, message),
         log: { info: log, warn: log },
+        killAtPoint: (_trigger, report) => {
+          this.#clock.after(KILL_DELAY_MS, () => this.#exit(null, 'SIGKILL', report));
+          return true;
+        },
       },
       platform: this.#platform(config),
       variant: this.#parts.variant,
@@ -202,9 +214,9 @@ export class MemoryNode {
     this.#exit(code, null);
   }
 
-  #exit(code: number | null, signal: string | null): void {
+  #exit(code: number | null, signal: string | null, killPoint?: KillPointReport): void {
     if (this.#process.isOver) return;
-    const end = { code, signal, errorTail: this.#lastLine };
+    const end = { code, signal, errorTail: this.#lastLine, ...(killPoint && { killPoint }) };
     this.#notify(() => this.#listener.onExit(end));
     this.#process.end();
     this.#parts.onEnded();
