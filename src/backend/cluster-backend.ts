@@ -14,12 +14,15 @@ import { createHandlers } from './local/handlers.ts';
 import type { PanelHostOptions } from './local/options.ts';
 import { closeParts, createParts } from './local/parts.ts';
 import type { BackendPlatform } from './local/platform.ts';
+import type { ProcessParts } from './local/process-parts.ts';
 import type { MadeMove } from './steps/sandbox-moves.ts';
 import { TemporaryClusters } from './temporary-clusters.ts';
 
 export interface PanelHost extends WindowHost {
   /** Resolves when every node serves or has failed. */
   readonly started: Promise<void>;
+  /** Controls and observes the nodes without the checks and confirmations of a window's commands. */
+  readonly processes: Pick<ProcessParts, 'supervisor' | 'events'>;
   /** Returns the moves in effect with their results. Empty outside a sandbox. */
   madeMoves(): readonly MadeMove[];
   /** Replays a student's moves in each challenge. It needs a new sandbox. */
@@ -72,6 +75,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
   return {
     info,
     started,
+    processes: parts,
     async call(channel, argument) {
       if (closing !== null) throw new Error('Quorumlab is closing.');
       return answerCall(handlers, channel, argument);

@@ -12,12 +12,21 @@ export function tapeLinkStart(title: string): string {
   return `<link id="tape" title="${title.replaceAll(/["&<>]/g, '')}"`;
 }
 
-/** `read`: a text file of the built window. `title`: the name of the tape; `href`: the address of the tape, compressed. */
+export interface PageRecording {
+  title: string;
+  /** The address of the compressed recording. */
+  href: string;
+  /** The Unix time in milliseconds at which the page opens. By default, the window chooses the moment. */
+  opensAt?: number | undefined;
+}
+
+/** `read` returns a text file of the built window. */
 export async function tapePage(
   read: (name: string) => Promise<string>,
-  { title, href }: { title: string; href: string },
+  { title, href, opensAt }: PageRecording,
 ): Promise<string> {
-  const link = `${tapeLinkStart(title)} href="${href}">`;
+  const moment = opensAt === undefined ? '' : ` data-opens-at="${opensAt}"`;
+  const link = `${tapeLinkStart(title)} href="${href}"${moment}>`;
   const page = (await read('index.html'))
     // On a telephone the whole window is shown, to be zoomed into.
     .replace('width=device-width, initial-scale=1', 'width=1100')

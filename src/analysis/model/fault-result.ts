@@ -6,6 +6,7 @@ import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
 import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { KillPointReport } from '../../../engine/protocol/control/kill-point.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ExitCause } from './exit-cause.ts';
@@ -58,6 +59,8 @@ export type FaultAction = {
   nodeId: NodeId;
   /** Set if no command explains the fault: the node stopped reporting (kind `pause`), or exited (kind `kill`). */
   observed?: 'silence' | { code: number | null; signal: string | null };
+  /** Set if the exit was a leader's SIGKILL of itself at an armed kill point. */
+  killPoint?: KillPointReport;
 } & (
   | { kind: 'kill' | 'stop' | 'pause' | 'powerCut' }
   /** The leader `nodeId` was replaced without a known fault, as by a transfer. It is the only fault of its incident. */
@@ -169,9 +172,11 @@ export interface DataLoss {
 
 export const LOST_KEYS_MAX = 10;
 
+export const APP_KEY_PREFIX = 'quorumlab:';
+
 /** Whether the key belongs to one of the app's loads or tests. */
 export function isAppKey(key: string): boolean {
-  return key.startsWith('quorumlab:');
+  return key.startsWith(APP_KEY_PREFIX);
 }
 
 export function withLostKeys(known: readonly string[], found: readonly string[]): string[] {

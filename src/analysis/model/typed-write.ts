@@ -2,6 +2,7 @@
 // This is a stored format: recordings contain it. Add only optional fields, and check them in `isTypedWrite`.
 
 import type { EntryLife } from '../../../engine/protocol/control/entry-view.ts';
+import type { KillPoint } from '../../../engine/protocol/control/kill-point.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 export const TYPED_WRITES_MAX = 5;
@@ -22,6 +23,8 @@ export interface AcceptedAttempt {
   fate?: 'committed' | 'replaced';
   /** The follower that forwarded the request, and its term when it first reported the entry as committed. */
   forwarder?: { nodeId: NodeId; commitTerm?: number };
+  /** Set if the leader was killed at an armed point of this attempt. */
+  killPoint?: KillPoint;
 }
 
 /** An attempt that a node rejected without appending an entry. Repeated rejections keep only the first. */

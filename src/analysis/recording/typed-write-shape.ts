@@ -1,5 +1,6 @@
 // Checks that a value from a recording has the shape of a `TypedWrite`. Unknown fields are allowed.
 
+import { KILL_POINTS } from '../../../engine/protocol/control/kill-point.ts';
 import { isRecord } from '../model/message-body.ts';
 
 type Check = (value: unknown) => boolean;
@@ -39,6 +40,7 @@ const accepted = shape({
   voters: listOf(integer),
   lives: listOf(shape({ nodeId: integer, life })),
   fate: oneOf('committed', 'replaced', undefined),
+  killPoint: oneOf(...KILL_POINTS, undefined),
   forwarder: oneOf(shape({ nodeId: integer, commitTerm: oneOf(integer, undefined) }), undefined),
 });
 const rejected = shape({ type: oneOf('rejected'), nodeId: integer, at: time, code: text });

@@ -1,7 +1,13 @@
 // Applies and removes the disk and link faults of the supervisor's nodes, and reports every fault that is injected.
 
 import { ExitCode } from '../../../engine/protocol/control/control.ts';
-import { type DiskFault, diskFaultWords, type LinkFault } from '../../../engine/protocol/control/faults.ts';
+import {
+  type DiskFault,
+  diskFaultWords,
+  type LinkFault,
+  NO_FAULTS,
+  type NodeFaults,
+} from '../../../engine/protocol/control/faults.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FaultAction } from '../../analysis/model/fault-result.ts';
@@ -11,7 +17,7 @@ import { linkWords } from './action-text.ts';
 import { throwFailures } from './error-text.ts';
 import { atOtherEnd, cutLink, cutsBetween, fromRunningEnd, mustHaveOwnEnd, sidesOf } from './link-faults.ts';
 import type { NetworkFaults } from './network-faults.ts';
-import { paced, type Timing } from './timing.ts';
+import { paced, type Timing, withPace } from './timing.ts';
 
 export interface FaultListener {
   /** `cutPeer` is set if the link from the node to that peer has been cut in both directions. */
@@ -79,7 +85,14 @@ export class FaultInjection {
     // The command that starts a node reports a failed start.
     const mayFail = before.state === 'starting' || this.#node(nodeId).diskFailure?.isInjected;
     if (mayFail && signal === null && code !== ExitCode.stopped) return;
-    this.#listener.onFault?.({ kind: 'kill', nodeId, observed: { code, signal } }, Promise.resolve({}));
+    const killPoint = this.#node(nodeId).lastKillPoint;
+    const action: FaultAction = {
+      kind: 'kill',
+      nodeId,
+      observed: { code, signal },
+      ...(killPoint && { killPoint }),
+    };
+    this.#listener.onFault?.(action, Promise.resolve({}));
   }
 
   /** `seed` selects the unsynced writes that are kept or torn. Null discards all of them. */
@@ -142,6 +155,27 @@ export class FaultInjection {
     if (node.alive) await node.setFaults({ disk, links });
     this.#members.network.remove(nodeId, faultId);
     this.#listener.onRemark(`Removed the fault ${faultId} from n${nodeId}`, nodeId);
+  }
+
+  /** Removes all faults of the node. */
+  async clear(nodeId: NodeId): Promise<void> {
+    const node = this.#node(nodeId);
+    const hasOnlyLastingFaults = !node.alive && node.faults.links.length > 0;
+    if (!hasOnlyLastingFaults) await node.setFaults(this.#withPace(node, NO_FAULTS));
+    this.#members.network.remove(nodeId);
+    this.#listener.onRemark(`Removed all faults from n${nodeId}`, nodeId);
+  }
+
+  /** Applies the link delays of a slowed cluster. A new process has none yet, and the others have none for a new member. */
+  async applyPace(): Promise<void> {
+    if (this.#members.timing.pace === 1) return;
+    const running = this.#members.nodeIds.map(this.#node).filter(({ view }) => view.state === 'running');
+    await Promise.allSettled(running.map((node) => node.setFaults(this.#withPace(node, node.faults))));
+  }
+
+  #withPace({ nodeId }: ManagedNode, faults: NodeFaults): NodeFaults {
+    const { timing, nodeIds } = this.#members;
+    return withPace(faults, timing, { nodeId, nodeIds });
   }
 
   /** Cuts every link between nodes of different groups. Nodes in no group keep all their links. */

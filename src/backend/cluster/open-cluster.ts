@@ -10,6 +10,7 @@ import { withSecrets } from '../../cluster/local/cluster-secrets.ts';
 import { openDirectoryReader } from '../../cluster/local/directory-reader.ts';
 import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
 import { chooseNodePorts, choosePorts, type NodePorts } from '../../cluster/local/node-ports.ts';
+import { killTokenOf } from '../../cluster/local/process-control.ts';
 import { ANOTHER_FOLDER } from '../app-paths.ts';
 
 export interface WantedCluster {
@@ -79,6 +80,7 @@ export async function openCluster({
         return { nodeId, client: chosen?.client ?? 0, peer: chosen?.peer ?? 0 };
       },
       openReader: openDirectoryReader,
+      createKillToken: () => killTokenOf(folder),
       onNote(listener) {
         report = listener;
         for (const text of notes) report(text);

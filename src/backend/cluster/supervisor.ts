@@ -25,14 +25,17 @@ import { DamageRepair } from './damage-repair.ts';
 import { DamageTracker } from './damage-tracker.ts';
 import { throwFailures } from './error-text.ts';
 import { FaultInjection, type FaultListener } from './fault-injection.ts';
+import { KillPoints } from './kill-points.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
-import { type Timing, timingWords, USUAL_TIMING, withoutPace, withPace, withTiming } from './timing.ts';
+import { type Timing, timingWords, USUAL_TIMING, withoutPace, withTiming } from './timing.ts';
 
 export interface SupervisorOptions
   extends Omit<LocalClusterOptions, 'settings'>,
-    Pick<ClusterHost, 'setRules'> {
+    Pick<ClusterHost, 'setRules' | 'createKillToken'> {
+  /** Settings of every node, which replace the app's. */
+  nodeSettings?: object | undefined;
   /** Like Math.random: for the bits and bytes that faults hit. */
   random?: () => number;
   listener: ManagedNodeListener &
@@ -60,6 +63,7 @@ export class Supervisor {
     (nodeId, faultId) => this.faults.remove(nodeId, faultId),
   );
   readonly faults: FaultInjection;
+  readonly killPoints: KillPoints;
   /** Whether all nodes are being restarted for a reset, a repair or a change of timing. */
   isResetting = false;
   #timing = USUAL_TIMING;
@@ -73,11 +77,20 @@ export class Supervisor {
       refusal: () => this.#unmanagedReason('its messages cannot be held'),
       onRemark: (text) => this.#tell(text, null),
     });
-    const settings = (nodeId: NodeId) => panelSettings(nodeId, this.#timing, this.stepper);
+    this.killPoints = new KillPoints({
+      nodes: () => this.#nodes,
+      createToken: options.createKillToken,
+      onRemark: (text) => this.#tell(text, null),
+    });
+    const settings = (nodeId: NodeId): object => ({
+      ...panelSettings(nodeId, this.#timing, this.stepper),
+      ...options.nodeSettings,
+    });
     const onProcess = (process: ProcessView): void => {
       if (process.state === 'starting') this.#damage.starting(process.nodeId);
       this.stepper.processChanged(process);
       this.#report(process);
+      this.killPoints.processChanged(process);
       void this.network.endObsolete(process.nodeId);
       if (process.state !== 'crashed') return;
       const node = this.#nodes.find(({ nodeId }) => nodeId === process.nodeId);
@@ -102,6 +115,10 @@ export class Supervisor {
     const parts = { cluster: this.#cluster, damage: this.#damage, listener: options.listener };
     this.#injection = new DamageInjection({ ...parts, faults: this.faults, changes: this.#changes });
     this.#repair = new DamageRepair({ ...parts, launcher: options.launcher, supervisor: this });
+  }
+
+  get cluster(): LocalCluster {
+    return this.#cluster;
   }
 
   get #nodes(): readonly ManagedNode[] {
@@ -140,7 +157,7 @@ export class Supervisor {
   /** Starts all; resolves once each serves or has failed. What failed is shown as a crashed node, not thrown. */
   async startAll(): Promise<void> {
     await this.#cluster.startAll().catch(() => undefined);
-    await this.#setPace();
+    await this.faults.applyPace();
     await this.#quiesce();
   }
 
@@ -268,14 +285,6 @@ export class Supervisor {
     return withoutPace(this.#node(nodeId).faults);
   }
 
-  async clearFaults(nodeId: NodeId): Promise<void> {
-    const node = this.#node(nodeId);
-    const hasOnlyLastingFaults = !node.alive && node.faults.links.length > 0;
-    if (!hasOnlyLastingFaults) await node.setFaults(this.#paced(node, { disk: [], links: [] }));
-    this.network.remove(nodeId);
-    this.#tell(`Removed all faults from n${nodeId}`, nodeId);
-  }
-
   /**
    * Removes all faults, resumes paused nodes and starts dead ones. The error lists what could not be healed. Leaves step
    * mode, except in a sandbox. With `repair`, it then repairs damaged nodes one at a time.
@@ -283,6 +292,7 @@ export class Supervisor {
   async heal({ repair = false } = {}): Promise<void> {
     this.mustNotReset();
     this.#tell('Heal all', null);
+    this.killPoints.disarm('the cluster was healed');
     for (const node of this.#nodes) node.wake();
     if (this.stepper.isOn && !this.isSandbox) await this.stepper.leave();
     const healing: Promise<void>[] = [];
@@ -324,6 +334,7 @@ export class Supervisor {
     return this.#startAnew('Reset: deleting all data', RESET_RESTART, async () => {
       const copy = keep ? await folder.keepCopy() : null;
       this.#timing = USUAL_TIMING;
+      this.killPoints.disarm('the cluster was reset');
       this.stepper.clear();
       this.#backToFounders();
       for (const nodeId of this.nodeIds) this.#damage.clear(nodeId);
@@ -369,6 +380,7 @@ export class Supervisor {
   /** Graceful end of all nodes, with SIGKILL for what does not follow. */
   async stopAll(): Promise<void> {
     this.isResetting = false;
+    this.killPoints.disarm('the cluster was stopped');
     this.#changes.end();
     await this.#cluster.stopAll();
   }
@@ -382,24 +394,13 @@ export class Supervisor {
     const mustGoOn = this.#changes.guard(node.nodeId);
     await this.#cluster.start(node);
     mustGoOn();
-    await this.#setPace();
+    await this.faults.applyPace();
     await this.#quiesce();
   }
 
   /** In step mode, an action returns when its consequences are held. */
   async #quiesce(): Promise<void> {
     if (this.stepper.isOn) await this.stepper.quiesce();
-  }
-
-  async #setPace(): Promise<void> {
-    if (this.#timing.pace === 1) return;
-    // A new process has no delays yet, and a new member is new to the others.
-    const running = this.#nodes.filter(({ view }) => view.state === 'running');
-    await Promise.allSettled(running.map((each) => each.setFaults(this.#paced(each, each.faults))));
-  }
-
-  #paced({ nodeId }: ManagedNode, faults: NodeFaults): NodeFaults {
-    return withPace(faults, this.#timing, { nodeId, nodeIds: this.nodeIds });
   }
 
   /** Kept small: a person may type it again. */
@@ -445,7 +446,7 @@ export class Supervisor {
     if (node.view.state === 'paused') this.resume(node.nodeId);
     const { disk, links } = withoutPace(node.faults);
     if (disk.length + links.length === 0) return;
-    await this.clearFaults(node.nodeId).catch((error: unknown) => {
+    await this.faults.clear(node.nodeId).catch((error: unknown) => {
       if (node.diskFailure === null) throw error;
     });
     // A disk fault can strike just before it is removed.

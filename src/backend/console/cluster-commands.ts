@@ -95,6 +95,10 @@ export class ClusterCommands {
       case 'kill':
         if (command.target === null) return this.#killAll(eligibleNodes(command, view()));
         return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node('kill', id));
+      case 'killAt': {
+        const { text } = await supervisor.killPoints.arm(command.point, command.key);
+        return done(`${text}. Run "heal" to cancel`);
+      }
       case 'dismiss':
         dismiss();
         return done('Dismissed');

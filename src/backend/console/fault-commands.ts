@@ -93,7 +93,7 @@ async function clearFaults(
     return `Removed the fault ${faultId} from ${namesOf(holders)}`;
   }
   for (const nodeId of nodeIds) {
-    if (!diskOnly) await supervisor.clearFaults(nodeId);
+    if (!diskOnly) await supervisor.faults.clear(nodeId);
     else for (const { id } of supervisor.faultsOf(nodeId).disk) await supervisor.faults.remove(nodeId, id);
   }
   return `Removed all ${diskOnly ? 'disk ' : ''}faults from ${namesOf(nodeIds)}`;

@@ -5,6 +5,7 @@ import type { Receipt, WriteTrace } from '../../../engine/client/call.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
+import type { KillPointReport } from '../../../engine/protocol/control/kill-point.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { Reply } from '../../../engine/protocol/json-lines/client.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -153,6 +154,15 @@ export class WriteTracker {
         if (fate && fate !== attempt.fate) void this.#recordFate(tracked, attempt, fate);
         else void this.#readTimes(tracked, attempt, status.nodeId);
       }
+    }
+  }
+
+  /** Marks the attempt at which a leader has killed itself, if it belongs to a typed write. */
+  takeKillPoint({ point, index, term }: KillPointReport): void {
+    for (const tracked of this.#tracked) {
+      const accepted = tracked.write.attempts.filter((each) => each.type === 'accepted');
+      const attempt = accepted.find((each) => each.index === index && each.term === term);
+      if (attempt) this.#updateEntry(tracked, attempt, () => ({ killPoint: point }));
     }
   }
 

@@ -39,6 +39,7 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
 };
 const FAILURES = [
   'leader-dies',
+  'blind-retry',
   'minority-cut-off',
   'two-sides',
   'slow-follower',

@@ -145,7 +145,7 @@ function createLoads(
       recorder.add({ type: 'workload', workload: lastRequest ? { ...status, lastRequest } : status }),
   };
   const workload = new Workload(common);
-  const isNewCluster = cluster.folder.isNew && !options.isStandIn && !options.sandbox;
+  const isNewCluster = cluster.folder.isNew && !options.isStandIn && !options.startsIdle && !options.sandbox;
   const demoLoad = new DemoLoad({
     ...common,
     marker: context.platform.demoMarker,

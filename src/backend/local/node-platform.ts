@@ -11,10 +11,20 @@ import { recordingDirectory } from '../recorder/recording-directory.ts';
 import type { StateMarker } from '../state-marker.ts';
 import type { BackendPlatform } from './platform.ts';
 
-export function nodePlatform(clusterDir: string, lessonsDir: string, password?: string): BackendPlatform {
-  const connect: Dial = (address, listener) => tcpDial(address, listener);
+interface NodePlatformOptions {
+  lessonsDir: string;
+  password?: string | undefined;
+  /** Default: plain TCP. */
+  dial?: Dial | undefined;
+}
+
+export function nodePlatform(
+  clusterDir: string,
+  { lessonsDir, password, dial = tcpDial }: NodePlatformOptions,
+): BackendPlatform {
+  const connect: Dial = (...args) => dial(...args);
   return {
-    dial: Object.assign(connect, { password }),
+    dial: Object.assign(connect, { password, isFromApp: true as const }),
     recordings: recordingDirectory(join(clusterDir, 'tape')),
     demoMarker: markerFile(join(clusterDir, 'demo-load')),
     lossMarker: markerFile(join(clusterDir, 'loss-check.json')),

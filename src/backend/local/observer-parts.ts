@@ -102,6 +102,7 @@ export function createObserverParts(
   const writes = options.sandbox ? undefined : new WriteTracker(recorder, hasEntries ? supervisor : null);
   events.on('events', (reported) => writes?.takeEvents(reported));
   events.on('status', (status) => writes?.takeStatus(status));
+  events.on('fault', ({ killPoint }) => killPoint && writes?.takeKillPoint(killPoint));
   const stored = losses.read();
   if (stored?.clusterId === folder.clusterId) faults.step({ type: 'restored', ...stored });
   return { recorder, judge, tape, clients, losses, faults, writes };

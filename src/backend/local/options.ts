@@ -20,7 +20,11 @@ export interface PanelHostOptions {
   runtime: string;
   /** Set for a temporary cluster that is shown in place of the user's. It does not start the demo load. */
   isStandIn?: true;
+  /** Set if a new cluster must stay empty. The user can still switch the demo load on. */
+  startsIdle?: true;
   isSearchDisabled?: boolean;
+  /** Settings of every node, which replace the app's. */
+  nodeSettings?: object | undefined;
   /** Decides what faults hit and which keys a load uses; absent: chance. */
   seed?: number;
   /** How far the tape reaches back. */

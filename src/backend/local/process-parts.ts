@@ -36,7 +36,7 @@ export interface ProcessParts {
 }
 
 export function createProcessParts(options: PanelHostOptions, host: ClusterHost): ProcessParts {
-  const { folder, ports, choosePorts, launcher, setRules } = host;
+  const { folder, ports, choosePorts, launcher, setRules, createKillToken } = host;
   const events: ProcessEvents = new Emitter();
   const nodes: AttachedListener = {
     onProcess: (process) => events.emit('process', process),
@@ -56,6 +56,8 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
     choosePorts,
     launcher,
     setRules,
+    createKillToken,
+    nodeSettings: options.nodeSettings,
     // The nodes of a sandbox report only when a move lets time pass.
     detectsSilence: setRules === undefined,
     // In a sandbox, a fault must have the same effect when its move is replayed.

@@ -4,16 +4,14 @@
 import { resolve } from 'node:path';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { secretsOf } from '../../../engine/protocol/control/secrets.ts';
-import { VERSION } from '../../../engine/protocol/control/version.ts';
 import { clusterDirIn, defaultDataDir, type programFiles, wantedPorts } from '../../backend/app-paths.ts';
 import { createAttachedHost } from '../../backend/attached-backend.ts';
 import type { WindowHost } from '../../backend/backend.ts';
+import { BROWSER_PROGRAM, createBrowserHost } from '../../backend/browser-backend.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
-import { createSwitchableHost } from '../../backend/switchable-backend.ts';
 import { type PanelServer, startPanelServer } from '../../backend/web/panel-server.ts';
-import { searchThread } from '../../backend/what-if/search-thread.ts';
 import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
-import type { AppInfo, AttachRequest } from '../../shared/contract.ts';
+import type { AttachRequest } from '../../shared/contract.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
 import { openBrowser } from '../common/open-browser.ts';
@@ -69,12 +67,11 @@ function stopOnSignals(starting: Promise<WindowHost>, serving: { server: PanelSe
 
 /** Resolves when the panel can be opened. Signals end the process, and its nodes with it. */
 export async function servePanel(flags: PanelFlags, files: ProgramFiles): Promise<void> {
-  const program = programInfo();
   const starting = createPanelHost({
     launcher: createChildProcessLauncher({ entryPath: files.nodeEntry }),
     secrets: secretsOf(process.env),
     dataDir: flags.ephemeral ? null : clusterDirIn(resolve(flags.dataDir ?? defaultDataDir()), flags.engine),
-    ...program,
+    ...BROWSER_PROGRAM,
     engine: flags.engine,
     ports: wantedPorts(),
     printNote: remark,
@@ -90,24 +87,11 @@ export async function serveAttached(
   request: AttachRequest,
   files: ProgramFiles,
 ): Promise<void> {
-  const program = programInfo();
-  await serveHost(createAttachedHost({ request, program, canDetach: false }), flags, files);
-}
-
-function programInfo(): Pick<AppInfo, 'host' | 'version' | 'runtime'> {
-  const runtime = `Node.js ${process.versions.node}`;
-  return { host: 'browser', version: VERSION, runtime };
+  await serveHost(createAttachedHost({ request, program: BROWSER_PROGRAM, canDetach: false }), flags, files);
 }
 
 async function serveHost(first: Promise<WindowHost>, flags: PageFlags, files: ProgramFiles): Promise<void> {
-  const program = programInfo();
-  const starting = first.then((own) =>
-    createSwitchableHost({
-      own,
-      startSearch: searchThread(files.searchEntry),
-      attach: (request) => createAttachedHost({ request, program, canDetach: true }),
-    }),
-  );
+  const starting = first.then((own) => createBrowserHost(own, files));
   const serving: { server: PanelServer | null } = { server: null };
   stopOnSignals(starting, serving);
   const host = await starting.catch(cannotServe);

@@ -5,6 +5,8 @@ import type { AppInfo, Bridge, CallChannel, CallResult } from '../../shared/cont
 
 export interface PageTape {
   bridge: Bridge;
+  /** The Unix time in milliseconds at which the page opens, if its author chose one. */
+  opensAt: number | null;
   /** Rejects when the recording cannot be read. */
   file(): Promise<File>;
 }
@@ -13,7 +15,8 @@ export interface PageTape {
 export function findPageTape(): PageTape | null {
   const link = document.querySelector<HTMLLinkElement>('link#tape');
   if (link === null) return null;
-  return { bridge: NO_HOST, file: () => unpack(link) };
+  const opensAt = Number(link.dataset.opensAt);
+  return { bridge: NO_HOST, opensAt: Number.isFinite(opensAt) ? opensAt : null, file: () => unpack(link) };
 }
 
 async function unpack({ href, title }: HTMLLinkElement): Promise<File> {

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { diskFault, faultId, linkFault } from '../../../engine/protocol/control/fault-schemas.ts';
+import { KILL_POINTS } from '../../../engine/protocol/control/kill-point.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { HOLDABLE_TYPES, hasSwitch } from '../../../engine/protocol/control/stepping.ts';
 import { ROUNDS_MAX } from '../failover-experiment.ts';
@@ -35,6 +36,7 @@ export const commandSchema: z.ZodType<ConsoleCommand> = z.lazy(() =>
     of(['undo', 'redo'], { moves: positive.max(MOVES_MAX).optional() }),
     of(['jump'], { move: z.int().min(0).max(MOVES_MAX) }),
     of(['kill'], { target: target.nullable() }),
+    of(['killAt'], { point: z.enum(KILL_POINTS), key: z.string().nullable() }),
     of(['pause', 'resume', 'stop', 'campaign', 'snapshot', 'wipe', 'timeout'], { target }),
     of(['restart'], { target, ifDown: flag }),
     of(['stepDown'], { target, successor: nodeId.nullable() }),

@@ -81,6 +81,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
       '"member replace" works only in a sandbox. Here, run "member add" and then "member remove".',
   },
   kill: { isMove: true, endsProcess: true, needsNode: 'alive', lab: true },
+  killAt: { needs: 'killPoints', needsTime: 'A kill at a point of a write' },
   pause: { isMove: true, needsNode: 'running', lab: true },
   resume: { isMove: true, needsNode: 'paused', lab: true },
   restart: { isMove: true, endsProcess: true, needsNode: 'any', lab: true },

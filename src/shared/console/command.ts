@@ -2,6 +2,7 @@
 
 import type { ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
 import type { DiskFault, LinkEffect } from '../../../engine/protocol/control/faults.ts';
+import type { KillPoint } from '../../../engine/protocol/control/kill-point.ts';
 import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
 import type { NextMessage, StepCommand } from '../../../engine/protocol/control/stepping.ts';
 import type {
@@ -70,6 +71,8 @@ export type ConsoleCommand =
   | { type: 'memberReplace'; target: NodeTarget; by: NodeId }
   /** In `kill`, `fault` and `faultClear`, a null `target` means every node on which the command works. */
   | { type: 'kill'; target: NodeTarget | null }
+  /** Arms a kill of the leader. `key` null: at the next write of any key but the app's own. */
+  | { type: 'killAt'; point: KillPoint; key: string | null }
   | { type: 'pause' | 'resume' | 'stop' | 'campaign' | 'snapshot' | 'wipe'; target: NodeTarget }
   /** `ifDown` leaves a running node alone. */
   | { type: 'restart'; target: NodeTarget; ifDown?: Flag }

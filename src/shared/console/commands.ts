@@ -2,7 +2,7 @@
 import { LINK_EFFECTS, NAMED_DISK_FAULTS } from '../../../engine/protocol/control/faults.ts';
 import type { ArgumentHelp, CommandHelp } from './command.ts';
 import { KEY_COMMANDS } from './key-commands.ts';
-import { LOAD_OPTIONS, optionArguments } from './options.ts';
+import { KILL_OPTIONS, LOAD_OPTIONS, optionArguments } from './options.ts';
 import { STEP_COMMANDS } from './step-commands.ts';
 import { TIMING_HELP } from './timing-options.ts';
 
@@ -120,9 +120,10 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     name: 'kill',
     aliases: [],
     group: 'nodes',
-    arguments: [targetOrAll],
-    summary: 'Kill the process of a node, or of all nodes. A real process receives SIGKILL.',
-    examples: ['kill leader', 'kill n1', 'kill all'],
+    arguments: [targetOrAll, ...optionArguments(KILL_OPTIONS)],
+    summary:
+      'Kill the process of a node, or of all nodes. A real process receives SIGKILL. With --at, the leader is killed at that point of the next write.',
+    examples: ['kill leader', 'kill n1', 'kill all', 'kill leader --at after-commit'],
   },
   {
     name: 'kill-leader',

@@ -9,7 +9,7 @@ import { parseJsonBatch } from './json-request.ts';
 import { parseOperationCommand, rejectBulkOptions } from './key-grammar.ts';
 import { excerpt, malformedJson, splitWords, type Word, withoutPrefixes } from './line.ts';
 import { optionArguments, SET_OPTIONS } from './options.ts';
-import { parseRedisCommand, REDIS_HELP } from './redis-grammar.ts';
+import { parseRedisCommand, parseUntranslated, REDIS_HELP, REDIS_PREFIX_HELP } from './redis-grammar.ts';
 
 const PUT: CommandHelp = {
   name: 'put',
@@ -25,7 +25,7 @@ const PUT: CommandHelp = {
 };
 
 /** These are not in COMMAND_HELP, whose names are reserved in lists of keys: `get a type` must read two keys. */
-export const DIALECT_HELP: readonly CommandHelp[] = [PUT, ...REDIS_HELP];
+export const DIALECT_HELP: readonly CommandHelp[] = [PUT, REDIS_PREFIX_HELP, ...REDIS_HELP];
 
 const EXCERPT_CHARS_MAX = 40;
 
@@ -69,6 +69,7 @@ export function findAnyCommand(name: string): CommandHelp | null {
 export function parseDialect([first, ...words]: readonly Word[]): ConsoleCommand | null {
   const name = first?.text.toLowerCase() ?? '';
   if (name === 'put') return parseOperationCommand(PUT, words, 'set');
+  if (name === 'redis') return parseUntranslated(words);
   const help = findCommand(name);
   if (help?.name === 'bulk-set') return parseBulkDialect(help, name, words);
   const advice = PREFIX_ADVICE[help?.name ?? ''];

@@ -34,7 +34,7 @@ import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
 import { MODIFIERS, splitWords, WORDS_MAX, type Word } from './line.ts';
-import { LOAD_OPTIONS } from './options.ts';
+import { KILL_OPTIONS, LOAD_OPTIONS } from './options.ts';
 import { parseStepCommand } from './step-grammar.ts';
 import { parseTiming } from './timing-grammar.ts';
 import { unknownCommand } from './unknown-command.ts';
@@ -167,8 +167,7 @@ function parsePlain(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
     case 'scan':
       return parseScan(help, words);
     case 'kill':
-      checkCount(help, words, 1, 1);
-      return { type: 'kill', target: targetOrAll(help, words[0]) };
+      return parseKill(help, words);
     case 'pause':
     case 'resume':
     case 'restart':
@@ -204,6 +203,18 @@ function parsePlain(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
     default:
       return parseClusterCommand(help, words);
   }
+}
+
+function parseKill(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const { plain, options } = splitOptions(help, words, KILL_OPTIONS);
+  checkCount(help, plain, 1, 1);
+  const target = targetOrAll(help, plain[0]);
+  const { at: point, key = null } = options;
+  if (point === undefined)
+    return key === null ? { type: 'kill', target } : wrongArguments(help, '--key needs --at.');
+  if (target?.kind !== 'leader') refuse(`--at applies only to the leader. Write: kill leader --at ${point}`);
+  if (key === '') wrongArguments(help, '--key expects a key.');
+  return { type: 'killAt', point, key };
 }
 
 function parseRepeat(help: CommandHelp, words: readonly Word[]): ConsoleCommand {

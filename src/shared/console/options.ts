@@ -1,4 +1,5 @@
 // The options of commands on keys, as data: the console and the command line read the same tables.
+import { KILL_POINTS } from '../../../engine/protocol/control/kill-point.ts';
 import type { ArgumentHelp } from './command.ts';
 import { parseDuration } from './durations.ts';
 
@@ -77,6 +78,11 @@ export const WATCH_OPTIONS = {
   key: flag('treat the argument as an exact key instead of a prefix'),
   from: whole('revision', 'start at this revision instead of the current one', { min: 0 }),
 };
+
+export const KILL_OPTIONS = {
+  at: oneOf(KILL_POINTS, 'kill the leader at this point of the next write, instead of now'),
+  key: text('key', 'with --at, wait for a write of this key'),
+} satisfies OptionTable;
 
 export const LOAD_OPTIONS = {
   clients: whole('n', 'number of concurrent clients', { min: 1, max: 1000 }),

@@ -118,6 +118,31 @@ export function parseRedisCommand(name: string, words: readonly Word[]): Console
   return name === 'mset' && !isOwnForm ? single({ command: 'bulk_set', items: pairsOf(args, help) }) : null;
 }
 
+export const REDIS_PREFIX_HELP: CommandHelp = {
+  name: 'redis',
+  aliases: [],
+  group: 'keys',
+  arguments: [
+    { name: 'command', kind: 'text' },
+    { name: 'argument', kind: 'text', repeated: true },
+  ],
+  summary:
+    'Sends a key command over the Redis protocol, which has no sessions. The console does not retry it.',
+  examples: ['redis incr visits'],
+};
+
+/** Parses the words after `redis`. */
+export function parseUntranslated(words: readonly Word[]): ConsoleCommand {
+  const [typed = '', ...args] = words.map(({ text }) => text);
+  const name = typed.toLowerCase();
+  const spec = RESP_COMMANDS.get(name);
+  if (spec === undefined || spec.lastKey === 0)
+    wrongArguments(REDIS_PREFIX_HELP, 'Expected a Redis command that names a key.');
+  if (!arityFits(spec, 1 + args.length))
+    wrongArguments(REDIS_PREFIX_HELP, `Wrong number of arguments for ${name}.`);
+  return { type: 'redis', argv: [name, ...args] };
+}
+
 function passToNode(args: readonly string[], { name }: CommandHelp): ConsoleCommand {
   return { type: 'redis', argv: [name, ...args] };
 }

@@ -9,8 +9,9 @@ export async function playPageTape(pageTape: PageTape, { tape, actions }: Panel)
   try {
     await actions.openRecording(await pageTape.file());
     const { recording } = tape.store.getState();
-    if (recording === null) failed('The file may be damaged. Download it again.');
-    else document.title = `${recording.title} – Quorumlab`;
+    if (recording === null) return failed('The file may be damaged. Download it again.');
+    document.title = `${recording.title} – Quorumlab`;
+    if (pageTape.opensAt !== null) await tape.goTo(pageTape.opensAt);
   } catch (error) {
     failed(error instanceof Error ? error.message : String(error));
   }

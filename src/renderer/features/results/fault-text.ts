@@ -18,6 +18,7 @@ import { alarmSentence } from '../../model/text/alarms.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
+import { killPointClause } from '../../model/text/kill-points.ts';
 
 type Kind = FaultObservation['kind'];
 type Observed<K extends Kind> = FaultObservation & { kind: K };
@@ -77,7 +78,8 @@ function faultClause(fault: InjectedFault, nodeIds: readonly NodeId[]): string {
   const isOver = fault.endedAt !== null;
   const were = subject(nodeIds, 'was', 'were');
   const is = isOver ? 'was' : 'is';
-  const { observed } = fault;
+  const { observed, killPoint } = fault;
+  if (killPoint) return subject(nodeIds, killPointClause(killPoint));
   if (observed === 'silence') return subject(nodeIds, 'became unresponsive');
   if (observed && exitCause(observed) === 'powerCut') return subject(nodeIds, 'lost power');
   if (observed)

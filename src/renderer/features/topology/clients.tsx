@@ -1,7 +1,8 @@
-// The app's clients on the stage, with an arrow to the node that acknowledges their requests.
+// The app's clients and the user's own on the stage, each with an arrow to its node.
 import { memo } from 'react';
 import type { ClientRoute } from '../../../analysis/model/cluster-view.ts';
 import type { ClientsPlace } from '../../model/cluster/clients-place.ts';
+import type { OutsideClients } from '../../model/cluster/outside-clients.ts';
 import type { LinkPath } from '../../model/cluster/topology-layout.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 
@@ -44,3 +45,38 @@ export const Clients = memo(function Clients({ route, place }: { route: ClientRo
     </>
   );
 });
+
+/** Without a place, it is a line of text for the foot of the stage. */
+export function OutsideClientsBox({
+  clients,
+  place,
+}: {
+  clients: OutsideClients;
+  place: ClientsPlace | null;
+}) {
+  const { nodeId, label, detail, description } = clients;
+  const common = { title: description, 'data-testid': 'outside-clients', 'data-node': nodeId };
+  if (place === null) {
+    return (
+      <p className="min-w-0 truncate" translate="no" {...common}>
+        <b>{label}</b> → {nodeName(nodeId)}
+      </p>
+    );
+  }
+  const { box, start, end } = place;
+  return (
+    <>
+      <ClientArrow start={start} end={end} />
+      <div
+        role="img"
+        className="clients outside-clients"
+        aria-label={description}
+        translate="no"
+        style={{ left: Math.round(box.x), top: Math.round(box.y), width: box.width, height: box.height }}
+        {...common}
+      >
+        <span className="truncate">{label}</span> <small>{detail}</small>
+      </div>
+    </>
+  );
+}

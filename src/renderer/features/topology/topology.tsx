@@ -5,7 +5,7 @@ import { partitionSides } from '../../../analysis/model/partition.ts';
 import { deferred } from '../../components/deferred.tsx';
 import { useHiddenParts, useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
-import { clientRouteOf, placeClients } from '../../model/cluster/clients-place.ts';
+import { useStable } from '../../components/use-stable.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
 import { withIsolatedTogether } from '../../model/cluster/partition-sides.ts';
 import { layoutWithClient } from '../../model/cluster/step-layout.ts';
@@ -21,7 +21,7 @@ import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
 import { useIsInChallenge } from '../step/use-step.ts';
 import { AttachedHead } from './attached-head.tsx';
 import { cardContent } from './card-content.ts';
-import { Clients } from './clients.tsx';
+import { Clients, OutsideClientsBox } from './clients.tsx';
 import { ClusterFigures } from './cluster-figures.tsx';
 import { FlightLayer } from './flight-layer.tsx';
 import { Links } from './links.tsx';
@@ -29,6 +29,7 @@ import { NodeCard } from './node-card.tsx';
 import { PartitionWalls } from './partition-walls.tsx';
 import { PastMessages } from './past-messages.tsx';
 import { StepClient } from './step-client.tsx';
+import { useStageClients } from './use-stage-clients.ts';
 
 const HeldLabels = deferred('HeldLabels');
 
@@ -65,11 +66,11 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
         : { layout: layoutTopology(ids, size, sides, kind), client: null },
     [ids, size, sides, kind, hasClient],
   );
-  const route = useStable(clientRouteOf(view));
-  const clients = useMemo(
-    () => route && placeClients(layout, size, route.nodeId, client),
-    [layout, size, route, client],
-  );
+  const clients = useStageClients(view, layout, size, client);
+  const outsideClients = (isPlaced: boolean) =>
+    clients.outside
+      .filter(({ place }) => (place !== null) === isPlaced)
+      .map((each) => <OutsideClientsBox key={each.clients.nodeId} {...each} />);
   const faultLabels = useStable(
     layout.links
       .filter(
@@ -114,9 +115,10 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
           view={view}
           states={isThirdParty ? notableLinks(view, links, layout) : links}
           layout={layout}
-          reserved={clients === null ? [] : [clients.box, clients.arrowBox]}
+          reserved={clients.boxes}
         />
-        {route && clients && <Clients route={route} place={clients} />}
+        {clients.own && <Clients {...clients.own} />}
+        {outsideClients(true)}
         {client === null ? null : stepClient}
         {step ? (
           <HeldLabels
@@ -151,14 +153,9 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
       </div>
       <div className="topology-foot" data-client={hasClient}>
         {client === null ? stepClient : null}
+        {outsideClients(false)}
         <ClusterFigures view={view} />
       </div>
     </section>
   );
-}
-
-/** Returns the same object for as long as its JSON is the same. */
-function useStable<T>(value: T): T {
-  const json = JSON.stringify(value);
-  return useMemo(() => JSON.parse(json) as T, [json]);
 }

@@ -12,6 +12,7 @@ import { isSlowFsync, majorityOf, type Stage } from '../../../drawings/write/wri
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
 import { inlineText } from '../../model/text/keys.ts';
+import { killPointClause } from '../../model/text/kill-points.ts';
 import { obstacleText } from '../results/election-text.ts';
 
 const ERRORS: Readonly<Record<string, string>> = {
@@ -92,7 +93,7 @@ export function writeNotes({
   obstacle,
   isGrowing,
 }: WriteProgress): string {
-  const notes: string[] = [];
+  const notes = killPointNotes(write);
   const skipped = lanes.filter((lane) => lane.isSyncSkipped).map(({ nodeId }) => nodeName(nodeId));
   if (skipped.length > 0) notes.push(`No fsync had written it on ${listed(skipped)}.`);
   if (other !== null)
@@ -107,6 +108,14 @@ export function writeNotes({
   else if (obstacle?.kind === 'isolated') notes.push(`${nodeName(obstacle.nodeId)} cannot reach a majority.`);
   else if (obstacle) notes.push(`No quorum: ${obstacleText(obstacle)}.`);
   return notes.join(' ');
+}
+
+function killPointNotes(write: TypedWrite | null): string[] {
+  return (write?.attempts ?? []).flatMap((attempt) => {
+    if (attempt.type !== 'accepted' || attempt.killPoint === undefined) return [];
+    const leader = attempt.nodeId === null ? 'The leader' : nodeName(attempt.nodeId);
+    return `${leader} ${killPointClause({ point: attempt.killPoint, index: attempt.index })}.`;
+  });
 }
 
 export function writeLabels(progress: WriteProgress, waitedSeconds: number): WriteLabels {

@@ -56,20 +56,20 @@ export function placeClients(
   layout: TopologyLayout,
   stage: Size,
   nodeId: NodeId,
-  taken: Box | null = null,
+  { taken = [], size = SIZE }: { taken?: readonly Box[]; size?: Size } = {},
 ): ClientsPlace | null {
   const center = layout.nodes.find(({ id }) => id === nodeId)?.center;
   if (center === undefined) return null;
   const column = layout.columns.findLast(({ left }) => left < center.x);
   const { left, width } = column ?? { left: 0, width: stage.width };
   const top = column === undefined ? 0 : SIDE_HEADING_HEIGHT + 2 * MARGIN;
-  const free = placesAround(center, layout.card).filter(
+  const free = placesAround(center, layout.card, size).filter(
     ({ box }) =>
       Math.abs(box.x - left - width / 2) <= (width - box.width) / 2 - MARGIN &&
       box.y - box.height / 2 >= top + MARGIN &&
       box.y + box.height / 2 <= stage.height - MARGIN &&
       !coversCard(layout, box) &&
-      (taken === null || !overlaps(box, taken)),
+      !taken.some((other) => overlaps(box, other)),
   );
   const onLinks = layout.links.flatMap(({ path, crossesWall }) =>
     crossesWall ? [] : LINK_SHARES.map((share) => ({ ...pointAt(path, share), ...LINK_CLEARANCE })),
@@ -81,7 +81,7 @@ export function placeClients(
   return free[covered.indexOf(Math.min(...covered))] ?? null;
 }
 
-function placesAround(center: Point, card: Size): ClientsPlace[] {
+function placesAround(center: Point, card: Size, size: Size): ClientsPlace[] {
   return ARROW_LENGTHS.flatMap((length) =>
     OFFSETS.flatMap((offset) =>
       DIRECTIONS.map(({ x, y }) => {
@@ -91,7 +91,7 @@ function placesAround(center: Point, card: Size): ClientsPlace[] {
           y: center.y + (y === 0 ? along : y / 2) * card.height,
         };
         const start = { x: end.x + x * length, y: end.y + y * length };
-        const box = { x: start.x + (x * SIZE.width) / 2, y: start.y + (y * SIZE.height) / 2, ...SIZE };
+        const box = { x: start.x + (x * size.width) / 2, y: start.y + (y * size.height) / 2, ...size };
         const arrowBox = {
           ...pointAt({ start, end }, 0.5),
           width: x === 0 ? ARROW_WIDTH : length,
