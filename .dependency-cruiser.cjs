@@ -109,6 +109,11 @@ const AREAS = {
     packages: ['env-paths', 'get-port', 'ws', 'zod'],
     node: true,
   },
+  'src/testing': {
+    uses: ['src/backend', 'src/shared', ...APPLICATION],
+    packages: ['@playwright/test'],
+    node: true,
+  },
   'src/worker': { uses: ['src/backend', 'src/shared', 'engine/protocol'] },
   'src/cli': {
     uses: [
@@ -121,6 +126,7 @@ const AREAS = {
       'engine/server/requests/client-protocol.ts',
       'src/drawings',
       'src/harness/bench',
+      'src/testing',
       'src/lab',
       'src/sandbox/rule-language',
     ],
@@ -151,13 +157,7 @@ const ORDERS = {
     ['control'],
     ['main.ts', 'entry.ts'],
   ],
-  'src/cluster': [
-    ['find-etcd.ts'],
-    ['engines.ts'],
-    ['local', 'sentinel', 'failover'],
-    ['etcd', 'testing'],
-    ['attach'],
-  ],
+  'src/cluster': [['find-etcd.ts'], ['engines.ts'], ['local', 'sentinel', 'failover'], ['etcd'], ['attach']],
   'src/harness': [['simulator'], ['chaos', 'bench']],
   'src/backend': [
     ['backend.ts', 'app-paths.ts', 'read-lines.ts', 'state-marker.ts'],
@@ -173,6 +173,7 @@ const ORDERS = {
     ['what-if'],
     ['local-backend.ts', 'attached-backend.ts', 'lab-backend.ts'],
     ['switchable-backend.ts'],
+    ['browser-backend.ts'],
   ],
   'src/cli': [
     ['common'],
@@ -263,7 +264,8 @@ module.exports = {
       scope: 'folder',
     },
     forbid('only tests import tests', '^(engine|src|scripts)/', { path: '^test/' }),
-    forbid('every import resolves', '', { couldNotResolve: true }),
+    // The end-to-end tests import the built package by its name.
+    forbid('every import resolves', '', { couldNotResolve: true, pathNot: '^quorumlab/' }),
     forbid('every package is declared', '', { dependencyTypes: ['npm-no-pkg', 'npm-unknown'] }),
   ],
   options: {

@@ -1,6 +1,7 @@
 // Two projects: `desktop` drives the real Electron app, `browser` the same panel served to Chromium.
 // `npm run e2e` runs both with all they need; the fixtures are in test/e2e/fixtures.ts.
 import { defineConfig } from '@playwright/test';
+import type { QuorumlabOptions } from './src/testing/playwright/fixture-types.ts';
 
 const DISABLED_FEATURES = [
   // Chromium draws parts of its own toolbar as web pages, even when headless, at over a second of CPU time per test.
@@ -39,8 +40,10 @@ const CHROMIUM_ARGS = [
 
 const BROWSER_SPECS = /[\\/]test[\\/]e2e[\\/]browser[\\/].*\.spec\.ts$/;
 
-export default defineConfig({
+export default defineConfig<QuorumlabOptions>({
   testDir: 'test/e2e',
+  // The specs import the built package by its name.
+  build: { external: ['**/out/main/*'] },
   // Each test has an app, a folder and ports of its own. With two workers, the cores are idle while tests wait for timers.
   workers: 3,
   fullyParallel: true,
@@ -58,6 +61,7 @@ export default defineConfig({
       outputDir: 'test-results/desktop',
       testMatch: '**/*.spec.ts',
       testIgnore: BROWSER_SPECS,
+      use: { quorumlabDesktop: { args: ['--disable-gpu'] } },
     },
     {
       name: 'browser',

@@ -46,6 +46,6 @@ test('the examples of the Playwright guide are the files that the suites run', (
   const examples = Array.from(
     readFileSync('docs/guides/playwright.md', 'utf8').matchAll(/```ts\n(.*?)```/gs),
   );
-  const specs = ['test/e2e/guide-example.spec.ts', 'test/e2e/browser/guide-example.spec.ts'];
+  const specs = ['test/e2e/browser/guide-example.spec.ts', 'test/e2e/guide-example.spec.ts'];
   expect(examples.map(([, code]) => code)).toEqual(specs.map((spec) => readFileSync(spec, 'utf8')));
 });

@@ -1,12 +1,20 @@
-// Builds `quorumlab` and `quorumlab/testing`, each as an ES module and as CommonJS.
-import { writeFile } from 'node:fs/promises';
+// Builds `quorumlab`, `quorumlab/testing` and `quorumlab/playwright`, each as an ES module and as CommonJS.
+import { readFile, writeFile } from 'node:fs/promises';
 import { inProject, projectRoot } from './paths.mjs';
 
-const ENTRIES = { client: 'engine/client/public', testing: 'src/cluster/testing/testing' };
+const ENTRIES = {
+  client: 'engine/client/public',
+  testing: 'src/testing/testing',
+  playwright: 'src/testing/playwright/playwright',
+};
 
 /** @type {Record<string, import('esbuild').BuildOptions>} */
 const FORMATS = {
-  '.js': { format: 'esm' },
+  '.js': {
+    format: 'esm',
+    // The bundled CommonJS packages require Node.js modules.
+    banner: { js: 'const require = process.getBuiltinModule;' },
+  },
   '.cjs': {
     format: 'cjs',
     define: { 'import.meta.url': 'bundleUrl' },
@@ -15,16 +23,20 @@ const FORMATS = {
 };
 
 /**
- * Makes the test cluster import the client's bundle instead of containing a copy.
+ * Makes each bundle import those below it instead of containing a copy.
  * @param {string} extension
  * @returns {import('esbuild').Plugin}
  */
-function sharedClient(extension) {
+function sharedBundles(extension) {
   return {
-    name: 'shared-client',
+    name: 'shared-bundles',
     setup(build) {
       build.onResolve({ filter: /\/client\/client\.ts$/ }, () => ({
         path: `./client${extension}`,
+        external: true,
+      }));
+      build.onResolve({ filter: /^\.\.\/testing\.ts$/ }, () => ({
+        path: `./testing${extension}`,
         external: true,
       }));
     },
@@ -47,7 +59,9 @@ export async function bundleLibrary(outdir) {
       platform: 'node',
       target: 'node20.19',
       inject: ['engine/client/real-timers.ts'],
-      plugins: [sharedClient(extension)],
+      // The last two are optional native helpers of ws.
+      external: ['@playwright/test', 'bufferutil', 'utf-8-validate'],
+      plugins: [sharedBundles(extension)],
       logLevel: 'error',
     }),
   );
@@ -56,6 +70,12 @@ export async function bundleLibrary(outdir) {
 
 /** Marks the declarations in out/client as CommonJS, and adds ES module declarations that export the same types. */
 export async function writeDeclarationEntries() {
+  const { default: ts } = await import('typescript');
+  // These are not in tsconfig.library.json, because the compiler would also declare the backend that they import.
+  for (const path of [ENTRIES.testing, ENTRIES.playwright]) {
+    const { outputText } = ts.transpileDeclaration(await readFile(inProject(`${path}.ts`), 'utf8'), {});
+    await writeFile(inProject('out', 'client', `${path}.d.ts`), outputText);
+  }
   await writeFile(inProject('out', 'client', 'package.json'), '{ "type": "commonjs" }\n');
   for (const [name, path] of Object.entries(ENTRIES)) {
     await writeFile(inProject('out', 'client', `${name}.d.mts`), `export * from './${path}.js';\n`);

@@ -7,7 +7,7 @@ import * as client from '../../engine/client/public.ts';
 import { nodeConfigSchema } from '../../engine/protocol/control/node-config.ts';
 import { RESP_COMMANDS } from '../../engine/protocol/redis/command-table.ts';
 import { createProgram } from '../../src/cli/command-loaders.ts';
-import * as testing from '../../src/cluster/testing/testing.ts';
+import * as testing from '../../src/testing/testing.ts';
 
 const CONNECTION = '--ca --cert --deadline --endpoints --json --key --key-file -d -e';
 

@@ -2,7 +2,8 @@
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, type Locator, type Page } from '@playwright/test';
-import { type Desktop, test } from './fixtures.ts';
+import type { Desktop } from '../../src/testing/playwright/desktop.ts';
+import { test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
 
 /** Saves what there is through the window's menu, and returns it. */

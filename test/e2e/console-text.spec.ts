@@ -1,6 +1,7 @@
 // How the window draws, selects and copies the characters of keys and values. Only a real layout engine shows it.
 import { expect, type Locator } from '@playwright/test';
-import { type Desktop, test } from './fixtures.ts';
+import type { Desktop } from '../../src/testing/playwright/desktop.ts';
+import { test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
 
 const OPERATORS = 'a!=b a->b YQ==';

@@ -6,14 +6,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import {
-  test as base,
-  type ElectronApplication,
-  _electron as electron,
-  type Page,
-  type TestInfo,
-} from '@playwright/test';
+import type { Page, TestInfo } from '@playwright/test';
+import { test as base } from 'quorumlab/playwright';
 import { missingSandbox, resolveElectronRuntime } from '../../scripts/electron-runtime.mjs';
+import { closeDesktop, type Desktop, launchDesktop } from '../../src/testing/playwright/desktop.ts';
 import { freeFirstPort } from '../support/free-ports.ts';
 import { PanelPage } from './panel-page.ts';
 
@@ -26,52 +22,33 @@ const DEFAULT_MEDIA = { colorScheme: 'light', reducedMotion: 'reduce' } as const
 /** The size is emulated, because the system can limit a window to its screen. */
 const DEFAULT_VIEWPORT = { width: 1440, height: 900 };
 
-export interface Desktop {
-  app: ElectronApplication;
-  window: Page;
-}
-
 interface LaunchOptions {
   /** Goes to the app after its path, as `npm start -- ARGS` does. */
   args?: string[];
   env?: Record<string, string>;
 }
 
-/** This process's environment with the app's data folder in it. */
-async function environment(
-  dataDir: string,
-  extra: Record<string, string> = {},
-): Promise<Record<string, string>> {
-  const inherited = Object.entries(process.env).filter(
-    (pair): pair is [string, string] => pair[1] !== undefined,
-  );
-  // Ports of its own: a panel that is open on this machine, or another test run, may have the defaults.
-  const own = { QUORUMLAB_DATA_DIR: dataDir, QUORUMLAB_PORTS: String(await freeFirstPort()) };
-  const merged = { ...Object.fromEntries(inherited), ...own, ...extra };
-  const { ELECTRON_RUN_AS_NODE: _unset, ...usable } = merged as Record<string, string>;
-  return usable;
+/** Each launch has its own ports, because a panel on this machine or another test run may have the defaults. */
+async function variablesOf(dataDir: string): Promise<Record<string, string>> {
+  return { QUORUMLAB_DATA_DIR: dataDir, QUORUMLAB_PORTS: String(await freeFirstPort()) };
 }
 
-/** Starts the built app on a data folder, which may hold what an earlier launch left. */
-async function launchDesktop(dataDir: string, options: LaunchOptions = {}): Promise<Desktop> {
+/** Starts the built app on a data directory, which may hold what an earlier launch left. */
+async function launchOn(dataDir: string, options: LaunchOptions = {}): Promise<Desktop> {
   const runtime = await resolveElectronRuntime();
   // Playwright asks the electron package for the executable, which honours this; so its own loader is used, and no
   // event of the app is missed.
   if (runtime.isFallback) process.env.ELECTRON_OVERRIDE_DIST_PATH = runtime.distPath;
   const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
-  const app = await electron.launch({
+  const { app, window } = await launchDesktop({
     // Playwright turns the sandbox off by default. Users have it on, but it cannot run as root.
     chromiumSandbox: !isRoot && (await missingSandbox(runtime)) === undefined,
     // Without a GPU, Chromium would emulate one, which costs more than its software compositor.
     args: ['--disable-gpu', ...runtime.args, projectRoot, ...(options.args ?? [])],
-    cwd: projectRoot,
-    env: await environment(dataDir, options.env),
-    timeout: START_LIMIT_MS,
+    env: { ...(await variablesOf(dataDir)), ...options.env },
   });
-  const window = await app.firstWindow({ timeout: START_LIMIT_MS });
   await window.emulateMedia(DEFAULT_MEDIA);
   await window.addInitScript(ignoreWindowBlur);
-  await window.waitForURL(/^quorumlab:/);
   await window.setViewportSize(DEFAULT_VIEWPORT);
   await window.evaluate(ignoreWindowBlur);
   return { app, window };
@@ -80,15 +57,6 @@ async function launchDesktop(dataDir: string, options: LaunchOptions = {}): Prom
 /** The apps of parallel tests share a display. A new window takes the focus, which would close this window's menus. */
 export function ignoreWindowBlur(): void {
   addEventListener('blur', (event) => event.target === window && event.stopImmediatePropagation(), true);
-}
-
-/** Closes the app as a person would, and kills it when it does not go. */
-export async function closeDesktop(app: ElectronApplication): Promise<void> {
-  const main = app.process();
-  const closed = app.close().catch(() => undefined);
-  const timer = setTimeout(() => main.kill('SIGKILL'), CLOSE_LIMIT_MS);
-  await closed;
-  clearTimeout(timer);
 }
 
 /** Steps and console only: a film, or a copy of the page at every step, costs more than the app itself. */
@@ -110,7 +78,7 @@ async function keepEvidence(desktop: Desktop, testInfo: TestInfo): Promise<void>
 async function startBrowserHost(dataDir: string): Promise<{ host: ChildProcess; url: string }> {
   const host = spawn(process.execPath, [join(projectRoot, 'out/main/cli.js'), 'panel', '--port', '0'], {
     cwd: projectRoot,
-    env: await environment(dataDir),
+    env: { ...process.env, ...(await variablesOf(dataDir)) },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
@@ -161,7 +129,7 @@ export const test = base.extend<TestFixtures>({
   launch: async ({ dataDir }, use, testInfo) => {
     const open = new Set<Desktop>();
     await use(async (options) => {
-      const desktop = await launchDesktop(dataDir, options);
+      const desktop = await launchOn(dataDir, options);
       open.add(desktop);
       desktop.app.once('close', () => open.delete(desktop));
       await startTrace(desktop);

@@ -1,7 +1,8 @@
 // What Quorumlab is for, from the first launch to the second, with real clicks and keys on real processes.
 import { readdirSync } from 'node:fs';
 import { expect } from '@playwright/test';
-import { closeDesktop, test } from './fixtures.ts';
+import { closeDesktop } from '../../src/testing/playwright/desktop.ts';
+import { test } from './fixtures.ts';
 import { isAlive, utilityPids } from './live-processes.ts';
 import { PanelPage } from './panel-page.ts';
 

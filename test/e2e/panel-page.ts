@@ -2,9 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { AxeBuilder } from '@axe-core/playwright';
-import { expect, type Locator, type Page } from '@playwright/test';
+import { expect, type Locator } from '@playwright/test';
 import type { ProcessView } from '../../engine/protocol/control/process-view.ts';
 import type { ClusterView } from '../../src/analysis/model/cluster-view.ts';
+import { QuorumlabWindow } from '../../src/testing/playwright/quorumlab-window.ts';
 
 const AXE_SCRIPT = createRequire(import.meta.resolve('@axe-core/playwright')).resolve('axe-core/axe.min.js');
 
@@ -21,18 +22,7 @@ function withRole(cards: Card[], role: string): Card[] {
   return cards.filter((card) => card.state === 'running' && card.role === role);
 }
 
-export class PanelPage {
-  readonly page: Page;
-
-  constructor(page: Page) {
-    this.page = page;
-  }
-
-  /** The card of a node on the topology. */
-  node(nodeId: number): Locator {
-    return this.page.getByTestId(`node-${nodeId}`);
-  }
-
+export class PanelPage extends QuorumlabWindow {
   button(name: string): Locator {
     return this.page.getByRole('button', { name, exact: true });
   }
@@ -167,21 +157,6 @@ export class PanelPage {
   followersOf(nodeId: number): [number, number] {
     const [first = 0, second = 0] = [1, 2, 3].filter((id) => id !== nodeId);
     return [first, second];
-  }
-
-  /** Types a line into the console and waits for its answer, which it returns as text. */
-  async run(line: string): Promise<string> {
-    const output = this.page.getByTestId('console-output');
-    const answers = output.locator('[data-ok]');
-    // Earlier answers can be counted only while the console is shown.
-    if (!(await output.isVisible())) await this.tab('Console').click();
-    await expect(output).toBeVisible();
-    const before = await answers.count();
-    await this.page.getByTestId('console-input').pressSequentially(line);
-    await this.page.getByTestId('console-input').press('Enter');
-    const answer = answers.nth(before);
-    await expect(answer).toHaveAttribute('data-ok', /true|false/);
-    return (await answer.innerText()).trim();
   }
 
   /** Rules of axe that are broken seriously or worse. */

@@ -21,8 +21,12 @@ testbed also exits if the pipe closes after the first request, for example becau
 stop when it exits.
 
   POST /clusters                {"nodes":3}        {"id":"1","addresses":[…],"leader":2,"leader_address":"…"}
-  POST /clusters/1/kill         {"node":"leader"}  also pause, cut-off, cut-power, fill-disk,
-                                                   slow-disk and slow-links with {"delay_ms":200}
+  POST /clusters/1/kill         {"node":"leader"}  also pause, restart, cut-off, cut-power, fill-disk,
+                                                   corrupt-record and wipe; slow-disk and slow-links with
+                                                   "delay_ms", drop-messages with "percent", disk-fault with "name"
+  POST /clusters/1/kill-at      {"point":"after-commit","key":"sold"}
+  POST /clusters/1/killed       {}                 waits for that kill
+  POST /clusters/1/run          {"line":"status"}  runs a console command
   POST /clusters/1/heal         {}                 removes all faults and restarts nodes that are down
   GET /clusters/1, DELETE /clusters/1
 
@@ -37,7 +41,7 @@ Requests must have the header content-type: application/json. See docs/guides/te
         ca: settings.tlsCa,
         clientAuth: settings.tlsClientAuth,
       };
-      const { TestbedServer } = await import('../../cluster/testing/http-server.ts');
+      const { TestbedServer } = await import('../../testing/http-server.ts');
       let stop = (): void => {};
       const stopped = new Promise<void>((resolve) => {
         stop = resolve;

@@ -1,17 +1,8 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { resolve } from 'node:path';
-import { expect, test } from '@playwright/test';
+import { expect, test } from 'quorumlab/playwright';
 
-const checkout = resolve('.'); // The path of your Quorumlab checkout
-test.setTimeout(300_000);
-
-test('the panel opens in a browser', async ({ page }) => {
-  const flags = ['--ephemeral', '--port', '0', '--no-open', '--json'];
-  const env = { ...process.env, QUORUMLAB_PORTS: 'any' };
-  const panel = spawn(process.execPath, ['out/main/cli.js', 'panel', ...flags], { cwd: checkout, env });
-  page.once('close', () => panel.kill());
-  const [line] = await once(panel.stdout, 'data');
-  await page.goto(JSON.parse(line).url);
-  await expect(page.getByTestId('health')).toHaveText('Healthy', { timeout: 60_000 });
+test('a key survives the death of the leader', async ({ cluster, quorumlab }) => {
+  await quorumlab.run('set color blue');
+  const killed = await cluster.kill();
+  await expect(quorumlab.node(killed)).toHaveAttribute('data-state', 'crashed');
+  expect(await quorumlab.run('get color')).toBe('"blue"');
 });

@@ -183,6 +183,7 @@ test.each([
 test.each([
   ['quorumlab', 'public.d.ts'],
   ['quorumlab/testing', 'testing.d.ts'],
+  ['quorumlab/playwright', 'playwright.d.ts'],
 ])('node10 resolution finds the types of %s', (name, file) => {
   const options = { moduleResolution: ts.ModuleResolutionKind.Node10 };
   const { resolvedModule } = ts.resolveModuleName(name, join(project, 'index.ts'), options, ts.sys);

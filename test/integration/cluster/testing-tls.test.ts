@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { startCluster } from '../../../src/cluster/testing/testing.ts';
+import { startCluster } from '../../../src/testing/testing.ts';
 import { writeCertificates } from '../../support/certificates.ts';
 import { eventually, program } from './harness.ts';
 import { startCli } from './run-cli.ts';

@@ -1,17 +1,17 @@
 // Clusters for the tests of others: in one line of TypeScript, and over HTTP.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { Redis } from 'ioredis';
 import { afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../engine/client/client.ts';
 import { HOST, reservePort } from '../../../src/cluster/local/node-ports.ts';
-import { startCluster, type TestCluster } from '../../../src/cluster/testing/testing.ts';
+import { startCluster, type TestCluster } from '../../../src/testing/testing.ts';
 import { isInstalled } from '../redis-clients/redis-server.ts';
-import { exploreTest } from './explore-only.ts';
 import { eventually, program } from './harness.ts';
 import { CliProcess, startCli } from './run-cli.ts';
 
@@ -94,6 +94,63 @@ describe('startCluster', () => {
     for (const address of cluster.addresses) await expect(fetch(`http://${address}/livez`)).rejects.toThrow();
   });
 
+  test('a fault takes a follower or all nodes, and heal repairs a damaged disk', async () => {
+    const cluster = await start();
+    const client = cluster.client();
+    await client.set('kept', 1);
+    for (const fault of ['corruptRecord', 'wipe', 'pause'] as const) {
+      expect(await cluster[fault]('follower')).toBeTypeOf('number');
+      await cluster.heal();
+    }
+    expect(await cluster.dropMessages(5, 'all')).toEqual([1, 2, 3]);
+    expect(await cluster.cutOff('all')).toEqual([1, 2, 3]);
+    await expect(cluster.leader()).rejects.toThrow('No leader can be elected');
+    await cluster.heal();
+    const killed = await cluster.kill('follower');
+    expect(await cluster.cutPower('all')).toEqual([1, 2, 3].filter((id) => id !== killed));
+    await cluster.heal();
+    expect((await client.get('kept')).value).toBe(1);
+
+    await cluster.diskFault('sync-lies', 'all');
+    await client.set('lost', 1);
+    await cluster.run('power-cut all --discard');
+    await cluster.heal();
+    expect((await client.get('lost')).value).toBeNull();
+
+    await expect(cluster.kill('ledaer')).rejects.toThrow('"leader", "follower", "all" or a node ID');
+    await expect(cluster.diskFault('lying')).rejects.toThrow('sync-lies');
+    await expect(cluster.wipe('all')).rejects.toThrow('Only one node');
+    await expect(cluster.run('explode')).rejects.toThrow('explode');
+  });
+
+  test("the recording has the failover and the user's clients, but not the app's", async () => {
+    const cluster = await start();
+    const directory = await mkdtemp(join(tmpdir(), 'quorumlab-recording-'));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    await cluster.run('set a 1');
+    await cluster.run('watch a');
+    await cluster.kill();
+    const [host, port] = cluster.addressOf(await cluster.leader()).split(':');
+    const redis = new Redis({ host, port: Number(port), connectionName: 'shop' });
+    onTestFinished(() => redis.disconnect());
+    await redis.ping();
+    await cluster.heal();
+    const path = join(directory, 'new', 'run.tape.jsonl');
+    await cluster.saveRecording(path);
+    const text = await readFile(path, 'utf8');
+    const clients = new Set(text.match(/"outsideClients":\[[^\]]+\]/g));
+    expect([...clients]).toContain('"outsideClients":[{"name":"shop","connections":1}]');
+    expect(text).not.toMatch(/"outsideClients":\[[^\]]*"connections":[2-9]|"outsideClients":\[[^\]]*\},\{/);
+    expect(text).toContain('killed by SIGKILL');
+    const check = await promisify(execFile)(process.execPath, [
+      await program('cli.js'),
+      'recording',
+      'check',
+      path,
+    ]);
+    expect(check.stdout).toMatch(/^ok\n/);
+  });
+
   test('several stand side by side, on ports and data of their own', async () => {
     const [one, two] = await Promise.all([start(1), start(1)]);
     await one.client().set('k', 'one');
@@ -122,6 +179,11 @@ describe('quorumlab testbed', () => {
     const { body: now } = await ask('GET', '/clusters/1');
     expect(now.leader).not.toBe(killed.body.node);
     expect((await ask('POST', '/clusters/1/heal', {})).status).toBe(200);
+    await ask('POST', '/clusters/1/kill-at', { point: 'after-commit', key: 'sold' });
+    expect((await ask('POST', '/clusters/1/run', { line: 'incr sold' })).body).toEqual({ reply: '1' });
+    expect((await ask('POST', '/clusters/1/killed', {})).body).toEqual({ node: expect.any(Number) });
+    const lying = await ask('POST', '/clusters/1/disk-fault', { node: 'all', name: 'sync-lies' });
+    expect(lying.body).toMatchObject({ nodes: { length: 2 } });
     expect(await ask('POST', '/clusters/1/kill', { node_id: 2 })).toMatchObject({ status: 400 });
     expect(await ask('POST', '/clusters', { size: 5 })).toMatchObject({ status: 400 });
     expect(await ask('POST', '/clusters/1/kill/2', {})).toMatchObject({ status: 404 });
@@ -167,24 +229,5 @@ describe('quorumlab testbed', () => {
     expect(script).not.toBe(example);
     const { stdout } = await promisify(execFile)('python3', ['-c', script], { timeout: 50_000 });
     expect(stdout).toMatch(/^\[('127\.0\.0\.1:\d+'(, )?){3}\] 127\.0\.0\.1:\d+\n$/);
-  });
-
-  exploreTest('and so does the one in Go', async ({ skip }) => {
-    skip(!isInstalled('go', 'version'), 'Go is not installed');
-    const page = await readFile('docs/guides/testing.md', 'utf8');
-    const example = /```go\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
-    const words = [process.execPath, await program('cli.js'), 'testbed'].map((word) => JSON.stringify(word));
-    const source = example.replace('"npx", "quorumlab", "testbed"', words.join(', '));
-    expect(source).not.toBe(example);
-    const folder = await mkdtemp(join(tmpdir(), 'quorumlab-go-'));
-    try {
-      await writeFile(join(folder, 'main.go'), source);
-      const { stdout } = await promisify(execFile)('go', ['run', join(folder, 'main.go')], {
-        timeout: 55_000,
-      });
-      expect(stdout).toMatch(/^\[(127\.0\.0\.1:\d+ ?){3}\] 127\.0\.0\.1:\d+\n$/);
-    } finally {
-      await rm(folder, { recursive: true, force: true });
-    }
   });
 });

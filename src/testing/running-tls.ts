@@ -1,7 +1,7 @@
 // Converts the `tls` option of a test cluster to the settings of its nodes and clients.
 import { readFileSync } from 'node:fs';
-import type { ClientOptions } from '../../../engine/client/options.ts';
-import type { LocalTlsSettings } from '../local/cluster-tls.ts';
+import type { TlsOptions } from '../../engine/client/tls/tls-options.ts';
+import type { LocalTlsSettings } from '../cluster/local/cluster-tls.ts';
 import type { TestClusterTls } from './test-cluster.ts';
 
 /** Rejects with a RangeError for an invalid option, and with a TlsFileError for an unusable file. */
@@ -19,7 +19,7 @@ export async function nodeTlsOf(tls: TestClusterTls, nodeCount: number): Promise
   }
   if (!['none', 'optional', 'require'].includes(clientAuth))
     throw new RangeError(`"tls.clientAuth" must be "none", "optional" or "require", not "${clientAuth}"`);
-  const { checkClusterTls } = await import('../local/cluster-tls.ts');
+  const { checkClusterTls } = await import('../cluster/local/cluster-tls.ts');
   return checkClusterTls(
     { tlsCert: cert, tlsKey: key, tlsCa: ca, tlsClientAuth: clientAuth },
     nodeCount === 1,
@@ -27,12 +27,7 @@ export async function nodeTlsOf(tls: TestClusterTls, nodeCount: number): Promise
 }
 
 /** Returns client options that trust the cluster's CA, and present the nodes' certificate if one is required. */
-export function clientTlsOf({
-  tlsCert,
-  tlsKey,
-  tlsCa,
-  tlsClientAuth,
-}: LocalTlsSettings): ClientOptions['tls'] {
+export function clientTlsOf({ tlsCert, tlsKey, tlsCa, tlsClientAuth }: LocalTlsSettings): TlsOptions {
   const ca = readFileSync(tlsCa, 'utf8');
   if (tlsClientAuth !== 'require') return { ca };
   return { ca, cert: readFileSync(tlsCert, 'utf8'), key: readFileSync(tlsKey, 'utf8') };

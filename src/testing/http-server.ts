@@ -2,38 +2,11 @@
 // use it either: a browser asks for permission before it sends JSON to another site, and gets none here.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { RunningTestCluster } from './running-test-cluster.ts';
-import type { Target, TestClusterTls } from './test-cluster.ts';
+import type { TestClusterTls } from './test-cluster.ts';
+import { type Body, performAction, Refusal } from './testbed-actions.ts';
 
 const HOST = '127.0.0.1';
 const BODY_BYTES_MAX = 10_000;
-
-interface Request {
-  nodes?: unknown;
-  node?: unknown;
-  delay_ms?: unknown;
-}
-
-/** Thrown for a wrong request. `status` is the HTTP status of the reply. */
-class Refusal extends Error {
-  readonly status: number;
-
-  constructor(status: number, message: string) {
-    super(message);
-    this.status = status;
-  }
-}
-
-type Act = (cluster: RunningTestCluster, target: Target, delayMs: () => number) => Promise<number>;
-
-const ACTS: ReadonlyMap<string, Act> = new Map<string, Act>([
-  ['kill', (cluster, target) => cluster.kill(target)],
-  ['pause', (cluster, target) => cluster.pause(target)],
-  ['cut-off', (cluster, target) => cluster.cutOff(target)],
-  ['slow-links', (cluster, target, delayMs) => cluster.slowLinks(delayMs(), target)],
-  ['slow-disk', (cluster, target, delayMs) => cluster.slowDisk(delayMs(), target)],
-  ['fill-disk', (cluster, target) => cluster.fillDisk(target)],
-  ['cut-power', (cluster, target) => cluster.cutPower(target)],
-]);
 
 export class TestbedServer {
   readonly #server: Server;
@@ -51,7 +24,7 @@ export class TestbedServer {
         (error: Error) => {
           // Many clients show the status line of an error, but not its body.
           response.statusMessage = error.message.replace(/[^ -~]/g, ' ');
-          reply(response, error instanceof Refusal ? error.status : 500, { error: error.message });
+          reply(response, statusOf(error), { error: error.message });
         },
       );
     });
@@ -96,7 +69,7 @@ export class TestbedServer {
     if (method === 'POST') {
       const body = await bodyOf(message);
       if (id === '') return this.#start(body);
-      return this.#act(this.#find(id), act, body);
+      return performAction(this.#find(id), act, body);
     }
     if (method === 'GET') return describe(id, this.#find(id));
     if (method !== 'DELETE')
@@ -106,7 +79,7 @@ export class TestbedServer {
     return {};
   }
 
-  async #start({ nodes = 3, ...others }: Request): Promise<object> {
+  async #start({ nodes = 3, ...others }: Body): Promise<object> {
     if (typeof nodes !== 'number') throw new Refusal(400, '"nodes" must be a number');
     // A request must not choose the files that the testbed reads.
     const [unknown] = Object.keys(others);
@@ -115,9 +88,7 @@ export class TestbedServer {
         unknown === 'tls' ? '. For TLS, start the testbed with --tls-cert, --tls-key and --tls-ca' : '';
       throw new Refusal(400, `unknown option "${unknown}"; the only option is "nodes"${advice}`);
     }
-    const cluster = await RunningTestCluster.start({ nodes, tls: this.#tls }).catch((error: Error) => {
-      throw error instanceof RangeError ? new Refusal(400, error.message) : error;
-    });
+    const cluster = await RunningTestCluster.start({ nodes, tls: this.#tls });
     if (this.#isClosed) {
       await cluster.stop();
       throw new Refusal(503, 'the testbed is shutting down');
@@ -125,33 +96,6 @@ export class TestbedServer {
     const id = String(++this.#lastId);
     this.#clusters.set(id, cluster);
     return describe(id, cluster);
-  }
-
-  async #act(cluster: RunningTestCluster, name: string, body: Request): Promise<object> {
-    if (name === 'heal') {
-      await cluster.heal();
-      return { leader: await cluster.leader() };
-    }
-    const act = ACTS.get(name);
-    if (act === undefined)
-      throw new Refusal(
-        404,
-        `unknown action "${name}"; valid actions: ${[...ACTS.keys(), 'heal'].join(', ')}`,
-      );
-    const { node = 'leader', delay_ms: delay, ...others } = body;
-    // Passed over, a misspelt "node" would strike the leader.
-    const [stray] = Object.keys(others);
-    if (stray !== undefined)
-      throw new Refusal(400, `unknown field "${stray}"; valid fields: "node", "delay_ms"`);
-    if (node !== 'leader' && typeof node !== 'number')
-      throw new Refusal(400, '"node" must be a number or "leader"');
-    if (node !== 'leader' && !(Number.isInteger(node) && node >= 1 && node <= cluster.addresses.length))
-      throw new Refusal(400, `"node" must be an integer from 1 to ${cluster.addresses.length}, not ${node}`);
-    const delayMs = (): number => {
-      if (typeof delay === 'number' && delay >= 0) return delay;
-      throw new Refusal(400, '"delay_ms" must be a number of milliseconds');
-    };
-    return { node: await act(cluster, node, delayMs) };
   }
 
   #find(id: string): RunningTestCluster {
@@ -168,7 +112,7 @@ async function describe(id: string, cluster: RunningTestCluster): Promise<object
   return { id, addresses, leader, leader_address: cluster.addressOf(leader), sentinel };
 }
 
-async function bodyOf(message: IncomingMessage): Promise<Request> {
+async function bodyOf(message: IncomingMessage): Promise<Body> {
   let text = '';
   for await (const chunk of message.setEncoding('utf8')) {
     text += chunk;
@@ -179,11 +123,17 @@ async function bodyOf(message: IncomingMessage): Promise<Request> {
   }
   try {
     const body: unknown = JSON.parse(text || '{}');
-    if (typeof body === 'object' && body !== null) return body;
+    if (typeof body === 'object' && body !== null) return body as Body;
   } catch {
     // Below.
   }
   throw new Refusal(400, 'the body must be a JSON object');
+}
+
+/** A test cluster rejects an invalid argument with a RangeError. */
+function statusOf(error: Error): number {
+  if (error instanceof Refusal) return error.status;
+  return error instanceof RangeError ? 400 : 500;
 }
 
 function reply(response: ServerResponse, status: number, body: object): void {

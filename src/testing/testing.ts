@@ -3,7 +3,15 @@
 import { RunningTestCluster } from './running-test-cluster.ts';
 import type { TestCluster, TestClusterOptions } from './test-cluster.ts';
 
-export type { Target, TestCluster, TestClusterOptions, TestClusterTls } from './test-cluster.ts';
+export type {
+  ArmedKill,
+  DiskFaultName,
+  KillPoint,
+  Target,
+  TestCluster,
+  TestClusterOptions,
+  TestClusterTls,
+} from './test-cluster.ts';
 
 /** Starts a local test cluster. Resolves when all nodes are running and a leader is elected. */
 export function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {

@@ -1,0 +1,53 @@
+// The window as a Playwright test sees it, in a browser or in the desktop app.
+import { expect, type Locator, type Page } from '@playwright/test';
+
+/** A command such as `heal` or `member add` waits for nodes to start. */
+const REPLY_MS_MAX = 60_000;
+
+export class QuorumlabWindow {
+  readonly page: Page;
+  /** The state of the cluster. Its text is `Healthy` when there is no fault. */
+  readonly health: Locator;
+  /** The result of the last fault, with its verdicts. */
+  readonly result: Locator;
+
+  constructor(page: Page) {
+    this.page = page;
+    this.health = page.getByTestId('health');
+    this.result = page.getByTestId('experiment');
+  }
+
+  /** Returns the card of a node, which has the attributes `data-state`, `data-role` and `data-term`. */
+  node(nodeId: number): Locator {
+    return this.page.getByTestId(`node-${nodeId}`);
+  }
+
+  /**
+   * Opens the Console tab, types a command and confirms it if the window asks. Resolves to the text of the reply, also if
+   * that is an error.
+   */
+  async run(line: string): Promise<string> {
+    if (line.trim() === '' || /[\r\n]/.test(line))
+      throw new TypeError(`run() needs one command on one line, not ${JSON.stringify(line)}`);
+    const { page } = this;
+    const output = page.getByTestId('console-output');
+    if (!(await output.isVisible())) await page.getByRole('tab', { name: 'Console', exact: true }).click();
+    await output.waitFor();
+    const lastId = await output
+      .locator('[data-entry]')
+      .evaluateAll((entries) => entries.at(-1)?.getAttribute('data-entry') ?? '');
+    const prompt = page.getByTestId('console-input');
+    await prompt.fill(line);
+    await prompt.press('Enter');
+    const answered = output.locator(
+      `[data-entry]:last-child:not([data-entry="${lastId}"], [data-ok="pending"])`,
+    );
+    const confirm = page.getByRole('alertdialog').getByRole('button').last();
+    await expect(answered.or(confirm).first(), `the reply to "${line}"`).toBeAttached({
+      timeout: REPLY_MS_MAX,
+    });
+    if (await confirm.isVisible()) await confirm.click();
+    await answered.waitFor({ timeout: REPLY_MS_MAX });
+    return (await answered.locator('[data-tone]').allTextContents()).join('\n');
+  }
+}

@@ -1,0 +1,39 @@
+// Writes the recording of a backend to a file, or to a page that plays it.
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { createGzip } from 'node:zlib';
+import type { Outline, OutlineMark } from '../analysis/timeline/outline.ts';
+import { excerptOf } from '../playback/trim-recording.ts';
+import type { Bridge } from '../shared/contract.ts';
+import { tapePage } from '../shared/tape-page.ts';
+import { builtFiles } from './built-files.ts';
+
+/** Writes a page if the name ends in `.html`, and compresses the recording if it ends in `.gz`. */
+export async function saveRecording(backend: Pick<Bridge, 'call'>, path: string): Promise<void> {
+  // This also records the reports that are waiting for their batch.
+  await backend.call('cluster:view', undefined);
+  const outline = await backend.call('tape:outline', undefined);
+  const texts = await excerptOf((at) => backend.call('tape:chunk', { at }), outline);
+  const compress = (): Promise<Buffer> => buffer(Readable.from(texts).pipe(createGzip()));
+  await mkdir(dirname(path), { recursive: true });
+  if (/\.gz$/i.test(path)) return writeFile(path, await compress());
+  if (!/\.html$/i.test(path)) return writeFile(path, texts);
+  const page = await tapePage((name) => readFile(join(builtFiles().rendererDir, name), 'utf8'), {
+    title: basename(path).replace(/\.html$/i, '.tape.jsonl'),
+    href: `data:application/gzip;base64,${(await compress()).toString('base64')}`,
+    opensAt: firstFaultAt(outline),
+  });
+  await writeFile(path, page);
+}
+
+function firstFaultAt({ marks }: Outline): number | undefined {
+  const times = marks.filter(isFault).map(({ at }) => at);
+  return times.length === 0 ? undefined : Math.min(...times);
+}
+
+function isFault(mark: OutlineMark): boolean {
+  if (mark.source !== 'process') return mark.kind === 'fault';
+  return mark.process.state !== 'starting' && mark.process.state !== 'running';
+}

@@ -1,0 +1,88 @@
+// A real leader dies at an exact point of a write, whichever protocol and node the write uses.
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import type { Client } from '../../../engine/client/client.ts';
+import { sendRedis } from '../../../engine/client/redis-request.ts';
+import { tcpDial } from '../../../engine/client/tcp-dial.ts';
+import { startCluster, type TestCluster } from '../../../src/testing/testing.ts';
+import { program } from './harness.ts';
+
+let cluster: TestCluster;
+let client: Client;
+
+beforeAll(async () => {
+  await program('engine-node.js');
+  cluster = await startCluster();
+  client = cluster.client();
+});
+afterEach(() => cluster.heal());
+afterAll(() => cluster.stop());
+
+const redis = (nodeId, ...argv) =>
+  sendRedis(cluster.addressOf(nodeId), argv, { dial: tcpDial, deadlineMs: 30_000 }).catch(() => '-closed');
+
+const CASES = [
+  ['before-replication', 'leader', null],
+  ['before-replication', 'follower', null],
+  ['after-commit', 'leader', '1'],
+  ['after-commit', 'follower', '1'],
+];
+
+test.each(CASES)('%s: a write at a %s gets no result, and leaves %s', async (point, via, left) => {
+  const key = `${point} ${via}`;
+  const { killed } = await cluster.killAt(point, { key });
+  await client.set(`${key} and more`, 1);
+  await client.get(key);
+  const leader = await cluster.leader();
+  expect(await redis(via === 'leader' ? leader : (leader % 3) + 1, 'INCR', key)).toMatch(/^-/);
+  const nodeId = await killed;
+  expect(await cluster.run('status')).toMatch(new RegExp(`^n${nodeId} .*SIGKILL`, 'm'));
+  await cluster.heal();
+  expect((await client.get(key)).value?.toString() ?? null).toBe(left);
+});
+
+test.each(['before-replication', 'after-commit'])(
+  '%s: a session applies its retry once, and one node dies',
+  async (point) => {
+    const { killed } = await cluster.killAt(point, { key: point });
+    const { value, receipt } = await client.incr(point);
+    expect([value, receipt.attempts > 1]).toEqual([1n, true]);
+    await killed;
+    expect(await cluster.run('status')).toContain('2 of 3');
+  },
+);
+
+test('the kill follows the leadership, also to a node that has restarted', async () => {
+  const { killed } = await cluster.killAt('after-commit', { key: 'moved' });
+  const restarted = await cluster.restart('follower');
+  await expect
+    .poll(async () => {
+      await cluster.run(`step-down leader n${restarted}`).catch(() => {});
+      return cluster.leader();
+    })
+    .toBe(restarted);
+  await client.txn({
+    success: [
+      {
+        command: 'bulk_set',
+        items: [
+          { key: 'other', value: 1 },
+          { key: 'moved', value: 1 },
+        ],
+      },
+    ],
+  });
+  expect(await killed).toBeTypeOf('number');
+});
+
+test('heal and another kill disarm it, and a wrong argument arms nothing', async () => {
+  const first = await cluster.killAt('after-commit', { key: 'k' });
+  const second = await cluster.killAt('before-replication');
+  await cluster.heal();
+  await expect(first.killed).rejects.toThrow('another kill was armed');
+  await expect(second.killed).rejects.toThrow('the cluster was healed');
+  await expect(cluster.killAt('afterCommit')).rejects.toThrow('before-replication, after-commit');
+  for (const options of ['k', { keys: 'k' }, { key: '' }, { key: 1 }])
+    await expect(cluster.killAt('after-commit', options)).rejects.toThrow('must be { key }');
+  await client.set('k', 1);
+  expect(await cluster.run('status')).toContain('3 of 3');
+});
