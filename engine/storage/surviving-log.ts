@@ -7,6 +7,7 @@ import { findMemoryLoss } from './log/memory-mark.ts';
 import { recoverLog } from './log/recovery.ts';
 import { readMarker } from './number-marker.ts';
 import {
+  compareNewestFirst,
   isSnapshotName,
   pointOfName,
   type SnapshotIdentity,
@@ -100,7 +101,7 @@ async function findSnapshot(
 }> {
   const damage: Damage[] = [];
   let lost: { index: number; term: number } | null = null;
-  for (const file of names.toSorted().reverse()) {
+  for (const file of names.toSorted(compareNewestFirst)) {
     const name = file.replace(/\.bad$/, '');
     if (!isSnapshotName(name)) continue;
     if (name === file) {

@@ -172,9 +172,8 @@ export function decodeTrailerBlock(block: Block): SnapshotTrailer | null {
   return { dataBlocks, dataBytes: readU48(payload, 4), chain: readU32(payload, 10) };
 }
 
-const NAME = /^snapshot-(\d{12})-(\d{12})\.snap$/;
+const NAME = /^snapshot-(\d{12}|[1-9]\d{12,14})-(\d{12})\.snap$/;
 
-/** These names sort by index, then term. */
 export function snapshotName(point: { lastIncludedIndex: number; lastIncludedTerm: number }): string {
   const index = String(point.lastIncludedIndex).padStart(12, '0');
   return `snapshot-${index}-${String(point.lastIncludedTerm).padStart(12, '0')}.snap`;
@@ -184,6 +183,11 @@ export function snapshotName(point: { lastIncludedIndex: number; lastIncludedTer
 export function pointOfName(name: string): { index: number; term: number } | null {
   const match = NAME.exec(name);
   return match === null ? null : { index: Number(match[1]), term: Number(match[2]) };
+}
+
+/** Orders snapshot names by index and then term, the newest first. An index can have more than 12 digits. */
+export function compareNewestFirst(left: string, right: string): number {
+  return right.indexOf('.') - left.indexOf('.') || (left < right ? 1 : -1);
 }
 
 export function isSnapshotName(name: string): boolean {

@@ -4,6 +4,7 @@ import { type FileSystem, FileSystemError, joinPath, readInto, removeIfThere } f
 import type { RecoveryVerdict } from '../types.ts';
 import {
   BLOCK_DATA_BYTES,
+  compareNewestFirst,
   isSnapshotName,
   PARTIAL_SUFFIX,
   pointOfName,
@@ -81,7 +82,7 @@ export class SnapshotStore {
         changed = true;
       }
     }
-    store.#snapshots.sort((left, right) => (left.name < right.name ? 1 : -1));
+    store.#snapshots.sort((left, right) => compareNewestFirst(left.name, right.name));
     if (changed) await fs.syncFolder(folder);
     return store;
   }
@@ -249,7 +250,7 @@ export class SnapshotStore {
     await this.#fs.rename(path, joinPath(this.#folder, snapshot.name));
     await this.#fs.syncFolder(this.#folder);
     const others = this.#snapshots.filter((other) => other.name !== snapshot.name);
-    this.#snapshots = [snapshot, ...others].sort((left, right) => (left.name < right.name ? 1 : -1));
+    this.#snapshots = [snapshot, ...others].sort((left, right) => compareNewestFirst(left.name, right.name));
     await this.removeOld();
   }
 

@@ -1,11 +1,9 @@
 // recover: creates a new one-node cluster from the data directories of the nodes that survived the loss of a majority.
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { integer } from '../common/client-options.ts';
 import { parsePeers } from './peers-option.ts';
 import type { RecoverFlags } from './recover-plan.ts';
-
-/** Exceeds the number of entries that a cluster commits in a day at 10,000 writes per second. */
-const REVISION_BUMP = 1_000_000_000;
+import { REVISION_MAX } from './recover-revision.ts';
 
 export function addRecover(program: Command): void {
   program
@@ -25,12 +23,14 @@ export function addRecover(program: Command): void {
       'addresses to use in the printed commands: id=host:peerPort/host:clientPort,…',
       parsePeers,
     )
-    .option('--tls', 'include the TLS options in the printed commands')
+    .option('--tls', 'include the TLS options in the printed commands (default off loopback)')
+    .addOption(
+      new Option('--allow-plaintext', 'print commands that use no TLS, also off loopback').conflicts('tls'),
+    )
     .option(
       '--bump-revision <n>',
-      'number of revisions to skip; must exceed the number of lost entries',
-      integer(1, 100_000_000_000),
-      REVISION_BUMP,
+      'number of revisions to skip; must exceed the number of lost entries (default: derived from the clock)',
+      integer(1, REVISION_MAX),
     )
     .option('--json', 'print the report as one line of JSON; requires --yes or --dry-run')
     .addHelpText(

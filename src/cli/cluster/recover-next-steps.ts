@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { shellWord } from '../../../engine/protocol/bytes/shell-word.ts';
-import { addressParts } from '../../../engine/protocol/control/member-address.ts';
+import { addressParts, isLoopback } from '../../../engine/protocol/control/member-address.ts';
 import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
-import type { Plan } from './recover-plan.ts';
+import type { Plan, RecoverFlags } from './recover-plan.ts';
 
 interface Step {
   text: string[];
@@ -45,6 +45,10 @@ function serveSteps(plan: Plan, { to, clusterId }: Created): Step[] {
   const addressOf = (id: NodeId): MemberAddress => known.find((each) => each.id === id) ?? defaultAddress(id);
   const own = addressOf(nodeId);
   const others = otherIds(plan).map(addressOf);
+  // A node off loopback starts only with TLS, or with the operator's consent to plaintext.
+  const isExposed = [own, ...others].some(({ peer }) => !isLoopback(addressParts(peer).host));
+  const usesTls = flags.tls === true || (isExposed && !flags.allowPlaintext);
+  const plaintext = flags.allowPlaintext ? ['--allow-plaintext'] : [];
   const serve = (
     member: MemberAddress,
     dataDir: string,
@@ -57,9 +61,9 @@ function serveSteps(plan: Plan, { to, clusterId }: Created): Step[] {
       ...['--id', String(member.id), '--cluster-id', clusterId, '--data-dir', dataDir],
       ...['--host', addressParts(member.peer).host],
       ...['--peers', peers.map(({ id, peer, client }) => `${id}=${peer}/${client}`).join(',')],
-      ...(flags.tls ? tlsOptions(member.id) : []),
+      ...(usesTls ? tlsOptions(member.id) : plaintext),
     );
-  const endpoint = flags.tls ? ['-e', `tls://${own.client}`, '--ca', 'ca.pem'] : ['-e', own.client];
+  const endpoint = usesTls ? ['-e', `tls://${own.client}`, '--ca', 'ca.pem'] : ['-e', own.client];
   const guessed = [own, ...others].filter((member) => !known.includes(member)).map(({ id }) => `n${id}`);
   const text = [
     ...(guessed.length === 0
@@ -67,9 +71,7 @@ function serveSteps(plan: Plan, { to, clusterId }: Created): Step[] {
       : [
           `The addresses of ${guessed.join(', ')} are unknown, so the commands use the defaults. Replace them if necessary.`,
         ]),
-    flags.tls
-      ? 'Replace the names of the TLS files with yours. If clients need a certificate, add --cert and --key to "member".'
-      : 'The commands do not use TLS. If the cluster did, add --tls-cert, --tls-key and --tls-ca, and use tls:// with -e. Otherwise, a non-loopback address needs --allow-plaintext.',
+    ...describeTls(flags, usesTls),
     'Start the recovered node, with your usual secrets and settings. Use the same command for every later start.',
     'If the node loses its directory, the command exits with an error instead of forming another cluster:',
   ];
@@ -100,6 +102,18 @@ function serveSteps(plan: Plan, { to, clusterId }: Created): Step[] {
     ...joins,
     ...(existsSync(join(parent, 'cluster.json')) ? [local] : []),
   ];
+}
+
+function describeTls(flags: RecoverFlags, usesTls: boolean): string[] {
+  if (!usesTls)
+    return [
+      'The commands do not use TLS. If the cluster did, add --tls-cert, --tls-key and --tls-ca, and use tls:// with -e.',
+    ];
+  const files =
+    'Replace the names of the TLS files with yours. If clients need a certificate, add --cert and --key to "member".';
+  const plaintext =
+    'If the cluster used no TLS, replace the --tls options with --allow-plaintext, and omit tls:// and --ca.';
+  return flags.tls ? [files] : [files, plaintext];
 }
 
 /** Returns the IDs in --peers. Without that option, returns the old voters and enough new IDs for three members. */

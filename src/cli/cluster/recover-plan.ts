@@ -8,6 +8,7 @@ import { type Entry, EntryKind, type NodeId } from '../../../engine/raft/types.t
 import { counted } from '../../analysis/model/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import type { PeerFlag } from './peers-option.ts';
+import { chooseRevision } from './recover-revision.ts';
 import { damageLines, type Source } from './recover-source.ts';
 
 export interface RecoverFlags {
@@ -18,7 +19,8 @@ export interface RecoverFlags {
   id?: number;
   peers?: PeerFlag[];
   tls?: true;
-  bumpRevision: number;
+  allowPlaintext?: true;
+  bumpRevision?: number;
   json?: true;
 }
 
@@ -37,8 +39,6 @@ export interface Plan {
 
 const LISTED_IN_TEXT_MAX = 10;
 const LISTED_IN_JSON_MAX = 1000;
-/** The name of a snapshot holds an index of 12 digits. Half of that range is left for new entries. */
-const REVISION_MAX = 500_000_000_000;
 
 export function planRecovery(source: Source, flags: RecoverFlags): Plan {
   const { owner, folder, committedIndex, lastIndex } = source.survivor;
@@ -53,9 +53,7 @@ export function planRecovery(source: Source, flags: RecoverFlags): Plan {
     throw new UsageError(
       `--peers does not list the new node, n${nodeId}. Add it, or choose its ID with --id`,
     );
-  const revision = source.survivor.highestIndex + flags.bumpRevision;
-  if (revision > REVISION_MAX)
-    throw new UsageError(`the new revision ${revision} is too large. Pass a smaller --bump-revision`);
+  const revision = chooseRevision(source.survivor.highestIndex, flags.bumpRevision, Date.now());
   const keptIndex = flags.committedOnly ? committedIndex : lastIndex;
   if (keptIndex === 0)
     throw new UsageError(

@@ -14,6 +14,7 @@ import {
 } from '../../../engine/storage/files/file-system.ts';
 import { sequenceOfSegmentName } from '../../../engine/storage/log/segment-format.ts';
 import {
+  compareNewestFirst,
   isSnapshotName,
   pointOfName,
   snapshotName,
@@ -109,7 +110,7 @@ export interface InspectedSnapshot extends SnapshotInspection {
 /** Reads all snapshots of the folder to their end, the newest first. */
 export async function inspectSnapshots(folder: NodeFolder): Promise<InspectedSnapshot[]> {
   const inspected: InspectedSnapshot[] = [];
-  for (const name of folder.names.filter(isSnapshotName).sort().reverse()) {
+  for (const name of folder.names.filter(isSnapshotName).sort(compareNewestFirst)) {
     inspected.push(await inspectOneSnapshot(folder, name));
   }
   return inspected;

@@ -116,7 +116,7 @@ test.each([
   { flags: ['--committed-only'], keys: 3, kept: false },
 ])('entries with an unknown outcome: $flags', async ({ flags, keys, kept }) => {
   await writeLog();
-  const report = await recover('old', '--yes', ...flags);
+  const report = await recover('old', '--yes', '--bump-revision=1000000000', ...flags);
   expect(report).toMatchObject({
     committedIndex: 3,
     unknown: { from: 4, to: 5, kept },
@@ -124,6 +124,16 @@ test.each([
   });
   expect(report.unknown.entries[0].description).toBe('set "key4" = "value4"');
   expect((await keyspaceIn('new')).status()).toMatchObject({ keys, revision: 1_000_000_005 });
+});
+
+test.each([
+  ['192.0.2.1', [], '--tls-cert n1.pem --tls-key n1.key --tls-ca ca.pem'],
+  ['192.0.2.1', ['--allow-plaintext'], '--allow-plaintext'],
+  ['127.0.0.1', [], '127.0.0.1:7001'],
+])('the serve command for %s with %j ends with %s', async (host, flags, end) => {
+  await writeLog();
+  const { commands } = await recover('old', '--yes', `--peers=1=${host}:7101/${host}:7001`, ...flags);
+  expect(commands[0].slice(-end.length)).toBe(end);
 });
 
 test('an uncommitted joint configuration is replaced by the single voter', async () => {

@@ -32,7 +32,7 @@ async function setUp(...directories: string[]) {
 
 test('an existing target, such as a mount point, is filled and not replaced', async () => {
   const { target, recover } = await setUp('new/lost+found');
-  expect(await recover()).toMatchObject({ code: 0 });
+  expect(await recover('--bump-revision=1000000000')).toMatchObject({ code: 0 });
   expect(fs.readdirSync(target)).toContain('lost+found');
   expect(await readSurvivor(disk, target)).toMatchObject({ damage: [], committedIndex: 1_000_000_005 });
 });
