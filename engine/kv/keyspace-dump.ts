@@ -11,7 +11,9 @@
 //   5 clients   up to the end of the block: 16 bytes client ID, u53 sequence, u48 time of last use, result
 //   6 removed   up to the end of the block, by rising bucket: u32 bucket, u48 revision (removed-revisions.ts); before
 //               the end, and only if a key has been removed
-// The writer uses version 6. Earlier versions are only read:
+//   7 terms     up to the end of the block, oldest first: term spans (term-span-codec.ts); before the end
+// The writer uses version 7. Earlier versions are only read:
+//   6  has no block 7.
 //   5  has no block 6.
 //   4  has no clients, and its header has neither the clients nor the u8.
 //   3  is version 4 without checksum and origin.
@@ -25,20 +27,22 @@ import { ValueKind } from '../protocol/operations/command.ts';
 import { CLIENT_ID_BYTES } from '../protocol/operations/command-codec.ts';
 import { flag } from '../protocol/operations/field-codec.ts';
 import { readResult, writeResult } from '../protocol/operations/result-codec.ts';
+import { readTermSpan, writeTermSpan } from '../protocol/operations/term-span-codec.ts';
+import type { TermSpan } from '../raft/types.ts';
 import type { ClientWrite } from './client-table.ts';
 import type { KeyspaceState, KeyspaceView } from './keyspace-state.ts';
 import { END_FLAG, emptyFields } from './records/record-bytes.ts';
 import { Records } from './records/records.ts';
 import type { Session } from './sessions.ts';
 
-const Block = { header: 1, keys: 2, sessions: 3, end: 4, clients: 5, removed: 6 } as const;
+const Block = { header: 1, keys: 2, sessions: 3, end: 4, clients: 5, removed: 6, terms: 7 } as const;
 type BlockType = (typeof Block)[keyof typeof Block];
 
 const MAGIC = 'QLKEYS\r\n';
 const VERSION_WITHOUT_TIME = 1;
 const VERSION_WITHOUT_CHECKSUM = 3;
 const VERSION_WITHOUT_CLIENTS = 4;
-const VERSION = 6;
+const VERSION = 7;
 const SessionPart = { session: 1, reply: 2 } as const;
 const PREFIX_BYTES = 5;
 const NOTHING = new Uint8Array(0);
@@ -149,6 +153,10 @@ export function* dumpKeyspace(
     block.u48(revision);
   }
   if (block.length > PREFIX_BYTES) yield block.close(Block.removed);
+
+  block.open();
+  for (const span of view.termSpans ?? []) writeTermSpan(block, span);
+  if (block.length > PREFIX_BYTES) yield block.close(Block.terms);
   block.open();
   yield block.close(Block.end);
 }
@@ -174,6 +182,7 @@ export class KeyspaceRestorer {
   readonly #sessions: Session[] = [];
   readonly #clients: ClientWrite[] = [];
   readonly #removed = new Map<number, number>();
+  readonly #termSpans: TermSpan[] = [];
   #header: DumpHeader | null = null;
   #ended = false;
   /** An unfinished block, of which `#filled` bytes have arrived. */
@@ -224,6 +233,7 @@ export class KeyspaceRestorer {
       sessions,
       clients,
       removed: this.#removed,
+      termSpans: this.#termSpans,
     };
   }
 
@@ -260,6 +270,9 @@ export class KeyspaceRestorer {
         return;
       case Block.removed:
         while (reader.left > 0) this.#removed.set(reader.u32(), reader.u48());
+        return;
+      case Block.terms:
+        while (reader.left > 0) this.#termSpans.push(readTermSpan(reader));
         return;
       case Block.end:
         reader.finish();

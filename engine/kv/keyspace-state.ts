@@ -1,3 +1,4 @@
+import type { TermSpan } from '../raft/types.ts';
 import type { ClientWrite } from './client-table.ts';
 import type { Records } from './records/records.ts';
 import type { RecordsView } from './records/records-view.ts';
@@ -10,6 +11,8 @@ interface StateBesideRecords {
   lastApplied: number;
   /** Of all commands up to there; null when it is not known. [L12] */
   checksum: number | null;
+  /** See CommandChecksums. Absent or empty in a snapshot of an earlier version. */
+  termSpans?: readonly TermSpan[];
   /** Of the cluster, where the node that takes a snapshot knows it: see replica/runtime/cluster-origin.ts. Absent or 0 otherwise. */
   origin?: number;
   /** The replicated time, milliseconds since 1970; 0 before any entry had one. [K7] */

@@ -76,7 +76,6 @@ const SCAN_BYTES_MAX = 8 * 1024 * 1024;
  */
 const REMOVED_BY_ANY_ENTRY_MAX = 16;
 const REMOVED_BY_ADVANCE_TIME_MAX = 1024;
-const CHECKSUM_MARK = Uint8Array.of(0);
 
 export class Keyspace {
   /** The latest changes; null without `historyBytesMax`. */
@@ -146,7 +145,7 @@ export class Keyspace {
     return !needsRoom(command) || (session !== null && !this.#sessions.isNew(session));
   }
 
-  /** Index of the last entry that changed a key. */
+  /** The index of the last entry that changed a key, or of the end of an accepted loss. */
   get revision(): number {
     return this.#store.revision;
   }
@@ -163,7 +162,7 @@ export class Keyspace {
   apply(index: number, term: number, data: Uint8Array, start = 0, end = data.length): CommandResult {
     if (index <= this.#lastApplied) throw new RangeError(`entry ${index} after ${this.#lastApplied}`);
     this.#lastApplied = index;
-    this.checksums.add(index, data, start, end);
+    this.checksums.add(index, term, data, start, end);
     if (readPlainWrite(data, start, end, this.#plain)) return this.#applyPlain({ index, term }, data, end);
     let proposal: Proposal;
     try {
@@ -176,16 +175,18 @@ export class Keyspace {
     return this.#applyProposal({ index, term }, proposal);
   }
 
-  #applyProposal(at: EntryPosition, { command, session, client, time, isLegacy }: Proposal): CommandResult {
+  /** Applies a loss entry: raises the revision above the lost ones, and ends the watches that may have seen them. [W18] */
+  applyLoss(lostIndex: number): void {
+    this.#store.skipTo(lostIndex + 1);
+  }
+
+  #applyProposal(at: EntryPosition, proposal: Proposal): CommandResult {
+    const { command, session, client, time, isLegacy } = proposal;
     if (time !== undefined) this.#passTime(time, at.index);
     const answer = session === null ? null : this.#sessions.answer(at, session);
     if (answer !== null) return answer;
     const duplicate = client === undefined ? null : this.#clients.answer(at, client, this.time);
-    // Release 1de9600c applies these duplicates and skips proposal versions 5 to 8. A node whose state it computed
-    // differs from this one, so the checksums must differ too. [L12]
-    const isNewVersion = (client !== undefined) !== (isLegacy === true);
-    if (duplicate !== null || isNewVersion)
-      this.checksums.add(at.index, CHECKSUM_MARK, 0, CHECKSUM_MARK.length);
+    this.checksums.addMark(at.index, at.term, proposal, duplicate !== null);
     if (duplicate !== null) return duplicate;
     const workBefore = this.#store.workBytes;
     const result = isLegacy ? this.#executeLegacy(at, command) : this.#execute(at, command);
@@ -311,6 +312,7 @@ export class Keyspace {
       revision: this.#store.revision,
       lastApplied: this.#lastApplied,
       checksum: this.checksums.latest,
+      termSpans: this.checksums.termSpans,
       time: this.#store.time,
       sessions: this.#sessions.toArray(),
       clients: this.#clients.toArray(),
@@ -323,7 +325,7 @@ export class Keyspace {
     this.#store.restore(state.records, state.revision, new RemovedRevisions(state.removed));
     this.#store.time = state.time;
     this.#lastApplied = state.lastApplied;
-    this.checksums.restore(state.lastApplied, state.checksum);
+    this.checksums.restore(state.lastApplied, state.checksum, state.termSpans);
     this.#sessions.restore(state.sessions);
     this.#clients.restore(state.clients);
   }

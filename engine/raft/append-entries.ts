@@ -3,6 +3,7 @@ import { entriesTruncated, entryAppended } from './active-configuration.ts';
 import type { Core, Outgoing } from './core.ts';
 import { compareHistory, requestProbe } from './divergence.ts';
 import { promise } from './lease.ts';
+import { lostIndexOf } from './loss-entry.ts';
 import { isSilenced, leaderIsAware } from './rejoin.ts';
 import { becomeFollower } from './roles.ts';
 import { mustSyncBeforeReply } from './safety-rules.ts';
@@ -55,6 +56,7 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
     if (entry.index <= log.lastIndex) continue;
     log.append(entry);
     entryAppended(core, entry);
+    core.lostIndex = Math.max(core.lostIndex, lostIndexOf(entry));
   }
 
   // 5. Follow the leader's commit index, but not beyond this message. [C5]

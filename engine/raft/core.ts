@@ -5,6 +5,7 @@ import { assert } from './assert.ts';
 import { Backlog } from './backlog.ts';
 import { Configurations } from './configurations.ts';
 import { RaftLog } from './log.ts';
+import { lostIndexOf } from './loss-entry.ts';
 import { PRODUCTION_VARIANT, type RaftOptions, type RaftVariant } from './options.ts';
 import { Progress } from './progress.ts';
 import { hasLeft, isOnlyVoter, isVoter, members } from './quorum.ts';
@@ -87,7 +88,7 @@ export class Core {
   readonly fastFailover = new FastFailover();
   readonly forwarding = new Forwarding();
   readonly lease = new Lease();
-  /** The highest index that this node or one of its voters has discarded after acknowledging it; 0 for none. [W18] */
+  /** The last index of an accepted loss, as far as this node knows; 0 for none. See lost-indexes.ts. [W18] */
   lostIndex: number;
   readonly membership = new Membership();
   readonly preVoteRetry = new PreVoteRetry();
@@ -104,7 +105,10 @@ export class Core {
     const lastIndex = start.lastIncludedIndex + start.entries.length;
     this.repair = new Repair(refetchIndex > lastIndex ? refetchIndex : 0, hardState);
     this.divergence = new Divergence(start.divergedFrom ?? 0);
-    this.lostIndex = start.lostIndex ?? 0;
+    this.lostIndex = start.entries.reduce(
+      (max, entry) => Math.max(max, lostIndexOf(entry)),
+      start.lostIndex ?? 0,
+    );
     this.rejoin = start.hasLostMemory === true ? new Rejoin() : null;
     // Lost entries may have replaced some that are still here, so the saved commit index may not fit this log. [C7]
     const commitIndex = this.isRefetching ? start.lastIncludedIndex : hardState.commitIndex;
@@ -137,7 +141,10 @@ export class Core {
   get mayCampaign(): boolean {
     if (this.membership.isReportedRemoved) return false;
     const isNeeded = isVoter(this.configuration, this.id) || this.#isRemovalUncommitted;
-    const isAble = this.disk.isWritable || isOnlyVoter(this.configuration, this.id);
+    // A fenced node that won with its own vote would lift its fence without any comparison. [L12]
+    const isAble = isOnlyVoter(this.configuration, this.id)
+      ? !this.divergence.isFenced
+      : this.disk.isWritable;
     return this.role !== 'leader' && isNeeded && !this.isRefetching && isAble;
   }
 
@@ -230,7 +237,14 @@ export class Core {
     const isPatient = this.leaderId !== 0 || (this.role === 'candidate' && !this.election.votes.has(this.id));
     const { leaderPatienceTicks, electionTimeoutTicks } = this.options;
     const backlogTicks = this.backlog.isThere ? electionTimeoutTicks[1] : 0;
-    return this.election.timeoutTicks + (isPatient ? leaderPatienceTicks : 0) + backlogTicks;
+    const delayTicks = (isPatient ? leaderPatienceTicks : 0) + backlogTicks + this.fenceDelayTicks;
+    return this.election.timeoutTicks + delayTicks;
+  }
+
+  /** The ticks by which a fenced node campaigns later than any other node. [L12] */
+  get fenceDelayTicks(): number {
+    const { leaderPatienceTicks, electionTimeoutTicks } = this.options;
+    return this.divergence.isFenced ? electionTimeoutTicks[1] + leaderPatienceTicks : 0;
   }
 
   /** Leader: returns whether it has heard from the member recently. True for the leader itself. [E8] */

@@ -2,16 +2,22 @@
 // equal, which is false after a disk has lost fsynced data or an old directory was restored. [L12]
 //
 // A leader's probe therefore carries the checksum of its commands up to `prevLogIndex`. A follower appends, acknowledges,
-// commits and reads only as far as it has compared its log with that leader's, so a leader commits nothing unless a
-// majority shares its history.
+// commits and reads only as far as it has compared its log with that leader's. A snapshot carries the checksums of the
+// leader's recent terms instead, so a follower whose history ends before the oldest of them cannot be compared.
 //
-// Neither side of a mismatch knows which history is right, so the follower only fences itself: it ignores that leader,
-// serves no reads and does not campaign. It votes for other nodes, and lifts the fence when a leader's history matches.
-// If a majority is fenced, no leader can commit, so fenced nodes grant pre-votes to each other. A fenced node also requests
-// the pre-vote of a candidate with the same history, because a candidate with a shorter log cannot get its vote.
+// Neither side of a mismatch knows which history is right, so the follower only fences itself: it ignores that leader and
+// serves no reads until a leader's history matches. The comparison alone keeps histories apart. Elections need no rule for
+// safety, and have two that help a majority with one history to win:
+//
+// - A fenced node campaigns later than other nodes, because it is more likely to be in the minority.
+// - It withholds its vote from the leaders that differed, which would otherwise win again and again with their newer
+//   logs. That expires, because their logs can change.
 import type { Core } from './core.ts';
 import { becomeFollower } from './roles.ts';
-import type { AppendEntries, Entry, Message, NodeId, PreVote, TransitionReason } from './types.ts';
+import type { AppendEntries, Entry, InstallSnapshot, Message, NodeId, TransitionReason } from './types.ts';
+
+/** A fenced node withholds its vote for this many of its longest election timeouts after the last differing leader. */
+const WITHHOLDING_TIMEOUTS = 4;
 
 /** Fences this node, whose history differs from that of its leader. */
 export function divergeFrom(core: Core, leader: NodeId): void {
@@ -22,8 +28,8 @@ export function divergeFrom(core: Core, leader: NodeId): void {
     return;
   }
   core.divergence.leaderId = leader;
-  core.divergence.term = core.persistent.currentTerm;
-  core.divergence.agreeingPeers.clear();
+  core.divergence.differingTerms.set(leader, core.persistent.currentTerm);
+  core.divergence.heardAtTick = core.tickCount;
   // Saves the commit index, so that no later leader replaces committed entries after a restart.
   core.disk.hardStateDirty = true;
   becomeFollower(core, 0, divergedFrom(leader));
@@ -54,9 +60,24 @@ export function compareHistory(core: Core, message: AppendEntries): boolean {
     divergeFrom(core, from);
     return false;
   }
-  divergence.leaderId = 0;
+  divergence.lift();
   divergence.noteMatch(from, term, position);
   return true;
+}
+
+/**
+ * Follower: compares a snapshot with the committed entries that it would replace, which may be the only copy of
+ * acknowledged writes. Returns false if the message must be dropped.
+ */
+export function compareSnapshot(core: Core, { from, lastIncludedTerm, termSpans }: InstallSnapshot): boolean {
+  const { log, divergence, options } = core;
+  if (!core.comparesHistory) return true;
+  // Within one history, a later entry never has an earlier term.
+  const hasLaterCommit = (log.termAt(log.commitIndex) ?? 0) > lastIncludedTerm;
+  const comparison = hasLaterCommit ? 'different' : options.compareCommitted?.(log, termSpans);
+  if (comparison === 'same') divergence.lift();
+  else if (comparison === 'different' || divergence.isFenced) divergeFrom(core, from);
+  return !divergence.isFenced;
 }
 
 /** Follower: asks the leader for a probe at `index`, which must not be below the commit index. */
@@ -98,33 +119,28 @@ function dataDiffers({ log }: Core, entry: Entry): boolean {
   return false;
 }
 
-/** Returns the fields with which a PreVote to `peer` describes this node's history. */
-export function describeHistory(core: Core, peer: NodeId): Pick<PreVote, 'isFenced' | 'lastLogChecksum'> {
-  const { divergence } = core;
-  if (divergence.isFenced) return divergence.agreeingPeers.delete(peer) ? {} : { isFenced: true };
-  const lastLogChecksum = core.comparesHistory ? core.checksumAt(core.log.lastIndex) : null;
-  return lastLogChecksum === null ? {} : { lastLogChecksum };
-}
-
-/** Returns whether the candidate's whole log is known to be a prefix of this node's. */
-function isPrefix(core: Core, { lastLogIndex, lastLogTerm, lastLogChecksum }: PreVote): boolean {
-  return core.log.termAt(lastLogIndex) === lastLogTerm && core.checksumAt(lastLogIndex) === lastLogChecksum;
-}
-
 /** Applies the fence to a message. Returns true if the message needs no further processing. */
 export function stepDiverged(core: Core, message: Message): boolean {
   const { type, from, term } = message;
-  const { divergence } = core;
-  if (type === 'PreVote' && message.isFenced && !divergence.isFenced) return true;
-  if (type === 'PreVote' && divergence.isFenced && isPrefix(core, message))
-    divergence.agreeingPeers.add(from);
-  if (from !== divergence.leaderId) return false;
-  if (type === 'PreVote' || type === 'RequestVote') return true;
+  const { divergence, persistent } = core;
+  if (type === 'PreVote' || type === 'RequestVote') return withholdsVote(core, from);
   if (type !== 'AppendEntries' && type !== 'Heartbeat' && type !== 'InstallSnapshot') return false;
-  if (term !== divergence.term || term < core.persistent.currentTerm) return false;
+  if (term !== persistent.currentTerm) return false;
+  // An old directory can count majorities among outdated members, so two leaders of one term must compare histories too.
+  if (core.role === 'leader' && core.comparesHistory)
+    becomeFollower(core, from, { cause: { code: 'leaderDiscovered', leaderId: from, term }, rule: 'L12' });
+  if (divergence.differingTerms.get(from) !== term) return false;
+  divergence.heardAtTick = core.tickCount;
   // Restarts the election timer, because no election can succeed while that node leads.
   becomeFollower(core, 0, divergedFrom(from));
   return true;
+}
+
+function withholdsVote(core: Core, candidate: NodeId): boolean {
+  const { differingTerms, heardAtTick } = core.divergence;
+  const timeoutTicks = core.options.electionTimeoutTicks[1] + core.fenceDelayTicks;
+  if (core.tickCount - heardAtTick > WITHHOLDING_TIMEOUTS * timeoutTicks) differingTerms.clear();
+  return differingTerms.has(candidate);
 }
 
 function divergedFrom(leaderId: NodeId): TransitionReason {

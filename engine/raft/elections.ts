@@ -1,7 +1,6 @@
 // The candidate's side of an election: the timeout, requesting votes and counting them. Raft paper §5.2, with a pre-vote
 // round first (thesis §9.6). The voter's side is in request-vote.ts and pre-vote.ts.
 import type { Core } from './core.ts';
-import { describeHistory } from './divergence.ts';
 import { sendHeartbeats } from './heartbeats.ts';
 import { isPromised } from './lease.ts';
 import { isVoter, voteResult } from './quorum.ts';
@@ -38,7 +37,7 @@ export function tickElection(core: Core): void {
 /** Asks the voters whether they would vote for this node, before it raises its term. [E6] */
 export function startPreVote(core: Core, why: TransitionReason): void {
   if (!core.mayCampaign || isPromised(core, core.id)) return;
-  // A fenced node campaigns only with the pre-votes of nodes that are fenced too or share its history. [L12]
+  // A fenced node must not depose a leader whose history differs but that has a majority. [L12]
   if (!core.options.extensions.preVote && !core.divergence.isFenced) {
     startElection(core, false, why);
     return;
@@ -100,7 +99,7 @@ export function requestVote(core: Core, to: NodeId): void {
   const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = core.log;
   if (core.role === 'preCandidate') {
     const term = core.persistent.currentTerm + 1;
-    core.send({ type: 'PreVote', to, term, lastLogIndex, lastLogTerm, ...describeHistory(core, to) });
+    core.send({ type: 'PreVote', to, term, lastLogIndex, lastLogTerm });
     return;
   }
   const leadershipTransfer = core.transfer.isSuccessor;
@@ -114,7 +113,9 @@ export function logEndOf({ log }: Core): LogEnd {
 
 export function handleRequestVoteResponse(core: Core, message: RequestVoteResponse): void {
   if (core.role !== 'candidate') return;
-  core.lostIndex = Math.max(core.lostIndex, message.lostIndex ?? 0);
+  // A log that reaches the lost index may hold other entries than the lost ones, so it also gets a loss entry. [W18]
+  if (message.lostIndex !== undefined)
+    core.lostIndex = Math.max(core.lostIndex, message.lostIndex, core.log.lastIndex + 1);
   // An earlier rejection may have answered a request of an earlier term.
   if (message.voteGranted && !core.options.extensions.firstVoteResponseOnly)
     core.election.votes.delete(message.from);

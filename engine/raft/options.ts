@@ -6,9 +6,12 @@ import { type LogTerms, RAFT_SAFETY_RULES, type SafetyRules } from './safety-rul
 import type {
   Configuration,
   ConfigurationCodec,
+  Entry,
+  EntryKind,
   NodeId,
   PreVote,
   RequestVote,
+  TermSpan,
   TransitionReason,
 } from './types.ts';
 
@@ -34,6 +37,9 @@ export const PRODUCTION_VARIANT: Readonly<RaftVariant> = {
   explainVote: (why) => why,
   onViolation: throwViolation,
 };
+
+/** `same`: one history is a prefix of the other. `unknown`: they have no checksum at a common index. */
+export type HistoryComparison = 'same' | 'different' | 'unknown';
 
 export interface RaftOptions extends Partial<RaftVariant> {
   nodeId: NodeId;
@@ -77,6 +83,10 @@ export interface RaftOptions extends Partial<RaftVariant> {
    * histories are compared only by their terms. [L12]
    */
   checksumAt?: (log: LogView, index: number) => number | null;
+  /** Compares the committed commands of the log with a leader's history. [L12] */
+  compareCommitted?: (log: LogView, leaderSpans: readonly TermSpan[]) => HistoryComparison;
+  /** Creates an entry whose data is zeros. The driver can provide one that needs less memory than a plain object. */
+  createEntry?: (kind: EntryKind, dataBytes: number) => Entry;
   /** Like Math.random: in [0, 1). */
   random: () => number;
 }

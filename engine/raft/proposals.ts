@@ -2,10 +2,11 @@
 // they stand. A follower has one such message under way at a time, so that its writes stay in order. [L11]
 import type { Core } from './core.ts';
 import { entryBytes } from './log.ts';
+import { isSkippingIndexes } from './lost-indexes.ts';
 import { appendAsLeader } from './replication.ts';
 import type { Entry, Propose } from './types.ts';
 
-export type ProposeRefusal = 'notLeader' | 'transferring' | 'tooMuchUncommitted';
+export type ProposeRefusal = 'notLeader' | 'transferring' | 'skippingIndexes' | 'tooMuchUncommitted';
 export type ProposeResult =
   | { accepted: true; firstIndex: number; term: number }
   | { accepted: false; why: ProposeRefusal };
@@ -14,6 +15,7 @@ export type ProposeResult =
 export function refusalOf(core: Core, entries: readonly Entry[]): ProposeRefusal | null {
   if (core.role !== 'leader') return 'notLeader';
   if (core.transfer.target !== 0) return 'transferring';
+  if (isSkippingIndexes(core)) return 'skippingIndexes';
   let bytes = 0;
   for (const entry of entries) bytes += entryBytes(entry);
   // When nothing is uncommitted, any size is taken: a proposal above the limit could never be made otherwise. [L7]

@@ -20,6 +20,13 @@ export function members(configuration: Configuration): NodeId[] {
   ].sort((a, b) => a - b);
 }
 
+/** Returns whether both configurations give the same nodes the same roles. */
+export function haveSameMembers(left: Configuration, right: Configuration): boolean {
+  return (['voters', 'votersOutgoing', 'learners'] as const).every(
+    (role) => left[role].length === right[role].length && left[role].every((id) => right[role].includes(id)),
+  );
+}
+
 /**
  * Returns whether the node was removed. This is final once the configuration is committed, because IDs are not reused.
  * [M9]

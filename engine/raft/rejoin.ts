@@ -15,7 +15,13 @@ export function stepRejoin(core: Core, message: Message): boolean {
   const { rejoin } = core;
   if (rejoin === null || rejoin.isTermKnown) return false;
   if (message.type === 'PreVoteResponse') hearTerm(core, rejoin, message);
+  else if (isFromLeaderOrCandidate(message)) rejoin.contacts.add(message.from);
   return true;
+}
+
+function isFromLeaderOrCandidate(message: Message): boolean {
+  if (message.type === 'PreVote') return message.hasLostMemory !== true;
+  return message.type === 'RequestVote' || message.type === 'Heartbeat' || message.type === 'AppendEntries';
 }
 
 function hearTerm(core: Core, rejoin: Rejoin, { from, term: termThere, committed }: PreVoteResponse): void {
@@ -36,9 +42,9 @@ function hearTerm(core: Core, rejoin: Rejoin, { from, term: termThere, committed
   core.resetElectionTimer();
 }
 
-/** Every other node that is a member according to this node's log or to any answer. */
-function othersNamed(core: Core, { membersTold }: Rejoin): NodeId[] {
-  const named = new Set(core.peers());
+/** Returns every other node that is a member according to this node's log, to any answer or to its own messages. */
+function othersNamed(core: Core, { membersTold, contacts }: Rejoin): NodeId[] {
+  const named = new Set([...core.peers(), ...contacts]);
   for (const { configuration } of membersTold.values())
     for (const id of members(configuration)) named.add(id);
   named.delete(core.id);
@@ -55,7 +61,7 @@ function isEverybodyHeard(core: Core, rejoin: Rejoin): boolean {
   const told = [...membersTold.values()];
   const named = othersNamed(core, rejoin);
   const present = named.filter((id) => !isOut(core, told, id));
-  if (!present.every((id) => termsHeard.has(id))) return false;
+  if (present.length === 0 || !present.every((id) => termsHeard.has(id))) return false;
   const silent = named.filter((id) => !termsHeard.has(id));
   return present.every((id) => {
     const known = membersTold.get(id);
@@ -77,7 +83,7 @@ function isOut(core: Core, told: readonly CommittedMembers[], id: NodeId): boole
 function isKnownOut(core: Core, { index, configuration }: CommittedMembers, id: NodeId): boolean {
   if (hasLeft(configuration, id)) return true;
   if (members(configuration).includes(id)) return false;
-  const namedAt = core.configurations.firstNaming(id);
+  const namedAt = core.configurations.firstNaming(id) ?? (core.rejoin?.contacts.has(id) ? 0 : null);
   return namedAt !== null && namedAt <= index;
 }
 

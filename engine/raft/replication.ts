@@ -5,6 +5,7 @@ import { entryAppended } from './active-configuration.ts';
 import type { Core } from './core.ts';
 import { tellProposer } from './heartbeats.ts';
 import { entryBytes } from './log.ts';
+import { firstEntryOfTerm, isSkippingIndexes, nextNoops } from './lost-indexes.ts';
 import type { Progress } from './progress.ts';
 import { quorumValue } from './quorum.ts';
 import { replicationPolicy } from './replication-policy.ts';
@@ -16,7 +17,6 @@ import type {
   InstallSnapshotResponse,
   NodeId,
 } from './types.ts';
-import { EntryKind } from './types.ts';
 
 /**
  * A leader's disk may be so far behind what is committed. Beyond that, clients wait for it: what it has not written fills
@@ -39,17 +39,9 @@ export function appendAsLeader(core: Core, entries: readonly Entry[]): void {
   broadcastAppend(core);
 }
 
-/**
- * Appends the no-op entry that lets a new leader commit entries of earlier terms (Raft §5.4.2, §8). [C4]
- * Further no-ops fill the indexes of lost entries, because clients have seen those indexes as revisions. [W18]
- */
+/** Appends the no-op entry that lets a new leader commit entries of earlier terms (Raft §5.4.2, §8). [C4] */
 export function appendNoop(core: Core): void {
-  const data = new Uint8Array(0);
-  const length = Math.max(1, core.lostIndex - core.log.lastIndex);
-  appendAsLeader(
-    core,
-    Array.from({ length }, () => ({ index: 0, term: 0, kind: EntryKind.noop, data })),
-  );
+  appendAsLeader(core, [firstEntryOfTerm(core)]);
 }
 
 export function broadcastAppend(core: Core): void {
@@ -168,7 +160,8 @@ export function advanceCommit(core: Core): void {
   }
   log.commitTo(reached);
   // A majority shares this node's history. [L12]
-  core.divergence.leaderId = 0;
+  core.divergence.lift();
   core.leader.uncommittedBytes = Math.max(0, core.leader.uncommittedBytes - bytes);
   for (const progress of core.leader.progress.values()) tellProposer(core, progress);
+  if (reached === log.lastIndex && isSkippingIndexes(core)) appendAsLeader(core, nextNoops(core));
 }

@@ -22,7 +22,7 @@ export function handleRequestVote(core: Core, message: RequestVote): void {
 
   emitVote(core, message, voteGranted, why);
   const { lostIndex } = core;
-  const loss = lostIndex > message.lastLogIndex && { lostIndex };
+  const loss = lostIndex > Math.min(message.lastLogIndex, core.log.lastIndex) && { lostIndex };
   core.sendAfterSync({ type: 'RequestVoteResponse', to: message.from, voteGranted, ...loss });
 }
 

@@ -3,7 +3,7 @@
 
 import { configurationRestored } from './active-configuration.ts';
 import type { Core } from './core.ts';
-import { divergeFrom, requestProbe } from './divergence.ts';
+import { compareSnapshot, requestProbe } from './divergence.ts';
 import { isSilenced, leaderIsAware } from './rejoin.ts';
 import type { Configuration, InstallSnapshot, NodeId } from './types.ts';
 
@@ -13,11 +13,7 @@ export function handleInstallSnapshot(core: Core, message: InstallSnapshot): voi
   const { lastIncludedIndex, lastIncludedTerm } = message;
   const position = Math.max(lastIncludedIndex, log.commitIndex);
   if (lastIncludedIndex > log.commitIndex && log.termAt(lastIncludedIndex) !== lastIncludedTerm) {
-    // A diverged node may hold the only copy of acknowledged writes, which the snapshot would replace. No checksum is
-    // comparable here, but within one history, a later entry never has an earlier term. [L12]
-    const hasLaterCommit = core.comparesHistory && (log.termAt(log.commitIndex) ?? 0) > lastIncludedTerm;
-    if (core.divergence.isFenced || hasLaterCommit) divergeFrom(core, message.from);
-    else core.outbox.snapshotChunks.push(message);
+    if (compareSnapshot(core, message)) core.outbox.snapshotChunks.push(message);
   } else if (position > core.comparedIndex) {
     requestProbe(core, position);
   } else {
@@ -47,6 +43,8 @@ export interface InstalledSnapshot {
   term: number;
   /** The members as of `index`. [M1] */
   configuration: Configuration;
+  /** See Core.lostIndex. */
+  lostIndex?: number;
 }
 
 /** Replaces the log with a durable snapshot. Returns false and changes nothing if the log has advanced past it. [S8] */
@@ -57,6 +55,7 @@ export function installSnapshot(core: Core, snapshot: InstalledSnapshot, leaderT
   if (snapshot.index <= core.volatile.commitIndex) return false;
   log.restore(snapshot);
   configurationRestored(core, snapshot.index, snapshot.configuration);
+  core.lostIndex = Math.max(core.lostIndex, snapshot.lostIndex ?? 0);
   core.repair.endIfComplete(log);
   if (leaderTerm === core.persistent.currentTerm)
     core.divergence.noteMatch(core.leaderId, leaderTerm, snapshot.index);

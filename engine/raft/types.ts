@@ -81,10 +81,6 @@ export interface PreVote extends Addressed {
   lastLogTerm: number;
   /** Set if the sender lost its data directory. It requests the receiver's term and members instead of a vote. [E14] */
   hasLostMemory?: boolean;
-  /** The checksum of the sender's commands up to `lastLogIndex`, if it is known. [L12] */
-  lastLogChecksum?: number;
-  /** Set if the sender is fenced and may have another history than the receiver. Only a fenced node responds. [L12] */
-  isFenced?: true;
 }
 
 export interface PreVoteResponse extends Addressed {
@@ -119,7 +115,7 @@ export interface Clocks {
 export interface RequestVoteResponse extends Addressed {
   type: 'RequestVoteResponse';
   voteGranted: boolean;
-  /** The sender has discarded acknowledged entries up to this index, beyond the candidate's log. [W18] */
+  /** The sender knows of an accepted loss up to this index, which its log has not passed yet. [W18] */
   lostIndex?: number;
   clocks?: Clocks;
 }
@@ -197,6 +193,16 @@ export interface HeartbeatResponse extends Addressed {
   clocks?: Clocks;
 }
 
+/** The first and the last command of one term, each with the checksum of all commands up to it. [L12] */
+export interface TermSpan {
+  /** 0 for the state with which the spans begin: an empty one, or a snapshot without spans. */
+  term: number;
+  firstIndex: number;
+  firstChecksum: number;
+  lastIndex: number;
+  lastChecksum: number;
+}
+
 /** A chunk of a snapshot file (paper §7, figure 13). `data` is opaque; `offset` in bytes. */
 export interface InstallSnapshot extends Addressed {
   type: 'InstallSnapshot';
@@ -208,6 +214,8 @@ export interface InstallSnapshot extends Addressed {
   done: boolean;
   /** The total size of the snapshot in bytes, for progress reporting. */
   totalBytes: number;
+  /** The most recent terms of the leader's commands, oldest first. [L12] */
+  termSpans: readonly TermSpan[];
 }
 
 export interface InstallSnapshotResponse extends Addressed {

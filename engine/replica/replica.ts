@@ -1,85 +1,43 @@
 // One member of a cluster: the Raft core, its log, its keys and its clients. Clock, files and connections are passed in:
 // real ones by engine/node, simulated ones by src/sandbox/memory and src/harness/simulator.
 
-import type { Keyspace } from '../kv/keyspace.ts';
-import type { ByteStream, Dial } from '../platform/byte-stream.ts';
-import { type Clock, wait } from '../platform/clock.ts';
-import type { Logger } from '../platform/log.ts';
+import { wait } from '../platform/clock.ts';
 import type { PeerTransport, PeerTransportListener } from '../platform/peers.ts';
-import type { ProcessFacts } from '../platform/process-facts.ts';
 import type { NodeAction } from '../protocol/control/control.ts';
 import type { EntriesRead } from '../protocol/control/entry-view.ts';
 import { NO_FAULTS, type NodeFaults } from '../protocol/control/faults.ts';
-import type { NodeConfig } from '../protocol/control/node-config.ts';
 import type { HostEvent, NodeEvent, NodeStatus, OutsideClient } from '../protocol/control/node-status.ts';
 import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
-import type { Raft } from '../raft/raft.ts';
-import type { NodeId, RaftEvent } from '../raft/types.ts';
+import type { RaftEvent } from '../raft/types.ts';
 import { JsonLinesHandler } from '../server/json-lines/handler.ts';
 import { JsonRequests } from '../server/json-lines/requests.ts';
 import { RespServer } from '../server/redis/server.ts';
 import { ClientCounters } from '../server/requests/client-counters.ts';
 import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from '../server/requests/client-limits.ts';
 import { ClientPort } from '../server/requests/client-port.ts';
-import { type ClockNote, ClusterTime } from '../server/requests/cluster-time.ts';
+import { ClusterTime } from '../server/requests/cluster-time.ts';
 import { RequestQueue } from '../server/requests/request-queue.ts';
 import { listRecoverySteps } from '../storage/recovery-steps.ts';
-import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
-import type { LogStore, Recovered } from '../storage/types.ts';
 import { Alarms } from './driver/alarms.ts';
 import { readEntries } from './driver/entry-reader.ts';
 import { EntryTimes } from './driver/entry-times.ts';
 import { EventRecorder } from './driver/event-recorder.ts';
 import { FollowerLag } from './driver/follower-lag.ts';
 import { HistoryCheck } from './driver/history-check.ts';
-import { HostLoop, type TurnLimits } from './driver/host-loop.ts';
+import { HostLoop } from './driver/host-loop.ts';
 import { IdleDetector } from './driver/idle-detector.ts';
 import { carryOutAction } from './driver/node-actions.ts';
 import { NodeMembers } from './driver/node-members.ts';
-import { NodeSnapshots, type SnapshotSizes } from './driver/node-snapshots.ts';
+import { NodeSnapshots } from './driver/node-snapshots.ts';
 import { countOutsideClients } from './driver/outside-clients.ts';
 import { tickIntervalMsOf } from './driver/raft-options.ts';
 import { recoveryEvent } from './driver/recovery-event.ts';
 import { RecoveryTracker } from './driver/recovery-tracker.ts';
-import { buildStatus, type OriginStatus, statusReplyOf } from './driver/status-builder.ts';
+import { buildStatus, statusReplyOf } from './driver/status-builder.ts';
 import { Ticker } from './driver/ticker.ts';
 import { Watchdog } from './driver/watchdog.ts';
+import type { ReplicaParts } from './replica-parts.ts';
 import { StepMode } from './steps/step-mode.ts';
-
-export interface ReplicaParts {
-  config: NodeConfig;
-  clock: Clock;
-  process: ProcessFacts;
-  log: Logger;
-  /** As restored from the newest snapshot. */
-  keyspace: Keyspace;
-  raft: Raft;
-  store: LogStore;
-  snapshots: SnapshotStore;
-  recovered: Recovered;
-  /** When recovery from the disk began, by `clock.now()`. */
-  startedAt: number;
-  snapshotSizes?: SnapshotSizes;
-  turnLimits?: TurnLimits;
-  idleAfterMs?: number;
-  clockNote?: ClockNote;
-  /** See NodeVariant. */
-  advancesTime?: boolean;
-  /** See replica/runtime/cluster-origin.ts. */
-  origin?: { readonly value: number; readonly status: OriginStatus };
-  /** This member lost its folder and has caught up: the next start is an ordinary one. [E14] */
-  forgetLoss(): void;
-  /** See WatchdogOptions. */
-  saveFence?(leaderId: NodeId): void;
-  dial: Dial;
-  /** See ClientPortOptions. */
-  serveHttp(stream: ByteStream): void;
-  events(events: readonly NodeEvent[]): void;
-  /** Called when the node stops being idle. */
-  onActive?(): void;
-  /** Loses what is not synced, and ends the process. */
-  powerCut(seed: number | null): Promise<void>;
-}
 
 /** Where the node can be reached, `host:port`. */
 export interface Addresses {
@@ -127,7 +85,7 @@ export class Replica {
   #isSilent = false;
 
   constructor(parts: ReplicaParts) {
-    const { config, clock, raft, store, keyspace, dial, recovered, snapshots } = parts;
+    const { config, clock, raft, store, keyspace, recovered, snapshots } = parts;
     this.#parts = parts;
     this.#startedAt = parts.startedAt;
     this.#limits = { ...CLIENT_LIMITS_DEFAULT, ...config.limits };
@@ -150,12 +108,12 @@ export class Replica {
     });
     const wake = (): void => this.#loop.wake();
     this.#watchdog = new Watchdog({
-      ...{ config, raft, store, keyspace, alarms: this.#alarms },
-      log: parts.log,
-      saveFence: parts.saveFence,
+      ...parts,
+      alarms: this.#alarms,
+      knowsPeers: () => this.members.addresses.links().length > 0,
       onMemoryRestored: recovered.hasLostMemory ? parts.forgetLoss : null,
     });
-    this.members = new NodeMembers({ clock, dial, config, raft, wake });
+    this.members = new NodeMembers({ ...parts, wake });
     this.#time = new ClusterTime({
       clock,
       raft,

@@ -29,7 +29,21 @@ export async function writeMarker(
   await fs.syncFolder(folder);
 }
 
+/** Returns a function that calls `writeMarker` after the earlier calls have ended. */
+export function createMarkerWriter(
+  fs: FileSystem,
+  folder: string,
+  marker: NumberMarker,
+): (value: number) => Promise<void> {
+  let previous: Promise<unknown> = Promise.resolve();
+  return (value) => {
+    const written = previous.then(() => writeMarker(fs, folder, marker, value));
+    previous = Promise.allSettled([written]);
+    return written;
+  };
+}
+
 function numbersOf(names: readonly string[], marker: NumberMarker): number[] {
-  const pattern = new RegExp(`^${marker}-([1-9]\\d{0,13})$`);
+  const pattern = new RegExp(`^${marker}-([1-9]\\d{0,14})$`);
   return names.flatMap((name) => pattern.exec(name)?.[1] ?? []).map(Number);
 }

@@ -40,7 +40,16 @@ export async function repairClusterLogs(
     await fs.mkdir(folder);
     logs.push({ ...(await readSurvivingLog(fs, folder)), fs });
   }
-  const { merged, lost: found } = await mergeLogs(logs);
+  return replaceLogs(logs, await mergeLogs(logs), clock, current);
+}
+
+/** Writes `merged`, which has the directory of one of `directories`, to all of them. */
+export async function replaceLogs(
+  directories: readonly Directory[],
+  { merged, lost: found }: { merged: SurvivingLog & Directory; lost: RepairedLogs['lost'] },
+  clock: Pick<Clock, 'random'>,
+  current: Configuration | null,
+): Promise<RepairedLogs> {
   const { fs, folder, lastIndex, highestIndex } = merged;
   const markers = await findLossMarkers(directories);
   const lost = markers.reduce(
@@ -69,7 +78,7 @@ export async function repairClusterLogs(
     ];
   }
   // The first directory has the whole result before any other is changed.
-  for (const target of [merged, ...logs.filter((log) => log.folder !== folder)]) {
+  for (const target of [merged, ...directories.filter((each) => each.folder !== folder)]) {
     const logId = Uint8Array.from({ length: LOG_ID_BYTES }, () => clock.random() * 256);
     await replaceLog(merged, target, logId, content);
   }

@@ -262,6 +262,13 @@ export class KeyStore {
     this.#listener?.restored(revision);
   }
 
+  /** Raises the revision without changing a key, and discards the changes before it. */
+  skipTo(revision: number): void {
+    if (revision <= this.#revision) return;
+    this.#revision = revision;
+    this.#listener?.restored(revision);
+  }
+
   /** Notes the record that the key had before the transaction, or that there was none, so that its changes can be undone. */
   #remember(bytes: Uint8Array, start: number, end: number): void {
     const key = readByteString(bytes, start, end);

@@ -1,6 +1,7 @@
 // A note in a node's folder: which node of which cluster has its log there, and with which nodes that cluster began.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Configuration } from '../../raft/types.ts';
 import type { DirectoryMarkers, NodeOwner } from '../../replica/runtime/directory-markers.ts';
 import { checkedText, parseChecked } from './checked-json.ts';
 import { renameDurably } from './durable-rename.ts';
@@ -10,6 +11,18 @@ import { retryWhileBusySync } from './retry-busy.ts';
 export type { NodeOwner };
 
 const FILE = 'node.json';
+
+interface StoredOwner extends Partial<Omit<NodeOwner, 'members'>> {
+  /** Null if unknown. Absent up to release 0.11.0. */
+  members?: Configuration | null;
+  /** Up to release 0.11.0, the voters of a cluster that began with one node and has had others. */
+  grownTo?: readonly number[];
+}
+
+function membersOf({ members, grownTo }: StoredOwner, founders: readonly number[]): Configuration | null {
+  if (members !== undefined) return members;
+  return founders.length === 1 ? { voters: grownTo ?? founders, votersOutgoing: [], learners: [] } : null;
+}
 
 /** Returns null if the file is missing or corrupt. Throws if it cannot be read, so that an intact file is not replaced. */
 export function readNodeOwner(folder: string): NodeOwner | null {
@@ -22,18 +35,10 @@ export function readNodeOwner(folder: string): NodeOwner | null {
     throw error;
   }
   try {
-    const note = parseChecked(text) as Partial<NodeOwner>;
-    const {
-      clusterId,
-      nodeId = Number.NaN,
-      founders,
-      grownTo,
-      origin,
-      met,
-      promiseMs = 0,
-      clockAheadMs = 0,
-    } = note;
+    const note = parseChecked(text) as StoredOwner;
+    const { clusterId, nodeId = Number.NaN, founders, origin, met, promiseMs = 0, clockAheadMs = 0 } = note;
     const isNote = typeof clusterId === 'string' && Number.isInteger(nodeId) && Array.isArray(founders);
+    const members = isNote ? membersOf(note, founders) : null;
     return isNote
       ? {
           clusterId,
@@ -41,7 +46,7 @@ export function readNodeOwner(folder: string): NodeOwner | null {
           founders,
           promiseMs,
           ...(origin && { origin, met: met ?? [] }),
-          ...(grownTo && { grownTo }),
+          ...(members && { members }),
           ...(clockAheadMs > 0 && { clockAheadMs }),
         }
       : null;
@@ -53,7 +58,7 @@ export function readNodeOwner(folder: string): NodeOwner | null {
 /** Replaces the file atomically. The new content is durable when this returns. [R6] */
 export function writeNodeOwner(folder: string, owner: NodeOwner): void {
   const path = join(folder, FILE);
-  writeFileSync(`${path}.new`, checkedText(owner), { mode: 0o600, flush: true });
+  writeFileSync(`${path}.new`, checkedText({ members: null, ...owner }), { mode: 0o600, flush: true });
   renameDurably(`${path}.new`, path);
 }
 

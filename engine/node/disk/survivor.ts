@@ -2,8 +2,6 @@
 
 import { join } from 'node:path';
 import type { Keyspace } from '../../kv/keyspace.ts';
-import { members } from '../../raft/quorum.ts';
-import type { Configuration } from '../../raft/types.ts';
 import { refuseForeignSnapshot } from '../../replica/runtime/cluster-origin.ts';
 import type { FileSystem } from '../../storage/files/file-system.ts';
 import { replayLog } from '../../storage/repair/rebuild-state.ts';
@@ -26,18 +24,6 @@ export async function readSurvivor(fs: FileSystem, folder: string): Promise<Surv
     if ((error as NodeJS.ErrnoException).code === 'EIO') return { ...log, owner: null };
     throw error;
   }
-}
-
-/** Returns the configuration if the directory proves that its node is the only member, and otherwise null. */
-export function soleMemberConfiguration({ owner, configuration }: Survivor): Configuration | null {
-  if (owner === null) return null;
-  const alone = { voters: [owner.nodeId], votersOutgoing: [], learners: [] };
-  // The lost entries may have added members, which `grownTo` records.
-  const ids = [
-    ...(owner.grownTo ?? owner.founders),
-    ...(configuration === null ? [] : members(configuration)),
-  ];
-  return owner.founders.length === 1 && ids.every((id) => id === owner.nodeId) ? alone : null;
 }
 
 /** Computes the state after the entry at `index`. Throws if the snapshot or an entry cannot be interpreted. */

@@ -18,16 +18,15 @@ import { DecodeError } from '../bytes/decode-error.ts';
 import { readU16, readU32, readU48 } from '../bytes/little-endian.ts';
 import { decodeConfiguration } from '../operations/configuration-codec.ts';
 import { copyFrames, FRAME_HEADER_BYTES, type FramedEntry, readEntry } from '../operations/entry-frame.ts';
+import { readTermSpan } from '../operations/term-span-codec.ts';
 import {
   APPEND_HEAD_BYTES,
   BACKLOG_FLAG,
   CLOCKS_FLAG,
-  FENCED_FLAG,
   MessageCode,
   PEER_FRAME_BYTES_MAX,
   PEER_PREFIX_BYTES,
   PROPOSE_HEAD_BYTES,
-  SNAPSHOT_HEAD_BYTES,
   UNABLE_FLAG,
 } from './frames.ts';
 import { HANDSHAKE_BYTES_MAX, type Handshake, readHandshake } from './handshake.ts';
@@ -45,9 +44,12 @@ export type PeerFrameErrorCode =
 export class PeerFrameError extends Error {
   override readonly name = 'PeerFrameError';
   readonly code: PeerFrameErrorCode;
+  /** With the code `version`, the ID that the other side claims; otherwise 0. */
+  readonly from: number;
 
-  constructor(code: PeerFrameErrorCode, message: string) {
+  constructor(code: PeerFrameErrorCode, message: string, from = 0) {
     super(message);
+    this.from = from;
     this.code = code;
   }
 }
@@ -121,7 +123,7 @@ export class PeerDecoder {
     gathered.set(this.#pending);
     gathered.set(chunk.subarray(0, taken), before);
     const reading = readHandshake(gathered);
-    if (reading.status === 'refused') throw new PeerFrameError(reading.code, reading.message);
+    if (reading.status === 'refused') throw new PeerFrameError(reading.code, reading.message, reading.from);
     if (reading.status === 'incomplete') {
       this.#pending = gathered;
       this.#filled = gathered.length;
@@ -183,12 +185,6 @@ const HEAD_BYTES_BEFORE_ENTRIES: ReadonlyMap<number, number> = new Map([
   [MessageCode.Propose, PROPOSE_HEAD_BYTES],
 ]);
 
-/** The flags that report the sender's condition, by message code. */
-const CONDITION_FLAGS: ReadonlyMap<number, number> = new Map([
-  [MessageCode.HeartbeatResponse, UNABLE_FLAG | BACKLOG_FLAG],
-  [MessageCode.PreVote, FENCED_FLAG],
-]);
-
 /** Messages that may carry the sender's clocks. */
 const CLOCKED: ReadonlySet<number> = new Set([
   MessageCode.Heartbeat,
@@ -218,7 +214,8 @@ function decodeFrame(
   if (crc32(bytes, start + 4, summed) !== readU32(bytes, start)) {
     throw new PeerFrameError('corrupt', 'CRC mismatch in a peer frame');
   }
-  const condition = (bytes[start + 9] as number) & (CONDITION_FLAGS.get(code) ?? 0);
+  const conditionFlags = code === MessageCode.HeartbeatResponse ? UNABLE_FLAG | BACKLOG_FLAG : 0;
+  const condition = (bytes[start + 9] as number) & conditionFlags;
   const flags = (bytes[start + 9] as number) - condition;
   const hasClocks = flags >= CLOCKS_FLAG && CLOCKED.has(code);
   if (flags > (hasClocks ? 3 : 1)) throw new DecodeError(`unknown flags ${flags}`, start + 9);
@@ -246,7 +243,6 @@ function decodeFrame(
     clocks,
     condition & UNABLE_FLAG ? { isUnable: true } : null,
     condition & BACKLOG_FLAG ? { hasBacklog: true } : null,
-    condition & FENCED_FLAG ? { isFenced: true } : null,
   );
 }
 
@@ -259,8 +255,7 @@ function decodePlain({ from, to, term }: Prefix, code: number, flag: boolean, re
   switch (code) {
     case MessageCode.PreVote: {
       const last = { lastLogIndex: reader.u48(), lastLogTerm: reader.u48() };
-      const checksum = reader.left > 0 && { lastLogChecksum: reader.u48() };
-      return { type: 'PreVote', from, to, term, ...last, ...checksum, ...(flag && { hasLostMemory: true }) };
+      return { type: 'PreVote', from, to, term, ...last, ...(flag && { hasLostMemory: true }) };
     }
     case MessageCode.PreVoteResponse: {
       if (reader.left === 0) return { type: 'PreVoteResponse', from, to, term, voteGranted: flag };
@@ -428,13 +423,15 @@ function decodeInstallSnapshot(
   const lastIncludedTerm = reader.u48();
   const offset = reader.u48();
   const totalBytes = reader.u48();
-  const countsAt = reader.skip(SNAPSHOT_HEAD_BYTES - PEER_PREFIX_BYTES - 28);
+  const countsAt = reader.skip(6);
   const dataBytes = reader.u32();
+  const spanCount = readU16(reader.bytes, reader.skip(2));
   const configuration = {
     voters: readIds(reader, readU16(reader.bytes, countsAt)),
     votersOutgoing: readIds(reader, readU16(reader.bytes, countsAt + 2)),
     learners: readIds(reader, readU16(reader.bytes, countsAt + 4)),
   };
+  const termSpans = Array.from({ length: spanCount }, () => readTermSpan(reader));
   const start = reader.skip(dataBytes);
   reader.finish();
   const view = reader.bytes.subarray(start, start + dataBytes);
@@ -449,5 +446,6 @@ function decodeInstallSnapshot(
     data,
     done,
     totalBytes,
+    termSpans,
   };
 }

@@ -5,14 +5,14 @@
 //   4  u32  length of the whole frame in bytes
 //   8  u8   message code
 //   9  u8   flags: 1 as below; 2: the sender's clocks (u48 time, u48 wall) stand before the message's numbers;
-//           only in a HeartbeatResponse, 4: isUnable, and 8: hasBacklog; only in a PreVote, 16: isFenced
+//           only in a HeartbeatResponse, 4: isUnable, and 8: hasBacklog
 //  10  u32  from
 //  14  u32  to
 //  18  u48  term
 //  24       the message's numbers, below; then what follows on them
 //
 //   code  message                  flag 1            numbers (u48 unless said otherwise)
-//    1    PreVote                  hasLostMemory     lastLogIndex, lastLogTerm; then nothing, or lastLogChecksum
+//    1    PreVote                  hasLostMemory     lastLogIndex, lastLogTerm
 //    2    PreVoteResponse          voteGranted       none; then nothing, or a committed index (u48) and the
 //                                                    configuration as of there (configuration-codec.ts)
 //    3    RequestVote              transfer          lastLogIndex, lastLogTerm
@@ -25,8 +25,9 @@
 //    7    Heartbeat                applied           leaderCommit, readRound; index and checksum with the flag
 //    8    HeartbeatResponse        promises          readRound; promiseMs with the flag
 //    9    InstallSnapshot          done              lastIncludedIndex, lastIncludedTerm, offset, totalBytes,
-//                                                    u16 voters, u16 outgoing, u16 learners, u32 data bytes;
-//                                                    then the ids (u32 each), then the data
+//                                                    u16 voters, u16 outgoing, u16 learners, u32 data bytes,
+//                                                    u16 spans; then the ids (u32 each), the term spans
+//                                                    (operations/term-span-codec.ts) and the data
 //   10    InstallSnapshotResponse  installed         lastIncludedIndex, offset
 //   11    TimeoutNow
 //   12    ReadIndex                wantsLastIndex    requestId
@@ -48,17 +49,17 @@ import { crc32 } from '../bytes/crc32.ts';
 import { writeU16, writeU32, writeU48 } from '../bytes/little-endian.ts';
 import { encodeConfiguration } from '../operations/configuration-codec.ts';
 import { appendFrames, FRAME_BYTES_MAX } from '../operations/entry-frame.ts';
+import { encodeTermSpans } from '../operations/term-span-codec.ts';
 
 export const PEER_PREFIX_BYTES = 24;
 export const CLOCKS_FLAG = 2;
 export const UNABLE_FLAG = 4;
 export const BACKLOG_FLAG = 8;
-export const FENCED_FLAG = 16;
 /** Largest frame, entries included: a batch of entries, and one of the largest size at its end. */
 export const PEER_FRAME_BYTES_MAX = FRAME_BYTES_MAX + 32 * 1024 * 1024;
 export const APPEND_HEAD_BYTES = PEER_PREFIX_BYTES + 40;
 export const PROPOSE_HEAD_BYTES = PEER_PREFIX_BYTES + 10;
-export const SNAPSHOT_HEAD_BYTES = PEER_PREFIX_BYTES + 34;
+export const SNAPSHOT_HEAD_BYTES = PEER_PREFIX_BYTES + 36;
 
 /** The numbers stand on the wire. */
 export const MessageCode = {
@@ -105,7 +106,6 @@ function plain(message: Message, flag: boolean, numbers: readonly number[], cloc
   if (message.type === 'HeartbeatResponse')
     frame[9] =
       (frame[9] as number) | (message.isUnable ? UNABLE_FLAG : 0) | (message.hasBacklog ? BACKLOG_FLAG : 0);
-  if (message.type === 'PreVote' && message.isFenced) frame[9] = (frame[9] as number) | FENCED_FLAG;
   let at = PEER_PREFIX_BYTES;
   for (const number of all) {
     writeU48(frame, at, number);
@@ -159,7 +159,8 @@ function encodePropose(message: Propose, chunks: Uint8Array[]): number {
 function encodeInstallSnapshot(message: InstallSnapshot, chunks: Uint8Array[]): number {
   const { voters, votersOutgoing, learners } = message.configuration;
   const ids = [...voters, ...votersOutgoing, ...learners];
-  const frame = head(message, message.done, SNAPSHOT_HEAD_BYTES + 4 * ids.length);
+  const spans = encodeTermSpans(message.termSpans);
+  const frame = head(message, message.done, SNAPSHOT_HEAD_BYTES + 4 * ids.length + spans.length);
   writeU48(frame, 24, message.lastIncludedIndex);
   writeU48(frame, 30, message.lastIncludedTerm);
   writeU48(frame, 36, message.offset);
@@ -168,11 +169,13 @@ function encodeInstallSnapshot(message: InstallSnapshot, chunks: Uint8Array[]): 
   writeU16(frame, 50, votersOutgoing.length);
   writeU16(frame, 52, learners.length);
   writeU32(frame, 54, message.data.length);
+  writeU16(frame, 58, message.termSpans.length);
   let at = SNAPSHOT_HEAD_BYTES;
   for (const id of ids) {
     writeU32(frame, at, id);
     at += 4;
   }
+  frame.set(spans, at);
   const length = frame.length + message.data.length;
   seal(frame, length, message.data);
   chunks.push(frame);
@@ -182,11 +185,8 @@ function encodeInstallSnapshot(message: InstallSnapshot, chunks: Uint8Array[]): 
 
 function encodePlain(message: Exclude<Message, AppendEntries | InstallSnapshot | Propose>): Uint8Array {
   switch (message.type) {
-    case 'PreVote': {
-      const { hasLostMemory, lastLogIndex, lastLogTerm, lastLogChecksum } = message;
-      const checksum = lastLogChecksum === undefined ? [] : [lastLogChecksum];
-      return plain(message, hasLostMemory === true, [lastLogIndex, lastLogTerm, ...checksum]);
-    }
+    case 'PreVote':
+      return plain(message, message.hasLostMemory === true, [message.lastLogIndex, message.lastLogTerm]);
     case 'PreVoteResponse':
       return preVoteResponse(message);
     case 'RequestVote':

@@ -5,7 +5,7 @@
 //   8  u16  protocol version
 //  10  u16  length of the whole handshake in bytes
 //  12  u32  CRC-32 of the bytes 16 to the end
-//  16  u32  from
+//  16  u32  from, at this offset in every version
 //  20  u32  to; 0 when the sender does not know whom it will find
 //  24  u8   bytes of the cluster id
 //  25  u8   bytes of the authentication; 0 for none
@@ -21,7 +21,7 @@ import { crc32 } from '../bytes/crc32.ts';
 import { readU16, readU32, readU48, writeU16, writeU32, writeU48 } from '../bytes/little-endian.ts';
 
 /** Raised whenever nodes of the version before could not read what this one sends. */
-export const PEER_VERSION = 7;
+export const PEER_VERSION = 8;
 export const HANDSHAKE_HEAD_BYTES = 34;
 export const HANDSHAKE_BYTES_MAX = 1024;
 export const CLUSTER_ID_BYTES_MAX = 64;
@@ -98,8 +98,8 @@ export function encodeHandshake(handshake: Omit<Handshake, 'version'>): Uint8Arr
 export type HandshakeReading =
   | { status: 'whole'; handshake: Handshake; bytes: number }
   | { status: 'incomplete' }
-  /** `version`: the other side speaks another version of this protocol, so nothing else can be read. */
-  | { status: 'refused'; code: 'magic' | 'version' | 'corrupt'; message: string };
+  /** `version`: the other side uses another version of this protocol, so only the ID that it claims can be read. */
+  | { status: 'refused'; code: 'magic' | 'version' | 'corrupt'; message: string; from?: NodeId };
 
 function corrupt(message: string): HandshakeReading {
   return { status: 'refused', code: 'corrupt', message };
@@ -119,8 +119,11 @@ export function readHandshake(bytes: Uint8Array): HandshakeReading {
   if (bytes.length < 12) return { status: 'incomplete' };
   const version = readU16(bytes, 8);
   if (version !== PEER_VERSION) {
-    const message = `unsupported peer protocol version ${version} (expected ${PEER_VERSION})`;
-    return { status: 'refused', code: 'version', message };
+    if (bytes.length < 20) return { status: 'incomplete' };
+    const from = readU32(bytes, 16);
+    const release = version < PEER_VERSION ? 'an older' : 'a newer';
+    const message = `node ${from} runs ${release} release, with peer protocol version ${version} instead of ${PEER_VERSION}. Stop all nodes, and start them with the same release`;
+    return { status: 'refused', code: 'version', message, from };
   }
   const length = readU16(bytes, 10);
   if (length < HANDSHAKE_HEAD_BYTES || length > HANDSHAKE_BYTES_MAX) {

@@ -4,10 +4,10 @@ import type { NodeId } from '../types.ts';
 export class Divergence {
   /** The last leader whose history differed from this node's, or 0. The node is fenced while it is set. */
   leaderId: NodeId;
-  /** The term in which that leader differed. 0 if its files may have changed since, so that it is compared again. */
-  term = 0;
-  /** The candidates whose whole log was a prefix of this fenced node's, since it last requested their pre-votes. */
-  readonly agreeingPeers = new Set<NodeId>();
+  /** The leaders that differed since the node was fenced, each with the term in which it did. */
+  readonly differingTerms = new Map<NodeId, number>();
+  /** The tick of the last message from one of those leaders in that term. */
+  heardAtTick = 0;
   /** The log is known to equal that of this leader of this term up to `index`. */
   #match = { leaderId: 0, term: 0, index: 0 };
 
@@ -17,6 +17,13 @@ export class Divergence {
 
   get isFenced(): boolean {
     return this.leaderId !== 0;
+  }
+
+  /** Lifts the fence. */
+  lift(): void {
+    if (!this.isFenced) return;
+    this.leaderId = 0;
+    this.differingTerms.clear();
   }
 
   /** Returns the index up to which the log is known to equal that of the leader. */
@@ -31,7 +38,6 @@ export class Divergence {
   /** Discards the result of the comparison with a peer that may have restarted with other files. */
   resetComparison(peer: NodeId): void {
     if (this.#match.leaderId === peer) this.#match.index = 0;
-    if (this.leaderId === peer) this.term = 0;
-    this.agreeingPeers.delete(peer);
+    this.differingTerms.delete(peer);
   }
 }

@@ -2,6 +2,8 @@ import type { CommittedMembers, NodeId } from '../types.ts';
 
 /** The recovery progress of a member that lost its data directory; see rejoin.ts. [E14] */
 export class Rejoin {
+  /** The leaders and candidates that have contacted this node. Its log may have lost the entries that added them. */
+  readonly contacts = new Set<NodeId>();
   /** The highest term that each other member has reported since this node started. */
   readonly termsHeard = new Map<NodeId, number>();
   /** The committed, durable membership that each other member has reported. */

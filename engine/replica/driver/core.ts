@@ -4,11 +4,13 @@ import type { ChangeHistory } from '../../kv/change-history.ts';
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
-import type { RaftStart } from '../../raft/core.ts';
+import { allocateEntry } from '../../protocol/operations/entry-frame.ts';
 import { entryBytes } from '../../raft/log.ts';
+import { lostIndexAt } from '../../raft/loss-entry.ts';
 import type { RaftOptions } from '../../raft/options.ts';
 import { Raft } from '../../raft/raft.ts';
 import type { Configuration, Entry } from '../../raft/types.ts';
+import { readMarker } from '../../storage/number-marker.ts';
 import type { Recovered } from '../../storage/types.ts';
 import { LogChecksums } from './log-checksums.ts';
 import { raftOptionsOf } from './raft-options.ts';
@@ -18,22 +20,25 @@ export interface CoreParts {
   clock: Clock;
   recovered: Recovered;
   keyspace: Keyspace;
-  /** The values of the directory's number markers. */
-  marked?: Pick<RaftStart, 'divergedFrom' | 'lostIndex'>;
+  /** The names of the files in the data directory, which include its number markers. */
+  fileNames: readonly string[];
   /** Options that differ from the usual ones. */
   bounds?: Partial<RaftOptions>;
 }
 
-export function createCore({ config, clock, recovered, keyspace, marked, bounds }: CoreParts): Raft {
+export function createCore({ config, clock, recovered, keyspace, fileNames, bounds }: CoreParts): Raft {
   const checksums = new LogChecksums(keyspace);
   const options: RaftOptions = {
     ...raftOptionsOf(config, clock, recovered.hasLostMemory),
     checksumAt: (log, index) => checksums.at(log, index),
+    compareCommitted: (log, leaderSpans) => checksums.compareCommitted(log, leaderSpans),
+    createEntry: allocateEntry,
     ...bounds,
   };
   const raft = new Raft(options, {
     ...recovered,
-    ...marked,
+    divergedFrom: readMarker(fileNames, 'diverged-from'),
+    lostIndex: Math.max(readMarker(fileNames, 'lost-through'), lostIndexAt(keyspace.revision)),
     configuration: withOwnAddress(recovered.configuration, config),
     refetchIndex: recovered.lastDurableIndexKnown,
   });

@@ -1,12 +1,9 @@
 // Computes the checksum of the commands up to any index of the log, whether or not they are applied. [L12]
+import { predictChecksum } from '../../kv/command-checksums.ts';
 import type { Keyspace } from '../../kv/keyspace.ts';
-import { crc32 } from '../../protocol/bytes/crc32.ts';
-import { DecodeError } from '../../protocol/bytes/decode-error.ts';
-import { decodeProposal, hasPlainOrSessionVersion } from '../../protocol/operations/command-codec.ts';
 import type { LogView } from '../../raft/log.ts';
-import { type Entry, EntryKind } from '../../raft/types.ts';
-
-const MARK = Uint8Array.of(0);
+import type { HistoryComparison } from '../../raft/options.ts';
+import { type Entry, EntryKind, type TermSpan } from '../../raft/types.ts';
 
 export class LogChecksums {
   readonly #keyspace: Keyspace;
@@ -30,26 +27,50 @@ export class LogChecksums {
     }
     while (known < index && checksum !== null) {
       const { kind, data } = log.entryAt(++known) as Entry;
-      if (kind === EntryKind.command) checksum = checksumAfter(checksum, data);
+      if (kind === EntryKind.command) checksum = predictChecksum(checksum, data);
     }
     this.#last = checksum === null ? null : { entry: log.entryAt(index) as Entry, checksum };
     return checksum;
   }
+
+  /**
+   * Compares the committed commands with a leader's history, whose entries may be compacted. Checksums are cumulative, so
+   * it is enough to compare the term of the last command, and the checksums that both sides know within that term.
+   */
+  compareCommitted(log: LogView, leaderSpans: readonly TermSpan[]): HistoryComparison {
+    const ownSpans = this.#keyspace.checksums.termSpans;
+    const ownSpan = ownSpans.at(-1);
+    if (ownSpan === undefined) return 'unknown';
+    const { index, term } = this.#lastUnappliedCommand(log) ?? {
+      index: ownSpan.lastIndex,
+      term: ownSpan.term,
+    };
+    // Every history continues the empty one.
+    if (index === 0) return 'same';
+    const leaderSpan = leaderSpans.findLast(({ firstIndex }) => firstIndex <= index);
+    if (leaderSpan === undefined) return 'unknown';
+    if (term !== 0 && leaderSpan.term !== 0 && term !== leaderSpan.term) return 'different';
+    const differs = [ownSpan.firstIndex, leaderSpan.firstIndex, index].some((at) => {
+      const own = this.at(log, at) ?? checksumInSpans(ownSpans, at);
+      return own !== null && own !== (checksumInSpans(leaderSpans, at) ?? own);
+    });
+    return differs ? 'different' : 'same';
+  }
+
+  #lastUnappliedCommand(log: LogView): Entry | null {
+    const appliedIndex = Math.max(this.#keyspace.lastApplied, log.firstIndex - 1);
+    for (let index = log.commitIndex; index > appliedIndex; index--) {
+      const entry = log.entryAt(index) as Entry;
+      if (entry.kind === EntryKind.command) return entry;
+    }
+    return null;
+  }
 }
 
-/**
- * Returns the checksum that `Keyspace.apply` computes for the command. Returns null for a legacy write with a client ID,
- * whose checksum depends on whether it is a duplicate.
- */
-function checksumAfter(before: number, data: Uint8Array): number | null {
-  const checksum = crc32(data, 0, data.length, before);
-  if (hasPlainOrSessionVersion(data)) return checksum;
-  try {
-    const { client, isLegacy = false } = decodeProposal(data);
-    if (client !== undefined && isLegacy) return null;
-    return client !== undefined || isLegacy ? crc32(MARK, 0, MARK.length, checksum) : checksum;
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    return checksum;
-  }
+/** Returns the checksum up to `index`, or null if the index is inside a span or before the first. */
+function checksumInSpans(spans: readonly TermSpan[], index: number): number | null {
+  const span = spans.findLast(({ firstIndex }) => firstIndex <= index);
+  if (span === undefined) return null;
+  if (index >= span.lastIndex) return span.lastChecksum;
+  return index === span.firstIndex ? span.firstChecksum : null;
 }

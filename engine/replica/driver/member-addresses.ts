@@ -18,6 +18,8 @@ const TOLD_ADDRESS_MS = 30_000;
 export class MemberAddresses {
   readonly #config: NodeConfig;
   readonly #configuration: () => Configuration;
+  /** See MembersRecord. */
+  readonly #addressesBeforeLoss: () => readonly MemberAddress[];
   /** Removed members, and when their connections are closed: until then they can be told of their removal. [M7] */
   readonly #leaving = new Map<NodeId, number>();
   /** Addresses that other members have told, while this node's log may be behind. */
@@ -26,7 +28,12 @@ export class MemberAddresses {
   readonly #unknownNodes = new Map<NodeId, number>();
   readonly #ignoredUntil = new Map<NodeId, number>();
 
-  constructor(config: NodeConfig, configuration: () => Configuration) {
+  constructor(
+    config: NodeConfig,
+    configuration: () => Configuration,
+    addressesBeforeLoss: () => readonly MemberAddress[],
+  ) {
+    this.#addressesBeforeLoss = addressesBeforeLoss;
     this.#config = config;
     this.#configuration = configuration;
   }
@@ -35,7 +42,8 @@ export class MemberAddresses {
   addressOf(id: NodeId): MemberAddress | null {
     const own = this.#config.peers.find((member) => member.id === id);
     const logged = this.#configuration().addresses?.find((member) => member.id === id);
-    return own ?? logged ?? this.#told.get(id)?.address ?? null;
+    const recorded = this.#addressesBeforeLoss().find((member) => member.id === id);
+    return own ?? logged ?? this.#told.get(id)?.address ?? recorded ?? null;
   }
 
   /** This node joins, and no configuration has told it yet who the members are. [M9] */
@@ -87,7 +95,7 @@ export class MemberAddresses {
     const configuration = this.#configuration();
     const { peers, nodeId } = this.#config;
     const known = this.isJoining ? peers.map((member) => member.id) : members(configuration);
-    const ids = new Set([...known, ...this.#told.keys()]);
+    const ids = new Set([...known, ...this.#told.keys(), ...this.#addressesBeforeLoss().map(({ id }) => id)]);
     const links: PeerAddress[] = [];
     for (const id of ids) {
       const address = id === nodeId ? null : this.addressOf(id);
@@ -99,7 +107,7 @@ export class MemberAddresses {
   /** Client addresses of the nodes that can be asked who the members are. */
   seeds(): string[] {
     const { peers, seeds, nodeId } = this.#config;
-    const ids = new Set([...peers.map((member) => member.id), ...members(this.#configuration())]);
+    const ids = new Set([...peers.map((member) => member.id), ...this.links().map(({ id }) => id)]);
     ids.delete(nodeId);
     return [...new Set([...seeds, ...[...ids].flatMap((id) => this.clientAddressOf(id) ?? [])])];
   }

@@ -3,6 +3,7 @@
 
 import type { Dial } from '../../platform/byte-stream.ts';
 import type { Clock } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/log.ts';
 import type { PeerTransport } from '../../platform/peers.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { Raft } from '../../raft/raft.ts';
@@ -11,12 +12,15 @@ import { MemberForwarder } from '../../server/json-lines/member-forwarder.ts';
 import { MemberRequests } from '../../server/json-lines/member-requests.ts';
 import { MemberAddresses } from './member-addresses.ts';
 import { MemberLookup } from './member-lookup.ts';
+import { MembersRecord, type MembersStorage } from './members-record.ts';
 
 export interface NodeMembersOptions {
   clock: Clock;
   dial: Dial;
   config: NodeConfig;
   raft: Raft;
+  log: Logger;
+  membersStorage: MembersStorage;
   wake(): void;
 }
 
@@ -26,12 +30,18 @@ export class NodeMembers {
   readonly #clock: Clock;
   readonly #forwarder: MemberForwarder;
   readonly #lookup: MemberLookup;
+  readonly #record: MembersRecord;
   #transport: PeerTransport | null = null;
 
-  constructor({ clock, dial, config, raft, wake }: NodeMembersOptions) {
+  constructor({ clock, dial, config, raft, log, membersStorage, wake }: NodeMembersOptions) {
     this.#clock = clock;
     const { requestTimeoutMs } = config;
-    this.addresses = new MemberAddresses(config, () => raft.configuration);
+    this.#record = new MembersRecord(raft, membersStorage, log);
+    this.addresses = new MemberAddresses(
+      config,
+      () => raft.configuration,
+      () => this.#record.addressesBeforeLoss,
+    );
     const isConnected = (id: NodeId) =>
       this.#transport?.status().some(({ peer, connected }) => peer === id && connected) ?? false;
     this.#forwarder = new MemberForwarder({
@@ -76,10 +86,12 @@ export class NodeMembers {
 
   /** Other members are in force, or more addresses are known. */
   follow(): void {
+    this.#record.update();
     if (this.#transport !== null) this.addresses.follow(this.#transport, this.#clock.now());
   }
 
   tick(now: number): void {
+    this.#record.update();
     this.requests.expire(now);
     if (this.#transport !== null) this.addresses.expire(now, this.#transport);
   }

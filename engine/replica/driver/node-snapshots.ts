@@ -85,6 +85,7 @@ export class NodeSnapshots {
       raft,
       snapshots,
       send,
+      termSpans: () => keyspace.checksums.termSpans,
       chunkBytes: options.sizes?.chunkBytes ?? CHUNK_BYTES,
       answerMs: ANSWER_MS,
       onFailed: (follower, error) =>

@@ -3,6 +3,7 @@
 
 import { KeyspaceRestorer } from '../../kv/keyspace-dump.ts';
 import type { KeyspaceState } from '../../kv/keyspace-state.ts';
+import { lostIndexAt } from '../../raft/loss-entry.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { InstallSnapshot, Message, NodeId } from '../../raft/types.ts';
 import type { SnapshotIntake } from '../../storage/snapshots/snapshot-intake.ts';
@@ -142,8 +143,13 @@ export class SnapshotReceiver {
       await reader.close();
     }
     const point = { index: snapshot.lastIncludedIndex, term: snapshot.lastIncludedTerm };
+    const installed = {
+      ...point,
+      configuration: snapshot.configuration,
+      lostIndex: lostIndexAt(state.revision),
+    };
     // No `await` from here to the call of restartAt: core, state and log must change together.
-    if (!raft.installSnapshot({ ...point, configuration: snapshot.configuration }, chunk.term)) return;
+    if (!raft.installSnapshot(installed, chunk.term)) return;
     restore(state);
     const restarted = store.restartAt(point);
     onInstalled({ index: point.index, sizeBytes: snapshot.sizeBytes, from: chunk.from });

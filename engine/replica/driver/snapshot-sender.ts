@@ -4,7 +4,7 @@
 
 import type { Clock } from '../../platform/clock.ts';
 import type { Raft } from '../../raft/raft.ts';
-import type { InstallSnapshotResponse, Message, NodeId } from '../../raft/types.ts';
+import type { InstallSnapshotResponse, Message, NodeId, TermSpan } from '../../raft/types.ts';
 import type { SnapshotOnDisk, SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
 
 export interface SnapshotSenderOptions {
@@ -12,6 +12,8 @@ export interface SnapshotSenderOptions {
   nodeId: NodeId;
   raft: Raft;
   snapshots: SnapshotStore;
+  /** See InstallSnapshot. */
+  termSpans: () => readonly TermSpan[];
   send: (messages: readonly Message[]) => void;
   /** The size of the first chunk. Later ones are up to `CHUNK_GROWTH_MAX` times as large. */
   chunkBytes: number;
@@ -216,6 +218,7 @@ export class SnapshotSender {
         data,
         done,
         totalBytes: snapshot.sizeBytes,
+        termSpans: this.#options.termSpans(),
       },
     ]);
   }

@@ -1,4 +1,5 @@
 // The small files that identify a node's data directory. Injected disk faults do not affect them.
+import type { Configuration } from '../../raft/types.ts';
 
 export interface NodeOwner {
   clusterId: string;
@@ -9,8 +10,8 @@ export interface NodeOwner {
   met?: readonly number[];
   /** As this node was told. Empty for one that joined. */
   founders: readonly number[];
-  /** Of a cluster that this node began alone: the voters that it last knew to be committed, once there were others. */
-  grownTo?: readonly number[];
+  /** The newest configuration that the intact log had, committed or not. Absent if it is unknown. [M11] */
+  members?: Configuration;
   /** How long the promises of its last run held that lease reads rest on; 0 without lease reads. [R6] */
   promiseMs: number;
   /** By how much the machine's clock was ahead of the cluster's time; absent where it never was. [K7] */

@@ -5,7 +5,7 @@ import type { DiskFault } from '../../protocol/control/faults.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { createFaultyFileSystem, type FaultyFileSystem } from '../../storage/files/faulty-file-system.ts';
 import { forgetLoss } from '../../storage/log/memory-mark.ts';
-import { writeMarker } from '../../storage/number-marker.ts';
+import { createMarkerWriter } from '../../storage/number-marker.ts';
 import { openStorage } from '../../storage/open-storage.ts';
 import type { SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
 import type { LogStore, LogStoreError, Recovered } from '../../storage/types.ts';
@@ -69,6 +69,7 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     reset: () => keyspace.reset(),
   });
   const stopWatch = directory.watchOpenFiles(options.onFileLost);
+  const writeFence = createMarkerWriter(fs, folder, 'diverged-from');
   let fenceSaved: Promise<unknown> = Promise.resolve();
   return {
     store: log,
@@ -76,7 +77,7 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     recovered,
     forgetLoss: () => void forgetLoss(fs, folder),
     saveFence: (leaderId) => {
-      const saved = fenceSaved.then(() => writeMarker(fs, folder, 'diverged-from', leaderId));
+      const saved = writeFence(leaderId);
       fenceSaved = Promise.allSettled([saved]);
       return saved;
     },

@@ -14,7 +14,6 @@ import type { NodeEvent, NodeStatus, OutsideClient } from '../../protocol/contro
 import { members } from '../../raft/quorum.ts';
 import type { Raft } from '../../raft/raft.ts';
 import { EntryKind, type NodeId } from '../../raft/types.ts';
-import { readMarker } from '../../storage/number-marker.ts';
 import type { LogStoreError } from '../../storage/types.ts';
 import { createCore } from '../driver/core.ts';
 import { KillPointDetector } from '../driver/kill-point-detector.ts';
@@ -22,7 +21,7 @@ import { configurationOf } from '../driver/raft-options.ts';
 import { Replica } from '../replica.ts';
 import type { HoldMessages, StepMode } from '../steps/step-mode.ts';
 import { ClusterOrigin } from './cluster-origin.ts';
-import { claimFolder, clockNoteOf, firstVoters, noteGrowth, outlastPromises } from './folder-owner.ts';
+import { claimFolder, clockNoteOf, firstVoters, membersStorageOf, outlastPromises } from './folder-owner.ts';
 import { type NodeDisk, openNodeDisk } from './node-disk.ts';
 import type { ClientListener, LostFile, NodePlatform } from './node-platform.ts';
 import { type NodeVariant, PRODUCTION_VARIANT } from './node-variant.ts';
@@ -137,9 +136,14 @@ export class RunningNode {
         (decision) => this.#replica?.steps.observeDecision(decision),
       ),
     };
-    const raft = createCore({ config, clock, recovered, keyspace, marked: this.#readMarkers(), bounds });
+    const raft = createCore({ config, clock, recovered, keyspace, fileNames: markers.fileNames(), bounds });
     this.#raft = raft;
-    claimFolder(markers, config, isTold ? raft.configuration : null);
+    claimFolder(
+      markers,
+      config,
+      isTold ? raft.configuration : null,
+      raft.isRefetching ? undefined : raft.configuration,
+    );
     this.#origin = new ClusterOrigin({
       nodeId: config.nodeId,
       markers,
@@ -159,6 +163,7 @@ export class RunningNode {
       log: host.log,
       raft,
       forgetLoss: () => disk.forgetLoss(),
+      membersStorage: membersStorageOf(markers),
       saveFence: (leaderId) => this.#saveFence(leaderId),
       dial: platform.dial,
       serveHttp: platform.serveHttp({
@@ -168,10 +173,6 @@ export class RunningNode {
       }),
       advancesTime: variant.advancesTime,
       events: (events) => {
-        for (const { event } of events) {
-          if (event.type === 'configurationChanged' && event.committed)
-            noteGrowth(markers, event.configuration.voters, host.log);
-        }
         if (!this.#hasFailed) host.events(events);
       },
       onActive: () => host.onActive?.(),
@@ -179,11 +180,6 @@ export class RunningNode {
     });
     raiseDiverged = (message) => this.#replica.record({ type: 'alarmRaised', alarm: 'diverged', message });
     if (host.hold !== undefined) this.steps.enter(host.hold);
-  }
-
-  #readMarkers(): { divergedFrom: NodeId; lostIndex: number } {
-    const names = this.#platform.markers.fileNames();
-    return { divergedFrom: readMarker(names, 'diverged-from'), lostIndex: readMarker(names, 'lost-through') };
   }
 
   /** A failure is safe, because a restarted node compares its history again before it serves a default read. [L12] */

@@ -14,6 +14,7 @@ import type { WriteAcceptedEvent } from '../../protocol/control/node-status.ts';
 import type { CommandResult } from '../../protocol/operations/command.ts';
 import { discardEntry, FramedEntry } from '../../protocol/operations/entry-frame.ts';
 import { entryBytes } from '../../raft/log.ts';
+import { lostIndexOf } from '../../raft/loss-entry.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { ProposedState, ReadState } from '../../raft/ready.ts';
 import { type Entry, EntryKind } from '../../raft/types.ts';
@@ -231,7 +232,7 @@ export class RequestQueue {
       // The translated entries are not kept: if they are refused now, they are translated anew later.
       const isReady = batch.isStamped && time.datesAhead === 0;
       const result = isClogged ? null : raft.propose(isReady ? entries : time.admit(entries));
-      // Too much is uncommitted, or leadership is being handed over. Both end soon, so the writes wait. [L7] [E10]
+      // Too much is uncommitted, a transfer is in progress or lost indexes are skipped, so the writes wait. [L7] [E10] [W18]
       if (!result?.accepted) {
         // The time that they were encoded with is over when they are proposed. [K8]
         for (const waiting of this.#pending) waiting.isStamped = false;
@@ -306,6 +307,8 @@ export class RequestQueue {
         // A few bytes of an entry can mean work on many MiB, so only the clock tells.
         if (now() >= until) break;
       } else {
+        const lostIndex = lostIndexOf(entry);
+        if (lostIndex > 0) keyspace.applyLoss(lostIndex);
         raft.appliedUpTo(index);
         counters.entriesAppliedTotal++;
       }

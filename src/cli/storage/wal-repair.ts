@@ -1,11 +1,14 @@
 // wal repair: removes an interrupted write from the end of a log. Removes acknowledged entries only when the user names them.
 import type { Command } from 'commander';
-import { readSurvivor, soleMemberConfiguration } from '../../../engine/node/disk/survivor.ts';
+import { readSurvivor } from '../../../engine/node/disk/survivor.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
-import { joinPath } from '../../../engine/storage/files/file-system.ts';
-import { type Repair, repairLog } from '../../../engine/storage/log/log-repair.ts';
-import { repairClusterLogs } from '../../../engine/storage/repair-cluster-logs.ts';
+import { type Repair as LogRepair, repairLog } from '../../../engine/storage/log/log-repair.ts';
+import {
+  acceptLoss,
+  type SurvivingMembership,
+  survivingMembership,
+} from '../../../engine/storage/repair/accept-loss.ts';
 import type { RecoveryVerdict } from '../../../engine/storage/types.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode } from '../common/exit-code.ts';
@@ -26,6 +29,16 @@ interface RepairFlags {
   json?: true;
 }
 
+type Repair =
+  | (LogRepair & { membership?: SurvivingMembership })
+  /** Nothing was changed, because the missing entries may have changed the members. [M11] */
+  | {
+      outcome: 'membershipLost';
+      verdicts: RecoveryVerdict[];
+      lost: HalfOpenRange;
+      membership: SurvivingMembership;
+    };
+
 export function addWalRepair(wal: Command): void {
   wal
     .command('repair')
@@ -42,7 +55,8 @@ export function addWalRepair(wal: Command): void {
       `
 Most damage needs no repair: when you start a damaged node, it fetches the lost entries from the leader and then votes
 again. Accept a loss only if no other node has the entries. Without --accept-loss-of, this command only truncates a torn
-tail; if acknowledged entries are missing, it prints their range and changes nothing.
+tail; if acknowledged entries are missing, it prints their range and changes nothing. It never accepts the loss of a
+membership change; use "quorumlab recover" in that case.
 Copy the data directory before you accept a loss. Do not put that copy back after the node has run again.
 New revisions start above the lost ones. Restart the clients after a loss, because they may have seen the lost writes.
 
@@ -52,7 +66,7 @@ Examples:
 
 Exit codes:
   0  the log was repaired or needed no repair
-  1  nothing was changed, because acknowledged entries would be lost or the node's vote history is lost
+  1  nothing was changed, because acknowledged entries would be lost, or the node's votes or members are lost
   2  the directory does not exist, contains no log, or is in use
   3  a disk read or write failed`,
     )
@@ -60,11 +74,12 @@ Exit codes:
       const repair = await withNodeFolder(folder, (held) => carryOut(held, flags.acceptLossOf));
       if (flags.json) printJson(asJson(folder, repair));
       else for (const line of asLines(folder, repair, flags.acceptLossOf)) printLine(line);
-      if (['refused', 'memoryLost'].includes(repair.outcome)) process.exitCode = CliExitCode.negative;
+      if (['refused', 'memoryLost', 'membershipLost'].includes(repair.outcome))
+        process.exitCode = CliExitCode.negative;
     });
 }
 
-/** The first call tells which acknowledged entries would be lost. The second removes them, if they are those accepted. */
+/** Finds the acknowledged entries that are missing, and discards them if they are exactly the accepted ones. */
 async function carryOut(folder: NodeFolder, accepted: HalfOpenRange | undefined): Promise<Repair> {
   requireLog(folder);
   const { fs, path, lock, names } = folder;
@@ -79,20 +94,14 @@ async function carryOut(folder: NodeFolder, accepted: HalfOpenRange | undefined)
     return [{ kind: 'snapshotCorrupt', file: name, offsetBytes: problem.offsetBytes, lostBytes: 0, message }];
   });
   if (careful.outcome === 'sound' && damaged.length > 0) return { outcome: 'harmless', verdicts: damaged };
-  if (careful.outcome !== 'refused' || accepted === undefined) return careful;
-  if (accepted.from !== careful.lost.from || accepted.to !== careful.lost.to) return careful;
-  const alone = soleMemberConfiguration(await readSurvivor(fs, path));
-  if (alone !== null) {
-    await repairClusterLogs([{ fs, folder: path }], PROCESS_CLOCK, alone);
-    return { ...careful, outcome: 'repaired' };
-  }
-  // A new history would outvote a member that still has the entries, so the node only truncates its log.
-  const repaired = await repairLog({ ...of, loseAcknowledged: true });
-  // The next start would go by the damaged snapshots as well, and fetch what they held before it votes. [W8]
-  for (const name of damagedNames(names, snapshots))
-    await fs.rename(joinPath(path, name), joinPath(path, `${name}.given-up`));
-  await fs.syncFolder(path);
-  return repaired;
+  if (careful.outcome !== 'refused') return careful;
+  const survivor = await readSurvivor(fs, path);
+  const membership = survivingMembership(survivor, survivor.owner);
+  const isAccepted = accepted?.from === careful.lost.from && accepted.to === careful.lost.to;
+  if (isAccepted && (await acceptLoss(of, survivor, survivor.owner)))
+    return { ...careful, outcome: 'repaired', membership };
+  const mayAccept = membership === 'sole' || membership === 'kept';
+  return { ...careful, outcome: mayAccept ? 'refused' : 'membershipLost', membership };
 }
 
 function asJson(folder: string, repair: Repair): object {
@@ -137,23 +146,36 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
       'In a single-node cluster, run "quorumlab recover" instead.',
     ];
   }
-  const { lost } = repair;
+  const { lost, membership } = repair;
+  const missing = `Entries ${indexRange(lost)} may have been acknowledged by this node and are missing.`;
+  const unchanged = [`${folder}: ${pc.red('not repaired')}, nothing was changed`, ...said, missing];
+  if (repair.outcome === 'membershipLost') {
+    return [
+      ...unchanged,
+      membership === 'lost'
+        ? 'They changed the membership. Without them, this node would count majorities among the wrong members.'
+        : 'They may have changed the membership, and node.json does not record the members.',
+      'Start the node without a repair: it fetches the entries from the leader before it votes. If no leader can be elected,',
+      'stop all nodes and merge their directories with "quorumlab recover".',
+    ];
+  }
+  const warning = membership === 'sole' ? [] : [pc.yellow(NO_MORE_THAN_NEEDED)];
   if (repair.outcome === 'refused') {
     const range = indexRange(lost);
     const differs =
       accepted === undefined
         ? []
         : [`You accepted the loss of ${indexRange(accepted)}, but the missing entries are ${range}.`];
-    return [
-      `${folder}: ${pc.red('not repaired')}, nothing was changed`,
-      ...said,
-      `Entries ${range} may have been acknowledged by this node and are missing.`,
-      ...differs,
-      'Start the node without a repair: it fetches these entries from the leader before it votes. Accept the loss only if',
-      'no other node has them, or if no leader can be elected without this node:',
-      `  ${repairCommand(folder, lost)}`,
-      pc.yellow(NO_MORE_THAN_NEEDED),
-    ];
+    const advice =
+      membership === 'sole'
+        ? [
+            'This node is the only member, so it cannot fetch them. To continue without them, copy the directory and run:',
+          ]
+        : [
+            'Start the node without a repair: it fetches these entries from the leader before it votes. Accept the loss only if',
+            'no other node has them, or if no leader can be elected without this node:',
+          ];
+    return [...unchanged, ...differs, ...advice, `  ${repairCommand(folder, lost)}`, ...warning];
   }
   const lines = [`${folder}: ${pc.green('repaired')}`, ...said];
   if (lost.to > lost.from) {
@@ -161,7 +183,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
       pc.yellow(
         `Entries ${indexRange(lost)} were discarded. This node will vote without them, and new revisions start above ${lost.to - 1}.`,
       ),
-      pc.yellow(NO_MORE_THAN_NEEDED),
+      ...warning,
     );
   }
   return lines;

@@ -1,11 +1,14 @@
 // wal verify: tells what the node would find in its folder at its next start. Changes nothing.
 import type { Command } from 'commander';
+import { readSurvivor } from '../../../engine/node/disk/survivor.ts';
+import { shellWord } from '../../../engine/protocol/bytes/shell-word.ts';
 import {
   type InspectedRecord,
   inspectLog,
   type LogVerification,
   verifyLog,
 } from '../../../engine/storage/log/log-inspect.ts';
+import { survivingMembership } from '../../../engine/storage/repair/accept-loss.ts';
 import type { RecoveryVerdict } from '../../../engine/storage/types.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode } from '../common/exit-code.ts';
@@ -39,6 +42,8 @@ interface Verification {
   verdict: 'sound' | 'tornTail' | 'damaged';
   /** Entries that are missing although they may have been acknowledged. `to` is the first index after them. */
   missing: { from: number; to: number } | null;
+  /** Whether the node needs data that it has lost, but is the only member. */
+  isStranded: boolean;
 }
 
 export function addWalVerify(wal: Command): void {
@@ -53,7 +58,7 @@ export function addWalVerify(wal: Command): void {
 This command runs the checks that a node runs at startup. A torn tail is a last write that lacks its end or some
 sectors, as after a crash. The node truncates it at its next start. Any other invalid record is damage, even a flipped
 bit in the last write: unless a snapshot covers it, the node keeps the entries before it, and does not vote until it has
-fetched the rest from the leader.
+fetched the rest from the leader. A cluster of one needs "quorumlab wal repair" instead.
 
 Examples:
   quorumlab wal verify data/n1
@@ -86,7 +91,10 @@ async function verify(folder: NodeFolder): Promise<Verification> {
     snapshots.some(({ problem }) => problem !== null);
   const verdict = isDamaged ? 'damaged' : log.verdicts.length > 0 ? 'tornTail' : 'sound';
   const missing = isMissing ? { from: log.lastIndex + 1, to: log.lastDurableIndexKnown + 1 } : null;
-  return { log, findings, snapshots, verdict, missing };
+  const hasLoss = isMissing || log.verdicts.some(({ kind }) => kind === 'memoryLost');
+  const survivor = hasLoss ? await readSurvivor(folder.fs, folder.path) : null;
+  const isStranded = survivor !== null && survivingMembership(survivor, survivor.owner) === 'sole';
+  return { log, findings, snapshots, verdict, missing, isStranded };
 }
 
 /** Finds the damaged record for each verdict: the first one in the same file at or after its offset. */
@@ -135,7 +143,7 @@ function asJson(folder: string, { log, findings, snapshots, verdict, missing }: 
 }
 
 function asLines(folder: string, verification: Verification): string[] {
-  const { log, findings, snapshots, verdict, missing } = verification;
+  const { log, findings, snapshots, verdict } = verification;
   const { currentTerm, votedFor, commitIndex } = log.hardState;
   const count = log.lastIndex - log.firstIndex + 1;
   const entries = count <= 0 ? 'no entries' : `entries ${log.firstIndex} to ${log.lastIndex}`;
@@ -156,14 +164,29 @@ function asLines(folder: string, verification: Verification): string[] {
       '',
       `The node truncates the torn tail at its next start. To truncate it now, run: ${repairCommand(folder)}`,
     );
-  if (missing !== null) {
-    lines.push(
+  return [...lines, ...adviceOnLoss(folder, verification)];
+}
+
+function adviceOnLoss(folder: string, { log, missing, isStranded }: Verification): string[] {
+  if (isStranded && log.verdicts.some(({ kind }) => kind === 'memoryLost')) {
+    return [
       '',
-      `Entries ${indexRange(missing)} may have been acknowledged by this node and are missing. Start the node without`,
-      'a repair: it fetches them from the leader before it votes.',
-    );
+      'This node is the only member, so it cannot catch up. To create a new cluster from the remaining data, run:',
+      `  quorumlab recover ${shellWord(folder, process.platform === 'win32')} --to NEW_DIR`,
+    ];
   }
-  return lines;
+  if (missing === null) return [];
+  const advice = isStranded
+    ? [
+        'This node is the only member, so it cannot fetch them. To continue without them, copy the directory and run:',
+        `  ${repairCommand(folder, missing)}`,
+      ]
+    : ['Start the node without a repair: it fetches them from the leader before it votes.'];
+  return [
+    '',
+    `Entries ${indexRange(missing)} may have been acknowledged by this node and are missing.`,
+    ...advice,
+  ];
 }
 
 function headline(verdict: Verification['verdict']): string {

@@ -2,6 +2,8 @@
 // calls may overtake each other, and fails or hangs when the disk does.
 
 import type { Random } from '../../../engine/platform/random.ts';
+import type { Configuration } from '../../../engine/raft/types.ts';
+import type { MembersStorage } from '../../../engine/replica/driver/members-record.ts';
 import {
   type Done,
   type FileHandle,
@@ -31,6 +33,18 @@ export class SimulatedDisk {
   hungUntil = 0;
   /** The next write or sync fails. */
   isFailing = false;
+  /** The record that a real node keeps in node.json. [M11] */
+  members: Configuration | null = null;
+  readonly membersStorage: MembersStorage = {
+    read: () => this.members,
+    write: (configuration) => {
+      this.members = configuration;
+    },
+  };
+
+  get fileNames(): string[] {
+    return this.files.paths().map((path) => path.slice(path.lastIndexOf('/') + 1));
+  }
 }
 
 export interface FilesOptions {

@@ -12,13 +12,12 @@ export function clientAddressOf(id: NodeId): string {
 /** A tick of the plan is 10 ms. */
 const HEARTBEAT_MS = 50;
 
-export function configOf(plan: SimulationPlan, nodeId: NodeId): NodeConfig {
-  const founders = Array.from({ length: plan.nodes }, (_, at) => at + 1);
+export function configOf(plan: SimulationPlan, nodeId: NodeId, peerIds: readonly NodeId[]): NodeConfig {
   const [minTicks, maxTicks] = plan.raft.electionTimeoutTicks;
   const member = (id: NodeId) => ({ id, client: clientAddressOf(id), peer: `n${id}:7100` });
   const config = parseNodeConfig({
     ...{ clusterId: 'simulation', nodeId, dataDir: FOLDER, client: { port: 0 }, peer: { port: 0 } },
-    peers: [...new Set([...founders, nodeId])].map(member),
+    peers: [...new Set([...peerIds, nodeId])].map(member),
     electionTimeoutMs: [Math.max(2 * HEARTBEAT_MS, minTicks * 10), maxTicks * 10],
     heartbeatIntervalMs: HEARTBEAT_MS,
     leaderPatienceMs: plan.raft.leaderPatienceTicks * 10,

@@ -5,10 +5,8 @@ import { Keyspace, type KeyspaceOptions } from '../../../engine/kv/keyspace.ts';
 import { OPERATION_LIMITS } from '../../../engine/kv/operation-limits.ts';
 import { SILENT_LOG } from '../../../engine/platform/log.ts';
 import type { PeerTransport } from '../../../engine/platform/peers.ts';
-import type { ProcessFacts } from '../../../engine/platform/process-facts.ts';
 import type { Random } from '../../../engine/platform/random.ts';
 import type { DiskFault } from '../../../engine/protocol/control/faults.ts';
-import type { NodeConfig } from '../../../engine/protocol/control/node-config.ts';
 import type { Alarm, NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { members } from '../../../engine/raft/quorum.ts';
 import type { Raft } from '../../../engine/raft/raft.ts';
@@ -21,6 +19,7 @@ import {
   type FaultyFileSystem,
 } from '../../../engine/storage/files/faulty-file-system.ts';
 import { forgetLoss } from '../../../engine/storage/log/memory-mark.ts';
+import { createMarkerWriter } from '../../../engine/storage/number-marker.ts';
 import { openStorage } from '../../../engine/storage/open-storage.ts';
 import type { SnapshotStore } from '../../../engine/storage/snapshots/snapshot-store.ts';
 import { type LogBatch, LogStoreError } from '../../../engine/storage/types.ts';
@@ -29,9 +28,10 @@ import { SimulatedProcess } from '../../sandbox/memory/process.ts';
 import type { SimulatedStream } from '../../sandbox/memory/stream.ts';
 import { TIME_PER_MS, type World } from '../../sandbox/memory/world.ts';
 import { type NodeView, Violation } from './checkers/checker.ts';
-import type { CheckerSet } from './checkers/checker-set.ts';
+import type { NodeCheckers } from './checkers/checker-set.ts';
 import { SimulatedDisk, SimulatedFiles } from './files.ts';
 import { clientAddressOf, configOf, FOLDER } from './node-settings.ts';
+import { createTransport, FACTS, NO_CORE } from './node-stubs.ts';
 import { observe, sumOf } from './observer.ts';
 import type { SimulationPlan } from './plan.ts';
 import { ShadowLog } from './shadow-log.ts';
@@ -41,7 +41,7 @@ import { DeferralDetector } from './storage-coverage.ts';
 export interface NodeWorld extends World {
   readonly send: (message: Message) => void;
   readonly dial: (address: string, node: SimulatedNode) => SimulatedStream;
-  readonly checkers: CheckerSet;
+  readonly checkers: NodeCheckers;
   /** Runs a check. A Violation ends the simulation. */
   readonly runCheck: (check: () => void) => void;
   readonly count: (what: string) => void;
@@ -50,6 +50,8 @@ export interface NodeWorld extends World {
   readonly told: (events: readonly NodeEvent[]) => void;
   /** The node has created the file of a snapshot. */
   readonly snapshotBegun: (node: SimulatedNode) => void;
+  /** The node has raised the `diverged` alarm. May throw a Violation. */
+  readonly diverged: (node: SimulatedNode) => void;
   /** The node has just gone down. */
   readonly died: (node: SimulatedNode, how: Death) => void;
 }
@@ -67,17 +69,6 @@ export interface NodeOptions {
 
 const SAMPLE_INTERVAL_MS = 50;
 const NOTHING_SAVED: HardState = { currentTerm: 0, votedFor: 0, commitIndex: 0 };
-const FACTS: ProcessFacts = {
-  ...{ pid: 1, platform: 'simulated', nodeVersion: '', allowsDebug: false },
-  block: () => {},
-  residentBytes: () => 0,
-  memory: () => ({ heapUsedBytes: 0, heapTotalBytes: 0, outsideBytes: 0 }),
-  cpuSeconds: () => ({ user: 0, system: 0 }),
-};
-/** Stands for the core while the node is down. */
-const NO_CORE = {
-  ...{ role: 'follower', leaderId: 0, currentTerm: 0, commitIndex: 0, lastApplied: 0, isRefetching: false },
-} as unknown as Raft;
 
 export class SimulatedNode implements NodeView {
   readonly id: NodeId;
@@ -104,10 +95,11 @@ export class SimulatedNode implements NodeView {
   hasLostMemory = false;
   /** Its disk was damaged since the last start. The next start will tell how much is lost. */
   isSuspect = false;
+  /** The members in its settings. */
+  peerIds: readonly NodeId[];
+  isJoining: boolean;
   readonly #world: NodeWorld;
   readonly #random: Random;
-  readonly #config: NodeConfig;
-  #isJoining: boolean;
   /** It has been a member before. Its next start is told so. */
   #wasMember = false;
   /** Its folder was emptied since it was last open. */
@@ -133,10 +125,10 @@ export class SimulatedNode implements NodeView {
     this.#random = random;
     this.id = id;
     this.isDeployed = id <= plan.nodes;
-    this.#isJoining = !this.isDeployed;
+    this.isJoining = !this.isDeployed;
     this.clock = { timePerMs, aheadMs: clockAheadMs, errorMs: 0 };
     this.keyspace = new Keyspace(this.#keyspaceOptions);
-    this.#config = configOf(plan, id);
+    this.peerIds = Array.from({ length: plan.nodes }, (_, at) => at + 1);
     this.#process = new SimulatedProcess(world, random, plan.turnTimeMax);
     this.#process.end();
   }
@@ -200,7 +192,11 @@ export class SimulatedNode implements NodeView {
     this.#faulty = plan.faults.has('injected') ? this.#injectable(disk, clock) : null;
     const files = this.#faulty ?? disk;
     const keyspace = new Keyspace(this.#keyspaceOptions);
-    const config = { ...this.#config, wasMember: this.#wasMember, join: this.#isJoining };
+    const config = {
+      ...configOf(plan, this.id, this.peerIds),
+      wasMember: this.#wasMember,
+      join: this.isJoining,
+    };
     const startedAt = clock.now();
     const { log, snapshots, recovered } = await openStorage({
       ...{ fs: files, folder: FOLDER, wasMember: config.wasMember, clock },
@@ -211,7 +207,14 @@ export class SimulatedNode implements NodeView {
       load: async (_snapshot, reader) => keyspace.restore(await readKeyspace(reader)),
       reset: () => keyspace.reset(),
     });
-    const raft = createCore({ config, clock, recovered, keyspace, bounds: plan.raft });
+    const raft = createCore({
+      config,
+      clock,
+      recovered,
+      keyspace,
+      fileNames: this.disk.fileNames,
+      bounds: plan.raft,
+    });
     this.keyspace = keyspace;
     this.#snapshots = snapshots;
     this.#takeRecovered(recovered);
@@ -237,6 +240,8 @@ export class SimulatedNode implements NodeView {
       // Simulated clients never pause for a whole second.
       idleAfterMs: 40,
       forgetLoss: () => void forgetLoss(files, FOLDER),
+      saveFence: createMarkerWriter(files, FOLDER, 'diverged-from'),
+      membersStorage: this.disk.membersStorage,
       dial: (address) => this.#hold(this.#world.dial(address, this)),
       serveHttp: (stream) => stream.destroy(),
       events: (events) => this.#tell(events),
@@ -312,11 +317,7 @@ export class SimulatedNode implements NodeView {
         this.#world.send(message);
       }
     };
-    return {
-      ...{ address: '', send, sendNow: send, flush: () => {}, setLinkFaults: () => {} },
-      ...{ status: () => [], addPeer: () => {}, removePeer: () => {}, close: async () => {} },
-      counters: () => ({ handshakesRefusedTotal: 0, malformedTotal: 0, unaddressedTotal: 0 }),
-    };
+    return createTransport(send);
   }
 
   #diskFailed(process: SimulatedProcess): void {
@@ -337,11 +338,7 @@ export class SimulatedNode implements NodeView {
 
   #alarmRaised(alarm: Alarm): void {
     this.#world.count(`alarm: ${alarm}`);
-    // Simulated disks keep what they have synced, and nobody puts back old files.
-    this.#world.runCheck(() => {
-      if (alarm === 'diverged')
-        throw new Violation('histories', 'L12', `n${this.id} differs from its leader`);
-    });
+    if (alarm === 'diverged') this.#world.runCheck(() => this.#world.diverged(this));
   }
 
   die(how: Death): void {
@@ -371,6 +368,7 @@ export class SimulatedNode implements NodeView {
   wipe({ leavesSnapshots = false }: { leavesSnapshots?: boolean } = {}): void {
     const { files } = this.disk;
     this.disk.files = new SimulatedDisk().files;
+    this.disk.members = null;
     for (const path of leavesSnapshots ? files.paths() : []) {
       if (path.endsWith('.snap')) this.disk.files.plant(path, files.contentOf(path) as Uint8Array);
     }
@@ -389,7 +387,7 @@ export class SimulatedNode implements NodeView {
     this.isDeployed = false;
     this.life += 1;
     if (this.isRunning) this.#end(true);
-    this.#isJoining = true;
+    this.isJoining = true;
     this.#wasMember = false;
     this.wipe();
     this.isSuspect = false;

@@ -13,12 +13,12 @@ import type { SnapshotStore } from '../../../engine/storage/snapshots/snapshot-s
 import type { LogBatch, LogStore } from '../../../engine/storage/types.ts';
 import { countOutcome, proposalOf } from './applied-outcome.ts';
 import type { NodeView } from './checkers/checker.ts';
-import type { CheckerSet } from './checkers/checker-set.ts';
+import type { NodeCheckers } from './checkers/checker-set.ts';
 import { sumOfState } from './checkers/final-state.ts';
 
 export interface ObserverOptions {
   node: NodeView;
-  checkers: CheckerSet;
+  checkers: NodeCheckers;
   raft: Raft;
   keyspace: Keyspace;
   snapshots: SnapshotStore;

@@ -11,7 +11,9 @@ import { type ClusterView, Violation } from './checkers/checker.ts';
 import { CheckerSet } from './checkers/checker-set.ts';
 import { CounterChecker } from './checkers/counters.ts';
 import { checkLinearizable, checkStatesEqual } from './checkers/final-state.ts';
+import { Connections } from './connections.ts';
 import { Convergence } from './convergence.ts';
+import { type FoundViolation, violationOf } from './found-violation.ts';
 import { HistoryRecorder } from './history.ts';
 import { MembersOperator } from './members-operator.ts';
 import { Nemesis } from './nemesis.ts';
@@ -39,14 +41,6 @@ export interface SimulationOptions {
 /** Resolves when all code that waited for resolved promises has run, as `process.nextTick` and `setImmediate` do. */
 export type Settle = () => Promise<void>;
 
-export interface FoundViolation {
-  checker: string;
-  rule: string;
-  message: string;
-  step: number;
-  tick: number;
-}
-
 export interface SimulationResult {
   plan: SimulationPlan;
   /** Null when no rule was broken. */
@@ -69,12 +63,12 @@ export interface SimulationResult {
 /** Simulated time of a millisecond of one node, in hundredths: the quickest clock is a sixth faster than the slowest. */
 const LEASE_TIMES = [930, 1090] as const;
 
-export function simulate(
+export async function simulate(
   plan: SimulationPlan,
   settle: Settle,
   options: SimulationOptions = {},
 ): Promise<SimulationResult> {
-  return new Simulation(plan, settle, options).run();
+  return await new Simulation(plan, settle, options).run();
 }
 
 class Simulation implements ClusterView {
@@ -86,6 +80,7 @@ class Simulation implements ClusterView {
   readonly #random: Random;
   readonly #queue = new EventQueue();
   readonly #network: Network;
+  readonly #connections: Connections;
   readonly #nemesis: Nemesis;
   readonly #checkers: CheckerSet;
   readonly #history = new HistoryRecorder(() => this.#time);
@@ -122,7 +117,7 @@ class Simulation implements ClusterView {
         now: this.#now,
         schedule: this.#schedule,
         linkTime: plan.linkTime,
-        deliver: (message) => this.#nodeOf(message.to).receive(message),
+        deliver: (message) => this.#connections.nodeOf(message.to).receive(message),
         count: this.#count,
         told: options.tape && ((...message) => this.#tape?.message(...message)),
       },
@@ -131,6 +126,7 @@ class Simulation implements ClusterView {
     this.nodes = this.#createNodes(random);
     this.#tape = tapeOf(options.tape, { seed: plan.seed, now: this.#now, nodes: this.nodes });
     const world = { now: this.#now, schedule: this.#schedule, nodes: this.nodes, network: this.#network };
+    this.#connections = new Connections({ ...world, count: this.#count }, this.#random);
     this.#operator = new MembersOperator(
       {
         ...world,
@@ -146,8 +142,8 @@ class Simulation implements ClusterView {
     this.#nemesis = new Nemesis(
       {
         ...world,
-        disconnect: (a, b) => this.#disconnect(a, b),
-        reconnect: (a, b) => this.#reconnect(a, b),
+        disconnect: (a, b) => this.#connections.disconnect(a, b),
+        reconnect: (a, b) => this.#connections.reconnect(a, b),
         happened: (kind, node, detail) => this.#faultHappened(kind, node, detail),
         changeMembers: () => this.#operator.change(),
         mayDamage: (node) => this.#operator.mayDamage(node),
@@ -193,6 +189,10 @@ class Simulation implements ClusterView {
       happened: (node, event) => this.#eventHappened(node, event),
       told: (events) => this.#tape?.events(events),
       snapshotBegun: (node) => this.#nemesis.fullDisks.snapshotBegun(node),
+      // Simulated disks keep what they have synced, and only the procedures restore old files.
+      diverged: ({ id }) => {
+        throw new Violation('histories', 'L12', `n${id} differs from its leader`);
+      },
       died: (node, how) => this.#nodeDied(node, how),
     };
     return Array.from({ length: nodes + spares }, (_, at) => {
@@ -218,7 +218,7 @@ class Simulation implements ClusterView {
       while (!this.#convergence.isReached()) await this.#step();
       isUndecided = !this.#checkEnd();
     } catch (error) {
-      violation = this.#violationOf(error);
+      violation = violationOf(error, this.#steps, this.#time);
       this.#trace(0, 'VIOLATION', `${violation.checker} [${violation.rule}]: ${violation.message}`);
       this.#tape?.violation(`${violation.checker} [${violation.rule}]: ${violation.message}`);
     }
@@ -237,18 +237,6 @@ class Simulation implements ClusterView {
       rules: this.#rules,
       counts: this.#counts,
     };
-  }
-
-  #violationOf(error: unknown): FoundViolation {
-    const at = { step: this.#steps, tick: Math.round(this.#time / TIME_PER_TICK) };
-    if (error instanceof Violation) {
-      const { checker, rule, message } = error;
-      return { checker, rule, message, ...at };
-    }
-    // An assertion of the core, or a fault of the simulator itself: the first line of the stack says where.
-    const where = error instanceof Error ? (error.stack?.split('\n')[1]?.trim() ?? '') : '';
-    const message = error instanceof Error ? `${error.message} (${where})` : String(error);
-    return { checker: 'assertion', rule: '', message, ...at };
   }
 
   async #step(): Promise<void> {
@@ -306,28 +294,17 @@ class Simulation implements ClusterView {
 
   // --- nodes and links
 
-  #nodeOf(id: NodeId): SimulatedNode {
-    const node = this.nodes[id - 1];
-    if (node === undefined) throw new RangeError(`no node ${id}`);
-    return node;
-  }
-
   #start(node: SimulatedNode): void {
     this.#nemesis.beforeStart(node);
     node.start();
     this.#trace(node.id, 'starts', describeLoss(node));
-    for (const other of this.nodes) if (other !== node && other.isUp) this.#reconnect(node.id, other.id);
+    this.#connections.nodeStarted(node);
   }
 
   #nodeDied(node: SimulatedNode, how: Death): void {
     this.#trace(node.id, 'dies', how);
     if (how === 'ioError') this.#count('died of an I/O error');
-    for (const other of this.nodes) {
-      if (other === node) continue;
-      this.#network.breakConnection(node.id, other.id);
-      // A process that dies takes its connections down; a machine without power says nothing.
-      if (other.isUp && this.#random.chance(how === 'crash' ? 0.2 : 0.8)) this.#tellLost(other, node.id);
-    }
+    this.#connections.nodeStopped(node, how);
     const { life } = node;
     const downTicks = this.#isHealing ? 5 : this.#random.pick([2, 20, 60, 200]);
     this.#schedule(1 + this.#random.below(downTicks * TIME_PER_TICK), 'restart', () => {
@@ -336,44 +313,10 @@ class Simulation implements ClusterView {
   }
 
   #retire(node: SimulatedNode): void {
-    for (const other of this.nodes) {
-      if (other === node) continue;
-      this.#network.breakConnection(node.id, other.id);
-      if (other.isUp) this.#tellLost(other, node.id);
-    }
+    this.#connections.nodeStopped(node, null);
     this.#network.forget(node.id);
     node.retire();
     this.#trace(node.id, 'retires', '');
-  }
-
-  #disconnect(a: NodeId, b: NodeId): void {
-    this.#network.breakConnection(a, b);
-    this.#tellLost(this.#nodeOf(a), b);
-    this.#tellLost(this.#nodeOf(b), a);
-  }
-
-  #tellLost(node: SimulatedNode, peer: NodeId): void {
-    const { life } = node;
-    this.#schedule(1 + this.#random.below(3 * TIME_PER_TICK), 'notice', () => {
-      if (node.life !== life) return;
-      this.#count('peer lost');
-      node.lost(peer);
-    });
-  }
-
-  /** The two sides notice at different times that they are connected. */
-  #reconnect(a: NodeId, b: NodeId): void {
-    for (const [node, peer] of [
-      [this.#nodeOf(a), b],
-      [this.#nodeOf(b), a],
-    ] as const) {
-      const { life } = node;
-      this.#schedule(1 + this.#random.below(5 * TIME_PER_TICK), 'notice', () => {
-        if (node.life !== life || !this.#network.passes(a, b) || !this.#network.passes(b, a)) return;
-        this.#count('peer connected');
-        node.connected(peer);
-      });
-    }
   }
 
   #send(message: Message): void {
@@ -396,7 +339,7 @@ class Simulation implements ClusterView {
         this.#schedule(1 + this.#random.below(5 * TIME_PER_TICK), 'restart', () => {
           if (!node.isRunning && node.isDeployed) this.#start(node);
         });
-      for (const other of this.nodes) if (node.id < other.id) this.#reconnect(node.id, other.id);
+      for (const other of this.nodes) if (node.id < other.id) this.#connections.reconnect(node.id, other.id);
     }
     this.#workload.finish({ isQuiet: this.#plan.isQuietHealing });
   }
@@ -436,12 +379,12 @@ class Simulation implements ClusterView {
     this.#preVoteRetries.observe(node, event);
     if (event.type === 'leaderElected') {
       this.#elections += 1;
-      const leader = this.#nodeOf(node);
+      const leader = this.#connections.nodeOf(node);
       if (leader.raft.currentTerm === event.term) this.#checkers.elected(leader, event.votes);
       this.#nemesis.leaderElected(leader);
     }
     this.#nemesis.fullDisks.eventHappened(event);
-    if (event.type === 'logTruncated') this.#nemesis.logTruncated(this.#nodeOf(node));
+    if (event.type === 'logTruncated') this.#nemesis.logTruncated(this.#connections.nodeOf(node));
     if (this.#options.trace !== undefined) this.#trace(node, event.type, describe(event));
   }
 

@@ -60,7 +60,7 @@ it('[L12] the checksum differs from that of release 1de9600c from the first entr
   });
   const agrees = [1, 2].map((index) => {
     keyspace.apply(index, 1, data);
-    previousRelease.add(index, data, 0, data.length);
+    previousRelease.add(index, 1, data, 0, data.length);
     return keyspace.checksums.latest === previousRelease.latest;
   });
   expect(agrees).toEqual([true, false]);

@@ -16,7 +16,7 @@ it('[L12] returns the checksum of all commands up to any index since the snapsho
     let last = { index: snapshotIndex, checksum: 7 };
     for (const [gap, data] of added) {
       last = { index: last.index + gap, checksum: crc32(Buffer.from(data), last.checksum) };
-      checksums.add(last.index, data, 0, data.length);
+      checksums.add(last.index, 1, data, 0, data.length);
       known.push(last);
     }
     checksums.compact(compacted);

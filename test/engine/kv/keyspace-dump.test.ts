@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Keyspace } from '../../../engine/kv/keyspace.ts';
@@ -38,7 +39,7 @@ describe('dump and restore', () => {
   const block = (type: string, content: string) =>
     `${Buffer.from([content.length / 2, 0, 0, 0]).toString('hex')}${type}${content}`;
 
-  it('golden: version 6 is written, version 4 is read, and version 3 stays without a checksum', () => {
+  it('golden: version 7 is written, versions 6 and 4 are read, and version 3 stays without a checksum', () => {
     const expiry = { type: 'after', ms: 5 } as const;
     const key = { key: 'a', value: '1', kind: 1 } as const;
     const time = 0x0102_0304_0506;
@@ -62,7 +63,14 @@ describe('dump and restore', () => {
       '02' + '090000000000' + '08' + '020000000000' + '010000000000' + '01' + '00' + '020000000000';
     const rest = block('02', keys) + block('03', session + reply) + block('04', '');
     const noClients = '0000000000000000';
-    const golden = block('01', `514c4b4559530d0a06${counts}${noClients}01675870dc000000000000`) + rest;
+    const header = (version) =>
+      block('01', `514c4b4559530d0a${version}${counts}${noClients}01675870dc000000000000`);
+    const withSpans = (spans) => header('07') + rest.replace(/0000000004$/, `${block('07', spans)}$&`);
+    const lastCommand = '030000000000' + '675870dc';
+    const firstChecksum = Buffer.alloc(4);
+    firstChecksum.writeUInt32LE(crc32(encodeProposal(opening).data));
+    const firstCommand = `010000000000${firstChecksum.toString('hex')}`;
+    const golden = withSpans(`${'00'.repeat(26)}010000000000${firstCommand}${lastCommand}`);
     const bytes = bytesOf(keyspaceOf([opening, ending, set('b', '2')]));
     expect(Buffer.from(bytes).toString('hex')).toBe(golden);
     expect(restored(bytes).get('a')).toMatchObject({ expiresAt: 0x0102_0304_050b });
@@ -70,7 +78,10 @@ describe('dump and restore', () => {
       block('01', `514c4b4559530d0a04${counts}675870dc000000000000`) + rest,
       'hex',
     );
-    expect(Buffer.from(bytesOf(restored(previous))).toString('hex')).toBe(golden);
+    for (const earlier of [previous, Buffer.from(header('06') + rest, 'hex')]) {
+      const rewritten = Buffer.from(bytesOf(restored(earlier))).toString('hex');
+      expect(rewritten).toBe(withSpans(`000000000000${lastCommand}${lastCommand}`));
+    }
     const older = Buffer.from(block('01', `514c4b4559530d0a03${counts}`) + rest, 'hex');
     expect(restored(older).checksums.latest).toBeNull();
     expect(restored(bytesOf(restored(older))).checksums.latest).toBeNull();

@@ -1,6 +1,7 @@
 // A node whose committed history is not its leader's.
 import { describe, expect, test } from 'vitest';
 import { ALL_EXTENSIONS } from '../../../engine/raft/extensions.ts';
+import { DEFAULT_RAFT_OPTIONS } from '../../../engine/raft/options.ts';
 import { entry, ofType, SingleNode } from './single-node.ts';
 
 const leader = { from: 2, term: 2 } as const;
@@ -80,31 +81,40 @@ describe('[L12] a node that has diverged', () => {
     }
   });
 
-  test.each([true, false])('is elected only by other fenced nodes (pre-vote: %s)', (preVote) => {
-    const raft = { extensions: { ...ALL_EXTENSIONS, preVote } };
-    const node = comparing({ divergedFrom: 2, raft });
-    const [request] = node.tick(100).filter(({ to }) => to === 3);
-    expect([request.type, node.raft.currentTerm]).toEqual(['PreVote', 1]);
-    expect(comparing({ nodeId: 3 }).say(request)).toEqual([]);
-    expect(comparing({ nodeId: 3, divergedFrom: 2 }).say(request)).toMatchObject([{ voteGranted: true }]);
+  test.each([true, false])(
+    'campaigns after any other node would, with a pre-vote (pre-vote: %s)',
+    (preVote) => {
+      const raft = { extensions: { ...ALL_EXTENSIONS, preVote } };
+      const node = comparing({ divergedFrom: 2, raft });
+      expect(node.tick(DEFAULT_RAFT_OPTIONS.electionTimeoutTicks[1])).toEqual([]);
+      const [request] = node.tick(100).filter(({ to }) => to === 3);
+      expect([request.type, node.raft.currentTerm]).toEqual(['PreVote', 1]);
+      expect(comparing({ nodeId: 3 }).say(request)).toMatchObject([{ voteGranted: true }]);
+    },
+  );
+
+  test('does not campaign as the only voter', () => {
+    const node = comparing({ voters: [1], divergedFrom: 2 });
+    node.tick(1000);
+    expect([node.raft.role, node.raft.hasDiverged]).toEqual(['follower', true]);
   });
 
   test.each([
-    ['the same history', {}, [{ voteGranted: true }]],
-    ['another checksum', { raft: { checksumAt: () => 1 } }, []],
-    ['no checksum', { raft: { checksumAt: () => null } }, []],
-    ['another term', { logTerms: [1, 1, 2] }, []],
-  ])('with the longest log is elected by a leaderless node only if they agree: %s', (_, start, responses) => {
-    const fenced = comparing({ divergedFrom: 2, logTerms: [1, 1, 1, 2], hardState: { currentTerm: 2 } });
-    const behind = comparing({ nodeId: 3, logTerms: [1, 1, 1], hardState: { currentTerm: 2 }, ...start });
-    const requestOf = (node, peer) => {
-      node.raft.campaign();
-      return node.settle().find(({ to }) => to === peer);
-    };
-    expect(fenced.say(requestOf(behind, 1))).toMatchObject([{ voteGranted: false }]);
-    expect(behind.say(requestOf(fenced, 3))).toMatchObject(responses);
-    // The other node's log may have changed before the next round.
-    expect(behind.say(requestOf(fenced, 3))).toEqual([]);
+    ['it has reconnected', (node) => node.raft.peerConnected(2)],
+    ['no leader was elected for a long time', (node) => node.tick(1000)],
+  ])('votes for that leader again when %s', (_, wait) => {
+    const node = diverged();
+    wait(node);
+    const responses = node.say({ type: 'PreVote', from: 2, term: 3, lastLogIndex: 9, lastLogTerm: 2 });
+    expect(ofType(responses, 'PreVoteResponse')).toMatchObject([{ voteGranted: true }]);
+  });
+
+  test('withholds its vote from every leader that differed', () => {
+    const node = diverged();
+    node.say({ ...heartbeat, from: 3, term: 3 });
+    node.raft.divergeFrom(3);
+    const request = { type: 'PreVote', term: 4, lastLogIndex: 9, lastLogTerm: 3 };
+    expect([2, 3].flatMap((from) => node.say({ ...request, from }))).toEqual([]);
   });
 
   test('lifts its fence as a leader when a majority has acknowledged its history', () => {
@@ -129,12 +139,6 @@ describe('[L12] a node that has diverged', () => {
     expect(node.raft.divergedFrom).toBe(3);
     node.say({ ...probe, from: 3 });
     expect([node.raft.divergedFrom, node.raft.hasLeader]).toEqual([0, true]);
-  });
-
-  test('does not let a snapshot replace its history', () => {
-    const node = comparing({ divergedFrom: 3 });
-    node.say({ type: 'InstallSnapshot', ...leader, lastIncludedIndex: 9, lastIncludedTerm: 2 });
-    expect([node.raft.divergedFrom, node.history.flatMap((each) => each.snapshotChunks)]).toEqual([2, []]);
   });
 });
 
@@ -196,6 +200,27 @@ describe('[L12] the comparison with a leader', () => {
     },
   );
 
+  test.each([
+    ['same', 0, 0],
+    ['same', 3, 0],
+    ['different', 0, 2],
+    ['unknown', 0, 0],
+    ['unknown', 3, 2],
+  ])('a snapshot whose history is %s changes the fence from %i to %i', (comparison, divergedFrom, fence) => {
+    const node = comparing({ divergedFrom, raft: { compareCommitted: () => comparison } });
+    node.say({ type: 'InstallSnapshot', ...leader, lastIncludedIndex: 9, lastIncludedTerm: 2 });
+    expect(node.raft.divergedFrom).toBe(fence);
+    expect(node.history.flatMap((each) => each.snapshotChunks)).toHaveLength(fence === 0 ? 1 : 0);
+  });
+
+  test('also happens between two leaders of one term', () => {
+    const node = comparing({ voters: [1] });
+    node.tick(100);
+    expect([node.raft.role, node.raft.currentTerm]).toEqual(['leader', 2]);
+    node.say({ ...probe, prevLogIndex: 5, prevLogTerm: 1, entries: [] });
+    expect([node.raft.role, node.raft.divergedFrom]).toEqual(['follower', 2]);
+  });
+
   test('precedes the first read of a follower', () => {
     const node = comparing();
     node.raft.readIndex(7);
@@ -203,16 +228,5 @@ describe('[L12] the comparison with a leader', () => {
     node.raft.readIndex(8);
     expect(node.settle()).toEqual([]);
     expect(ofType(node.say(probe), 'ReadIndex')).toHaveLength(1);
-  });
-});
-
-describe('[W18] after an accepted loss of entries', () => {
-  test('the candidate that the node elects fills the lost indexes with no-ops', () => {
-    const [candidate, voter] = [comparing(), comparing({ nodeId: 2, lostIndex: 9 })];
-    candidate.raft.campaign();
-    candidate.settle();
-    const [request] = candidate.say({ type: 'PreVoteResponse', from: 2, term: 2, voteGranted: true });
-    candidate.say(voter.say(request)[0]);
-    expect(candidate.raft.propose([entry(0, 0)])).toMatchObject({ firstIndex: 10 });
   });
 });

@@ -18,7 +18,10 @@ import { SessionOnce } from './session-once.ts';
 
 type Method = Exclude<keyof Checker, 'name'>;
 
-export class CheckerSet {
+/** The calls that a simulated node makes. */
+export type NodeCheckers = Required<Omit<Checker, 'name' | 'elected' | 'decided' | 'writeAcknowledged'>>;
+
+export class CheckerSet implements NodeCheckers {
   readonly commitment: Commitment;
   readonly configurations: KnownConfigurations;
   readonly changes = new Changes();

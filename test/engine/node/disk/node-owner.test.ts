@@ -28,3 +28,13 @@ test('one from before there were checksums is read', () => {
   writeFileSync(path, JSON.stringify(OWNER));
   expect(readNodeOwner(folder)).toEqual(OWNER);
 });
+
+test.each([
+  [{ founders: [1] }, [1]],
+  [{ founders: [1], grownTo: [1, 2] }, [1, 2]],
+  [{ founders: [1, 2, 3] }, undefined],
+  [{ founders: [1], members: null }, undefined],
+])('[M11] the voters of %j are %j', (stored, voters) => {
+  writeFileSync(path, JSON.stringify({ ...OWNER, ...stored }));
+  expect(readNodeOwner(folder).members?.voters).toEqual(voters);
+});

@@ -113,6 +113,14 @@ const installSnapshot: fc.Arbitrary<Message> = fc
     configuration: fc.record({ voters: ids, votersOutgoing: ids, learners: ids }),
     data: fc.uint8Array({ maxLength: 400 }),
     done: flag,
+    termSpans: fc.array(
+      fc.record({
+        ...numbers('term', 'firstIndex', 'lastIndex'),
+        firstChecksum: fc.nat(),
+        lastChecksum: fc.nat(),
+      }),
+      { maxLength: 3 },
+    ),
     from: nodeId,
     to: nodeId,
     term: u48,

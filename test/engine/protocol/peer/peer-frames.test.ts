@@ -113,8 +113,6 @@ function append(prevLogIndex: number, terms: readonly number[], term = 9): Appen
 
 describe('peer frames', () => {
   it.each([
-    { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 4, lastLogTerm: 2, isFenced: true },
-    { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 4, lastLogTerm: 2, lastLogChecksum: 0 },
     { type: 'ReadIndex', from: 1, to: 2, term: 3, requestId: 7, wantsLastIndex: true },
     { type: 'RequestVoteResponse', from: 1, to: 2, term: 3, voteGranted: true, lostIndex: 9 },
     ...[null, 0, 0xffff_ffff].map((prevLogChecksum) => ({ ...append(4, []), prevLogChecksum })),
@@ -122,7 +120,7 @@ describe('peer frames', () => {
     expect(greeted().push(encode(message))).toMatchObject([message]);
   });
 
-  it('golden: version 7 on the wire', () => {
+  it('golden: version 8 on the wire', () => {
     const head = '01000000' + '02000000' + '030000000000';
     const asked = { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 0, lastLogTerm: 0 } as const;
     const committed = {
@@ -177,9 +175,11 @@ describe('peer frames', () => {
           data: new Uint8Array([0xab, 0xcd]),
           done: true,
           totalBytes: 8,
+          termSpans: [{ term: 1, firstIndex: 2, firstChecksum: 3, lastIndex: 4, lastChecksum: 5 }],
         },
-        `${'48000000' + '09' + '01'}${head}${'040000000000' + '050000000000' + '060000000000' + '080000000000'}` +
-          `${'0200' + '0000' + '0100' + '02000000' + '01000000' + '02000000' + '03000000' + 'abcd'}`,
+        `${'64000000' + '09' + '01'}${head}${'040000000000' + '050000000000' + '060000000000' + '080000000000'}` +
+          `${'0200' + '0000' + '0100' + '02000000' + '0100' + '01000000' + '02000000' + '03000000'}` +
+          `${'010000000000' + '020000000000' + '03000000' + '040000000000' + '05000000' + 'abcd'}`,
       ],
     ];
     for (const [value, golden] of cases) {
@@ -332,9 +332,9 @@ describe('peer frames', () => {
 });
 
 describe('the handshake', () => {
-  it('golden: version 7', () => {
+  it('golden: version 8', () => {
     const bytes = encodeHandshake(HELLO);
-    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a07002600');
+    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a08002600');
     expect(Buffer.from(bytes.subarray(16)).toString('hex')).toBe(
       '01000000' + '02000000' + '04' + '00' + '0000' + '060504030201' + '64656d6f',
     );
@@ -355,7 +355,7 @@ describe('the handshake', () => {
       const bytes = encodeHandshake(fields);
       expect(bytes.length).toBeLessThanOrEqual(HANDSHAKE_BYTES_MAX);
       const reading = readHandshake(Uint8Array.from([...bytes, 1, 2, 3]));
-      expect(reading).toEqual({ status: 'whole', bytes: bytes.length, handshake: { ...fields, version: 7 } });
+      expect(reading).toEqual({ status: 'whole', bytes: bytes.length, handshake: { ...fields, version: 8 } });
       for (let length = 0; length < bytes.length; length++) {
         expect(readHandshake(bytes.subarray(0, length)).status).toBe('incomplete');
       }
@@ -378,7 +378,9 @@ describe('the handshake', () => {
     );
     const later = Uint8Array.from(encodeHandshake(HELLO));
     later[8] = 9;
-    expect(() => new PeerDecoder().push(later)).toThrow(expect.objectContaining({ code: 'version' }));
+    expect(() => new PeerDecoder().push(later)).toThrow(
+      expect.objectContaining({ code: 'version', from: 1 }),
+    );
   });
 
   it('every flipped bit behind the version is refused or awaited', () => {

@@ -55,6 +55,7 @@ async function sendOver({ chunkMs, isLost = () => false }: Link) {
         Promise.resolve(new Uint8Array(Math.min(bytesMax, SNAPSHOT.sizeBytes - offset))),
     } as unknown as SnapshotStore,
     send,
+    termSpans: () => [],
     chunkBytes: CHUNK_BYTES,
     answerMs: 1000,
     onSent: (transfer) => void completed.push(transfer),

@@ -58,6 +58,7 @@ function watch(single: SingleNode, disk: { noSpace: boolean; syncInFlightMs: num
     alarms,
     log: { info: () => {}, warn: (_fields, message) => warnings.push(message) },
     onMemoryRestored: null,
+    knowsPeers: () => true,
   });
   return { watchdog, alarms, keyspace, warnings };
 }

@@ -1,5 +1,7 @@
-// The revisions that follow `wal repair --accept-loss-of`, on nodes in this process. [W18]
+// The revisions and the members that follow `wal repair --accept-loss-of`, on nodes in this process. [W18] [M11]
+import { once } from 'node:events';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { startCluster, stopWithoutTransfer } from '../../../engine/node/in-process-cluster.ts';
@@ -7,11 +9,15 @@ import { ask } from '../../../integration/cluster/raw-connection.ts';
 import { runHere } from '../../../integration/cluster/run-here.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 
-async function damageAndRepair(dataDir: string): Promise<void> {
+async function damage(dataDir: string): Promise<void> {
   const [segment] = (await readdir(dataDir)).filter((name) => name.startsWith('segment-')).sort();
   const bytes = await readFile(join(dataDir, segment));
   bytes[bytes.indexOf('damaged')] ^= 1;
   await writeFile(join(dataDir, segment), bytes);
+}
+
+async function damageAndRepair(dataDir: string): Promise<void> {
+  await damage(dataDir);
   const [, range] = /--accept-loss-of (\S+)/.exec((await runHere(['wal', 'repair', dataDir])).stdout);
   expect(await runHere(['wal', 'repair', dataDir, '--accept-loss-of', range])).toMatchObject({ code: 0 });
 }
@@ -46,8 +52,44 @@ test.each([
   expect((await send({ command: 'set', key: 'page', value: 'new' })).revision).toBeGreaterThan(revision);
 });
 
-test('a watch that resumes after the lost writes of a single node fails with COMPACTED', async () => {
-  const { revision, send } = await loseWrites(1, [1], [1]);
+test.each([
+  ['a single node', 1, [1]],
+  ['a repaired majority', 3, [1, 2]],
+])('a watch that resumes after the lost writes of %s fails with COMPACTED', async (_, size, repaired) => {
+  const { revision, send } = await loseWrites(size, repaired, repaired);
+  await send({ command: 'get', key: 'page' });
   const reply = await send({ command: 'watch', key: 'page', from_revision: revision + 1 });
   expect(JSON.stringify(reply)).toContain('COMPACTED');
+});
+
+/** Returns the damaged directory of a stopped cluster of one, which has run `requests` after the damaged write. */
+async function damagedSingleNode(requests: object[]): Promise<string> {
+  const cluster = await startCluster(1);
+  onTestFinished(() => cluster.close());
+  const { node } = await cluster.elected();
+  for (const request of [{ command: 'set', key: 'page', value: 'damaged' }, ...requests])
+    expect(await ask(node.config.client, request)).toMatchObject({ status: 'ok' });
+  await stopWithoutTransfer(node);
+  await damage(node.config.dataDir);
+  return node.config.dataDir;
+}
+
+test('wal verify prints a repair command that works for a cluster of one', async () => {
+  const { stdout } = await runHere(['wal', 'verify', await damagedSingleNode([])]);
+  const [, command] = /quorumlab (wal repair .*)/.exec(stdout);
+  expect(await runHere(command.split(' '))).toMatchObject({ code: 0 });
+});
+
+test('[M11] the loss of a membership change is not accepted', async () => {
+  const learner = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  onTestFinished(() => void learner.close());
+  await once(learner, 'listening');
+  const address = `127.0.0.1:${learner.address().port}`;
+  const dataDir = await damagedSingleNode([
+    { command: 'member_add', node_id: 2, client_address: address, peer_address: address },
+  ]);
+  const { lost, outcome } = JSON.parse((await runHere(['wal', 'repair', dataDir, '--json'])).stdout);
+  expect(outcome).toBe('membershipLost');
+  const { code, stdout } = await runHere(['wal', 'repair', dataDir, '--accept-loss-of', lost]);
+  expect([code, stdout]).toEqual([1, expect.stringContaining('"quorumlab recover"')]);
 });
