@@ -25,6 +25,8 @@ export interface IncomingGate {
   onRefused(reason: string, address: string): void;
   /** Counts a failure that shows only after the TLS handshake. */
   readonly onTlsFailure: (cause: TlsCause) => void;
+  /** The other side claims to be `peer`, and uses another version of the protocol. The connection is closed. */
+  onOtherVersion(connection: IncomingConnection, peer: NodeId, reason: string): void;
   /** The bytes cannot be read, and the connection is closed. */
   onMalformed(connection: IncomingConnection, reason: string): void;
 }
@@ -126,6 +128,12 @@ export class IncomingConnection {
     try {
       messages = this.#decoder.push(bytes);
     } catch (error) {
+      if (error instanceof PeerFrameError && error.code === 'version') {
+        this.#gate.onOtherVersion(this, error.from, error.message);
+        // The reply lets the other side report this node's version.
+        this.#refuse(error.from, error.message);
+        return;
+      }
       // Another error is a bug in the decoder, which must not end the node either.
       const reason = error instanceof PeerFrameError ? error.message : `decoder failed: ${error}`;
       this.#gate.onMalformed(this, reason);

@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { lookup } from '../../client/dns-lookup.ts';
 import { classifyTlsError, describeTlsFailure } from '../../client/tls/tls-failure.ts';
 import type { PeerAddress } from '../../platform/peers.ts';
-import { PeerDecoder } from '../../protocol/peer/decoder.ts';
+import { PeerDecoder, PeerFrameError } from '../../protocol/peer/decoder.ts';
 import { encodeMessage } from '../../protocol/peer/frames.ts';
 import { type Handshake, REFUSAL_REMOVED } from '../../protocol/peer/handshake.ts';
 import type { Message } from '../../raft/types.ts';
@@ -191,7 +191,8 @@ export class OutgoingConnection {
         return;
       }
     } catch (error) {
-      this.#fail(error instanceof Error ? error.message : String(error), false);
+      if (error instanceof PeerFrameError && error.code === 'version') this.#failHandshake(error.message);
+      else this.#fail(error instanceof Error ? error.message : String(error), false);
       return;
     }
     const { handshake } = this.#decoder;

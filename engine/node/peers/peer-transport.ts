@@ -240,6 +240,11 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
     return REFUSAL_REMOVED;
   }
 
+  onOtherVersion(connection: IncomingConnection, peer: NodeId, reason: string): void {
+    this.#links.get(peer)?.incomingRefused(reason);
+    this.onRefused(reason, connection.remoteAddress);
+  }
+
   onMalformed(connection: IncomingConnection, reason: string): void {
     this.#malformedTotal++;
     this.#refusalLog.write(

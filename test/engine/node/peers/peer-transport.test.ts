@@ -266,6 +266,18 @@ describe('strangers', () => {
     expect(two.listener.connected).toEqual([]);
   });
 
+  test('another protocol version is reported as the cause of the link that is down', async () => {
+    const [one, two] = await openPeers(2);
+    await two.transport.close();
+    await waitUntil('the disconnection', () => !isConnected(one, 2));
+    const older = Uint8Array.from(handshake(2, 1));
+    older[8] = 7;
+    (await dial(one)).write(older);
+    const cause = 'node 2 runs an older release, with peer protocol version 7';
+    await waitUntilPasses(() => expect(linkOf(one, 2).handshakeError).toContain(cause));
+    expect(one.log.lines.join()).toContain(`rejected a peer connection: ${cause}`);
+  });
+
   test('an address where another node answers is refused', async () => {
     const [one, two] = await openPeers(2);
     const three = await openPeer(3, { peers: [{ ...two.address, id: 1 }] });
