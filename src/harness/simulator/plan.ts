@@ -56,9 +56,20 @@ export function isFaultKind(name: string): name is FaultKind {
  * whose ends were replaced lose entries to flipped bits. `lag`: followers fall behind what logs still hold. `members`: who
  * belongs to the cluster changes all the time, while leaders fail and links are cut. `disk`: snapshots are deferred,
  * segments are sparse, and disks fill up during snapshots and elections. `paper`: the seed's own plan with Figure 2's
- * replication, as in a sandbox; no seed draws it.
+ * replication, as in a sandbox; no seed draws it. `operator`: a short first run, and then always the operator's procedures;
+ * no seed draws it either, but one in four has the procedures.
  */
-export const THEMES = ['mixed', 'churn', 'stale', 'rot', 'lag', 'members', 'disk', 'paper'] as const;
+export const THEMES = [
+  'mixed',
+  'churn',
+  'stale',
+  'rot',
+  'lag',
+  'members',
+  'disk',
+  'paper',
+  'operator',
+] as const;
 export type Theme = (typeof THEMES)[number];
 
 type CoreOptions = Omit<
@@ -71,6 +82,10 @@ type CoreOptions = Omit<
   | 'leaseClock'
   | 'random'
 >;
+
+/** See procedures/operator.ts. */
+const PROCEDURES = ['wal repair', 'recover', 'lost segments', 'old copy', 'old copy'] as const;
+export type Procedure = (typeof PROCEDURES)[number];
 
 export interface SimulationPlan {
   seed: number;
@@ -101,6 +116,8 @@ export interface SimulationPlan {
   clients: ClientPlan;
   snapshots: SnapshotPlan;
   limits: LimitsPlan;
+  /** What the operator does to a second cluster after the run, in order. */
+  procedures: readonly Procedure[];
 }
 
 export interface SnapshotPlan {
@@ -194,12 +211,18 @@ export function drawPlan(seed: number, overrides: PlanOverrides = {}): Simulatio
     // Keys that end are written to the log.
     hasExpiringKeys: !isQuietHealing && random.fork('time').chance(0.7),
     nodes: overrides.nodes ?? (growsFromOne ? 1 : nodes),
-    steps: overrides.steps ?? steps,
+    steps: overrides.steps ?? (overrides.theme === 'operator' ? 0 : steps),
+    procedures: drawProcedures(random.fork('procedures'), overrides.theme),
     faults,
     linkTime: [Math.ceil(linkMax / 5), linkMax],
     syncTime: [Math.ceil(syncMax / 5), syncMax],
     clients: { ...drawn.clients, count: overrides.clients ?? drawn.clients.count },
   };
+}
+
+function drawProcedures(random: Random, theme: Theme | undefined): Procedure[] {
+  const hasProcedures = theme === undefined ? random.chance(1 / 4) : theme === 'operator';
+  return hasProcedures ? [random.pick(PROCEDURES), random.pick(PROCEDURES)] : [];
 }
 
 /** Turns off all four extensions of replication in half of the seeds, and a random subset in the others. */

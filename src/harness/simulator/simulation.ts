@@ -1,5 +1,6 @@
 // A whole cluster with its clients and its faults on one thread. One seed decides everything: the same plan gives
 // the same run, event by event. First a phase in which anything goes wrong, then one in which all must heal.
+// Some plans then run the operator's procedures on a second cluster; see procedures/operator.ts.
 
 import { Random } from '../../../engine/platform/random.ts';
 import { readByteString } from '../../../engine/protocol/bytes/byte-string.ts';
@@ -22,6 +23,7 @@ import { type Death, type NodeWorld, SimulatedNode } from './node.ts';
 import { clientAddressOf } from './node-settings.ts';
 import { CLOCK_BEGIN, CLOCK_SPREAD, type FaultKind, type SimulationPlan, TIME_PER_TICK } from './plan.ts';
 import { PreVoteRetries } from './pre-vote-retries.ts';
+import { runProcedures } from './procedures/operator.ts';
 import { rulesOfMessage, rulesOfObservation } from './rule-coverage.ts';
 import { type SimulationTape, tapeOf } from './tape.ts';
 import { describe, describeLoss, traceHeader, traceLine } from './trace.ts';
@@ -68,7 +70,15 @@ export async function simulate(
   settle: Settle,
   options: SimulationOptions = {},
 ): Promise<SimulationResult> {
-  return await new Simulation(plan, settle, options).run();
+  const result = await new Simulation(plan, settle, options).run();
+  if (result.violation !== null || plan.procedures.length === 0) return result;
+  const { violation, steps, counts } = await runProcedures(plan, settle, options.trace);
+  return {
+    ...result,
+    violation,
+    steps: result.steps + steps,
+    counts: new Map([...result.counts, ...counts]),
+  };
 }
 
 class Simulation implements ClusterView {

@@ -1,5 +1,6 @@
 import { MEMBERSHIP_MUTATIONS } from './membership-mutations.ts';
 import type { Mutation } from './mutation.ts';
+import { OPERATOR_MUTATIONS } from './operator-mutations.ts';
 import { RAFT_MUTATIONS } from './raft-mutations.ts';
 import { REPLICA_MUTATIONS } from './replica-mutations.ts';
 
@@ -7,6 +8,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...RAFT_MUTATIONS,
   ...MEMBERSHIP_MUTATIONS,
   ...REPLICA_MUTATIONS,
+  ...OPERATOR_MUTATIONS,
 ];
 
 export function mutationNamed(name: string): Mutation {
