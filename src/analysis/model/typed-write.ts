@@ -21,6 +21,10 @@ export interface AcceptedAttempt {
   lives: readonly { nodeId: NodeId; life: EntryLife }[];
   /** `replaced`: a different entry is committed at this index. Absent until a node reports either result. */
   fate?: 'committed' | 'replaced';
+  /** It was committed before it was replaced, which takes a fault that Raft does not tolerate. */
+  isLost?: true | undefined;
+  /** The nodes that have lost the entry, or hold another write with its index and term. */
+  missingOn?: readonly NodeId[];
   /** The follower that forwarded the request, and its term when it first reported the entry as committed. */
   forwarder?: { nodeId: NodeId; commitTerm?: number };
   /** Set if the leader was killed at an armed point of this attempt. */
@@ -64,6 +68,13 @@ export interface TypedWrite {
   isUntraced?: true;
   /** Null while the client waits. */
   outcome: WriteOutcome | null;
+}
+
+/** Returns whether the node's entry with the attempt's index and term can be this write. Lost terms are used again. */
+export function mayHold({ missingOn = [], lives }: AcceptedAttempt, nodeId: NodeId): boolean {
+  return (
+    missingOn.length === 0 || (!missingOn.includes(nodeId) && lives.some((each) => each.nodeId === nodeId))
+  );
 }
 
 export function withWrite(writes: readonly TypedWrite[], write: TypedWrite): readonly TypedWrite[] {

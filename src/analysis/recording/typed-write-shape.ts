@@ -41,6 +41,8 @@ const accepted = shape({
   lives: listOf(shape({ nodeId: integer, life })),
   fate: oneOf('committed', 'replaced', undefined),
   killPoint: oneOf(...KILL_POINTS, undefined),
+  isLost: oneOf(true, undefined),
+  missingOn: oneOf(listOf(integer), undefined),
   forwarder: oneOf(shape({ nodeId: integer, commitTerm: oneOf(integer, undefined) }), undefined),
 });
 const rejected = shape({ type: oneOf('rejected'), nodeId: integer, at: time, code: text });

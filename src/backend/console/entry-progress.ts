@@ -1,6 +1,6 @@
 // Derives the progress of one log entry from the reports of a node.
 
-import type { EntryLife, EntryMoment } from '../../../engine/protocol/control/entry-view.ts';
+import type { EntryLife, EntryMoment, EntryView } from '../../../engine/protocol/control/entry-view.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { termAt } from '../../analysis/incident/commit-mark.ts';
 import type { AcceptedAttempt } from '../../analysis/model/typed-write.ts';
@@ -16,7 +16,19 @@ export function progressKey(status: NodeStatus, index: number): string {
   const { raft, disk } = status;
   const followers = raft.progress.flatMap(({ nextIndex, matchIndex }) => [nextIndex - 1, matchIndex]);
   const reached = [raft.lastIndex, disk.syncedIndex, raft.commitIndex, raft.lastApplied, ...followers];
-  return [termAt(status, index), ...reached.map((last) => last >= index)].join();
+  return [status.process.pid, termAt(status, index), ...reached.map((last) => last >= index)].join();
+}
+
+/** Identifies an entry by its command. It is not recorded, because a checksum can reveal a short value. */
+export function contentsOf({ kind, checksum, sizeBytes }: EntryView): string {
+  return `${kind} ${checksum ?? sizeBytes}`;
+}
+
+/** Returns false if the entry cannot be a write of `key`. Long and binary keys are not reported in full. */
+export function mayWrite({ kind, fields }: EntryView, key: string | Uint8Array | undefined): boolean {
+  const isComparable =
+    typeof key === 'string' && /^[ -~]{1,100}$/.test(key) && typeof fields.key === 'string';
+  return kind === 'command' && (!isComparable || fields.key === key);
 }
 
 /** Adds reported times. Known times remain, because a restart loses them and a new clock offset would move them. */

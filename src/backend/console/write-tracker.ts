@@ -20,7 +20,7 @@ import {
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
-import { fateIn, mergeLife, progressKey } from './entry-progress.ts';
+import { contentsOf, fateIn, mayWrite, mergeLife, progressKey } from './entry-progress.ts';
 
 /** How long a commit waits for the nodes' times, so that it is not drawn without them first. */
 const TIMES_WAIT_MS_MAX = 500;
@@ -50,6 +50,9 @@ interface PendingWrite {
 
 interface Tracked {
   write: TypedWrite;
+  key: string | Uint8Array | undefined;
+  /** The `contentsOf` its entries, from the first read. */
+  contents?: string;
   /** The `progressKey` at the last read of the times, by node and entry. */
   progress: Map<string, string>;
   /** Called when an attempt is recorded as committed. */
@@ -76,7 +79,7 @@ export class WriteTracker {
     const id = ++this.#lastId;
     const write: TypedWrite = { ...label, id, sentAt: wallClockMs(), attempts: [], outcome: null };
     if (this.#nodes === null) write.isUntraced = true;
-    const tracked: Tracked = { write, progress: new Map() };
+    const tracked: Tracked = { write, key, progress: new Map() };
     const commit = new Promise<void>((resolve) => {
       tracked.onCommit = resolve;
     });
@@ -146,13 +149,7 @@ export class WriteTracker {
         const progress = progressKey(status, attempt.index);
         if (tracked.progress.get(key) === progress) continue;
         tracked.progress.set(key, progress);
-        const fate = fateIn(status, attempt);
-        if (fate === 'committed' && attempt.forwarder?.nodeId === status.nodeId) {
-          const forwarder = { commitTerm: status.raft.currentTerm, ...attempt.forwarder };
-          this.#updateEntry(tracked, attempt, () => ({ forwarder }));
-        }
-        if (fate && fate !== attempt.fate) void this.#recordFate(tracked, attempt, fate);
-        else void this.#readTimes(tracked, attempt, status.nodeId);
+        void this.#takeProgress(tracked, attempt, status);
       }
     }
   }
@@ -169,6 +166,18 @@ export class WriteTracker {
   /** Call this when a new cluster begins. */
   clear(): void {
     this.#tracked = [];
+  }
+
+  async #takeProgress(tracked: Tracked, attempt: AcceptedAttempt, status: NodeStatus): Promise<void> {
+    const { nodeId, raft } = status;
+    const isHeld = await this.#readEntry(tracked, attempt, nodeId);
+    const byPosition = fateIn(status, attempt);
+    const fate = byPosition === 'committed' && isHeld === false ? 'replaced' : byPosition;
+    if (fate === 'committed' && attempt.forwarder?.nodeId === nodeId)
+      this.#updateEntry(tracked, attempt, (known) => ({
+        forwarder: { commitTerm: raft.currentTerm, nodeId, ...known.forwarder },
+      }));
+    if (fate && fate !== attempt.fate) await this.#recordFate(tracked, attempt, fate);
   }
 
   #takeReply(tracked: Tracked, reply: Reply, nodeId: NodeId | null): void {
@@ -203,22 +212,33 @@ export class WriteTracker {
     const running = this.#recorder
       .view()
       .nodes.filter(({ process, status }) => status && process.state !== 'paused');
-    const reads = running.map(({ process }) => this.#readTimes(tracked, attempt, process.nodeId));
+    const reads = running.map(({ process }) => this.#readEntry(tracked, attempt, process.nodeId));
     await Promise.race([Promise.all(reads), sleep(TIMES_WAIT_MS_MAX, { ref: false })]);
-    this.#updateEntry(tracked, attempt, () => ({ fate }));
+    this.#updateEntry(tracked, attempt, (known) => ({
+      fate,
+      isLost: (fate === 'replaced' && (known.fate === 'committed' || known.isLost)) || undefined,
+    }));
     if (fate === 'committed') tracked.onCommit?.();
   }
 
-  /** Records the node's times. A node that is down keeps its known times. */
-  async #readTimes(tracked: Tracked, attempt: AcceptedAttempt, nodeId: NodeId): Promise<void> {
+  /** Records whether the node holds the write, and its times. Resolves to null if the read does not show that. */
+  async #readEntry(tracked: Tracked, attempt: AcceptedAttempt, nodeId: NodeId): Promise<boolean | null> {
     const read = await this.#nodes?.readEntries(nodeId, attempt.index, 1).catch(() => null);
-    const entry = read?.entries.find(({ term }) => term === attempt.term);
-    if (entry === undefined) return;
-    this.#updateEntry(tracked, attempt, ({ lives }) => {
+    if (!read || attempt.index < read.firstIndex) return null;
+    const entry = read.entries.find(({ term }) => term === attempt.term);
+    if (entry && mayWrite(entry, tracked.key)) tracked.contents ??= contentsOf(entry);
+    const own = entry && contentsOf(entry) === tracked.contents ? entry : undefined;
+    this.#updateEntry(tracked, attempt, ({ lives, missingOn }) => {
       const known = lives.find((each) => each.nodeId === nodeId);
-      const merged = { nodeId, life: mergeLife(known?.life, entry.life) };
-      return { lives: known ? lives.with(lives.indexOf(known), merged) : [...lives, merged] };
+      const others = missingOn?.filter((id) => id !== nodeId);
+      if (own === undefined) return known || entry ? { missingOn: [...(others ?? []), nodeId].sort() } : {};
+      const merged = { nodeId, life: mergeLife(known?.life, own.life) };
+      return {
+        lives: known ? lives.with(lives.indexOf(known), merged) : [...lives, merged],
+        ...(others && { missingOn: others }),
+      };
     });
+    return entry === undefined ? null : own !== undefined;
   }
 
   /** Changes the attempt at the log position of `attempt`, which is added if it is new. */

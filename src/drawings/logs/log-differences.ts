@@ -11,7 +11,7 @@ import { majorityOf, membershipOf, membersOf } from '../../analysis/model/member
 import { isDown, observedState } from '../../analysis/model/process-state.ts';
 import { quorumState, reaches } from '../../analysis/model/quorum.ts';
 import { profilesIn } from '../../analysis/model/reported.ts';
-import type { AcceptedAttempt, TypedWrite } from '../../analysis/model/typed-write.ts';
+import { type AcceptedAttempt, mayHold, type TypedWrite } from '../../analysis/model/typed-write.ts';
 import { type Logs, logsOf, type NodeLog, termAt } from './node-logs.ts';
 
 /** An entry that a typed write created. A retried write can have several. */
@@ -22,6 +22,8 @@ export interface NamedEntry extends Pick<TypedWrite, 'id' | 'command' | 'key' | 
   isCommitted: boolean;
   /** The index at which another attempt of the same write was committed. */
   retryIndex: number | undefined;
+  /** The nodes whose logs hold it now. */
+  nodeIds: readonly NodeId[];
   /** The nodes that have held the entry at any time. */
   holders: readonly NodeId[];
 }
@@ -107,7 +109,7 @@ export function compareLogs(view: ClusterView, isDismissed = false): LogComparis
       doomed: doomed !== null && followsLeaders(view, node) ? doomed : null,
       isReceivingSnapshot: node.status?.snapshots?.isReceiving === true,
       isSyncHeld: view.step !== undefined || cause === 'blockedDisk' || diskFaults.length > 0,
-      writes: named.filter(({ index, term }) => termAt(log, index) === term),
+      writes: named.filter(({ nodeIds }) => nodeIds.includes(log.nodeId)),
       ...repairsOf(events, log, named),
     };
   });
@@ -123,9 +125,11 @@ export function contains(range: IndexRange | null, index: number): boolean {
 }
 
 function namedEntries({ writes = [] }: ClusterView, { nodes }: Logs): NamedEntry[] {
+  const logsWith = (attempt: AcceptedAttempt): NodeLog[] =>
+    nodes.filter((log) => termAt(log, attempt.index) === attempt.term && mayHold(attempt, log.nodeId));
   // The logs can show a commit that the write's own record lacks, as after a timeout.
-  const isCommitted = ({ index, term, fate }: AcceptedAttempt): boolean =>
-    fate === 'committed' || nodes.some((log) => index <= log.committedUpTo && termAt(log, index) === term);
+  const isCommitted = (attempt: AcceptedAttempt): boolean =>
+    attempt.fate === 'committed' || logsWith(attempt).some((log) => attempt.index <= log.committedUpTo);
   return writes.slice(-NAMED_WRITES_MAX).flatMap((write) => {
     const { id, command, key, keyCount, attempts, outcome } = write;
     // The key did not receive the value if the write's condition failed.
@@ -145,6 +149,7 @@ function namedEntries({ writes = [] }: ClusterView, { nodes }: Logs): NamedEntry
         term,
         isCommitted: isCommitted(attempt),
         retryIndex,
+        nodeIds: logsWith(attempt).map(({ nodeId }) => nodeId),
         holders,
       };
     });

@@ -25,8 +25,8 @@ export interface WriteLane {
 }
 
 export interface WriteProgress extends WriteStages {
-  /** `unsent`: no node has accepted it yet. `rejected`: none did. `unknown`: the client has stopped waiting. */
-  state: 'unsent' | 'rejected' | 'waiting' | 'unknown' | 'committed' | 'replaced';
+  /** `unsent`: no node has accepted it yet. `rejected`: none did. `unknown`: the client has stopped waiting. `lost`: it was replaced after its commit. */
+  state: 'unsent' | 'rejected' | 'waiting' | 'unknown' | 'committed' | 'replaced' | 'lost';
   /** Null for an entry whose client is unknown. */
   write: TypedWrite | null;
   entry: TimedEntry | null;
@@ -44,6 +44,7 @@ export function decisiveAttempt({ attempts }: TypedWrite): AcceptedAttempt | und
   const accepted = attempts.filter((each) => each.type === 'accepted');
   return (
     accepted.findLast(({ fate }) => fate === 'committed') ??
+    accepted.findLast(({ isLost }) => isLost) ??
     accepted.findLast(({ fate }) => fate === undefined) ??
     accepted.at(-1)
   );
@@ -61,7 +62,10 @@ export function isSyncSkipped({ lanes }: Pick<WriteProgress, 'lanes'>, nodeId: N
 }
 
 export function hasEntry({ attempts }: TypedWrite, index: number, term: number): boolean {
-  return attempts.some((each) => each.type === 'accepted' && each.index === index && each.term === term);
+  // Another write can have taken both the index and the term.
+  return attempts.some(
+    (each) => each.type === 'accepted' && each.index === index && each.term === term && !each.isLost,
+  );
 }
 
 function timedEntry(attempt: AcceptedAttempt, write: TypedWrite): TimedEntry {
@@ -95,7 +99,7 @@ function forwarderOf(attempt: AcceptedAttempt, { attempts, outcome }: TypedWrite
 export function entryProgress(view: View, entry: TimedEntry | null, write: TypedWrite | null): WriteProgress {
   const state = stateOf(entry, write);
   const isGrowing = write === null ? state === 'waiting' : write.outcome === null;
-  const showsFaults = state !== 'committed' && state !== 'replaced';
+  const showsFaults = !['committed', 'replaced', 'lost'].includes(state);
   const present = view.nodes.map(({ process }) => process.nodeId);
   const nodeIds = new Set([
     ...present,
@@ -110,6 +114,7 @@ export function entryProgress(view: View, entry: TimedEntry | null, write: Typed
 
 function stateOf(entry: TimedEntry | null, write: TypedWrite | null): WriteProgress['state'] {
   const outcome = write?.outcome?.type;
+  if (write !== null && decisiveAttempt(write)?.isLost) return 'lost';
   if (outcome === 'acknowledged') return 'committed';
   if (entry !== null) return entry.fate ?? (outcome === undefined ? 'waiting' : 'unknown');
   if (outcome === undefined) return 'unsent';

@@ -38,6 +38,8 @@ export function writeTitle({ state, write, entry, commit, lanes }: WriteProgress
   const index = count(entry.index);
   const subject = (verb: string): string =>
     write === null ? `Entry ${index}` : `${commandText(write)} ${verb} entry ${index}. It`;
+  if (state === 'lost')
+    return `${subject('became')} was committed and then lost: another entry took its index.`;
   if (commit !== null) {
     const evidence = hasFalseMajority({ commit, lanes }) ? 'reported it as durable' : 'it on disk';
     return `${subject('became')} committed once ${listed(commit.disks.map(nodeName))} had ${evidence}.`;
@@ -80,7 +82,10 @@ export function lateResultLine(write: TypedWrite): ConsoleLine | null {
   const failure = write.outcome.code === 'TIMEOUT' ? 'Timed out' : 'No reply';
   return attempt.fate === 'committed'
     ? { tone: 'ok', text: `${failure}, but committed as entry ${count(attempt.index)}.` }
-    : { tone: 'error', text: `${failure}, and entry ${count(attempt.index)} was replaced.` };
+    : {
+        tone: 'error',
+        text: `${failure}, and entry ${count(attempt.index)} was ${attempt.isLost ? 'committed and then lost' : 'replaced'}.`,
+      };
 }
 
 /** Returns the sentences that follow the title. */
