@@ -2,15 +2,15 @@
 import { useState } from 'react';
 import { Button } from '../../components/button.tsx';
 import { Modal, ModalHeading } from '../../components/modal.tsx';
-import type { NumberQuestion } from '../../model/actions/number-question.ts';
+import { answerTo, hintOf, type NumberQuestion } from '../../model/actions/number-question.ts';
 import { useActions } from '../../store/panel-context.tsx';
 
 export function AskNumber({ question, onClose }: { question: NumberQuestion; onClose: () => void }) {
   const { perform } = useActions();
-  const { unit, usual, min, max } = question.range;
+  const { unit, usual } = question.range;
   const [text, setText] = useState(String(usual));
-  const value = Number(text);
-  const valid = text.trim() !== '' && Number.isFinite(value) && value >= min && value <= max;
+  const value = answerTo(question, text);
+  const valid = value !== null;
   return (
     <Modal onClose={onClose}>
       <ModalHeading title={question.title}>{question.description}</ModalHeading>
@@ -35,9 +35,7 @@ export function AskNumber({ question, onClose }: { question: NumberQuestion; onC
           />
           <span className="text-dim">{unit}</span>
         </label>
-        <p className={`mt-1 text-small ${valid ? 'text-faint' : 'text-bad'}`}>
-          From {min} to {max.toLocaleString('en-US')} {unit}.
-        </p>
+        <p className={`mt-1 text-small ${valid ? 'text-faint' : 'text-bad'}`}>{hintOf(question)}</p>
         <div className="mt-4 flex justify-end gap-2">
           <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" kind="primary" disabled={!valid}>

@@ -4,11 +4,14 @@ import { DISK_EFFECTS, diskFaultName, LINK_EFFECTS } from '../../../../engine/pr
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from '../../../shared/console/command.ts';
 import { nodeName } from '../text/appearance.ts';
+import { count } from '../text/format.ts';
 
 export interface NumberQuestion {
   title: string;
   description: string;
   range: { unit: string; usual: number; min: number; max: number };
+  /** Set for a log index, whose range is only the node's last report. The backend checks it against the disk. */
+  isIndex?: true;
   confirm: string;
   commandOf: (value: number) => ConsoleCommand;
 }
@@ -44,9 +47,27 @@ export function numberQuestionOf(command: ConsoleCommand, view: ClusterView): Nu
     title: `Corrupt an entry in ${nameOf(command.target)}'s log`,
     description: "Flips one bit of the entry's record on disk. The node detects the damage when it restarts.",
     range: { unit: 'index', usual: last, min: raft?.firstIndex ?? 1, max: last },
+    isIndex: true,
     confirm: 'Flip a bit',
-    commandOf: (value) => ({ ...command, index: Math.floor(value) }),
+    commandOf: (value) => ({ ...command, index: value }),
   };
+}
+
+/** Returns the number that the user has typed, also with thousands separators, or null if it is no valid answer. */
+export function answerTo({ range, isIndex }: NumberQuestion, text: string): number | null {
+  if (!/^\s*(\d*|\d{1,3}(,\d{3})+)(\.\d+)?\s*$/.test(text) || text.trim() === '') return null;
+  const value = Number(text.replaceAll(',', ''));
+  const isValid = isIndex
+    ? Number.isSafeInteger(value) && value >= 1
+    : value >= range.min && value <= range.max;
+  return isValid ? value : null;
+}
+
+export function hintOf({ range: { min, max, unit }, isIndex }: NumberQuestion): string {
+  const range = `${count(min)} to ${count(max)}`;
+  return isIndex
+    ? `The node last reported entries ${range}. Its disk can hold more.`
+    : `From ${range} ${unit}.`;
 }
 
 function nameOf(target: NodeTarget): string {

@@ -4,7 +4,7 @@ import { offered, SEPARATOR, target } from '../../../../../src/renderer/model/ac
 import { allActions } from '../../../../../src/renderer/model/actions/cluster-actions.ts';
 import { diskActions } from '../../../../../src/renderer/model/actions/disk-actions.ts';
 import { nodeActions } from '../../../../../src/renderer/model/actions/node-actions.ts';
-import { numberQuestionOf } from '../../../../../src/renderer/model/actions/number-question.ts';
+import { answerTo, numberQuestionOf } from '../../../../../src/renderer/model/actions/number-question.ts';
 import type { ConsoleCommand } from '../../../../../src/shared/console/command.ts';
 import { confirmationOf } from '../../../../../src/shared/console/confirmation.ts';
 import { type Mode, modeOf } from '../../../../../src/shared/mode.ts';
@@ -62,6 +62,15 @@ test('Corrupt entry accepts the indexes that the log holds', () => {
   const question = numberQuestionOf(CORRUPT, compacted);
   expect(question?.range).toMatchObject({ min: 101, max: 250, usual: 250 });
   expect(question?.commandOf(200)).toEqual({ ...CORRUPT, index: 200 });
+});
+
+test('Corrupt entry accepts thousands separators, and an entry that the node has not reported yet', () => {
+  const question = numberQuestionOf(
+    CORRUPT,
+    viewAfter(statusItem(2, { at: START + 1, raft: { lastIndex: 1250 } })),
+  );
+  const answers = ['1,250', ' 1251 ', '1,25', '1.5', '0', ''].map((text) => answerTo(question, text));
+  expect(answers).toEqual([1250, 1251, null, null, null, null]);
 });
 
 test.each<ConsoleCommand>([CORRUPT, { type: 'fault', target: target(2), fault: namedDiskFault('bit-flip') }])(
