@@ -85,7 +85,6 @@ export function rowsOf(
       { type: 'episode', episode, headline, isOpen },
       ...(isOpen ? shown.toReversed() : []),
     ];
-    // Moved ports, Kill leader's findings and changes to existing entries are visible while their incident is collapsed.
     const notable = wanted === '' ? events.filter(isNotable) : [];
     return [{ at: timeOf(episode), rows }, ...notable.map(standalone)];
   });
@@ -203,11 +202,17 @@ function repeatsFailover({ item }: EventRow): boolean {
   );
 }
 
+/** The actions that destroy data, the findings and the end of Kill leader, and moved ports. */
+const NOTABLE_ACTION =
+  /^(Corrupted entry|Merged the logs|Discarded the diverged log|Wiped the data|Stopped in round|The failover test found|Port \d+ is in use)/;
+
+/** Returns whether the event has its own row, which is visible while its incident is collapsed. */
 function isNotable({ item }: EventRow): boolean {
-  if (item.source === 'userAction')
-    return /^(Corrupted entry|Port \d+ is in use|The failover test found)/.test(item.text);
+  if (item.source === 'userAction') return NOTABLE_ACTION.test(item.text);
   if (isCorruptionFound(item) || isLogRepaired(item)) return true;
-  return item.source === 'node' && item.event.type === 'logTruncated';
+  if (item.source !== 'node') return false;
+  const { event } = item;
+  return event.type === 'logTruncated' || (event.type === 'alarmRaised' && event.alarm === 'diverged');
 }
 
 function textOf({ item, sentence }: EventRow): string {

@@ -23,6 +23,17 @@ test('the snapshots of all nodes share one row, which expands and can be searche
   expect(rows('n2')).toMatchObject([{ item: { id: 1 } }]);
 });
 
+test('the reason for which a series of kills has stopped is not folded into the kill', () => {
+  const text = 'Stopped in round 2 of 5. Only 1 of 3 nodes were up, which is not a quorum.';
+  const feed: FeedItem[] = [
+    { id: 1, at: START, source: 'process', nodeId: 1, process: killed(1) },
+    { id: 2, at: START + 20, source: 'userAction', nodeId: null, text },
+  ];
+  expect(rowsOf(episodesOf(feed), { hidden: [], search: '', unfolded: new Set() })[0].sentence.text).toBe(
+    text,
+  );
+});
+
 test('consecutive failed transfers of leadership share one row with their count', () => {
   const feed = [2, 3, 2].flatMap((target, round): FeedItem[] =>
     (
