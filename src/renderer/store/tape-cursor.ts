@@ -12,7 +12,7 @@ import {
   type OutlineMark,
 } from '../../analysis/timeline/outline.ts';
 import type { Bridge } from '../../shared/contract.ts';
-import { beginOf, failoversAt } from '../model/playback/failovers-at.ts';
+import { afterFirstElection, beginOf, failoversAt } from '../model/playback/failovers-at.ts';
 import { nodesAt } from '../model/playback/logs-at.ts';
 import { type Edges, edgesOf, LIVE_RANGE, revealing, type TimeRange } from '../model/playback/time-range.ts';
 import { nameNodes } from '../model/text/appearance.ts';
@@ -70,7 +70,7 @@ export const showsOwnCluster = ({ hasLive, recording }: TapeState) => hasLive &&
 
 export const SPEEDS = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10] as const;
 const SPEED_START = 0.1;
-/** The playing time before the first event of a replay, or before the first failover of a recording. */
+/** The playing time before the first event of a replay, or before the first failover of a built-in recording. */
 const LEAD_IN_MS = 1000;
 /** A slow replay takes about so long. */
 const REPLAY_MS = 20_000;
@@ -169,8 +169,8 @@ export class TapeCursor {
     this.#expected = this.#chunks.read(at).then(done, done);
   }
 
-  /** Shows a recording from its first leader on, or where something went wrong; nothing live until `live`. */
-  async open(recording: Recording): Promise<void> {
+  /** Shows a recording where something went wrong, or at its first election (before it with `hasLeadIn`), until `live`. */
+  async open(recording: Recording, { hasLeadIn = false } = {}): Promise<void> {
     const { from, to, spans } = recording.all;
     const { at, range } = this.store.getState();
     if (at === null) this.#liveRange = { ...range, to: null };
@@ -185,8 +185,8 @@ export class TapeCursor {
     const lines = recording.lesson?.lines ?? [];
     const failed = lines.find((line) => line.kind === 'expected' && !line.held);
     const [gap] = recording.all.gaps;
-    const incident =
-      gap === undefined ? undefined : Math.max(from, beginOf(gap, spans) - LEAD_IN_MS * SPEED_START);
+    const leadIn = hasLeadIn && gap ? Math.max(from, beginOf(gap, spans) - LEAD_IN_MS * SPEED_START) : null;
+    const incident = leadIn ?? (recording.isThirdParty ? null : afterFirstElection(recording.all));
     const begin =
       failed?.at ??
       brokenLinkOf(recording.diagnosis)?.at ??

@@ -1,7 +1,13 @@
 // How long clients could not write, at a moment of the past: it is reported later than it happened.
 
 import type { FailoverGap } from '../../../analysis/model/cluster-view.ts';
-import { isSameFailover, type OutlineGap, type OutlineSpan } from '../../../analysis/timeline/outline.ts';
+import {
+  isSameFailover,
+  type Outline,
+  type OutlineGap,
+  type OutlineSpan,
+  wonElections,
+} from '../../../analysis/timeline/outline.ts';
 
 const UNFINISHED = { firstAcknowledgedAt: null, gapMs: null, toLeader: null, toTerm: null };
 
@@ -18,6 +24,20 @@ export function failoversAt(
     else if (isSameFailover(failover, failovers.get(failover.id))) failovers.set(failover.id, failover);
   }
   return [...failovers.values()];
+}
+
+/** The messages and the verdicts of an election are recorded within this time. */
+const REPORTS_MS = 1500;
+
+/** Returns the moment at which the first election within a saved range is complete, or null if the range has none. */
+export function afterFirstElection({ from, to, spans, gaps }: Outline): number | null {
+  // The leader at the start of the range was elected before it.
+  const won = wonElections(spans).filter(({ at }) => at > from);
+  const gap = gaps.find((each) => (each.to ?? to) > from);
+  const endedAt = gap ? (gap.to ?? to) : won[0]?.at;
+  if (endedAt === undefined) return null;
+  const next = gaps.find((each) => each.from >= endedAt && each !== gap);
+  return Math.min(to, endedAt + REPORTS_MS, next ? Math.max(endedAt, beginOf(next, spans) - 1) : to);
 }
 
 /** When its old leader ceased to lead, or its last acknowledgement came, which can reach a client after that. */

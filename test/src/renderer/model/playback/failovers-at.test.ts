@@ -1,7 +1,11 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
 import type { OutlineGap, OutlineSpan } from '../../../../../src/analysis/timeline/outline.ts';
-import { beginOf, failoversAt } from '../../../../../src/renderer/model/playback/failovers-at.ts';
+import {
+  afterFirstElection,
+  beginOf,
+  failoversAt,
+} from '../../../../../src/renderer/model/playback/failovers-at.ts';
 
 const failover = { fromLeader: 2, fromTerm: 3 } as OutlineGap['failover'];
 const span = (at: number, role: OutlineSpan['role'], term = 3): OutlineSpan => ({
@@ -20,6 +24,24 @@ test('a failover begins while its old leader leads, also when its last answer ca
   expect(beginOf({ from: 540, to: 700, failover }, paused)).toBe(500);
   // Its leadership is not on the tape any more.
   expect(beginOf({ from: 540, to: 700, failover }, [span(900, 'follower', 4)])).toBe(540);
+});
+
+test('a saved range opens after its own first election, and before the next', () => {
+  const spans = [span(1000, 'leader')];
+  const opensAt = (...gaps: number[][]) =>
+    afterFirstElection({
+      from: 1000,
+      to: 9000,
+      spans,
+      marks: [],
+      gaps: gaps.map(([from, to]) => ({ from, to, failover })),
+    });
+  expect(opensAt()).toBeNull();
+  expect(opensAt([800, 900], [4000, 4100])).toBe(5600);
+  expect(opensAt([4000, 4100], [5000, 5100])).toBe(4999);
+  expect(opensAt([8000, null])).toBe(9000);
+  spans.push(span(2000, 'follower'), span(3000, 'leader', 4));
+  expect(opensAt()).toBe(4500);
 });
 
 test('the figure of a gap is not told before the gap begins', () => {
