@@ -149,10 +149,15 @@ function startFaultTracker(recorder: Recorder): FaultTracker {
     now: wallClockMs,
     record: (item) => recorder.add(item),
   });
-  // Polled statuses arrive in any order, so they cannot prove that a committed entry was lost.
-  recorder.subscribe((batch) =>
-    faults.take({ ...batch, items: batch.items.filter(({ type }) => type !== 'status') }),
-  );
+  recorder.reviewer = {
+    isDecisive: (item) => faults.isDecisive(item),
+    // Polled statuses arrive in any order, so they cannot prove that a committed entry was lost.
+    review: (view, items) =>
+      faults.review(
+        view,
+        items.filter(({ type }) => type !== 'status'),
+      ),
+  };
   return faults;
 }
 

@@ -41,6 +41,8 @@ function partUntil(line: TapeLine, to: number): object | [] {
     case 'failover':
       // An open gap begins at the last write, which can precede the end although the leader was lost after it.
       return (item.failover.firstAcknowledgedAt ?? Infinity) <= to ? line : [];
+    case 'faultResult':
+      return (item.reportedAt ?? Infinity) <= to ? line : [];
     case 'judgement':
       return (item.judgement.broken?.to ?? Infinity) <= to && !item.judgement.broken?.isDismissed ? line : [];
     case 'outages':

@@ -15,6 +15,17 @@ interface Frame {
   view: ClusterView;
 }
 
+/** Moves a result to the time of the report that has caused it. The results before it in `results` must not follow it. */
+function placeResult(result: TimedItem, results: TimedItem[], frameAt: number): void {
+  const { item } = result;
+  if (item.type !== 'faultResult') return;
+  const faultAt = item.faultResult?.faults.at(-1)?.at ?? result.at;
+  result.at = Math.min(result.at, Math.max(item.reportedAt ?? result.at, faultAt, frameAt));
+  for (const earlier of results.slice(results.findLastIndex(({ at }) => at <= result.at) + 1))
+    earlier.at = result.at;
+  results.push(result);
+}
+
 export class Playback {
   /** In order of time. */
   readonly items: readonly TimedItem[];
@@ -22,7 +33,7 @@ export class Playback {
   readonly from: number;
   readonly to: number;
   /** The time from which each line of the recording is part of the view. */
-  readonly lineTimes: number[] = [];
+  readonly lineTimes: readonly number[];
   /** By their number of items; the first one has none. */
   readonly #frames: Frame[];
 
@@ -32,6 +43,8 @@ export class Playback {
     const beginning = reader.begin();
     let first: ClusterView | null = null;
     const nodeTimes = new Map<string | undefined, number>();
+    const results: TimedItem[] = [];
+    const firsts: { at: number }[] = [];
     let frameAt = Number.NEGATIVE_INFINITY;
     for (const { line } of tape.lines) {
       // Later frames only repeat what the items have told.
@@ -43,9 +56,12 @@ export class Playback {
       const ownAt = measuredMoment(lineItems[0], recordedAt) ?? recordedAt;
       const at = Math.max(ownAt, frameAt, nodeTimes.get(line.n) ?? ownAt);
       nodeTimes.set(line.n, at);
-      this.lineTimes.push(at);
-      for (const item of lineItems) items.push({ at, item });
+      const timed = lineItems.map((item) => ({ at, item }));
+      for (const each of timed) placeResult(each, results, frameAt);
+      items.push(...timed);
+      firsts.push(timed[0] ?? { at });
     }
+    this.lineTimes = firsts.map(({ at }) => at);
     this.items = items.sort((left, right) => left.at - right.at);
     this.#frames = [{ items: 0, view: first ?? beginning }];
     const last = tape.lines.at(-1);

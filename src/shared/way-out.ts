@@ -18,6 +18,10 @@ export interface Remedy {
 
 const HEAL_ALL: Remedy = { label: 'Heal all', command: { type: 'heal', repair: true } };
 const START_LOAD: Remedy = { label: 'Start the load', command: { type: 'loadDemo' } };
+const POWER_CUT_ALL: Remedy = {
+  label: 'Cut the power of all nodes',
+  command: { type: 'powerCut', target: null, seed: null, discard: true },
+};
 const START_OVER: Remedy = { label: 'Start over', command: { type: 'reset', keep: true } };
 
 /** Returns the recommended command, followed by a last resort if it may not suffice. Empty if no command would help. */
@@ -61,6 +65,14 @@ export function triggerStepOf(view: ClusterView): Remedy | null {
   // Another disk fault can prevent the snapshot.
   if (awaits === 'snapshot' && disk?.length === 1)
     return lastApplied > lastIncludedIndex ? onNode('Snapshot', 'snapshot', nodeId) : START_LOAD;
+  // The other nodes would restore what one node loses.
+  const liars = incident?.activeFaults.filter((each) => each.awaits === 'powerCut') ?? [];
+  if (
+    awaits === 'powerCut' &&
+    view.nodes.length > 1 &&
+    new Set(liars.map((each) => each.nodeId)).size > view.nodes.length / 2
+  )
+    return POWER_CUT_ALL;
   if (awaits === 'powerCut')
     return {
       label: `Cut the power of n${nodeId}`,

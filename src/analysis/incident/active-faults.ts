@@ -4,6 +4,7 @@ import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts
 import type { ProcessState, ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { type ClusterView, type FeedItem, type NodeView, paceOf } from '../model/cluster-view.ts';
+import { endsOf, isCutPart, isOpen } from '../model/fault.ts';
 import { type FaultAction, type InjectedFault, outageMsMin } from '../model/fault-result.ts';
 import { isCut } from '../model/partition.ts';
 
@@ -17,8 +18,6 @@ export interface TrackedFault {
   wasSeen: boolean;
   /** Whether a command has removed the disk fault. */
   isRemoved?: true;
-  /** Whether the nodes have reported every cut of the partition. */
-  wasComplete?: true;
   /** When the node used up a one-time fault that can end its process. */
   usedUpAt?: number;
   /** The highest index that the damaged batch can hold. Unset once the node has restarted. */
@@ -106,37 +105,26 @@ export function isReplaced(old: FaultAction, next: FaultAction): boolean {
   return old.nodeId === next.nodeId && 'fault' in old && 'fault' in next && old.fault.id === next.fault.id;
 }
 
-/** Returns whether the nodes report the fault. Of a partition, only the cuts count that no later partition has taken over. */
-export function isListed(
-  tracked: TrackedFault,
-  all: readonly TrackedFault[],
-  view: Pick<ClusterView, 'nodes'>,
-): boolean {
-  const { fault } = tracked;
-  const nodeOf = (id: NodeId): NodeView | undefined =>
-    view.nodes.find(({ process }) => process.nodeId === id);
-  if (fault.kind === 'disk' || fault.kind === 'link')
-    return (
-      nodeOf(fault.nodeId)?.[fault.kind === 'disk' ? 'disk' : 'links'].some(
-        ({ id }) => id === fault.fault.id,
-      ) ?? false
-    );
-  const links = linksAcross(fault).filter((link) => link.every(nodeOf));
-  const cuts = links.filter(([a, b]) => isCut(view, a, b));
-  const later = all
-    .slice(all.indexOf(tracked) + 1)
-    .filter((other) => hasBegun(other) && other.fault.endedAt === null);
-  const taken = later.flatMap((other) => linksAcross(other.fault)).map(String);
-  const own = cuts.filter((link) => !taken.includes(String(link)));
-  if (cuts.length === links.length) tracked.wasComplete = true;
-  if (tracked.wasComplete && cuts.length < links.length && own.length > 0) fault.remainingCuts = own;
+/** Returns whether the account still has a cut of the partition, and updates its `remainingCuts`. */
+export function followPartition(fault: InjectedFault & { kind: 'partition' }, view: ClusterView): boolean {
+  const parts = view.faults?.find(({ partition }) => partition?.at === fault.at)?.parts.filter(isCutPart);
+  const members = view.nodes.map(({ process }) => process.nodeId);
+  const links = linksAcross(fault.groups.map((side) => side.filter((id) => members.includes(id))));
+  // A node's reply can arrive before its report of the cut.
+  if (parts?.length === 0) return links.some(([a, b]) => isCut(view, a, b));
+  const cuts = [
+    ...new Map(parts?.filter(isOpen).map((part) => [String(endsOf(part)), endsOf(part)])).values(),
+  ];
+  const hasHealed =
+    parts?.some((part) => !isOpen(part)) &&
+    (links.length === 0 || links.some(([a, b]) => !isCut(view, a, b)));
+  if (hasHealed && cuts.length > 0) fault.remainingCuts = cuts.sort((a, b) => a[0] - b[0] || a[1] - b[1]);
   else delete fault.remainingCuts;
-  return own.length > 0;
+  return cuts.length > 0;
 }
 
-/** Returns the links that a partition cuts, each with the lower ID first. */
-function linksAcross(fault: FaultAction): [NodeId, NodeId][] {
-  const sides = fault.kind === 'partition' ? fault.groups : [];
+/** Returns the links between the sides, each with the lower ID first. */
+function linksAcross(sides: readonly (readonly NodeId[])[]): [NodeId, NodeId][] {
   return sides.flatMap((side) =>
     side.flatMap((a) =>
       sides.flat().flatMap((b): [NodeId, NodeId][] => (a < b && !side.includes(b) ? [[a, b]] : [])),

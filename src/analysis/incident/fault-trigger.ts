@@ -1,5 +1,5 @@
 // Decides from the nodes' reports whether an injected fault has been triggered.
-import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
+import { type DiskFault, diskFaultCost } from '../../../engine/protocol/control/faults.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FaultObservation, FaultTrigger, InjectedFault } from '../model/fault-result.ts';
@@ -47,8 +47,20 @@ export function nextTrigger(injected: InjectedFault, evidence: Evidence): FaultT
     default:
       // The node's report of the error can be lost, but not its exit code.
       if (later.some((each) => each.kind === 'exited' && each.cause === 'diskError')) return undefined;
-      return place ? undefined : until('diskError', 'snapshotFailed');
+      return place || hasFilledDisk(injected.fault, status, later)
+        ? undefined
+        : until('diskError', 'snapshotFailed');
   }
+}
+
+/** Either the status or the event can arrive first. */
+function hasFilledDisk(
+  fault: DiskFault,
+  status: Evidence['before'],
+  later: readonly FaultObservation[],
+): boolean {
+  const isRaised = later.some((each) => each.kind === 'alarmRaised' && each.alarm === 'noSpace');
+  return diskFaultCost(fault) === 'service' && (isRaised || status?.alarms.includes('noSpace') === true);
 }
 
 /** Followers exchange no messages. A lossy link must also have dropped one. */

@@ -14,25 +14,20 @@ import {
 } from '../model/cluster-view.ts';
 import { isCovered } from '../model/covered-damage.ts';
 import { exitCause } from '../model/exit-cause.ts';
-import type {
-  FaultAction,
-  FaultObservation,
-  FaultResult,
-  IncidentSetup,
-  InjectedFault,
-} from '../model/fault-result.ts';
+import type { FaultAction, FaultObservation, IncidentSetup, InjectedFault } from '../model/fault-result.ts';
 import { entriesBehind } from '../model/lag.ts';
 import { leaderOf } from '../model/leader.ts';
 import { isDown } from '../model/process-state.ts';
 import {
   effectiveState,
+  followPartition,
   hasBegun,
-  isListed,
   isReplaced,
   noteUse,
   type TrackedFault,
   wasLeaderAt,
 } from './active-faults.ts';
+import type { Measurements } from './conclusion.ts';
 import { findPlace } from './fault-place.ts';
 import { firstTrigger, nextTrigger } from './fault-trigger.ts';
 import { trimObservations } from './observations.ts';
@@ -73,6 +68,8 @@ export class Incident {
   /** Increases whenever something happens that calls for a new read-back. */
   revision = 0;
   readonly #setup: IncidentSetup | undefined;
+  /** The term at the start, or the highest that has been won since. */
+  #term: number;
   #faults: TrackedFault[] = [];
   #observations: FaultObservation[] = [];
   readonly #processes = new Map<NodeId, ProcessView>();
@@ -80,7 +77,9 @@ export class Incident {
 
   constructor(view: View, startedAt: number, isComparable: boolean) {
     this.startedAt = startedAt;
-    this.#setup = isComparable ? setupOf(view) : undefined;
+    const setup = setupOf(view);
+    this.#setup = isComparable ? setup : undefined;
+    this.#term = setup.term;
     for (const { process } of view.nodes) this.#processes.set(process.nodeId, process);
   }
 
@@ -170,6 +169,9 @@ export class Incident {
   update(view: ClusterView, now: number): void {
     const leader = leaderOf(view)?.status;
     if (leader) this.#watchLag(leader, view, now);
+    // A leader's status can precede the report of its election.
+    if (leader && leader.raft.currentTerm > this.#term)
+      this.#elected(leader.nodeId, leader.raft.currentTerm, now);
     for (const [nodeId, recovery] of this.#recoveries) {
       const node = nodeIn(view, nodeId);
       const isRejoining = assess(view).problems.some(
@@ -194,7 +196,7 @@ export class Incident {
   }
 
   /** Returns a copy that later changes do not affect. */
-  describe(): Omit<FaultResult, 'id' | 'verdict'> {
+  describe(): Omit<Measurements, 'id' | 'verdict'> {
     return {
       setup: this.#setup,
       startedAt: this.startedAt,
@@ -267,7 +269,7 @@ export class Incident {
         if (event.from === 'leader') this.#observe({ kind: 'steppedDown', nodeId, at });
         break;
       case 'leaderElected':
-        this.#observe({ kind: 'leaderElected', nodeId, at, term: event.term });
+        this.#elected(nodeId, event.term, at);
         break;
       case 'logTruncated':
         this.#observe({ kind: 'truncated', nodeId, at, entries: event.toIndex - event.fromIndex + 1 });
@@ -293,6 +295,16 @@ export class Incident {
         this.#started(nodeId, event.lastIndex);
         break;
     }
+  }
+
+  /** A node wins a term only once between two starts. After a lying fsync, it can win that term again. */
+  #elected(nodeId: NodeId, term: number, at: number): void {
+    const last = this.#observations.findLast(
+      (each) => each.nodeId === nodeId && (each.kind === 'leaderElected' || each.kind === 'restarted'),
+    );
+    if (last?.kind === 'leaderElected' && last.term === term) last.at = at;
+    else this.#observe({ kind: 'leaderElected', nodeId, at, term });
+    this.#term = Math.max(this.#term, term);
   }
 
   #isCorrupted(nodeId: NodeId): boolean {
@@ -396,12 +408,12 @@ export class Incident {
     const { fault, appliedAt } = tracked;
     if (appliedAt === null) return true;
     if (fault.kind === 'failover') return view.failovers.at(-1)?.gapMs === null;
+    if (fault.kind === 'partition') return followPartition(fault, view);
     const node = nodeIn(view, fault.nodeId);
     if (node === undefined) return false;
     if (fault.kind === 'corrupt') return fault.outlook !== 'covered' && node.process.damage !== undefined;
-    if (fault.kind !== 'disk' && fault.kind !== 'link' && fault.kind !== 'partition')
-      return effectiveState(node.process) !== 'running';
-    const isReported = isListed(tracked, this.#faults, view);
+    if (fault.kind !== 'disk' && fault.kind !== 'link') return effectiveState(node.process) !== 'running';
+    const isReported = [...node.disk, ...node.links].some(({ id }) => id === fault.fault.id);
     tracked.wasSeen ||= isReported;
     // A node's reply can arrive before its report of the fault.
     const isEarly =

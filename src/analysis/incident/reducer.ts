@@ -13,6 +13,7 @@ import { quorumState } from '../model/quorum.ts';
 import { sameJson } from '../reducer/reduce.ts';
 import { hasBegun, incidentStartOf, startOf } from './active-faults.ts';
 import { CommitMark, lacks } from './commit-mark.ts';
+import { conclude } from './conclusion.ts';
 import { Failovers } from './failovers.ts';
 import { Incident } from './incident.ts';
 import { LossCheck } from './loss-check.ts';
@@ -68,6 +69,11 @@ export class IncidentReducer {
     this.#ledger = createLedger?.() ?? new WriteLedger();
   }
 
+  /** Whether each report of a node can change the result. */
+  get isFollowing(): boolean {
+    return this.#current !== null;
+  }
+
   step(report: Report, now: number): Request[] {
     if (this.#isTicking && now - this.#now >= SUSPENSION_MS_MIN)
       this.#stalls.exclude({ from: this.#now, to: now });
@@ -86,8 +92,7 @@ export class IncidentReducer {
         this.#failovers.takeAttempt(report);
         this.#stalls.take(report.stage, this.#now, report.latencyMs);
         if (!this.#isTicking) this.#tick();
-        if (['failed', 'unknown'].includes(report.stage) && this.#stalls.outages.at(-1)?.to !== null)
-          this.#requests.push({ type: 'view' });
+        if (this.#stalls.mayChangeWith(report.stage)) this.#requests.push({ type: 'view' });
         return;
       case 'event':
         this.#failovers.takeEvent(report.event);
@@ -108,6 +113,8 @@ export class IncidentReducer {
         break;
       case 'fault':
         this.#failovers.takeFault(report.action);
+        if (report.action.kind === 'partition')
+          this.#record({ type: 'partitionBegun', at: this.#now, groups: report.action.groups }, {});
         if (!this.#begin(report.faultId, report.action)) return;
         break;
       case 'injected':
@@ -266,7 +273,7 @@ export class IncidentReducer {
       loss: this.#createLedger ? check.verdict(isReadable) : { kind: 'notChecked', reason: 'notRecorded' },
       ...(hasLostEntries && { hasLostEntries }),
     };
-    this.#show({ id, ...described, verdict });
+    this.#show(conclude({ id, ...described, verdict }, view));
     current.isComplete = incident.endedAt !== null && check.isCurrent && availability.kind !== 'unavailable';
     if (current.isComplete) {
       if (current.isDismissed && !view.dataLoss) this.#clear('dismiss');

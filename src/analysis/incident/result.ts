@@ -1,5 +1,4 @@
-// The one result that the window shows: its cause, its final verdicts and how serious it is. It is derived from the view
-// alone, so a live cluster, a lesson, a replay and a file all get it from the same rules.
+// Chooses the one result that the window shows, and how serious it is. The reducer has decided its verdicts.
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { assess, isRealDiskFull, lossIn, stalledSince } from '../model/assessment.ts';
@@ -11,7 +10,7 @@ import {
   type WriteLoss,
 } from '../model/fault-result.ts';
 import { isSuspended } from '../model/process-state.ts';
-import { awaitsFailover, type IncidentStatus, incidentStatus, isPendingCut } from './status.ts';
+import { type IncidentStatus, incidentStatus } from './status.ts';
 
 /** The time for which the reason of an aborted failover test is shown. */
 export const ABORT_NOTICE_MS = 10_000;
@@ -31,8 +30,8 @@ export type Cause =
   | { kind: 'realDiskFull' | 'none' };
 
 export interface Verdicts {
-  /** `pending`: an outage may have begun that has yet to be measured. `notTested`: no fault was triggered. */
-  availability?: WriteAvailability | { kind: 'pending' | 'notTested' } | undefined;
+  /** `notTested`: no fault was triggered. */
+  availability?: WriteAvailability | { kind: 'notTested' } | undefined;
   /** `unknown`: committed entries were lost, but none of the app's writes was found missing. */
   loss?: WriteLoss | { kind: 'unknown' | 'notTested' } | undefined;
   /** A fault has not been triggered, so a passing verdict is not conclusive. */
@@ -85,8 +84,8 @@ export function resultOf(
 function causeOf(view: ClusterView, isPast: boolean): Cause {
   const line = view.nodes.find(({ process }) => process.failedCommand)?.process.failedCommand;
   if (line !== undefined) return { kind: 'failedDeletion', line };
-  const faults = view.faultResult?.endedAt === null ? view.faultResult.faults : [];
-  if (faults.length > 0 && faults.every((fault) => isPendingCut(fault, view)))
+  const faults = view.faultResult?.faults ?? [];
+  if (faults.length > 0 && faults.every(({ isPending }) => isPending))
     return { kind: 'pendingCut', nodeIds: faults.map(({ nodeId }) => nodeId) };
   if (!isPast && isRealDiskFull(view)) return { kind: 'realDiskFull' };
   const { experiment, nodes } = view;
@@ -156,26 +155,18 @@ function verdictsOf(
   incident: IncidentStatus | undefined,
   view: ClusterView,
 ): Verdicts {
-  const { phase, loss } = assess(view);
+  const { loss } = assess(view);
   const { availability, loss: check } = measured;
   const isUntested = incident?.faults.every(({ awaits }) => awaits);
   const verdicts: Verdicts = {
     ...measured,
     isPartlyTested: incident?.faults.some(({ awaits }) => awaits) === true,
   };
-  const hasPassed = availability?.kind === 'noGap' && !availability.isSlow;
-  const isUnmeasured = availability?.kind === 'noWrites' && availability.leaderlessMs === undefined;
-  if (hasPassed && isUntested) verdicts.availability = { kind: 'notTested' };
-  // Earlier acknowledgements do not show that writes still succeed.
-  const isOutdated = hasPassed && (phase === 'blocked' || stalledSince(view) !== null);
-  if (isOutdated || ((hasPassed || isUnmeasured) && incident && awaitsFailover(incident, view)))
-    verdicts.availability = { kind: 'pending' };
+  if (isUntested && availability?.kind === 'noGap' && !availability.isSlow)
+    verdicts.availability = { kind: 'notTested' };
   // An undismissed loss overrides the check, which covers only this app's writes during one incident.
   if (loss !== null)
     verdicts.loss = loss.writes ? { ...loss.writes, kind: 'checked', at: view.at } : { kind: 'unknown' };
-  // A count of 0 from before the loss of the leader does not cover the failover.
-  else if (check?.kind === 'checked' && incident?.phase === 'electing')
-    verdicts.loss = { kind: 'pending', reason: 'noQuorum' };
   else if (check?.kind === 'checked' && isUntested) verdicts.loss = { kind: 'notTested' };
   return verdicts;
 }

@@ -89,6 +89,13 @@ export class WriteStalls {
     return this.#pending > 0 || now - this.#lastAttemptAt < STALL_MS_MIN;
   }
 
+  /** Returns whether a write that has reached this stage may begin or end an outage. */
+  mayChangeWith(stage: WriteAttempt['stage']): boolean {
+    return this.outages.at(-1)?.to === null
+      ? stage === 'acknowledged'
+      : stage === 'failed' || stage === 'unknown';
+  }
+
   /** Returns whether the current wait is an outage that `update` has yet to report. */
   isOverdue(now: number): boolean {
     if (this.#isWarmingUp && !this.#hasFailed) return false;
@@ -152,7 +159,8 @@ export class WriteStalls {
     if (unmeasured.length > 0 && !isSlow)
       return { kind: 'noWrites', leaderlessMs: totalMs, hasLostQuorum: true };
     if (gaps.length > 0 && !isSlow) return { kind: 'noWrites', leaderlessMs: totalMs };
-    if (this.#longestMs === null) return { kind: 'noWrites' };
+    const wasTried = this.#lastAttemptAt >= startedAt;
+    if (this.#longestMs === null) return { kind: 'noWrites', ...(wasTried && { wasTried }) };
     return { kind: 'noGap', longestMs: Math.ceil(this.#longestMs), ...(isSlow && { isSlow }) };
   }
 

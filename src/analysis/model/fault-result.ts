@@ -21,6 +21,8 @@ export interface FaultResult {
   startedAt: number;
   /** When every fault had ended and every affected node had caught up; null until then. */
   endedAt: number | null;
+  /** `electing`: no leader has a majority. `active`: a fault or its effect lasts. `recovering`: nodes are catching up. */
+  phase: 'electing' | 'active' | 'recovering' | 'ended';
   /** Oldest first, and never empty. */
   faults: readonly InjectedFault[];
   /** Oldest first. At most OBSERVATIONS_MAX are kept, including the latest elections. */
@@ -36,7 +38,7 @@ export interface WonElection {
   at: number;
 }
 
-export function electionsOf({ observations }: FaultResult): WonElection[] {
+export function electionsOf({ observations }: Pick<FaultResult, 'observations'>): WonElection[] {
   return observations.flatMap((each) =>
     each.kind === 'leaderElected' ? { term: each.term, winner: each.nodeId, at: each.at } : [],
   );
@@ -91,6 +93,8 @@ export type InjectedFault = FaultAction & {
   at: number;
   /** Set until the fault has been triggered, and kept if it ends before that. Absent in older recordings. */
   awaits?: FaultTrigger;
+  /** Set for a power cut that its node has not executed yet. */
+  isPending?: true;
   /** Whether the node was the leader when the fault was injected. */
   wasLeader: boolean;
   /** The byte with the flipped bit, or the start of the write that failed or was not synced, if it is known. */
@@ -196,11 +200,14 @@ export interface FaultVerdict {
  * is the longest wait of a slow write outside the outages.
  */
 export type WriteAvailability =
+  /** An outage may have begun that has yet to be measured. */
+  | { kind: 'pending' }
   /**
    * No client wrote during the incident, or while the cluster could not commit. `leaderlessMs` is the total duration of its
-   * failovers and, with `hasLostQuorum`, of its other periods without a quorum.
+   * failovers and, with `hasLostQuorum`, of its other periods without a quorum. `wasTried`: a client has sent a write, but
+   * none was acknowledged, for example because it was invalid.
    */
-  | { kind: 'noWrites'; leaderlessMs?: number; hasLostQuorum?: true }
+  | { kind: 'noWrites'; leaderlessMs?: number; hasLostQuorum?: true; wasTried?: true }
   /**
    * Writes were acknowledged throughout. `longestMs` is the longest time that a write waited. `isSlow`: the waits were as
    * long as outages, but they repeated and all succeeded.

@@ -215,6 +215,7 @@ const PLAIN_ITEMS = Object.entries({
   failover: 'failover',
   experiment: 'experiment',
   faultResult: 'faultResult',
+  partitionBegun: 'groups',
   outages: 'outages',
   dataLoss: 'dataLoss',
   typedWrite: 'write',
@@ -296,6 +297,7 @@ function saidMoment(item: ClusterItem): number | null {
       return item.process.at;
     case 'userAction':
     case 'cluster':
+    case 'partitionBegun':
       return item.at;
     case 'lesson':
       return item.lesson?.at ?? null;

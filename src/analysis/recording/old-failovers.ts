@@ -1,4 +1,5 @@
 // Gives an incident to each failover that a release before 0.11.0 recorded without one. It is part of upgrade.ts.
+import type { Measurements } from '../incident/conclusion.ts';
 import { LINGER_MS } from '../incident/reducer.ts';
 import type { ClusterItem, ClusterView, FailoverExperiment, FailoverGap } from '../model/cluster-view.ts';
 import type { FaultResult, Outage, WriteAvailability, WriteLoss } from '../model/fault-result.ts';
@@ -10,7 +11,7 @@ const DERIVED_ID = 0;
 type OldExperiment = FailoverExperiment & { failoverId?: number; acknowledged?: number; lost?: number };
 
 export class FailoverIncidents {
-  #incident: FaultResult | undefined;
+  #incident: Measurements | undefined;
   #gap: FailoverGap | undefined;
   #outages: readonly Outage[] | undefined;
   #experiment: OldExperiment | null = null;
@@ -78,7 +79,8 @@ export class FailoverIncidents {
         : [],
       verdict: { availability: availabilityOf(this.#gap, isTest ? undefined : this.#outages), loss },
     };
-    return [{ type: 'faultResult', faultResult: this.#incident }];
+    // old-results.ts adds the phase.
+    return [{ type: 'faultResult', faultResult: this.#incident as FaultResult }];
   }
 }
 

@@ -3,16 +3,20 @@
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterItem, ClusterView, RateSample } from '../model/cluster-view.ts';
+import type { ClusterItem, ClusterView, FeedItem, NodeView, RateSample } from '../model/cluster-view.ts';
 import { exitCause } from '../model/exit-cause.ts';
 import { foreignStatus } from '../model/external-nodes.ts';
 import type { FaultResult } from '../model/fault-result.ts';
 import type { LessonView } from '../model/lesson-view.ts';
+import { isDown } from '../model/process-state.ts';
 import { withChanges } from '../model/recording-line.ts';
 import { type AnswerResult, gradeChoice } from '../model/work-summary.ts';
+import { withOutageLengths } from '../reducer/failover-outages.ts';
+import { departureOf, withAccount } from '../reducer/fault-account.ts';
 import { initialView } from '../reducer/reduce.ts';
 import { FailoverIncidents } from './old-failovers.ts';
 import { addCause } from './old-reasons.ts';
+import { OldResults } from './old-results.ts';
 import { changedSilences } from './old-silences.ts';
 import type { Fields } from './row-object.ts';
 import { isTypedWrite } from './typed-write-shape.ts';
@@ -53,7 +57,20 @@ export function upgradeLine(line: Fields): void {
   view.lesson &&= withSummary(view.lesson);
   if (view.writes !== undefined)
     view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
-  line.frame = view;
+  if (view.faults === undefined) Object.assign(view, accountOf(view));
+  line.frame = { ...view, ...withOutageLengths(view) };
+}
+
+/** A frame once had only the nodes' reports of faults. */
+function accountOf({ feed, nodes }: ClusterView): Pick<ClusterView, 'faults' | 'feed'> {
+  const { faults } = withAccount(feed);
+  if (faults.length === 0) return { feed };
+  const lasts = new Map(feed.flatMap((item) => (item.source === 'process' ? [[item.nodeId, item.at]] : [])));
+  const departures = [...lasts]
+    .filter(([nodeId]) => !nodes.some(({ process }) => process.nodeId === nodeId))
+    .flatMap(([nodeId, at]) => departureOf(faults, nodeId, at))
+    .map((item, position): FeedItem => ({ ...item, id: (feed.at(-1)?.id ?? 0) + position + 1 }));
+  return withAccount([...feed, ...departures]);
 }
 
 /** A cut was once recorded only as the text of its action. */
@@ -98,6 +115,7 @@ export class ItemUpgrade {
   readonly #processes = new Map<NodeId, ProcessView>();
   readonly #statuses = new Map<NodeId, NodeStatus>();
   readonly #failovers = new FailoverIncidents();
+  readonly #results = new OldResults();
   #damage: readonly OldDamage[] = [];
 
   /** Returns the items that complete the frame. */
@@ -108,16 +126,34 @@ export class ItemUpgrade {
         this.#processes.set(process.nodeId, process);
       if (status !== null) this.#statuses.set(process.nodeId, status);
     }
-    return [...this.#moveDamage(frame.faultResult), ...this.#failovers.continueFrom(frame)];
+    const { faultResult, at } = frame;
+    const old: ClusterItem[] =
+      faultResult && !faultResult.phase ? [{ type: 'faultResult', faultResult }] : [];
+    return this.#conclude(
+      [...this.#moveDamage(faultResult), ...old, ...this.#failovers.continueFrom(frame)],
+      at,
+    );
   }
 
   /** `at` is the time of the item's line. */
   take(item: ClusterItem, at: number): ClusterItem[] {
-    return [...this.#upgrade(item), ...this.#failovers.take(item, at)];
+    return this.#conclude([...this.#upgrade(item), ...this.#failovers.take(item, at)], at);
+  }
+
+  #conclude(items: readonly ClusterItem[], at: number): ClusterItem[] {
+    const nodes = (): NodeView[] =>
+      [...this.#processes.values()].map((process) => {
+        const last = this.#statuses.get(process.nodeId);
+        const status = last?.process.pid === process.pid && !isDown({ process }) ? last : null;
+        const { disk = [], links = process.links ?? [] } = status?.faults ?? {};
+        return { process, status, lastWords: status ? null : (last ?? null), disk, links, recovery: [] };
+      });
+    return items.flatMap((item) => this.#results.take(item, at, nodes));
   }
 
   #upgrade(item: ClusterItem): ClusterItem[] {
     if (item.type === 'cluster') this.#damage = [];
+    if (item.type === 'nodeGone') this.#processes.delete(item.nodeId);
     if (item.type === 'process') {
       this.#processes.set(item.process.nodeId, item.process);
       return [this.#withDamage(item.process)];

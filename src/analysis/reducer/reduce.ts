@@ -21,6 +21,9 @@ import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
 import { isUnresponsive } from '../model/process-state.ts';
 import { withResult } from '../model/result-history.ts';
 import { withWrite } from '../model/typed-write.ts';
+import { BoundedList, NodeList } from './draft-lists.ts';
+import { withOutageLengths } from './failover-outages.ts';
+import { accountFor, departureOf, withNewFault } from './fault-account.ts';
 import { isReplayedChange } from './replayed-change.ts';
 import { trimFeed } from './trim-feed.ts';
 
@@ -72,6 +75,8 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     feed: new BoundedList(view.feed, FEED_MAX, trimFeed),
   };
   for (const item of batch.items) applyItem(draft, item);
+  const lists = { failovers: draft.failovers, feed: draft.feed.done() };
+  const hasNewLengths = draft.outages !== view.outages || draft.failovers !== view.failovers;
   return {
     sequence: batch.sequence,
     at: batch.at,
@@ -80,10 +85,10 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     changes: draft.changes,
     workload: draft.workload,
     samples: draft.samples.done(),
-    feed: draft.feed.done(),
-    failovers: draft.failovers,
+    ...(hasNewLengths ? withOutageLengths({ ...lists, outages: draft.outages }) : lists),
     experiment: draft.experiment,
     lesson: draft.lesson,
+    ...(draft.faults !== undefined && { faults: draft.faults }),
     ...(draft.faultResult !== undefined && { faultResult: draft.faultResult }),
     ...(draft.results !== undefined && { results: draft.results }),
     ...(draft.outages !== undefined && { outages: draft.outages }),
@@ -105,83 +110,6 @@ interface Draft extends Omit<ClusterView, 'nodes' | 'samples' | 'feed'> {
   nodes: NodeList;
   samples: BoundedList<ClusterView['samples'][number]>;
   feed: BoundedList<FeedItem>;
-}
-
-/** A list with a maximum length, newest last. Copied at most once for each batch, and only when it grows. */
-class BoundedList<T> {
-  readonly #countMax: number;
-  readonly #trim: (items: readonly T[], countMax: number) => readonly T[];
-  #items: readonly T[];
-  #copy: T[] | null = null;
-
-  constructor(
-    items: readonly T[],
-    countMax: number,
-    trim: (items: readonly T[], countMax: number) => readonly T[] = newest,
-  ) {
-    this.#items = items;
-    this.#countMax = countMax;
-    this.#trim = trim;
-  }
-
-  push(item: T): void {
-    this.#copy ??= [...this.#items];
-    this.#copy.push(item);
-  }
-
-  /** So far, perhaps more than `done` leaves. */
-  get items(): readonly T[] {
-    return this.#copy ?? this.#items;
-  }
-
-  clear(kept: readonly T[] = []): void {
-    this.#items = kept;
-    this.#copy = null;
-  }
-
-  done(): readonly T[] {
-    if (this.#copy === null) return this.#items;
-    return this.#copy.length > this.#countMax ? this.#trim(this.#copy, this.#countMax) : this.#copy;
-  }
-}
-
-/** The nodes by id. Copied at most once for each batch, and only when one changes. */
-class NodeList {
-  readonly #before: readonly NodeView[];
-  #changed: Map<NodeId, NodeView> | null = null;
-
-  constructor(nodes: readonly NodeView[]) {
-    this.#before = nodes;
-  }
-
-  get(nodeId: NodeId): NodeView | undefined {
-    return this.#changed === null
-      ? this.#before.find(({ process }) => process.nodeId === nodeId)
-      : this.#changed.get(nodeId);
-  }
-
-  /** Null removes it. */
-  set(nodeId: NodeId, node: NodeView | null): void {
-    this.#changed ??= new Map(this.#before.map((known) => [known.process.nodeId, known]));
-    if (node === null) this.#changed.delete(nodeId);
-    else this.#changed.set(nodeId, node);
-  }
-
-  /** To be called before a node enters a new term, ceases to lead or dies: what nodes say of each other is about the time before. */
-  reconcile(): void {
-    for (const node of reconciled(this.done())) {
-      if (this.get(node.process.nodeId) !== node) this.set(node.process.nodeId, node);
-    }
-  }
-
-  done(): readonly NodeView[] {
-    if (this.#changed === null) return this.#before;
-    return [...this.#changed.values()].sort((a, b) => a.process.nodeId - b.process.nodeId);
-  }
-}
-
-function newest<T>(items: readonly T[], countMax: number): readonly T[] {
-  return items.slice(-countMax);
 }
 
 function applyItem(draft: Draft, item: ClusterItem): void {
@@ -211,6 +139,9 @@ function applyItem(draft: Draft, item: ClusterItem): void {
     case 'faultResult':
       draft.faultResult = item.faultResult ?? undefined;
       draft.results = withResult(draft.results ?? [], item.faultResult);
+      break;
+    case 'partitionBegun':
+      draft.faults = withNewFault(draft.faults ?? [], { partition: { at: item.at, groups: item.groups } });
       break;
     case 'outages':
       draft.outages = item.outages;
@@ -242,8 +173,7 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       applyMemberChange(draft, item.change);
       break;
     case 'nodeGone':
-      draft.nodes.set(item.nodeId, null);
-      draft.changes = draft.changes.filter(({ nodeId }) => nodeId !== item.nodeId);
+      applyDeparture(draft, item.nodeId);
       break;
     case 'cluster':
       applyNewCluster(draft, item.clusterId);
@@ -254,6 +184,13 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       break;
     }
   }
+}
+
+function applyDeparture(draft: Draft, nodeId: NodeId): void {
+  const at = draft.feed.items.at(-1)?.at ?? draft.at;
+  draft.nodes.set(nodeId, null);
+  draft.changes = draft.changes.filter((change) => change.nodeId !== nodeId);
+  for (const item of departureOf(draft.faults ?? [], nodeId, at)) feed(draft, item);
 }
 
 function applyMemberChange(draft: Draft, change: MemberChangeView): void {
@@ -270,6 +207,7 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
   draft.workload = lastRequest ? { ...IDLE_WORKLOAD, lastRequest } : IDLE_WORKLOAD;
   draft.failovers = [];
   draft.experiment = null;
+  draft.faults = undefined;
   draft.faultResult = undefined;
   draft.outages = undefined;
   draft.dataLoss = undefined;
@@ -285,7 +223,7 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
     );
   // The last action explains why there is a new cluster.
   const actions = draft.feed.done().filter(({ source }) => source === 'userAction');
-  draft.feed.clear(actions.slice(-1));
+  draft.feed.clear(actions.slice(-1).map(({ faults: _faults, ...action }) => action));
 }
 
 function applyEvent(draft: Draft, said: NodeEvent): void {
@@ -319,7 +257,9 @@ type Unnumbered<T> = T extends { id: number } ? Omit<T, 'id'> : never;
 
 function feed(draft: Draft, item: Unnumbered<FeedItem>): void {
   const id = (draft.feed.items.at(-1)?.id ?? 0) + 1;
-  draft.feed.push({ ...item, id });
+  const next = accountFor(draft.faults ?? [], { ...item, id });
+  if (next.item.faults) draft.faults = next.faults;
+  draft.feed.push(next.item);
 }
 
 function changeNode(draft: Draft, nodeId: NodeId, change: (node: NodeView) => NodeView): void {

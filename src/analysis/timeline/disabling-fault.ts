@@ -1,12 +1,14 @@
 // Finds the injected fault that cost a leader its place. Many do no harm, and are only there when something else happens.
+import { durationsOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
+import { endsOf, isCutPart, type LinkPart } from '../model/fault.ts';
 import { isResponsive } from '../model/process-state.ts';
 import {
   type ElectionDraft,
   type FaultDraft,
+  hasDiskFault,
   isAboutDisk,
-  isCut,
   isNear,
   type OutageDraft,
 } from './episode-draft.ts';
@@ -19,35 +21,60 @@ interface Known {
   votersAt: (at: number) => readonly NodeId[];
 }
 
-type Link = FaultDraft['links'][number];
+/** `at` is the time from which the fault affected the leader. */
+interface Disabling {
+  fault: FaultDraft;
+  at: number;
+}
 
-/** A fault of the old leader's disk that it noticed, or of links that kept it from a majority, perhaps with earlier ones. */
-export function disablingFault(election: ElectionDraft, known: Known): FaultDraft | undefined {
-  const { before, from, to } = election;
+/** Returns a fault of the old leader's disk that it noticed, or the link fault that took its majority. */
+export function disablingFault(election: ElectionDraft, known: Known): Disabling | undefined {
+  const { from, to } = election;
+  const disk = known.faults.findLast(
+    (fault) =>
+      (isNear(fault, from) || isNear(fault, to ?? from)) &&
+      fault.from <= (to ?? fault.from) &&
+      isNoticed(fault, election, known.said),
+  );
+  const cut = isolationBy(isCutPart, election, known);
+  if (disk !== undefined && disk.from > (cut?.at ?? -Infinity)) return { fault: disk, at: disk.from };
+  // Nothing would have come over a sound link either from a node that does not run.
+  const mayHarm = (link: LinkPart): boolean =>
+    endsOf(link).every((id) => runsAt(id, from, known.outages)) || isCutPart(link);
+  return cut ?? isolationBy(mayHarm, election, known);
+}
+
+/** Returns the start of the period around the election in which the `isBad` links kept the old leader from a majority. */
+function isolationBy(
+  isBad: (link: LinkPart) => boolean,
+  { before, from, to, timing }: ElectionDraft,
+  known: Known,
+): Disabling | undefined {
   if (before === null) return undefined;
   const { leaderId } = before;
-  const near = known.faults.filter(
-    (fault) => (isNear(fault, from) || isNear(fault, to ?? from)) && fault.from <= (to ?? fault.from),
-  );
-  const isolates = (fault: FaultDraft, isBad: (link: Link) => boolean): boolean => {
-    const badOf = ({ links }: FaultDraft) =>
-      links.filter((link) => link.ends.includes(leaderId) && isBad(link));
-    const bad = known.faults
-      .filter((other) => other.from <= fault.from && fault.from <= (other.to ?? fault.from))
-      .flatMap(badOf);
-    const voters = known.votersAt(fault.from);
-    const running = voters.filter((id) => runsAt(id, fault.from, known.outages));
+  const links = known.faults
+    .flatMap((fault) =>
+      fault.parts.flatMap((part) => (part.kind === 'link' ? { ...part, owner: fault } : [])),
+    )
+    .filter((link) => endsOf(link).includes(leaderId) && isBad(link));
+  const periods: (Disabling & { until: number })[] = [];
+  for (const at of links.flatMap((link) => [link.from, link.to ?? link.from]).sort((a, b) => a - b)) {
+    const bad = links.filter((link) => link.from <= at && at < (link.to ?? Infinity));
+    const voters = known.votersAt(at);
+    const running = voters.filter((id) => runsAt(id, at, known.outages));
     // Where a few are down, the fault may take the last majority.
     const present = running.length * 2 > voters.length ? running : voters;
-    const reached = present.filter((id) => id === leaderId || !bad.some(({ ends }) => ends.includes(id)));
-    return badOf(fault).length > 0 && reached.length * 2 <= voters.length;
-  };
-  // Nothing would have come over a sound link either from a node that does not run.
-  const mayHarm = (link: Link) => isCut(link) || link.ends.every((id) => runsAt(id, from, known.outages));
-  return (
-    near.findLast((fault) => isolates(fault, isCut) || isNoticed(fault, election, known.said)) ??
-    near.findLast((fault) => isolates(fault, mayHarm))
-  );
+    const reached = present.filter((id) => id === leaderId || !bad.some((link) => endsOf(link).includes(id)));
+    const isIsolated = reached.length * 2 <= voters.length;
+    const last = periods.at(-1);
+    const fault = bad.findLast((link) => link.from === at)?.owner;
+    if (last?.until === Infinity) last.until = isIsolated && bad.length > 0 ? Infinity : at;
+    else if (isIsolated && fault !== undefined) periods.push({ fault, at, until: Infinity });
+  }
+  const { nearMs, effectiveTimeoutMs } = durationsOf(timing);
+  // A partition that replaces another one can isolate a third node for a moment, which no follower notices.
+  const noticed = periods.filter(({ at, until }) => until - at >= effectiveTimeoutMs[0] / 4 || until >= from);
+  return noticed.findLast(({ at, until }) => at <= (to ?? at) && at < until && until >= from - nearMs);
 }
 
 function runsAt(nodeId: NodeId, at: number, outages: readonly OutageDraft[]): boolean {
@@ -63,7 +90,7 @@ function isNoticed(
   { before, items, to }: ElectionDraft,
   said: readonly FeedItem[],
 ): boolean {
-  if (before === null || !fault.disks.has(before.leaderId)) return false;
+  if (before === null || !hasDiskFault(fault, before.leaderId)) return false;
   const eventsIn = (told: readonly FeedItem[]) =>
     told.flatMap((item) => (item.source === 'node' && item.nodeId === before.leaderId ? item.event : []));
   if (eventsIn(items).some(({ type }) => type === 'quorumLost')) return false;

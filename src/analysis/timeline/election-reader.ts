@@ -1,5 +1,6 @@
-// Sorts requests for votes, votes and the ends of leaders into elections. Leaders follow each other by their terms, and each
-// election is about one of them: once its successor is elected, nothing new is added to what was open under it.
+// Sorts requests for votes, votes and the ends of leaders into elections. Each election is about one leader: once its
+// successor is elected, nothing new is added to what was open under it. A term does not identify an election, because nodes
+// whose fsync lied forget their terms in a power cut.
 
 import { durationsOf, type NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId, RaftEvent } from '../../../engine/raft/types.ts';
@@ -23,6 +24,8 @@ export class ElectionReader {
   readonly #begun: (election: Draft) => void;
   /** The elections in which each node has asked for each term, by `nodeId term`. */
   readonly #asked = new Map<string, ElectionDraft>();
+  /** The election that each node has last won since its start. */
+  readonly #wins = new Map<NodeId, ElectionDraft>();
   #leadership: Leadership | null;
   /** Of a leader whose process has ended since it was elected. Its node may run again, and never leads that term again. */
   #ended: Leadership | null = null;
@@ -88,15 +91,31 @@ export class ElectionReader {
 
   won(winner: Leadership, at: number): Draft {
     const { leaderId, term } = winner;
-    const known = this.all.findLast((each) => each.winner?.term === term);
+    const own = this.#wins.get(leaderId);
+    // A node reports its win twice: as a change of role, and with its votes.
+    if (own?.winner?.term === term) return own;
+    const election = this.#addWinner(winner, at);
+    this.#wins.set(leaderId, election);
+    return election;
+  }
+
+  /** The node's process has ended, so a later win of the same term is another election. */
+  exited(nodeId: NodeId): void {
+    this.#wins.delete(nodeId);
+  }
+
+  #addWinner(winner: Leadership, at: number): ElectionDraft {
+    const { leaderId, term } = winner;
     const asked = this.#asked.get(`${leaderId} ${term}`);
-    if (known?.winner?.leaderId === leaderId) return known;
-    if (known !== undefined) return addSecondLeader(known, asked, winner, at);
     const undecided = this.#undecided();
-    // Its votes were so slow that a later term has a leader already.
-    const isOvertaken = asked?.winner != null && asked.winner.term > term;
+    const last = this.all.findLast((each) => each.winner !== null && each.winner === this.#leadership);
+    if (last?.winner?.term === term && !undecided.some(({ isLost }) => isLost))
+      return addSecondLeader(last, asked, winner, at);
+    // Slow votes can elect a node after the leader of a later term. A node that asks only afterwards repeats a forgotten term.
+    const askedAt = asked?.candidates.get(leaderId) ?? Infinity;
+    const isOvertaken = (last?.winner?.term ?? 0) > term && askedAt <= (last?.to ?? 0);
     const open = undecided.findLast(({ isLost, candidates }) => isLost || candidates.has(leaderId));
-    const election = isOvertaken ? this.#begin(at, asked.before) : (open ?? this.#begin(at));
+    const election = isOvertaken ? this.#begin(at, asked?.before) : (open ?? this.#begin(at));
     election.winner = winner;
     election.to = at;
     election.nodes.add(leaderId);
@@ -106,7 +125,7 @@ export class ElectionReader {
       election.items = [...own, ...election.items].sort((left, right) => left.at - right.at);
       asked.items = asked.items.filter((item) => !own.includes(item));
     }
-    if (isOvertaken) return election;
+    if (isOvertaken) return Object.assign(election, { isOvertaken });
     this.#leadership = winner;
     for (const other of undecided) other.to ??= Math.max(other.from, election.from);
     return election;
@@ -175,16 +194,26 @@ export class ElectionReader {
   }
 
   /** The election during which clients could not write. */
-  ofGap({ fromLeader, fromTerm, toTerm }: FailoverGap, at: number): Draft | null {
-    // Not those whose requests were given to a fault.
-    const elections = this.all.filter(({ items, cause }) => items.length > 0 || cause !== null);
+  ofGap(gap: FailoverGap, at: number): Draft | null {
+    const { fromLeader, fromTerm, toTerm, lastAcknowledgedAt, firstAcknowledgedAt } = gap;
+    const elections = this.all
+      // Not those whose requests were given to a fault.
+      .filter(({ items, cause }) => items.length > 0 || cause !== null)
+      // Nor earlier or later elections of the same terms.
+      .filter(({ from, to, timing }) => {
+        const { nearMs } = durationsOf(timing);
+        return (
+          (to ?? Infinity) >= lastAcknowledgedAt - nearMs && from <= (firstAcknowledgedAt ?? from) + nearMs
+        );
+      });
+    const isWon = ({ winner, to }: ElectionDraft) =>
+      winner?.term === toTerm && (toTerm !== fromTerm || (to ?? 0) > lastAcknowledgedAt);
     // The leader went on, and may have been away more than once in its term.
-    if (toTerm === fromTerm)
-      return elections.findLast((each) => each.winner === null && isNear(each, at)) ?? null;
-    const isIts = ({ before, winner }: ElectionDraft) =>
-      (winner !== null && winner.term === toTerm) ||
-      (before?.leaderId === fromLeader && before.term === fromTerm);
-    return elections.findLast(isIts) ?? null;
+    const isIts = (each: ElectionDraft) =>
+      toTerm === fromTerm
+        ? each.winner === null && isNear(each, at)
+        : each.before?.leaderId === fromLeader && each.before.term === fromTerm;
+    return elections.findLast(isWon) ?? elections.findLast(isIts) ?? null;
   }
 
   /** Those about the present leader. */
@@ -213,7 +242,7 @@ function addSecondLeader(
   asked: ElectionDraft | undefined,
   leader: Leadership,
   at: number,
-): Draft {
+): ElectionDraft {
   election.nodes.add(leader.leaderId);
   if (asked === undefined || asked === election) return election;
   const own = asked.items.filter(

@@ -1,10 +1,10 @@
 // An episode while the feed is being read: what it holds so far, and whether something still belongs to it.
 
 import { durationsOf, type NodeTiming } from '../../../engine/protocol/control/durations.ts';
-import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
+import type { FaultPart } from '../model/fault.ts';
 
 export type EpisodeKind = 'election' | 'outage' | 'fault' | 'members' | 'other';
 
@@ -32,6 +32,10 @@ export interface ElectionDraft extends Draft {
   /** When each candidate last asked for votes. */
   candidates: Map<NodeId, number>;
   winner: Leadership | null;
+  /** When the fault that is its cause began to affect that leader. */
+  causedAt?: number;
+  /** The votes were so slow that a later term already had a leader. */
+  isOvertaken?: true;
 }
 
 export interface OutageDraft extends Draft {
@@ -43,29 +47,11 @@ export interface OutageDraft extends Draft {
 }
 
 export interface FaultDraft extends Draft {
-  /** Faults that have not ended, as `nodeId faultId`. */
-  inForce: Set<string>;
-  /** Those that began in this episode, alike. Its items also name older ones. */
-  own: Set<string>;
-  /** When the last of them began. */
-  grownAt: number;
-  /** Nodes with disk faults. */
-  disks: Set<NodeId>;
-  /** The links that it made faulty. One that is not cut is slow, or loses some messages. */
-  links: {
-    id: string;
-    ends: readonly [NodeId, NodeId];
-    fault: LinkFault;
-    isInherited?: true;
-  }[];
+  parts: readonly FaultPart[];
 }
 
-export function isCut({ fault }: FaultDraft['links'][number]): boolean {
-  return fault.effect.kind === 'cut';
-}
-
-export function isPartition({ links, disks }: FaultDraft): boolean {
-  return disks.size === 0 && links.every(isCut);
+export function hasDiskFault({ parts }: FaultDraft, nodeId: NodeId): boolean {
+  return parts.some((part) => part.kind === 'disk' && part.nodeId === nodeId);
 }
 
 export function draft(kind: EpisodeKind, at: number): Draft {

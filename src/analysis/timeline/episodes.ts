@@ -6,6 +6,8 @@ import type { NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
+import type { Fault, FaultPart } from '../model/fault.ts';
+import type { WonElection } from '../model/fault-result.ts';
 import {
   beginsTerm,
   type Draft,
@@ -31,16 +33,20 @@ export interface Episode {
   items: readonly FeedItem[];
   /** The episode that caused it, such as a leader's outage or cut links. */
   cause: Episode | null;
+  /** When the cause began. A partition can isolate the old leader later than its first cut. */
+  causedAt: number | undefined;
   /** Only for an election: who led before, if that is known, and who has led since. */
   before: Leadership | null;
   after: Leadership | null;
   /** Only for an election: false while that leader leads, as far as is known, and some nodes only ask whether they could win. */
   isLost: boolean;
+  /** Only for an election: its votes were so slow that a later term already had a leader. */
+  isOvertaken?: true;
   /** The cluster's timing during the episode, unless it is the default. */
   timing?: NodeTiming;
   /** What was done to links while it lasted. */
   linkTroubles: readonly LinkTrouble[];
-  /** Only for a fault: those that began with it, each time that a node told of them. */
+  /** Only for a fault: the disk and link faults that began with it. */
   faults: readonly (NodeFaults & { nodeId: NodeId })[];
   /** Set if commands ended all of the episode's disk faults. */
   wasRemoved?: true;
@@ -55,7 +61,7 @@ const REPLY_MS_MAX = 1500;
 export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
   const byTime = (left: FeedItem, right: FeedItem): number => left.at - right.at;
   const items = feed.filter(isLastReport).sort(byTime).map(withExitTime).sort(byTime);
-  const reader = new FeedReader(firstLeadership(items));
+  const reader = new FeedReader(firstLeadership(items), faultsIn(feed));
   const loose = items.filter((item) => !reader.take(item));
   const troubles = linkTroublesIn(items);
   const finished = new Map<Draft, Episode>();
@@ -71,6 +77,30 @@ export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
     .sort(
       (left, right) => left.from - right.from || Number(left.cause !== null) - Number(right.cause !== null),
     );
+}
+
+/** Returns the election of the latest leader. Terms do not order elections, because nodes that lose their votes repeat terms. */
+export function latestWon(episodes: readonly Episode[]): Episode | undefined {
+  return episodes
+    .filter(({ after, isOvertaken }) => after !== null && !isOvertaken)
+    .sort((left, right) => (left.to ?? 0) - (right.to ?? 0))
+    .at(-1);
+}
+
+/** Returns the episode of a win, which is the nearest in time among those of that node and term. */
+export function episodeOfWin(
+  episodes: readonly Episode[],
+  { winner, term, at }: WonElection,
+): Episode | undefined {
+  return episodes
+    .filter(({ after, nodes }) => after?.term === term && nodes.includes(winner))
+    .sort((left, right) => Math.abs((left.to ?? 0) - at) - Math.abs((right.to ?? 0) - at))[0];
+}
+
+/** Returns the latest state of each fault, oldest first. */
+function faultsIn(feed: readonly FeedItem[]): Fault[] {
+  const latest = new Map(feed.flatMap(({ faults = [] }) => faults).map((fault) => [fault.id, fault]));
+  return [...latest.values()].sort((left, right) => left.id - right.id);
 }
 
 /** A node reports a removed fault as it reports one that has struck, so only the listed command proves a removal. */
@@ -142,7 +172,11 @@ function episodeOf(
     ...{ id: Math.min(...items.map(({ id }) => id)), kind, nodes: [...nodes], cause },
     ...(of.timing && { timing: of.timing }),
     from: isLate ? cause.from : from,
-    ...{ to, items: inOrder, faults: 'own' in of ? ownFaults(of) : [] },
+    to,
+    items: inOrder,
+    faults: 'parts' in of ? of.parts.flatMap(nodeFaultsOf) : [],
+    causedAt: ('winner' in of ? of.causedAt : undefined) ?? cause?.from,
+    ...('winner' in of && of.isOvertaken && { isOvertaken: true }),
     linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),
     isLost: 'winner' in of && (of.isLost || (to === null && items.some(isGivenUp))),
     ...('winner' in of ? { before: of.before, after: of.winner } : { before: null, after: null }),
@@ -154,19 +188,10 @@ function isGivenUp(item: FeedItem): boolean {
   return beginsTerm(item) && item.source === 'node' && 'reason' in item.event && item.event.reason !== '';
 }
 
-function ownFaults({ items, own, links }: FaultDraft): Episode['faults'] {
-  // A node reports nothing if a new partition needs exactly the cuts that it has.
-  const inherited = links
-    .filter(({ id, isInherited }) => isInherited && own.has(id))
-    .map(({ ends: [nodeId], fault }) => ({ nodeId, disk: [], links: [fault] }));
-  const reported = items.flatMap((item) => {
-    if (item.source !== 'node' || item.event.type !== 'faultsChanged') return [];
-    const { nodeId } = item;
-    const isOwn = ({ id }: { id: string }) => own.has(`${nodeId} ${id}`);
-    const { disk, links } = item.event.faults;
-    return { nodeId, disk: disk.filter(isOwn), links: links.filter(isOwn) };
-  });
-  return [...inherited, ...reported];
+function nodeFaultsOf(part: FaultPart): Episode['faults'] {
+  const { nodeId } = part;
+  if (part.kind === 'disk') return [{ nodeId, disk: [part.fault], links: [] }];
+  return part.isDuplicate ? [] : [{ nodeId, disk: [], links: [part.fault] }];
 }
 
 /** Who led before the first item, if one of the items tells it. */

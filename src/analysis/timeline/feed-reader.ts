@@ -3,6 +3,7 @@ import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import { nodeTimingOf } from '../../../engine/protocol/control/durations.ts';
 import type { NodeId, RaftEvent } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
+import { endOf, endsOf, type Fault } from '../model/fault.ts';
 import { isSuspended } from '../model/process-state.ts';
 import { disablingFault } from './disabling-fault.ts';
 import { ElectionReader } from './election-reader.ts';
@@ -11,10 +12,10 @@ import {
   draft,
   type ElectionDraft,
   type FaultDraft,
+  hasDiskFault,
   isAboutDisk,
   isHandedOverFreely,
   isNear,
-  isPartition,
   isUndoing,
   type Leadership,
   lateOutage,
@@ -22,12 +23,11 @@ import {
   type OutageDraft,
   silenceDuring,
 } from './episode-draft.ts';
-import { isRecordedCut } from './link-faults.ts';
 
 /** Starts of nodes that are closer together belong to one episode. */
 const STARTS_APART_MS = 5000;
-/** One action reaches all of its nodes within this time, whatever the timing of the cluster. */
-const ACTION_MS = 1500;
+/** Nodes that exit or pause within this time of each other belong to one episode. */
+const TOGETHER_MS = 500;
 
 type NodeItem = FeedItem & { source: 'node' };
 type Event<Type extends RaftEvent['type']> = RaftEvent & { type: Type };
@@ -38,9 +38,9 @@ export class FeedReader {
   /** Nodes that have said so since their last start. */
   readonly #stopping = new Set<NodeId>();
   readonly #outages: OutageDraft[] = [];
-  readonly #faults: FaultDraft[] = [];
-  /** The faults that each node has now. */
-  readonly #inForce = new Map<NodeId, readonly string[]>();
+  /** By the ID in the account, oldest first. */
+  readonly #faultsById: ReadonlyMap<number, FaultDraft>;
+  readonly #faults: readonly FaultDraft[];
   /** Nodes that start, and whether they follow a leader already: etcd may tell that before it is known to run. */
   readonly #starting = new Map<NodeId, boolean>();
   readonly #seen = new Set<NodeId>();
@@ -54,8 +54,11 @@ export class FeedReader {
   readonly #votersBefore: { at: number; voters: readonly NodeId[] }[] = [];
   #voters: readonly NodeId[] | null = null;
 
-  /** `leadership`: who led before the first item. */
-  constructor(leadership: Leadership | null) {
+  /** `leadership`: who led before the first item. `faults`: the latest state of each. */
+  constructor(leadership: Leadership | null, faults: readonly Fault[]) {
+    this.#faultsById = new Map(faults.map((fault) => [fault.id, faultDraft(fault)]));
+    this.#faults = [...this.#faultsById.values()];
+    this.#all.push(...this.#faults);
     this.#elections = new ElectionReader(leadership, (election) => this.#all.push(election));
   }
 
@@ -95,7 +98,7 @@ export class FeedReader {
 
   #read(item: FeedItem): Draft | null {
     if (item.source === 'process') return this.#process(item);
-    if (item.source === 'userAction' && item.cutPeer !== undefined) return this.#takeOverCut(item);
+    if (item.source === 'userAction' && item.faults !== undefined) return this.#faultOf(item);
     if (item.source !== 'node') return null;
     const { event, nodeId } = item;
     switch (event.type) {
@@ -118,7 +121,7 @@ export class FeedReader {
       case 'transferEnded':
         return this.#elections.transferEnded(nodeId, event.completed || this.#stopping.has(nodeId), item.at);
       case 'faultsChanged':
-        return this.#faultsChanged(item);
+        return this.#faultOf(item);
       case 'configurationChanged':
         return event.index === 0 && !isUndoing(event) ? null : this.#configuration(item, event);
       default:
@@ -134,10 +137,10 @@ export class FeedReader {
     const isNew = state === 'stopped' && exit === null;
     const isBack = state === 'starting' || state === 'running' || isNew;
     const begin = isBack ? 'start' : state === 'paused' ? 'pause' : 'end';
+    if (!isBack) this.#endIfRunning(nodeId);
     const open = this.#outages.findLast(({ missing }) => missing.has(nodeId));
     // Nobody waits for a node that has left.
     if (begin === 'end' && this.#configured?.has(nodeId) === false) {
-      this.#endFaults(nodeId, at);
       if (open !== undefined) returned(open, nodeId, at);
       return null;
     }
@@ -157,16 +160,23 @@ export class FeedReader {
     }
     // A leader that does not answer here may lead on. Only the others can tell, by replacing it.
     if (isBack || state === 'unreachable') return outage;
-    if (begin === 'end') this.#endFaults(nodeId, at, process.links);
+    if (begin === 'end') this.#elections.exited(nodeId);
     const how = state === 'paused' ? 'pause' : state === 'stopped' ? 'stop' : 'death';
     if (this.#elections.isLeader(nodeId)) this.#elections.struck(outage, how, at);
     return outage;
   }
 
+  /** A node that has run again ends its outage by failing, even if it has not found a leader. */
+  #endIfRunning(nodeId: NodeId): void {
+    const outage = this.#outages.findLast(({ missing }) => missing.get(nodeId) === 'runs');
+    const ranAt = outage?.items.findLast(({ source }) => source === 'process')?.at;
+    if (outage !== undefined && ranAt !== undefined) returned(outage, nodeId, ranAt);
+  }
+
   #outage(begin: OutageDraft['begin'], at: number): OutageDraft {
     const last = this.#outages.at(-1);
     const isTogether = ({ from, to, grownAt }: OutageDraft) =>
-      begin === 'start' ? at - from < STARTS_APART_MS : to === null && at - grownAt < ACTION_MS / 3;
+      begin === 'start' ? at - from < STARTS_APART_MS : to === null && at - grownAt < TOGETHER_MS;
     if (last?.begin === begin && isTogether(last)) return Object.assign(last, { grownAt: at });
     const outage = { ...draft('outage', at), begin, grownAt: at, missing: new Map() };
     this.#all.push(outage);
@@ -213,86 +223,12 @@ export class FeedReader {
     return this.#elections.won({ leaderId: nodeId, term }, at);
   }
 
-  #faultsChanged(item: NodeItem): Draft | null {
-    const { at, nodeId, event } = item;
-    if (event.type !== 'faultsChanged') return null;
-    const { disk, links } = event.faults;
-    const before = this.#inForce.get(nodeId) ?? [];
-    const now = [...disk, ...links].map(({ id }) => `${nodeId} ${id}`);
-    this.#inForce.set(nodeId, now);
-    const added = now.filter((id) => !before.includes(id));
-    const removed = before.filter((id) => !now.includes(id));
-    const old = this.#faults.findLast(({ inForce }) => before.some((id) => inForce.has(id)));
-    for (const id of removed) this.#heal(id, at);
-    if (added.length === 0) return old ?? null;
-    // A test changes its partitions many times a second, each of them in one step.
-    const last = this.#growingFault(at);
-    const isPart = last !== undefined && (!links.some(isRecordedCut) || at - last.grownAt < 1);
-    const fault = isPart ? last : this.#fault(at);
-    fault.grownAt = at;
-    fault.to = null;
-    for (const id of added) for (const ids of [fault.inForce, fault.own]) ids.add(id);
-    fault.nodes.add(nodeId);
-    if (disk.some(({ id }) => added.includes(`${nodeId} ${id}`))) fault.disks.add(nodeId);
-    for (const link of links) {
-      const id = `${nodeId} ${link.id}`;
-      fault.nodes.add(link.peer);
-      if (added.includes(id)) fault.links.push({ id, ends: [nodeId, link.peer], fault: link });
-    }
-    return fault;
-  }
-
-  /** Returns the last fault if its command may still be in progress. The links of a partition are cut one after the other. */
-  #growingFault(at: number): FaultDraft | undefined {
-    const last = this.#faults.at(-1);
-    return last && (at - last.from < ACTION_MS || at - last.grownAt < ACTION_MS / 5) ? last : undefined;
-  }
-
-  /** A link that is cut again passes to the new partition, so that the earlier one ends with its other cuts. */
-  #takeOverCut({ at, nodeId, cutPeer }: FeedItem & { source: 'userAction' }): Draft | null {
-    let next = this.#growingFault(at);
-    for (const old of this.#faults.filter((fault) => fault !== next && isPartition(fault))) {
-      for (const link of old.links) {
-        const isSame = link.ends.every((id) => id === nodeId || id === cutPeer);
-        if (!isSame || !old.inForce.has(link.id)) continue;
-        this.#heal(link.id, at);
-        next ??= this.#fault(at);
-        next.to = null;
-        next.inForce.add(link.id);
-        next.links.push({ ...link, isInherited: true });
-        for (const id of link.ends) next.nodes.add(id);
-        // A cut at the other end duplicates the one that the node reports.
-        if (link.ends[0] === nodeId) next.own.add(link.id);
-      }
-    }
-    // The action may be the only item of the new partition.
-    return next?.items.length === 0 ? next : null;
-  }
-
-  #fault(at: number): FaultDraft {
-    const fault = {
-      ...{ ...draft('fault', at), grownAt: at },
-      inForce: new Set<string>(),
-      own: new Set<string>(),
-      disks: new Set<NodeId>(),
-      links: [],
-    };
-    this.#all.push(fault);
-    this.#faults.push(fault);
-    return fault;
-  }
-
-  #heal(id: string, at: number): void {
-    for (const fault of this.#faults) {
-      if (fault.inForce.delete(id) && fault.inForce.size === 0) fault.to = at;
-    }
-  }
-
-  /** Ends the faults of a process that has exited, except the `lasting` link faults. */
-  #endFaults(nodeId: NodeId, at: number, lasting: readonly { id: string }[] = []): void {
-    const keys = lasting.map(({ id }) => `${nodeId} ${id}`);
-    for (const id of this.#inForce.get(nodeId) ?? []) if (!keys.includes(id)) this.#heal(id, at);
-    this.#inForce.set(nodeId, keys);
+  /** Returns the newest fault that the item has changed or, if it has changed none, that its node had then. */
+  #faultOf({ faults, nodeId, at }: FeedItem): Draft | null {
+    const changed = this.#faultsById.get(faults?.at(-1)?.id ?? 0);
+    const isActive = ({ parts }: FaultDraft): boolean =>
+      parts.some((part) => part.nodeId === nodeId && part.from <= at && at < (part.to ?? Infinity));
+    return changed ?? this.#faults.findLast(isActive) ?? null;
   }
 
   /** The episode ends when the change is committed, and every learner has become a voter. */
@@ -327,14 +263,15 @@ export class FeedReader {
     const isBroken = (item: FeedItem) =>
       item.source === 'process' && item.process.exit?.code === ExitCode.diskFailed;
     const nodeId = items.find(isBroken)?.nodeId ?? 0;
-    return this.#faults.findLast((fault) => isNear(fault, from) && fault.disks.has(nodeId)) ?? null;
+    return this.#faults.findLast((fault) => isNear(fault, from) && hasDiskFault(fault, nodeId)) ?? null;
   }
 
   /** An alarm about a disk belongs to the fault on that disk, whatever else is nearer in time. */
   #faultOfAlarm(item: FeedItem): Draft | undefined {
     if (item.source !== 'node' || !isAboutDisk(item.event)) return undefined;
     const { at, nodeId } = item;
-    const isOnIt = (fault: FaultDraft) => fault.disks.has(nodeId) && fault.from <= at && isNear(fault, at);
+    const isOnIt = (fault: FaultDraft) =>
+      hasDiskFault(fault, nodeId) && fault.from <= at && isNear(fault, at);
     return this.#faults.findLast(isOnIt);
   }
 
@@ -343,8 +280,10 @@ export class FeedReader {
     if (election.cause !== null || isHandedOverFreely(election, loose)) return;
     if (winner !== null || isLost) {
       const known = { faults: this.#faults, outages: this.#outages, said: this.#said };
+      const disabling = disablingFault(election, { ...known, votersAt: (at) => this.#votersAt(at) });
+      if (disabling !== undefined) election.causedAt = disabling.at;
       election.cause =
-        disablingFault(election, { ...known, votersAt: (at) => this.#votersAt(at) }) ??
+        disabling?.fault ??
         lateOutage(election, this.#outages, this.#said) ??
         silenceDuring(election, this.#outages);
       return;
@@ -375,6 +314,14 @@ export class FeedReader {
     if (item.nodeId !== null) home.nodes.add(item.nodeId);
     return home;
   }
+}
+
+function faultDraft(fault: Fault): FaultDraft {
+  const { parts } = fault;
+  const nodes = new Set(
+    parts.flatMap((part) => (part.kind === 'link' ? [part.nodeId, ...endsOf(part)] : part.nodeId)),
+  );
+  return { ...draft('fault', Math.min(...parts.map(({ from }) => from))), to: endOf(fault), nodes, parts };
 }
 
 function returned(outage: OutageDraft, nodeId: NodeId, at: number): void {

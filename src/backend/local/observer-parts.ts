@@ -68,7 +68,8 @@ export function createObserverParts(
       }),
     record: (item) => {
       recorder.add(item);
-      if (item.type === 'failover' && item.failover.gapMs !== null) recorder.resumeWindows();
+      if (item.type === 'failover' && item.failover.gapMs !== null)
+        queueMicrotask(() => recorder.resumeWindows());
     },
     store: (view, committed) => losses.update(view, committed, wallClockMs()),
   });
@@ -97,7 +98,7 @@ export function createObserverParts(
   events.on('notice', recorder.notice);
   events.on('fault', (action, outcome) => faults.inject(action, outcome));
   events.on('truncated', (lastIndex) => faults.report({ type: 'truncated', lastIndex }));
-  recorder.subscribe((batch) => faults.take(batch));
+  recorder.reviewer = faults;
   const hasEntries = profile.unsupported.entries === undefined;
   const writes = options.sandbox ? undefined : new WriteTracker(recorder, hasEntries ? supervisor : null);
   events.on('events', (reported) => writes?.takeEvents(reported));

@@ -40,7 +40,17 @@ export interface RecorderOptions {
   completeSample?: (sample: RateSample, view: ClusterView) => RateSample;
 }
 
+type OpenBatch = ClusterBatch & { items: ClusterItem[] };
+
+/** Decides the results. The items that it adds during a review join the batch of the reviewed items. */
+export interface Reviewer {
+  /** Returns whether a review must follow this item. One follows the last item of a batch in any case. */
+  isDecisive(item: ClusterItem): boolean;
+  review(view: ClusterView, items: readonly ClusterItem[]): void;
+}
+
 export class Recorder {
+  reviewer: Reviewer | undefined;
   readonly windows = new WindowQueue();
   readonly #now: () => number;
   readonly #frameMs: number;
@@ -52,6 +62,8 @@ export class Recorder {
   #held: { view: ClusterView; resets: ClusterItem[] } | null = null;
   #view: ClusterView;
   #items: ClusterItem[] = [];
+  /** The batch that is being built, whose items the view already has. Null between two flushes. */
+  #batch: OpenBatch | null = null;
   #eventsCount = 0;
   #dropped = 0;
   #frameTimer: Timer | null = null;
@@ -120,7 +132,8 @@ export class Recorder {
   add(said: ClusterItem): void {
     const item = said.type === 'event' ? { ...said, event: inTime(said.event, this.#now()) } : said;
     if (item.type === 'status') this.#sampler.status(item.status);
-    if (item.type === 'event' || item.type === 'sample') {
+    // The account of faults needs every change.
+    if (item.type === 'sample' || (item.type === 'event' && item.event.event.type !== 'faultsChanged')) {
       if (this.#eventsCount < BATCH_EVENTS_MAX) this.#eventsCount += 1;
       else if (!this.#makeRoom()) return;
     }
@@ -162,21 +175,45 @@ export class Recorder {
     this.#frameTimer = setTimeout(() => this.flush(), delayMs);
   }
 
-  /** Sends what is waiting now instead of with the next frame. */
+  /** Sends what is waiting now instead of with the next frame. During a review, it only updates the view. */
   flush(): void {
+    if (this.#batch !== null) this.#apply(this.#batch, this.#items.splice(0));
+    else if (this.#items.length > 0 || this.#dropped > 0) this.#send(this.#nextBatch());
+  }
+
+  /** Applies the waiting items in parts, each followed by the items of its review. */
+  #nextBatch(): ClusterBatch {
+    const waiting = this.#items.splice(0);
+    const items: ClusterItem[] = [];
+    const batch = { sequence: this.#view.sequence + 1, at: this.#now(), dropped: this.#dropped, items };
+    this.#batch = batch;
+    this.#dropped = 0;
+    try {
+      do {
+        const end = waiting.findIndex((item) => this.reviewer?.isDecisive(item));
+        const part = waiting.splice(0, end < 0 ? waiting.length : end + 1);
+        this.#apply(batch, part);
+        this.reviewer?.review(this.#view, part);
+        this.flush();
+      } while (waiting.length > 0);
+    } finally {
+      this.#batch = null;
+    }
+    return batch;
+  }
+
+  #apply(batch: OpenBatch, items: readonly ClusterItem[]): void {
+    const isFirst = this.#view.sequence < batch.sequence;
+    if (!isFirst && items.length === 0) return;
+    const before = { ...this.#view, sequence: batch.sequence - 1 };
+    this.#view = reduceBatch(before, { ...batch, items, dropped: isFirst ? batch.dropped : 0 });
+    batch.items.push(...items);
+  }
+
+  #send(batch: ClusterBatch): void {
     if (this.#frameTimer !== null) clearTimeout(this.#frameTimer);
     this.#frameTimer = null;
-    if (this.#items.length === 0 && this.#dropped === 0) return;
-    const batch: ClusterBatch = {
-      sequence: this.#view.sequence + 1,
-      at: this.#now(),
-      dropped: this.#dropped,
-      items: this.#items,
-    };
-    this.#items = [];
     this.#eventsCount = 0;
-    this.#dropped = 0;
-    this.#view = reduceBatch(this.#view, batch);
     const hasNews = this.#frameDelayMs < ROUTINE_MS;
     if (this.#held !== null) this.#held.resets.push(...batch.items.filter(({ type }) => type === 'cluster'));
     else this.windows.send(hasNews ? batch : withLastStatuses(batch));

@@ -11,11 +11,24 @@ import type {
   TimerName,
 } from '../../analysis/incident/reports.ts';
 import type { Ledger, LossCount, ReadBack } from '../../analysis/incident/write-ledger.ts';
-import type { ClusterBatch, ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { FaultAction } from '../../analysis/model/fault-result.ts';
+import { momentOf } from '../../analysis/model/recording-line.ts';
 
 /** `isRemoved` returns whether a command has removed the disk fault. */
 export type Injection = FaultOutcome & { isRemoved?: () => boolean };
+
+/** These events are frequent, and do not change a result. */
+const ROUTINE_EVENTS: readonly string[] = [
+  'messages',
+  'messageSent',
+  'messageReceived',
+  'electionStarted',
+  'voteCast',
+  'leaderChanged',
+  'peerConnected',
+  'peerDisconnected',
+];
 
 export interface FaultTrackerOptions {
   /** False for a sandbox. */
@@ -32,13 +45,20 @@ export interface FaultTrackerOptions {
   store?: (view: ClusterView, committed: CommitMark['entry']) => void;
 }
 
+/** Returns the time at which a replay shows a node's report, which follows its last status and every change of a process. */
+function reportTimeOf(item: ClusterItem | undefined, { nodes, at }: ClusterView): number | undefined {
+  if (item?.type !== 'event' && item?.type !== 'status') return undefined;
+  const { nodeId } = item.type === 'event' ? item.event : item.status;
+  const statusAt = nodes.find(({ process }) => process.nodeId === nodeId)?.status?.at ?? 0;
+  return Math.max(momentOf(item, at), statusAt, ...nodes.map(({ process }) => process.at));
+}
+
 export class FaultTracker {
   readonly #options: FaultTrackerOptions;
   readonly #reducer: IncidentReducer;
   readonly #timers = new Map<TimerName, Timer>();
   readonly #removals = new Map<number, () => boolean>();
   #faults = 0;
-  #items: ClusterItem[] = [];
   #reading: Promise<void> | undefined;
   #isClosed: boolean;
 
@@ -49,27 +69,43 @@ export class FaultTracker {
   }
 
   /** Passes a report without updating the view, which would flush the recorder's batch for every write. */
-  step(report: Report): void {
+  step(report: Report, reportedAt?: number): void {
     if (this.#isClosed) return;
-    for (const request of this.#reducer.step(report, this.#options.now())) this.#perform(request);
+    const requests = this.#reducer.step(report, this.#options.now());
+    // Any other request can lead to the next step, whose items must not come first.
+    for (const { item } of requests.filter((request) => request.type === 'record'))
+      this.#options.record(item.type === 'faultResult' && reportedAt ? { ...item, reportedAt } : item);
+    for (const request of requests) if (request.type !== 'record') this.#perform(request);
   }
 
   /** Passes a report after the current view. */
   report(report?: Report): void {
     if (this.#isClosed) return;
-    const { view, store } = this.#options;
-    for (const [faultId, isRemoved] of this.#removals)
-      if (isRemoved() && this.#removals.delete(faultId)) this.step({ type: 'removed', faultId });
-    this.step({ type: 'view', view: view(), items: this.#items.splice(0) });
-    if (report) this.step(report);
-    store?.(view(), this.#reducer.commits.entry);
+    this.review(this.#options.view(), []);
+    if (report === undefined) return;
+    this.step(report);
+    this.#options.store?.(this.#options.view(), this.#reducer.commits.entry);
   }
 
-  take({ items }: Pick<ClusterBatch, 'items'>): void {
+  /** Returns whether the item needs a review of its own, so that a replay can show the result at the item's time. */
+  isDecisive(item: ClusterItem): boolean {
+    if (item.type === 'failover') return !this.#isClosed;
+    if (!this.#reducer.isFollowing) return false;
+    if (item.type === 'event') return !ROUTINE_EVENTS.includes(item.event.event.type);
+    return item.type === 'status' || item.type === 'process';
+  }
+
+  /** Takes the items that have just been applied to `view`. The items that it records belong to their batch. */
+  review(view: ClusterView, items: readonly ClusterItem[]): void {
     if (this.#isClosed) return;
-    this.#items.push(...items);
-    // A result that is added while the recorder delivers a batch could overtake that batch.
-    queueMicrotask(() => this.report());
+    for (const [faultId, isRemoved] of this.#removals)
+      if (isRemoved() && this.#removals.delete(faultId)) this.step({ type: 'removed', faultId });
+    const last = items.at(-1);
+    this.step(
+      { type: 'view', view, items },
+      last && this.isDecisive(last) ? reportTimeOf(last, view) : undefined,
+    );
+    this.#options.store?.(this.#options.view(), this.#reducer.commits.entry);
   }
 
   /** Call this as the fault is being injected or observed. `injection` rejects if the fault is rejected. */
@@ -92,7 +128,8 @@ export class FaultTracker {
 
   /** Call this before the cluster is reset. */
   forget(): void {
-    this.#items = [];
+    // The reports so far belong to the old cluster.
+    this.report();
     this.#removals.clear();
     this.step({ type: 'reset' });
   }
@@ -102,9 +139,8 @@ export class FaultTracker {
     for (const timer of this.#timers.values()) clearTimeout(timer);
   }
 
-  #perform(request: Request): void {
-    if (request.type === 'record') this.#options.record(request.item);
-    else if (request.type === 'view') this.report();
+  #perform(request: Exclude<Request, { type: 'record' }>): void {
+    if (request.type === 'view') this.report();
     else if (request.type === 'timer') {
       const { name, delayMs } = request;
       const fire = (): void => this[name === 'readBack' ? 'report' : 'step']({ type: 'timer', name });

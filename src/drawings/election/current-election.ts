@@ -14,7 +14,7 @@ import {
   winsIn,
 } from '../../analysis/timeline/election-facts.ts';
 import type { Leadership } from '../../analysis/timeline/episode-draft.ts';
-import type { Episode } from '../../analysis/timeline/episodes.ts';
+import { type Episode, latestWon } from '../../analysis/timeline/episodes.ts';
 import type { Election, ElectionState } from './election.ts';
 import {
   contestedCampaigns,
@@ -37,7 +37,7 @@ export interface ElectionContext extends Pick<Election, 'majority' | 'polledIds'
   isContested: boolean;
   obstacle: Obstacle | null;
   downIds: readonly NodeId[];
-  incident: { startedAt: number; terms: readonly number[] } | null;
+  incident: { startedAt: number; hasElection: boolean } | null;
 }
 
 export function electionContext(view: Pick<ClusterView, 'nodes' | 'faultResult'>): ElectionContext {
@@ -49,7 +49,7 @@ export function electionContext(view: Pick<ClusterView, 'nodes' | 'faultResult'>
   const candidates = idsOf(
     ({ process, status }) => process.state === 'running' && status?.raft.role === 'candidate',
   );
-  const terms = faultResult ? electionsOf(faultResult).map(({ term }) => term) : [];
+  const hasElection = faultResult !== undefined && electionsOf(faultResult).length > 0;
   return {
     leader: leader ? { leaderId: leader.nodeId, term: leader.raft.currentTerm } : null,
     isContested:
@@ -61,16 +61,13 @@ export function electionContext(view: Pick<ClusterView, 'nodes' | 'faultResult'>
     majority: votingSides(view).at(-1)?.needed ?? 1,
     downIds: idsOf(({ process }) => process.state !== 'running' && process.state !== 'starting'),
     polledIds: idsOf(({ process }) => process.isElsewhere),
-    incident: faultResult ? { startedAt: faultResult.startedAt, terms } : null,
+    incident: faultResult ? { startedAt: faultResult.startedAt, hasElection } : null,
   };
 }
 
 /** Returns the undecided election, or else the latest that was won, or null if the episodes contain neither. */
 export function currentElection(episodes: readonly Episode[], context: ElectionContext): Election | null {
-  const won = episodes
-    .filter(({ after }) => after !== null)
-    .sort((a, b) => (a.after?.term ?? 0) - (b.after?.term ?? 0))
-    .at(-1);
+  const won = latestWon(episodes);
   const episode = undecidedEpisode(episodes, context, won?.after ?? null) ?? won;
   return episode === undefined ? null : electionOf(episode, episodes, context);
 }
@@ -190,12 +187,12 @@ function isTimingExit(item: FeedItem): boolean {
 }
 
 function hasLaterFault(
-  { before, after, cause }: Episode,
+  { before, cause }: Episode,
   wonAt: number,
   episodes: readonly Episode[],
   { incident }: ElectionContext,
 ): boolean {
-  if (incident && incident.startedAt > wonAt && !incident.terms.includes(after?.term ?? 0)) return true;
+  if (incident && incident.startedAt > wonAt && !incident.hasElection) return true;
   // A leader that shuts down can exit after the election that its transfer has started.
   const stop = episodes
     .flatMap(({ items }) => items.filter(({ nodeId, at }) => nodeId === before?.leaderId && at <= wonAt))

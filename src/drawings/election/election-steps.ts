@@ -39,7 +39,7 @@ export function deposalOf(
 }
 
 /** Returns what happened to the old leader, or null if it is unknown. */
-function lossOf({ before, cause }: Episode, end: LeaderEnd | null): ElectionStep | null {
+function lossOf({ before, cause, causedAt }: Episode, end: LeaderEnd | null): ElectionStep | null {
   if (before === null) return null;
   const nodeId = before.leaderId;
   switch (end?.how) {
@@ -51,7 +51,7 @@ function lossOf({ before, cause }: Episode, end: LeaderEnd | null): ElectionStep
     case 'handedOver':
       return { kind: end.how, nodeId, at: end.at };
     default:
-      if (cause?.kind === 'fault') return { kind: 'fault', nodeId, at: cause.from };
+      if (cause?.kind === 'fault') return { kind: 'fault', nodeId, at: causedAt ?? cause.from };
       return end?.how === 'lostQuorum' ? { kind: end.how, nodeId, at: end.toldAt } : null;
   }
 }

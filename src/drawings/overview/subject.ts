@@ -2,6 +2,7 @@
 import { exitedForTiming, type ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, FeedItem } from '../../analysis/model/cluster-view.ts';
+import { isCutPart } from '../../analysis/model/fault.ts';
 import { observedState } from '../../analysis/model/process-state.ts';
 import type { Episode } from '../../analysis/timeline/episodes.ts';
 import { currentElection, type ElectionContext } from '../election/current-election.ts';
@@ -94,18 +95,12 @@ function choiceOf(subject: Subject, at: number): SubjectChoice {
 
 /** Returns the starts and ends of disk and link faults. The cuts of `isolatingId` count only after a longer wait. */
 function faultActions(feed: readonly FeedItem[], now: number, isolatingId: NodeId | undefined): Action[] {
-  const counts = new Map<NodeId, number>();
-  return feed.flatMap((item): Action[] => {
-    if (item.source !== 'node' || item.event.type !== 'faultsChanged') return [];
-    const { at, nodeId } = item;
-    const { disk, links } = item.event.faults;
-    const count = disk.length + links.length;
-    const isHeal = count < (counts.get(nodeId) ?? 0);
-    counts.set(nodeId, count);
-    if (isHeal) return [{ kind: 'logs', at }];
-    const mayIsolate = nodeId === isolatingId && links.some(({ effect }) => effect.kind === 'cut');
-    const waitMs = mayIsolate ? PARTITION_MS_MAX : LINK_REPORTS_MS;
-    return count === 0 || (links.length > 0 && now - at < waitMs) ? [] : [{ kind: 'fault', at }];
+  return feed.flatMap(({ source, at, nodeId, faults = [] }): Action[] => {
+    if (source !== 'node' || faults.length === 0) return [];
+    const begun = faults.flatMap(({ parts }) => parts).filter(({ from, to }) => from === at && to === null);
+    if (begun.length === 0) return [{ kind: 'logs', at }];
+    const waitMs = nodeId === isolatingId && begun.some(isCutPart) ? PARTITION_MS_MAX : LINK_REPORTS_MS;
+    return begun.some(({ kind }) => kind === 'link') && now - at < waitMs ? [] : [{ kind: 'fault', at }];
   });
 }
 

@@ -25,7 +25,7 @@ export class ChaosIncidents {
       },
       record: (item) => {
         tape.add(item);
-        this.take(item);
+        this.#apply(item);
       },
     });
   }
@@ -35,10 +35,14 @@ export class ChaosIncidents {
   }
 
   take(item: ClusterItem): void {
+    this.#apply(item);
+    if (item.type === 'event' || item.type === 'process') this.#tracker.step(item);
+    this.#tracker.review(this.#view, [item]);
+  }
+
+  #apply(item: ClusterItem): void {
     const batch = { sequence: this.#view.sequence + 1, at: now(), dropped: 0, items: [item] };
     this.#view = reduceBatch(this.#view, batch);
-    if (item.type === 'event' || item.type === 'process') this.#tracker.step(item);
-    this.#tracker.take(batch);
   }
 
   readonly onWrite = (attempt: WriteAttempt): void => this.#tracker.step({ type: 'attempt', ...attempt });

@@ -4,7 +4,7 @@ import { reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessState } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { type ClusterView, outageMsOf } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import { listed } from '../../checkers/messages/sentences.ts';
 import { highestTerm, type Observation, roleOf } from './expectation.ts';
@@ -73,12 +73,9 @@ export const NAMES: Readonly<Record<string, Name>> = {
   gap: {
     means: 'how long writes were unavailable during the last failover',
     value: ({ view }) => {
-      const gapMs = view.failovers.at(-1)?.gapMs;
-      return gapMs == null
-        ? UNKNOWN
-        : gapMs >= 1000
-          ? `${(gapMs / 1000).toFixed(1)} s`
-          : `${Math.round(gapMs)} ms`;
+      const ms = lastOutageMs(view);
+      if (ms === null) return UNKNOWN;
+      return ms >= 999.5 ? `${(ms / 1000).toFixed(ms < 9995 ? 2 : 1)} s` : `${Math.round(ms)} ms`;
     },
   },
   rate: {
@@ -101,6 +98,15 @@ export const NAMES: Readonly<Record<string, Name>> = {
     value: ({ writes }) => (writes.lost === null ? UNKNOWN : count(writes.lost)),
   },
 };
+
+/** Returns the figure of the result that includes the last failover, or else the length of that failover's outage. */
+function lastOutageMs({ failovers, faultResult }: ClusterView): number | null {
+  const gap = failovers.at(-1);
+  if (gap?.firstAcknowledgedAt == null) return null;
+  const { startedAt = Infinity, verdict } = faultResult ?? {};
+  const isIncluded = gap.firstAcknowledgedAt >= startedAt;
+  return isIncluded && verdict?.availability.kind === 'gap' ? verdict.availability.totalMs : outageMsOf(gap);
+}
 
 const NODE_NAMES = ['leader', 'former', 'dead', 'paused', 'newest'];
 const NODES_NAMES = ['followers', 'holders'];

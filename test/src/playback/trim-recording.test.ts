@@ -95,7 +95,16 @@ test.each([
     return {
       t,
       faultResult: {
-        faultResult: { id: 1, startedAt: 1016, endedAt: null, faults, observations: [], verdict, ...fields },
+        faultResult: {
+          id: 1,
+          startedAt: 1016,
+          endedAt: null,
+          phase: 'active',
+          faults,
+          observations: [],
+          verdict,
+          ...fields,
+        },
       },
     };
   };

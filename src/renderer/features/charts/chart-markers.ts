@@ -1,16 +1,11 @@
 // The markers of the charts: which events get one, and where their labels go.
 
-import {
-  diskFaultCost,
-  diskFaultName,
-  LINK_EFFECTS,
-  NO_FAULTS,
-  type NodeFaults,
-} from '../../../../engine/protocol/control/faults.ts';
+import { diskFaultCost, diskFaultName, LINK_EFFECTS } from '../../../../engine/protocol/control/faults.ts';
 import { exitedForTiming, type ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { exitCause } from '../../../analysis/model/exit-cause.ts';
+import type { Fault, FaultPart } from '../../../analysis/model/fault.ts';
 import { isSuspended, type ObservedState, observedState } from '../../../analysis/model/process-state.ts';
 import { fittingName } from '../../model/text/appearance.ts';
 import { exitLabel } from '../../model/text/episodes.ts';
@@ -35,8 +30,7 @@ const TOGETHER_MS = 500;
 export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
   const markers: (ChartMarker & Description)[] = [];
   const states = new Map<NodeId, ObservedState>();
-  const faults = new Map<NodeId, NodeFaults>();
-  /** The nodes with a marked fault that ends their process. The exit needs no second marker. */
+  /** The nodes with a fault that can end their process. */
   const failing = new Set<NodeId>();
   for (const item of feed) {
     let found: Description | null = null;
@@ -45,23 +39,19 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
       if (item.process.state === 'stopped' && item.process.pid === 0 && !states.has(item.nodeId)) continue;
       found = describeProcess(item.process, states.get(item.nodeId));
       states.set(item.nodeId, observedState(item));
+      // The fault that has ended the process has a marker already.
       const { exit } = item.process;
-      if (found?.kind === 'kill' && exit !== null) {
-        // Disk faults end with their process.
-        faults.set(item.nodeId, { disk: [], links: faults.get(item.nodeId)?.links ?? [] });
-        if (failing.delete(item.nodeId) && exitCause(exit) === 'diskError') continue;
-      }
+      if (found?.kind === 'kill' && exit && failing.delete(item.nodeId) && exitCause(exit) === 'diskError')
+        continue;
     } else if (item.source === 'userAction') {
       if (item.isFault) found = { kind: 'fault', label: 'fault' };
       else if (item.text.startsWith('Corrupted entry')) found = { kind: 'fault', label: 'corrupt record' };
     } else if (item.source === 'node' && item.event.type === 'leaderElected') {
       found = { kind: 'election', label: `${fittingName(item.nodeId)} elected` };
-    } else if (item.source === 'node' && item.event.type === 'faultsChanged') {
-      found = describeFaults(item.nodeId, faults.get(item.nodeId) ?? NO_FAULTS, item.event.faults);
-      faults.set(item.nodeId, item.event.faults);
-      if (item.event.faults.disk.some((fault) => diskFaultCost(fault) === 'process'))
-        failing.add(item.nodeId);
-      else if (found?.kind === 'recovery') failing.delete(item.nodeId);
+    } else if (item.faults !== undefined) {
+      found = describeFaults(item.faults, item.at);
+      for (const part of item.faults.flatMap(({ parts }) => parts))
+        if (part.from === item.at && endsProcess(part)) failing.add(part.nodeId);
     }
     if (found === null) continue;
     const last = markers.at(-1);
@@ -104,16 +94,20 @@ function describeProcess(process: ProcessView, before?: ObservedState): Descript
   return isResumed ? { kind: 'recovery', nodeIds, label: 'resumed' } : null;
 }
 
-function describeFaults(nodeId: NodeId, before: NodeFaults, after: NodeFaults): Description | null {
-  const known = new Set([...before.disk, ...before.links].map(({ id }) => id));
-  const disk = after.disk.find(({ id }) => !known.has(id));
-  if (disk !== undefined) return { kind: 'fault', nodeIds: [nodeId], label: diskFaultName(disk) };
-  const link = after.links.find(({ id }) => !known.has(id));
-  if (link !== undefined) return { kind: 'fault', label: `${LINK_EFFECTS[link.effect.kind].adjective} link` };
+/** Describes what has begun or ended at `at`. */
+function describeFaults(faults: readonly Fault[], at: number): Description | null {
+  const parts = faults.flatMap((fault) => fault.parts);
+  const begun = parts.findLast(({ from, to }) => from === at && to === null);
+  if (begun?.kind === 'disk')
+    return { kind: 'fault', nodeIds: [begun.nodeId], label: diskFaultName(begun.fault) };
+  if (begun) return { kind: 'fault', label: `${LINK_EFFECTS[begun.fault.effect.kind].adjective} link` };
   // A fault with a count ends by itself, which is not a recovery.
-  const lasting = ({ disk, links }: NodeFaults): number =>
-    disk.filter(({ countMax }) => countMax === undefined).length + links.length;
-  return lasting(after) < lasting(before) ? { kind: 'recovery', label: 'fault ended' } : null;
+  const hasEnded = parts.some((part) => part.to === at && (part.kind === 'link' || !part.fault.countMax));
+  return hasEnded ? { kind: 'recovery', label: 'fault ended' } : null;
+}
+
+function endsProcess(part: FaultPart): boolean {
+  return part.kind === 'disk' && diskFaultCost(part.fault) === 'process';
 }
 
 export interface MarkerLabel {

@@ -1,11 +1,8 @@
 // The headline and the story of each cause of a result.
 import type { Cause } from '../../../analysis/incident/result.ts';
 import { assess } from '../../../analysis/model/assessment.ts';
-import {
-  type ClusterView,
-  type FailoverGap,
-  isExperimentRunning,
-} from '../../../analysis/model/cluster-view.ts';
+import { type ClusterView, isExperimentRunning } from '../../../analysis/model/cluster-view.ts';
+import type { WonElection } from '../../../analysis/model/fault-result.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
 import { REAL_DISK_FULL } from '../../model/text/alarms.ts';
@@ -21,8 +18,8 @@ export interface CauseText {
   headline: string;
   /** Sentences, oldest first. */
   story: readonly string[];
-  /** The failover whose election is shown. */
-  gap?: FailoverGap | undefined;
+  /** The election that Why? explains. */
+  election?: WonElection | undefined;
 }
 
 const STORY_FAULTS_MAX = 10;
@@ -38,7 +35,7 @@ export function describeCause(cause: Cause, view: ClusterView): CauseText {
         kind: 'fault',
         headline: resultLine(incident, view),
         story: [...faultSentences(causes.slice(-STORY_FAULTS_MAX), view), ...faultStory(incident, view)],
-        gap: incident.failovers.findLast(({ fromTerm, toTerm }) => (toTerm ?? fromTerm) !== fromTerm),
+        election: incident.elections.at(-1),
       };
     }
     case 'progress':

@@ -40,7 +40,7 @@ export function subject(nodeIds: readonly NodeId[], singular: string, plural = s
 /** Describes the faults in their order. Consecutive equal faults on several nodes share a sentence. */
 export function faultSentences(faults: readonly InjectedFault[], view: ClusterView): string[] {
   const groups: { fault: InjectedFault; nodeIds: NodeId[] }[] = [];
-  for (const fault of faults) {
+  for (const fault of faults.map((each) => withoutFormerMembers(each, view))) {
     const last = groups.at(-1);
     if (last && faultClause(last.fault, last.nodeIds) === faultClause(fault, last.nodeIds))
       last.nodeIds.push(fault.nodeId);
@@ -54,6 +54,13 @@ export function faultSentences(faults: readonly InjectedFault[], view: ClusterVi
       faults.length === 1 && hasRole && !['corrupt', 'partition', 'link', 'failover'].includes(fault.kind);
     return `${namesRole ? 'Leader ' : ''}${faultClause(fault, nodeIds)}.`;
   });
+}
+
+function withoutFormerMembers(fault: InjectedFault, { nodes }: ClusterView): InjectedFault {
+  if (fault.kind !== 'partition' || fault.endedAt !== null) return fault;
+  const isMember = (id: NodeId): boolean => nodes.some(({ process }) => process.nodeId === id);
+  const groups = fault.groups.map((side) => side.filter(isMember)).filter((side) => side.length > 0);
+  return groups.length > 1 ? { ...fault, groups } : fault;
 }
 
 /** Names the nodes outside the largest side. */
@@ -124,16 +131,18 @@ function locationOf(fault: InjectedFault): string {
   return `${nodeName(fault.nodeId)}${arrow}${nodeName(fault.fault.peer)}`;
 }
 
-/** Describes a fault that awaits its trigger, and names its location if the incident has several. */
+/** Describes a fault that awaits its trigger. It names all locations that do so, unless the incident has no others. */
 export function untriggeredClause(
-  fault: InjectedFault,
   awaits: FaultTrigger,
   all: readonly InjectedFault[],
+  isOver = false,
 ): string {
-  const location = all.every((each) => locationOf(each) === locationOf(fault))
-    ? ''
-    : ` on ${locationOf(fault)}`;
-  return `${UNTRIGGERED[awaits]}${location}`;
+  const waiting = all.filter(
+    (each) => each.awaits === awaits && (awaits === 'restart' || isOver === (each.endedAt !== null)),
+  );
+  const locations = [...new Set(waiting.map(locationOf))].sort();
+  const isAll = all.every((each) => locations.includes(locationOf(each)));
+  return `${UNTRIGGERED[awaits]}${isAll ? '' : ` on ${listed(locations)}`}`;
 }
 
 /** Returns what the nodes did, oldest first, followed by what is true now. */
@@ -235,8 +244,12 @@ function sentenceOf(
         ? `${nodeName(previous.nodeId)} transferred leadership to ${name}.`
         : `${name} was elected in term ${count(observation.term)}.`;
     }
-    case 'lagging':
-      return find(later, 'caughtUp', nodeId) ? null : `${name} fell ${entries(observation.entries)} behind.`;
+    case 'lagging': {
+      if (find(later, 'caughtUp', nodeId)) return null;
+      // The node's card shows this count.
+      const lag = assess(view).lag.get(nodeId);
+      return lag ? `${name} is ${entries(lag)} behind.` : `${name} fell behind.`;
+    }
     case 'restarted':
     case 'resumed':
       return find(later, 'caughtUp', nodeId) || find(later, 'damageDetected', nodeId)
@@ -261,7 +274,7 @@ function sentenceOf(
       );
       const lag = find(earlier, 'lagging', nodeId);
       if (start !== undefined) return `${name} ${start.kind} and caught up.`;
-      return `${name} ${lag === undefined ? '' : `fell ${entries(lag.entries)} behind and `}caught up.`;
+      return `${name} ${lag === undefined ? '' : `fell up to ${entries(lag.entries)} behind and `}caught up.`;
     }
   }
 }
@@ -346,7 +359,7 @@ function diskEffects({ faults }: IncidentStatus, view: ClusterView): string[] {
     if (fault.oldFiles) return `The old files of ${name} are in ${fault.oldFiles}.`;
     if (fault.outlook) return `${describeOutlook(fault.outlook, name, damage)}.`;
     if (fault.awaits && fault.awaits !== 'restart')
-      return `${untriggeredClause(fault, fault.awaits, faults)}${fault.endedAt === null ? ' yet' : ''}.`;
+      return `${untriggeredClause(fault.awaits, faults, fault.endedAt !== null)}${fault.endedAt === null ? ' yet' : ''}.`;
     if (fault.kind !== 'disk' || fault.fault.effect.kind !== 'delay') return [];
     if (fault.endedAt !== null) return `${name}'s disk is no longer delayed.`;
     if (view.nodes.some(({ process }) => process.isSimulated)) return [];

@@ -1,5 +1,6 @@
 // The full story of a result, which Why? opens in the right column.
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { episodeOfWin } from '../../../analysis/timeline/episodes.ts';
 import { shownKey } from '../../../shared/console/quoting.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
 import { ActionButton } from '../../components/action-button.tsx';
@@ -20,10 +21,10 @@ export function ResultDetails({ strip, feed }: ResultDetailsProps) {
   const panel = usePanel();
   const { ui } = panel;
   const mode = useMode();
-  const { story, figures, remedies, gap, abortReason } = strip;
+  const { story, figures, remedies, abortReason } = strip;
   const onDisk = hasDiskFiles(mode) ? strip.onDisk : null;
   const lostKeys = hasDiskFiles(mode) && mode.time !== 'past' ? strip.lostKeys : [];
-  const episode = gap && episodesIn(feed).findLast(({ after }) => after?.term === gap.toTerm);
+  const episode = strip.election && episodeOfWin(episodesIn(feed), strip.election);
   const election = (
     <div className="-mx-4 empty:hidden">{episode && <WhyCard asked={{ episode, item: null }} />}</div>
   );

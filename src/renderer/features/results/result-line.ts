@@ -7,6 +7,7 @@ import { lastDiscard, pendingFault } from '../../../analysis/model/fault-result.
 import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
+import { episodeOfWin } from '../../../analysis/timeline/episodes.ts';
 import { deposalOf } from '../../../drawings/election/election-steps.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
@@ -81,7 +82,7 @@ function effectOf(result: IncidentStatus, view: ClusterView, hasOneCause: boolea
     return `${nodeName(fault.nodeId)} ${damage.isDetected ? 'is restoring its log' : 'has not read it yet'}.`;
   const pending = pendingFault(result);
   if (pending?.awaits && pending === result.faults.at(-1))
-    return `${untriggeredClause(pending, pending.awaits, result.faults)} yet.`;
+    return `${untriggeredClause(pending.awaits, result.faults)} yet.`;
   if (result.needsWrites) return `${UNTRIGGERED.write} yet.`;
   if (leader === null) return 'There is no leader.';
   const name = nodeName(leader.process.nodeId);
@@ -170,7 +171,7 @@ function recoveryOf(result: IncidentStatus, view: ClusterView): string {
 /** Describes the incident's last election if a higher term caused it. */
 function deposalSentence({ elections }: IncidentStatus, { feed }: ClusterView): string | null {
   const last = elections.at(-1);
-  const episode = last && episodesIn(feed).findLast(({ after }) => after?.term === last.term);
+  const episode = last && episodeOfWin(episodesIn(feed), last);
   const deposal = episode && deposalOf(episode, electionFacts(episode).end);
   if (!deposal) return null;
   return `${deposalText(deposal)}. ${nodeName(last.winner)} was ${last.winner === deposal.nodeId ? 're-' : ''}elected.`;

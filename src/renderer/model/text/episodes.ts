@@ -4,7 +4,7 @@ import { type DiskFault, diskFaultCost, diskFaultWords } from '../../../../engin
 import { exitedForTiming, WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
-import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { type FeedItem, outageMsOf } from '../../../analysis/model/cluster-view.ts';
 import type { ExitCause } from '../../../analysis/model/exit-cause.ts';
 import { isResponsive, isSuspended, observedState } from '../../../analysis/model/process-state.ts';
 import {
@@ -21,7 +21,7 @@ import type { Episode } from '../../../analysis/timeline/episodes.ts';
 import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
 import { alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
-import { lostContactText, type Sentence, sentenceOf } from './events.ts';
+import { hadWrites, lostContactText, type Sentence, sentenceOf } from './events.ts';
 import { linkFaultWords } from './faults.ts';
 import { atPace, duration, listed, milliseconds } from './format.ts';
 import { sidesWords } from './partition.ts';
@@ -135,7 +135,7 @@ function electionHeadline(episode: Episode): Headline {
   const why =
     before === null || end === null ? '' : `. ${nodeName(before.leaderId)} ${endWords(end, cause)}${later}`;
   if (after !== null) {
-    const gapMs = failover?.measuredFrom === 'acknowledgement' ? failover.gapMs : null;
+    const gapMs = failover && hadWrites(failover) ? outageMsOf(failover) : null;
     const gap = gapMs === null ? '' : `. Writable again after ${spanWords(gapMs)}${atPace(failover ?? {})}`;
     return {
       text: `${nodeName(after.leaderId)} elected leader (term ${after.term})${after.leaderId === before?.leaderId ? why.replace('. ', '. Earlier, ') : why}${gap}`,
@@ -200,17 +200,14 @@ export function removedIn(episode: Episode): readonly NodeId[] {
   return [...outageStates(episode)].flatMap(([id, state]) => (state === 'running' ? [] : id));
 }
 
-/** `for 3 s`, until its process ran again: it may have found a leader, at `to`, much later. Several come back at different times. */
-export function outageSpan(episode: Episode, to: number): string {
-  const { items, from, nodes } = episode;
-  // What was near an outage may have been before it.
-  const changes = items.filter(({ source, at }) => source === 'process' && at <= to);
-  const last = changes.at(-1);
-  const ranAt = last?.source === 'process' && isResponsive(last) ? last.at : to;
-  const span = spanWords(ranAt - (changes[0]?.at ?? from));
-  if (nodes.length !== 1) return `(the last returned after ${span})`;
-  const { length: times } = deathsIn(episode, to);
-  return times > 1 ? `${times} times within ${span}` : `for ${span}`;
+/** Returns how long the nodes did not run: `for 3 s`. A node may have found a leader, at `to`, much later. */
+export function outageSpan({ items, nodes }: Episode, to: number): string {
+  const spansMs = nodes.map((nodeId) => {
+    const own = items.filter((item) => item.source === 'process' && item.nodeId === nodeId && item.at <= to);
+    const ran = own.find((item) => item.source === 'process' && isResponsive(item));
+    return (ran?.at ?? to) - (own[0]?.at ?? to);
+  });
+  return `for ${nodes.length === 1 ? '' : 'up to '}${spanWords(Math.max(...spansMs))}`;
 }
 
 /** `n2 and n3 are down: power cut. n1 was down and is running again` */
@@ -287,7 +284,7 @@ function outageHeadline(episode: Episode): Headline {
   return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}${emptied}`, tone: 'plain' };
 }
 
-/** A node may run in between, and die again before it has found a leader. */
+/** A node can exit again while it starts. */
 function deathsIn({ items }: Episode, to: number): readonly FeedItem[] {
   const changes = items.flatMap((item) => (item.source === 'process' && item.at <= to ? item : []));
   const isEnd = (at: number) => /crashed|stopped/.test(changes[at]?.process.state ?? '');

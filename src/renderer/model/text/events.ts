@@ -5,7 +5,12 @@ import type { HostEvent } from '../../../../engine/protocol/control/node-status.
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { eventReasonText } from '../../../../engine/protocol/control/reason-text.ts';
 import type { Configuration, NodeId, RaftEvent } from '../../../../engine/raft/types.ts';
-import type { FailoverGap, FeedEvent, FeedItem } from '../../../analysis/model/cluster-view.ts';
+import {
+  type FailoverGap,
+  type FeedEvent,
+  type FeedItem,
+  outageMsOf,
+} from '../../../analysis/model/cluster-view.ts';
 import { observedState } from '../../../analysis/model/process-state.ts';
 import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
 import { ALARMS_OVER, alarmWords } from './alarms.ts';
@@ -327,11 +332,16 @@ function processSentence(process: ProcessView): Sentence {
   }
 }
 
+/** Without a client that wrote, a failover is measured from the loss of the leader. */
+export function hadWrites({ measuredFrom, outageMs }: FailoverGap): boolean {
+  return measuredFrom === 'acknowledgement' || outageMs !== undefined;
+}
+
 function failoverSentence(failover: FailoverGap): Sentence {
-  const { gapMs, measuredFrom, fromLeader, fromTerm, toLeader, toTerm } = failover;
+  const { fromLeader, fromTerm, toLeader, toTerm } = failover;
+  const gapMs = outageMsOf(failover);
   if (gapMs === null) return { text: 'Writes are unavailable', kind: 'election', tone: 'bad', rule: null };
-  // When no client was writing, the gap is measured from the loss of the leader, and no client had to wait.
-  const what = measuredFrom === 'loss' ? 'No leader could accept writes for' : 'Writable again after';
+  const what = hadWrites(failover) ? 'Writable again after' : 'No leader could accept writes for';
   const goesOn = toLeader === fromLeader && toTerm === fromTerm ? 'is still the leader' : 'is the leader';
   const now =
     toLeader === null

@@ -1,9 +1,10 @@
 // What clients noticed of an election.
 
-import type { FailoverGap } from '../../../analysis/model/cluster-view.ts';
+import { type FailoverGap, outageMsOf } from '../../../analysis/model/cluster-view.ts';
 import { counted } from '../../../analysis/model/counted.ts';
 import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import { spanWords } from '../text/episodes.ts';
+import { hadWrites } from '../text/events.ts';
 import { atPace } from '../text/format.ts';
 import type { Context } from './explanation.ts';
 import { liesBefore } from './lying-disks.ts';
@@ -11,7 +12,8 @@ import { liesBefore } from './lying-disks.ts';
 export function clientsWords({ failover }: ElectionFacts, context: Context): string | null {
   const { standstill } = context;
   if (failover === null) return null;
-  const { gapMs, measuredFrom, writes } = failover;
+  const { writes } = failover;
+  const gapMs = outageMsOf(failover);
   if (gapMs === null) {
     const lies = liesBefore(failover.lastAcknowledgedAt, context);
     const isLost = standstill?.cause === 'lostEntries' || standstill?.cause === 'diverged';
@@ -22,10 +24,9 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
         : 'Raft acknowledges a write only after a majority has it on disk.';
     return `Writes are currently unavailable. ${before}`;
   }
-  const gap =
-    measuredFrom === 'acknowledgement'
-      ? `No write was acknowledged for ${spanWords(gapMs)}${atPace(failover)}.`
-      : `After the loss of the leader was detected, no write could be acknowledged for about ${spanWords(gapMs)}${atPace(failover)}.`;
+  const gap = hadWrites(failover)
+    ? `No write was acknowledged for ${spanWords(gapMs)}${atPace(failover)}.`
+    : `After the loss of the leader was detected, no write could be acknowledged for about ${spanWords(gapMs)}${atPace(failover)}.`;
   const waited = writes === undefined ? [] : waitedWords(writes);
   return [gap, ...waited].join(' ');
 }

@@ -23,6 +23,7 @@ export function electionClaims(
   const newer = ahead === 0 ? null : ahead > 0 ? winner : rival;
   const majority = race.votes.length > 1 ? race.votes.length : Number.POSITIVE_INFINITY;
   const failedTerms = failedTermsOf(contestedCampaigns(episode, race), term, majority);
+  const later = episodes.filter(({ to }) => (to ?? Infinity) >= episode.from);
   return {
     winner,
     term,
@@ -31,7 +32,7 @@ export function electionClaims(
     since,
     order: rival === null ? 'unknown' : campaignOrder(winner, rival, { ...race, since }, episodes),
     logs: own && other ? { winner: own, rival: other, newer } : null,
-    failedTerms: failedTerms.filter((each) => !episodes.some(({ after }) => after?.term === each.term)),
+    failedTerms: failedTerms.filter((each) => !later.some(({ after }) => after?.term === each.term)),
   };
 }
 

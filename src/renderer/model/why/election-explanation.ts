@@ -112,12 +112,13 @@ function troubleSteps(
 function removalSteps({ before, after, from }: Episode, context: Context): readonly Step[] {
   const { episodes, broken } = context;
   if (before === null || after === null) return [];
+  const repeated = episodes.find((other) => other.from > from && other.after?.term === after.term);
   const items = episodes.flatMap((episode) => (episode.nodes.includes(before.leaderId) ? episode.items : []));
   return items.flatMap((item): readonly Step[] => {
     if (item.source !== 'node' || item.nodeId !== before.leaderId || item.event.type !== 'logTruncated')
       return [];
     const { term, fromIndex, toIndex } = item.event;
-    if (term !== after.term) return [];
+    if (term !== after.term || item.at < from || item.at > (repeated?.to ?? item.at)) return [];
     const [entries, them] =
       fromIndex === toIndex
         ? [`entry ${count(fromIndex)}`, 'it']

@@ -37,7 +37,7 @@ export function electionSteps(episode: Episode, facts: ElectionFacts, context: C
     const name = nodeName(before.leaderId);
     steps.push(
       {
-        at: cause.from,
+        at: episode.causedAt ?? cause.from,
         nodeId: null,
         text: `${name}, the leader of term ${before.term}, ${troubleWords(cause)}.`,
         rules: [],

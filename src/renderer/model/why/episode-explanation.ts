@@ -5,7 +5,7 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { isResponsive, isSuspended } from '../../../analysis/model/process-state.ts';
 import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
-import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import { type Episode, latestWon } from '../../../analysis/timeline/episodes.ts';
 import { deposalOf } from '../../../drawings/election/election-steps.ts';
 import { isDown, nodeName } from '../text/appearance.ts';
 import {
@@ -85,18 +85,16 @@ function whoLeadsWithout(
 ): Pick<Explanation, 'question' | 'answer' | 'otherwise'> {
   const { episodes } = context;
   const open = episodes.findLast((other) => other.isLost && other.to === null);
-  // A candidate that was paused may win its term after a later one has begun.
-  const termOf = ({ after }: Episode) => after?.term ?? 0;
-  const last = episodes
-    .filter(termOf)
-    .sort((left, right) => termOf(left) - termOf(right))
-    .at(-1);
+  const last = latestWon(episodes);
   const leaderId = open?.before?.leaderId ?? last?.after?.leaderId ?? 0;
   const isAway = episodes.some(
     (other) =>
       other.to === null && ['paused', 'unresponsive'].includes(outageStates(other).get(leaderId) ?? ''),
   );
-  if (open === undefined && !isAway && (last === undefined || leadsStill(last, context))) {
+  const isLaunch = episodes.some(
+    (other) => other.kind === 'outage' && other.to === null && outageBegin(other) === 'start',
+  );
+  if (open === undefined && !isAway && (last === undefined ? !isLaunch : leadsStill(last, context))) {
     const answer =
       'A write commits when a majority has it on disk. The leader does not wait for the other nodes.';
     const otherwise = {

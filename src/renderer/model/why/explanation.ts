@@ -3,7 +3,7 @@
 import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
 import type { ClusterView, FeedItem, Judgement } from '../../../analysis/model/cluster-view.ts';
 import { endsLeadership } from '../../../analysis/timeline/episode-draft.ts';
-import type { Episode } from '../../../analysis/timeline/episodes.ts';
+import { type Episode, latestWon } from '../../../analysis/timeline/episodes.ts';
 import type { FailedTerm } from '../../../drawings/election/election.ts';
 import type { ObstacleText } from '../text/obstacle.ts';
 
@@ -91,9 +91,9 @@ export function episodesDuring(episode: Episode, { episodes }: Context): readonl
 }
 
 /** Whether the winner of this election has no successor, and has neither stepped down nor died since. */
-export function leadsStill({ after, to }: Episode, { episodes }: Context): boolean {
-  if (after === null) return false;
+export function leadsStill({ id, after, to }: Episode, { episodes }: Context): boolean {
+  if (after === null || latestWon(episodes)?.id !== id) return false;
   const isEnd = (item: FeedItem) =>
     item.nodeId === after.leaderId && item.at >= (to ?? 0) && endsLeadership(item);
-  return !episodes.some((other) => (other.after?.term ?? 0) > after.term || other.items.some(isEnd));
+  return !episodes.some((other) => other.items.some(isEnd));
 }

@@ -106,9 +106,26 @@ test('a fault that was never hit does not pass together with another fault', () 
     });
   }));
 
-test('the result names the node whose fault has not been hit', () =>
+test('with a lying fsync on all nodes, the result names all and offers to cut the power of all', () =>
   withWindow(1, async (window) => {
-    for (const line of ['fault n1 snapshot-fails', 'fault n2 snapshot-fails']) await window.type(line);
+    for (const line of ['fault all sync-lies', 'set c 3']) await window.type(line);
+    expect(stripOf(window.view)).toMatchObject({
+      headline: 'n1, n2 and n3 have a lost fsync. No power cut has exposed the fault yet.',
+      remedies: [{ command: { type: 'powerCut', target: null } }],
+    });
+  }));
+
+test('a typed write that fails counts as tried', () =>
+  withWindow(1, async (window) => {
+    for (const line of ['set c text', 'kill n2', 'incr c']) await window.type(line);
     await sleep(SETTLE_MS);
-    expect(stripOf(window.view).headline).toMatch(/No snapshot has hit the fault on n2 yet\.$/);
+    expect(stripOf(window.view).figures[0].note).toBe('no write of this app succeeded');
+  }));
+
+test('the result names the nodes whose faults have not been hit', () =>
+  withWindow(1, async (window) => {
+    for (const line of ['fault n1 snapshot-fails', 'fault n2 snapshot-fails', 'pause n3'])
+      await window.type(line);
+    await sleep(SETTLE_MS);
+    expect(stripOf(window.view).story).toContain('No snapshot has hit the fault on n1 and n2 yet.');
   }));

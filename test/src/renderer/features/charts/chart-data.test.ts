@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest';
 import { TIMING_RESTART } from '../../../../../engine/protocol/control/process-view.ts';
 import type { FeedItem, RateSample } from '../../../../../src/analysis/model/cluster-view.ts';
+import { withAccount } from '../../../../../src/analysis/reducer/fault-account.ts';
 import { timeLabels, valueTicks } from '../../../../../src/renderer/features/charts/axes.ts';
 import {
   type ChartRow,
@@ -78,7 +79,7 @@ test('elections, deaths and faults are marked, the newest when they are many', (
     event(4, { type: 'faultsChanged', faults: { disk: [], links: [] } }),
     { id: 5, at: START + 5, source: 'process', nodeId: 1, process: { ...killed(1), state: 'running' } },
   ];
-  expect(chartMarkers(feed)).toEqual([
+  expect(chartMarkers(withAccount(feed).feed)).toEqual([
     { id: 1, at: START + 1, kind: 'election', label: 'n2 elected' },
     { id: 2, at: START + 2, kind: 'kill', label: 'n1 killed' },
     { id: 3, at: START + 3, kind: 'fault', label: 'cut link' },

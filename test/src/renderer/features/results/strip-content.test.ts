@@ -1,6 +1,7 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
 import { namedDiskFault } from '../../../../../engine/protocol/control/faults.ts';
+import { conclude } from '../../../../../src/analysis/incident/conclusion.ts';
 import { incidentStatus } from '../../../../../src/analysis/incident/status.ts';
 import { faultStory } from '../../../../../src/renderer/features/results/fault-text.ts';
 import { replayStripOf, stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
@@ -15,8 +16,14 @@ import {
   progressOf,
   START,
   statusItem,
-  viewAfter,
+  viewAfter as viewOf,
 } from '../../sample-view.ts';
+
+/** Concludes the measurements of the incident, as the reducer does. */
+function viewAfter(...items) {
+  const view = viewOf(...items);
+  return view.faultResult ? { ...view, faultResult: conclude(view.faultResult, view) } : view;
+}
 
 const verdict = (lost: number) => ({
   availability: { kind: 'gap', totalMs: 184, count: 1 },
@@ -244,18 +251,6 @@ test.each([
   expect(story.filter((sentence) => line.includes(sentence))).toEqual([]);
 });
 
-test('an incident names only the failovers that overlap it', () => {
-  const failovers = [-500, 0, 500].map((ms, id) => ({
-    type: 'failover',
-    failover: failoverOf({ id, lastAcknowledgedAt: START + ms, firstAcknowledgedAt: START + ms + 184 }),
-  }));
-  expect(incidentStatus(viewAfter(...failovers, ended([KILL], WON)))).toMatchObject({
-    phase: 'ended',
-    elections: [{ term: 4, winner: 1 }],
-    failovers: [{ id: 1 }],
-  });
-});
-
 test('exit code 66 is reported as a lost directory', () => {
   const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'dataLost', code: 66 }];
   expect(stripOf(viewAfter(incident({ observations }))).story[1]).toMatch(/directory or log disappeared/);
@@ -406,10 +401,6 @@ test.each([
   },
 );
 
-const leaderEvent = (event: object) => ({ type: 'event', event: { nodeId: 1, at: START, event } });
-const transferStarted = leaderEvent({ type: 'transferStarted', term: 4, target: 2 });
-const transferEnded = (completed: boolean) =>
-  leaderEvent({ type: 'transferEnded', term: 4, target: 2, completed });
 const withoutOutage = (changes = {}) =>
   incident({
     endedAt: null,
@@ -422,10 +413,8 @@ const electedAt = (at: number) =>
 
 test.each([
   ['nothing else', 'No outage', []],
-  ['the event of a transfer', 'Pending', [transferStarted]],
   ['the status of a transfer', 'Pending', [statusItem(1, { raft: { role: 'leader', leadTransferee: 2 } })]],
-  ['a completed transfer', 'Pending', [transferStarted, transferEnded(true)]],
-  ['a failed transfer', 'No outage', [transferStarted, transferEnded(false)]],
+  ['a recent transfer', 'Pending', [withoutOutage({ observations: [seen('leadershipTransfer', 1)] })]],
   ['a new leader', 'Pending', [electedAt(START)]],
   ['an earlier election without a failover', 'No outage', [electedAt(START - 5000)]],
   ['a majority of stalled disks', 'Pending', [2, 3].map((id) => statusItem(id, { alarms: ['diskHung'] }))],

@@ -1,6 +1,7 @@
 // Events as a feed has them, and the card of "Why?" that they lead to.
 
 import type { FeedEvent, FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
+import { withAccount } from '../../../../../src/analysis/reducer/fault-account.ts';
 import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
 import { describeObstacle } from '../../../../../src/renderer/model/text/obstacle.ts';
@@ -31,7 +32,7 @@ export function runs(at: number, nodeId: number): FeedItem {
 
 /** The card of the last episode of a kind. */
 export function cardOf(kind: Episode['kind'], feed: readonly FeedItem[], view = viewAfter()) {
-  const episodes = episodesOf([happened(1, 1, elected), ...feed]);
+  const episodes = episodesOf(withAccount([happened(1, 1, elected), ...feed]).feed);
   const episode = episodes.findLast((each) => each.kind === kind) as Episode;
   const card = explain({ episode, item: null }, { ...CALM, episodes, standstill: describeObstacle(view) });
   return {

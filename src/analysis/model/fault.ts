@@ -1,0 +1,43 @@
+// The account of disk and link faults, which `reducer/fault-account.ts` keeps. Times are Unix times in milliseconds.
+import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+/** One fault of one node, from the report that lists it until the report or exit that ends it. */
+export type FaultPart = { nodeId: NodeId; from: number; to: number | null } & (
+  | { kind: 'disk'; fault: DiskFault }
+  /** `isDuplicate`: an earlier fault has left this cut, and the other end of the link applies one too. */
+  | { kind: 'link'; fault: LinkFault; isDuplicate?: true | undefined }
+);
+
+export type LinkPart = FaultPart & { kind: 'link' };
+
+/** The command that is about to cut the links between `groups`. */
+export interface PartitionCommand {
+  at: number;
+  groups: readonly (readonly NodeId[])[];
+}
+
+/** The parts that began together, such as the cuts of one partition. It lasts while any of them does. */
+export interface Fault {
+  id: number;
+  /** Oldest first. Empty until a node reports the first cut of a partition. */
+  parts: readonly FaultPart[];
+  partition?: PartitionCommand;
+}
+
+export function isOpen({ to }: FaultPart): boolean {
+  return to === null;
+}
+
+/** Returns null while the fault lasts. */
+export function endOf({ parts }: Fault): number | null {
+  return parts.length === 0 || parts.some(isOpen) ? null : Math.max(...parts.map(({ to }) => to ?? 0));
+}
+
+export function endsOf({ nodeId, fault }: LinkPart): [NodeId, NodeId] {
+  return [Math.min(nodeId, fault.peer), Math.max(nodeId, fault.peer)];
+}
+
+export function isCutPart(part: FaultPart): part is LinkPart {
+  return part.kind === 'link' && part.fault.effect.kind === 'cut';
+}
