@@ -3,6 +3,7 @@ import type { LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import type { NodeProcessListener } from '../../../src/cluster/local/node-launcher.ts';
+import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import { linkStates } from '../../../src/renderer/model/cluster/links.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from '../../../src/shared/console/command.ts';
 import type { HeadlessWindow } from './headless-window.ts';
@@ -72,6 +73,9 @@ export class NetworkFaults {
   }
 
   check(window: HeadlessWindow): void {
+    const { headline } = stripOf(window.view);
+    const isCut = this.#lanes.some(({ kind }) => kind === 'cut');
+    window.assert(14, !isCut || !/has healed|All faults have ended/.test(headline), 'a link is still cut');
     const shown = linkStates(window.view.nodes).flatMap(({ forward, backward }) => [forward, backward]);
     for (const lane of this.#lanes) {
       const name = `the ${lane.kind} from n${lane.from} to n${lane.to}`;

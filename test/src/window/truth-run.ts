@@ -24,6 +24,7 @@ import { NetworkFaults } from './network-faults.ts';
 import { observedDial } from './observed-dial.ts';
 import { OutageBounds } from './outage-bounds.ts';
 import { type OutsideFault, OutsideFaults } from './outside-faults.ts';
+import { StoryClaims } from './story-claims.ts';
 import { Witness } from './witness.ts';
 
 /** Covers an election and its reports. */
@@ -53,6 +54,9 @@ const INTERRUPTING: readonly ConsoleCommand['type'][] = [
   'pace',
 ];
 
+/** The commands that destroy data, and their rows in Events. */
+const OWN_ROWS = { repair: /^Merged the logs/, wipe: /^Wiped/ };
+
 /** The app's thresholds, scaled down to the memory host's segments of 16 KiB. */
 const SMALL_LOG = { snapshotLogBytes: 8192, snapshotLogBytesMax: 8192, snapshotTrailingBytes: 6144 };
 const AGING_ROUNDS_MAX = 20;
@@ -62,6 +66,7 @@ export class TruthRun {
   readonly outside = new OutsideFaults();
   readonly #cluster: ReturnType<typeof persistentMemoryCluster>;
   readonly #network = new NetworkFaults();
+  readonly #story = new StoryClaims();
   #delivery: Delivery | null = null;
   #witness: Witness;
   #outages = new OutageBounds();
@@ -96,7 +101,10 @@ export class TruthRun {
         settings: { ...settings, ...(hasSmallLog && SMALL_LOG) },
         listener: this.#network.observe(
           settings.nodeId,
-          deliver(listener, () => this.#delivery),
+          this.#story.observe(
+            settings.nodeId,
+            deliver(listener, () => this.#delivery),
+          ),
         ),
       });
       return this.outside.add(settings.nodeId, process);
@@ -138,6 +146,7 @@ export class TruthRun {
     await this.window.close();
     this.#outages = new OutageBounds();
     this.#network.clear();
+    this.#story.restart();
     // Closing the app asks nothing, so the warning about the damage must suffice.
     this.#workedAt = this.#healthyAt;
     await this.window.open(await this.#cluster.launch());
@@ -229,6 +238,8 @@ export class TruthRun {
     this.#network.performed(command, isDone, view);
     if (type === 'corrupt' && command.index === null)
       checkChosenEntry(this.window, sentAt, disks, await this.#witness.readDisks());
+    if (isDone && type in OWN_ROWS) this.#story.expectRow(OWN_ROWS[type], sentAt);
+    if (type === 'reset') this.#story.restart();
     if (INTERRUPTING.includes(type)) this.#outages.interrupt();
     if (type !== 'reset' || !isDone) return;
     this.window.assert(10, this.window.warnedAt >= sentAt, 'all data was deleted without a warning');
@@ -281,7 +292,10 @@ export class TruthRun {
       this.#workedAt = sentAt;
     } else if (assess(window.view).needsRepair)
       window.assert(10, window.warnedAt >= this.#workedAt, 'the cluster needs Repair without a warning');
-    const damage = (await this.#witness.readDisks()).flatMap((disk) => disk.damage);
+    const disks = await this.#witness.readDisks();
+    const damage = disks.flatMap((disk) => disk.damage);
+    const untrue = this.#story.check(window.view, disks, term);
+    window.assert(16, untrue.length === 0, untrue.join('\n'));
     window.assert(2, !this.#isHealthy() || damage.length === 0, `Healthy, but a disk is damaged: ${damage}`);
     if (missing?.length) {
       const isGreen = () => this.#isHealthy() || stripOf(window.view)?.tone === 'good';

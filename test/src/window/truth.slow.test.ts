@@ -15,6 +15,8 @@
 // 13. The result's line fits the strip. The line and the verdicts agree with the nodes' states, also in a replay.
 // 14. A partition or link fault outlasts a restart of either end, and the stage shows it until it is healed.
 // 15. A node that is killed or frozen from outside opens an incident, and nothing else is reported as such a fault.
+// 16. Events, Why? and the drawings agree with the processes and the disks: the latest election, the cause of each election,
+//     every duration and lag, and the drawn writes. An action that destroys data has a row of its own.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
@@ -22,6 +24,8 @@ import { DELIVERIES } from './delivery.ts';
 import {
   catchUp,
   click,
+  FORGET_TERM,
+  isolate,
   LONG_TIMEOUTS,
   lesson,
   outside,
@@ -143,6 +147,66 @@ const CASES: Record<string, Step[]> = {
 test.each(Object.entries(CASES))('the window is true after %s', async (_name, steps) => {
   await runPlan({ seed: 1, nodes: 3, setup: ['load stop'], steps });
 });
+
+const STORIES: Record<string, Step[]> = {
+  'a term that is won twice': [WRITE, FORGET_TERM, click('killLeader'), click('heal')],
+  'a lower term after a higher one': [typed('fault all sync-lies', 'step-down', 'step-down'), FORGET_TERM],
+  'partitions that replace each other quickly': [0, 0, 0].map((ms) => isolate('leader', ms)),
+  'a partition that isolates the leader for a moment': [
+    isolate('leader', 2000),
+    isolate('follower', 0),
+    typed('step-down'),
+  ],
+  'the removal of one of two partitioned nodes': [
+    typed('member add', 'member add'),
+    typed('partition n1 n3'),
+    typed('member remove n1'),
+  ],
+  'a node that is added during a partition': [
+    typed('partition n1', 'member add', 'member add'),
+    typed('member remove n2'),
+    typed('member remove n3'),
+  ],
+  'a second kill of a node that has found no leader': [
+    typed('partition n1', 'kill n1', 'restart n1'),
+    WRITE,
+    typed('kill n1', 'heal'),
+  ],
+  'Repair and a wipe': [
+    typed('set a 1', 'set b 1', 'corrupt n1 3', 'corrupt n2 3', 'corrupt n3 3'),
+    typed('kill n1', 'kill n2', 'kill n3', 'heal'),
+    typed('repair'),
+    typed('wipe n2'),
+  ],
+  'a diverged log': [
+    typed(
+      'fault all sync-lies',
+      'set a 1',
+      'kill follower',
+      'power-cut all --discard',
+      'restart n2',
+      'restart n3',
+    ),
+    typed('set b 1'),
+    typed('restart n1'),
+  ],
+  'writes that wait longer than a failover': [
+    WRITE,
+    writesAfter('kill follower', 'kill follower'),
+    WRITE,
+    click('heal'),
+  ],
+  'a failover within slow writes': [
+    WRITE,
+    writesAfter('fault all sync-delay 2000', 'kill leader'),
+    click('heal'),
+  ],
+};
+
+for (const load of ['load stop', 'load 20'])
+  test.each(Object.entries(STORIES))(`with ${load}, the story is true after %s`, async (_name, steps) => {
+    await runPlan({ seed: 1, nodes: 3, setup: [load], steps });
+  });
 
 /** The order of the reply, the report and the exit matters only for a fault that ends its node. */
 const MOMENTS = [

@@ -3,10 +3,11 @@ import fc from 'fast-check';
 import { sleep } from '../../../engine/client/timer.ts';
 import { TIMING_PRESETS } from '../../../engine/protocol/control/election-timing.ts';
 import { leaderOf } from '../../../src/analysis/model/leader.ts';
-import type { Action } from '../../../src/renderer/model/actions/action.ts';
+import { type Action, partitionCommand } from '../../../src/renderer/model/actions/action.ts';
 import { diskActions } from '../../../src/renderer/model/actions/disk-actions.ts';
 import { findTarget } from '../../../src/shared/console/command.ts';
 import { COMMAND_HELP } from '../../../src/shared/console/commands.ts';
+import { refusalOf } from '../../../src/shared/console/refusal.ts';
 import type { Delivery } from './delivery.ts';
 import { commandOf, type HeadlessWindow } from './headless-window.ts';
 import type { OutsideFault } from './outside-faults.ts';
@@ -131,6 +132,27 @@ export function outside(fault: OutsideFault, victims: (typeof VICTIMS)[number], 
   });
 }
 
+/** Replaces the partition as the menu does, and lets `waitMs` pass. */
+export function isolate(role: 'leader' | 'follower', waitMs: number): Step {
+  return step(`isolate('${role}', ${waitMs})`, async (truth) => {
+    const { view, mode } = truth.window;
+    const nodeId = findTarget(view, { kind: role })?.process.nodeId;
+    const command = nodeId && partitionCommand([nodeId]);
+    if (!command || refusalOf(command, mode, view) !== null) return;
+    await truth.click({ label: 'Isolate', command });
+    await sleep(waitMs);
+  });
+}
+
+/** Makes all nodes forget a term and a write, so that both positions are used again. */
+export const FORGET_TERM = step('FORGET_TERM', async (truth) => {
+  for (const line of ['fault all sync-lies', 'partition leader']) await truth.type(line);
+  await sleep(STEADY_MS / 2);
+  for (const line of ['set color red', 'power-cut all --discard', 'heal', 'dismiss']) await truth.type(line);
+  await sleep(STEADY_MS / 2);
+  await truth.growLog(8);
+});
+
 const OWN_LESSON = `
 title: Power cut
 about: A lesson file of the user.
@@ -223,6 +245,13 @@ const OUTSIDE = {
     ]),
   ),
 };
+const ISOLATION = {
+  weight: 1,
+  arbitrary: fc
+    .tuple(fc.constantFrom('leader', 'leader', 'follower'), fc.constantFrom(0, 500, 2000))
+    .map((chosen) => isolate(...chosen)),
+};
+const MEMBERS = lines(2, ['member add', 'member add', 'member remove n1', 'member remove n3']);
 const DISABLED = { weight: 2, arbitrary: fc.constant(REFUSED) };
 const SNAPSHOT = clicks(1, ['snapshot'], [1, 5]);
 const LESSON = {
@@ -253,6 +282,11 @@ const FAULT_STEPS = fc.oneof(
   LESSON,
   WAITING,
   OUTSIDE,
+  MEMBERS,
+  { weight: 2, arbitrary: fc.constant(FORGET_TERM) },
+  sequence(3, ISOLATION, ISOLATION, ISOLATION),
+  sequence(1, MEMBERS, NETWORK, MEMBERS),
+  sequence(1, DAMAGE, CRASH, HEAL, lines(1, ['repair'])),
   sequence(2, OUTSIDE, TYPE, HEAL),
   // The write waits for the first election with the new timing.
   sequence(3, SLUGGISH, TYPE, WAITING),
