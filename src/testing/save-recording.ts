@@ -4,7 +4,8 @@ import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createGzip } from 'node:zlib';
-import type { Outline, OutlineMark } from '../analysis/timeline/outline.ts';
+import type { ClusterView } from '../analysis/model/cluster-view.ts';
+import type { Outline } from '../analysis/timeline/outline.ts';
 import { excerptOf } from '../playback/trim-recording.ts';
 import type { Bridge } from '../shared/contract.ts';
 import { tapePage } from '../shared/tape-page.ts';
@@ -13,7 +14,7 @@ import { builtFiles } from './built-files.ts';
 /** Writes a page if the name ends in `.html`, and compresses the recording if it ends in `.gz`. */
 export async function saveRecording(backend: Pick<Bridge, 'call'>, path: string): Promise<void> {
   // This also records the reports that are waiting for their batch.
-  await backend.call('cluster:view', undefined);
+  const view = await backend.call('cluster:view', undefined);
   const outline = await backend.call('tape:outline', undefined);
   const texts = await excerptOf((at) => backend.call('tape:chunk', { at }), outline);
   const compress = (): Promise<Buffer> => buffer(Readable.from(texts).pipe(createGzip()));
@@ -23,17 +24,15 @@ export async function saveRecording(backend: Pick<Bridge, 'call'>, path: string)
   const page = await tapePage((name) => readFile(join(builtFiles().rendererDir, name), 'utf8'), {
     title: basename(path).replace(/\.html$/i, '.tape.jsonl'),
     href: `data:application/gzip;base64,${(await compress()).toString('base64')}`,
-    opensAt: firstFaultAt(outline),
+    opensAt: firstFaultAt(view, outline),
   });
   await writeFile(path, page);
 }
 
-function firstFaultAt({ marks }: Outline): number | undefined {
-  const times = marks.filter(isFault).map(({ at }) => at);
-  return times.length === 0 ? undefined : Math.min(...times);
-}
-
-function isFault(mark: OutlineMark): boolean {
-  if (mark.source !== 'process') return mark.kind === 'fault';
-  return mark.process.state !== 'starting' && mark.process.state !== 'running';
+/** Returns when the first fault of a result took effect. The fault itself is dated to its command, or to a node's last report. */
+function firstFaultAt({ results = [] }: ClusterView, { from, marks }: Outline): number | undefined {
+  const fault = results.flatMap(({ faults }) => faults).find(({ at }) => at >= from);
+  if (fault === undefined) return undefined;
+  const effect = marks.find(({ at, kind }) => at >= fault.at && (kind === 'fault' || kind === 'process'));
+  return (effect ?? fault).at;
 }
