@@ -1,6 +1,7 @@
 // Step mode, in which Raft time is stopped and every peer message is held until the user decides, and the rules that a
 // sandbox can turn off. Plain data.
 import type { MessageType, NodeId } from '../../raft/types.ts';
+import type { OneMessage } from './message-choice.ts';
 import type { KeyspaceStatus } from './node-status.ts';
 
 /** The safety rules that can be edited but have no switch. */
@@ -125,8 +126,8 @@ export interface HeldMessage {
   fields: Readonly<Record<string, number | boolean | string>>;
 }
 
-/** One message by its ID, the oldest on a link, or all that are held now. */
-export type MessageChoice = { id: number } | { from: NodeId; to: NodeId } | 'all';
+/** One message, or all that are held now. */
+export type MessageChoice = OneMessage | 'all';
 
 /** Repairing a log takes two rounds per entry when each AppendEntries carries one. */
 export const SETTLE_ROUNDS_MAX = 200;
@@ -149,7 +150,7 @@ export type StepCommand =
   | { type: 'step'; isOn: boolean }
   | { type: 'deliver'; messages: MessageChoice }
   | { type: 'drop'; messages: MessageChoice }
-  | { type: 'duplicate'; id: number }
+  | { type: 'duplicate'; message: OneMessage }
   /** Holds one future message while the others flow. Null cancels the holds that have not caught a message yet. */
   | { type: 'hold'; next: NextMessage | null }
   | { type: 'settle' }

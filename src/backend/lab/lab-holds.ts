@@ -59,8 +59,10 @@ export class LabHolds {
         return `Delivered ${describe(cluster.deliver(command.messages))}`;
       case 'drop':
         return `Dropped ${describe(cluster.drop(command.messages))}`;
-      case 'duplicate':
-        return `Message ${cluster.duplicate(command.id).id} is a copy of message ${command.id}`;
+      case 'duplicate': {
+        const [original, copy] = cluster.duplicate(command.message);
+        return `Message ${copy.id} is a copy of message ${original.id}`;
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 // Executes the commands of step mode that act on held messages and timers.
 
+import { requireMessage } from '../../../engine/protocol/control/message-choice.ts';
 import type { StepCommand, StepOutcome } from '../../../engine/protocol/control/stepping.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import type { Stepper } from '../../cluster/local/stepper.ts';
@@ -41,9 +42,11 @@ export async function executeOnMessages(
     case 'drop':
       await stepper.drop(command.messages);
       return summarized(noted(`Dropped ${counted(heldBefore - stepper.held.length, 'message')}`));
-    case 'duplicate':
-      await stepper.duplicate(command.id);
-      return summarized(noted(`Message ${stepper.held.at(-1)?.id} is a copy of message ${command.id}`));
+    case 'duplicate': {
+      const { id } = requireMessage(stepper.held, command.message);
+      await stepper.duplicate(id);
+      return summarized(noted(`Message ${stepper.held.at(-1)?.id} is a copy of message ${id}`));
+    }
   }
 }
 

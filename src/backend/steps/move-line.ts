@@ -1,7 +1,8 @@
 // Writes each move of a sandbox as a canonical console line.
 
 import { LINK_EFFECTS, type LinkEffect } from '../../../engine/protocol/control/faults.ts';
-import type { MessageChoice } from '../../../engine/protocol/control/stepping.ts';
+import { findMessage, nameMessage } from '../../../engine/protocol/control/message-choice.ts';
+import type { HeldMessage, MessageChoice } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { nextNodeId } from '../../analysis/model/membership.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
@@ -30,7 +31,7 @@ export function moveLine(command: ConsoleCommand, typed: string, view: ClusterVi
     case 'drop':
       return words(command.type, choiceWords(command.messages));
     case 'duplicate':
-      return words('duplicate', command.id);
+      return words('duplicate', choiceWords(command.message));
     case 'settle':
       return command.type;
     case 'heal':
@@ -88,6 +89,14 @@ export function moveLine(command: ConsoleCommand, typed: string, view: ClusterVi
   }
 }
 
+/** Returns the line that names the command's message by its meaning, or null unless the command acts on one of `held`. */
+export function namedMessageLine(command: ConsoleCommand, held: readonly HeldMessage[] = []): string | null {
+  if (command.type !== 'deliver' && command.type !== 'drop' && command.type !== 'duplicate') return null;
+  const choice = command.type === 'duplicate' ? command.message : command.messages;
+  const message = choice === 'all' ? undefined : findMessage(held, choice);
+  return message === undefined ? null : words(command.type, choiceWords(nameMessage(held, message)));
+}
+
 function memberLine(command: MemberChange, view: ClusterView): string {
   const name = (target: NodeTarget): string => `n${nodeOf(view, target)}`;
   switch (command.type) {
@@ -108,7 +117,8 @@ export function words(...parts: readonly (string | number | false | null | undef
 
 function choiceWords(choice: MessageChoice): string {
   if (choice === 'all') return choice;
-  return 'id' in choice ? String(choice.id) : `n${choice.from} n${choice.to}`;
+  if ('id' in choice) return String(choice.id);
+  return words(`n${choice.from}`, `n${choice.to}`, choice.messageType, choice.position);
 }
 
 function figuresOf(effect: LinkEffect): number[] {

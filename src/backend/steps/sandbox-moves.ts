@@ -19,7 +19,7 @@ import type { ConsoleReply } from '../../shared/contract.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import { errorReply, succeeded } from '../console/replies.ts';
 import { type JumpCommand, jumpTarget } from './jump-target.ts';
-import { moveLine } from './move-line.ts';
+import { moveLine, namedMessageLine } from './move-line.ts';
 import { listMarkers, markersOf } from './move-markers.ts';
 import { MoveReplay, type MoveReplayOptions } from './move-replay.ts';
 import {
@@ -339,6 +339,11 @@ export class SandboxMoves {
     });
     this.#replayed += 1;
   }
+}
+
+/** Returns the move as work and lessons store it. It names a message by its meaning, because an edit of a lesson shifts the IDs. */
+export function portableMove({ command, line, ok, before }: MadeMove): SavedMove {
+  return { line: namedMessageLine(command, before.step?.held) ?? line, ok };
 }
 
 export function commandOf(line: string): ConsoleCommand {

@@ -1,4 +1,5 @@
 // The peer messages that wait for the user in step mode, oldest first. Their number and size are bounded.
+import { requireMessage } from '../../../engine/protocol/control/message-choice.ts';
 import type { CapturedMessage } from '../../../engine/protocol/control/step-request.ts';
 import type { HeldMessage, MessageChoice } from '../../../engine/protocol/control/stepping.ts';
 
@@ -31,14 +32,13 @@ export class HeldMessages {
 
   /** Throws when the choice names a message that is not held. */
   choose(choice: MessageChoice): Held[] {
-    if (choice === 'all') return this.all;
-    const held =
-      'id' in choice
-        ? this.#byId.get(choice.id)
-        : this.all.find(({ message }) => message.from === choice.from && message.to === choice.to);
-    if (held !== undefined) return [held];
-    const which = 'id' in choice ? `with ID ${choice.id}` : `from n${choice.from} to n${choice.to}`;
-    throw new Error(`No message ${which} is held. Run "messages" to list the held messages.`);
+    const { all } = this;
+    if (choice === 'all') return all;
+    const chosen = requireMessage(
+      all.map(({ message }) => message),
+      choice,
+    );
+    return all.filter(({ message }) => message === chosen);
   }
 
   /** Returns false when it was no longer held. */

@@ -1,6 +1,7 @@
 // A cluster of a user's Maelstrom nodes, with clients, faults and a recording.
 import { join } from 'node:path';
 import { Random } from '../../../engine/platform/random.ts';
+import type { OneMessage } from '../../../engine/protocol/control/message-choice.ts';
 import type { HeldMessage, MessageChoice, NextMessage } from '../../../engine/protocol/control/stepping.ts';
 import { TAPE_VERSION, type TapeHeader, type TapeLine } from '../../analysis/model/recording-line.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
@@ -280,9 +281,9 @@ export class MaelstromCluster {
     return this.#network.release(choice, 'drop');
   }
 
-  /** Holds a copy of a held message, and returns the copy. */
-  duplicate(id: number): HeldMessage {
-    return this.#network.duplicate(id);
+  /** Holds a copy of a held message. */
+  duplicate(choice: OneMessage): [original: HeldMessage, copy: HeldMessage] {
+    return this.#network.duplicate(choice);
   }
 
   #note(action: string): void {

@@ -1,4 +1,5 @@
 // Decides whether a message between two nodes is delivered, delayed, held or lost.
+import { type OneMessage, requireMessage } from '../../../engine/protocol/control/message-choice.ts';
 import type { HeldMessage, MessageChoice, NextMessage } from '../../../engine/protocol/control/stepping.ts';
 import type { Packet } from './calls.ts';
 import type { Link, NameOf, Report, Untimed } from './types.ts';
@@ -99,14 +100,15 @@ export class Network {
     return chosen.map(([id, { view }]) => ({ ...view, id }));
   }
 
-  duplicate(id: number): HeldMessage {
-    const packet = this.#held.get(id);
-    if (packet === undefined) throw notHeld({ id }, this.#options.nameOf);
+  /** Returns the original and its copy. */
+  duplicate(choice: OneMessage): [original: HeldMessage, copy: HeldMessage] {
+    const original = requireMessage(this.held, choice, this.#options.nameOf);
+    const packet = this.#held.get(original.id) as Packet;
     if (!this.#hasRoom(this.#held.size, HELD_MAX))
       throw new Error('No more messages can be held. Deliver or drop some first.');
     this.#note(`duplicate the held ${describeMessage(packet.view, this.#options.nameOf)}`);
     this.#hold(packet.copy());
-    return { ...packet.view, id: this.#lastHeldId };
+    return [original, { ...original, id: this.#lastHeldId }];
   }
 
   close(): void {
@@ -120,11 +122,8 @@ export class Network {
   #choose(choice: MessageChoice): [number, Packet][] {
     const all = [...this.#held];
     if (choice === 'all') return all;
-    const found = all.find(([id, { from, to }]) =>
-      'id' in choice ? id === choice.id : from === choice.from && to === choice.to,
-    );
-    if (found === undefined) throw notHeld(choice, this.#options.nameOf);
-    return [found];
+    const chosen = requireMessage(this.held, choice, this.#options.nameOf);
+    return all.filter(([id]) => id === chosen.id);
   }
 
   #takeHold({ view }: Packet): boolean {
@@ -217,10 +216,4 @@ function describeLink({ from, to, delayMs, lossRate }: Link, nameOf: NameOf): st
     ...(delayMs ? [`${delayMs} ms delay ${link}`] : []),
     ...(lossRate ? [`${Math.round(lossRate * 100)}% loss ${link}`] : []),
   ];
-}
-
-function notHeld(choice: Exclude<MessageChoice, 'all'>, nameOf: NameOf): Error {
-  const which =
-    'id' in choice ? `with ID ${choice.id}` : `from ${nameOf(choice.from)} to ${nameOf(choice.to)}`;
-  return new Error(`No message ${which} is held. Run "messages" to list the held messages.`);
 }

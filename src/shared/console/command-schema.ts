@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { diskFault, faultId, linkFault } from '../../../engine/protocol/control/fault-schemas.ts';
 import { KILL_POINTS } from '../../../engine/protocol/control/kill-point.ts';
+import { MESSAGE_TYPES } from '../../../engine/protocol/control/message-choice.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { HOLDABLE_TYPES, hasSwitch } from '../../../engine/protocol/control/stepping.ts';
 import { ROUNDS_MAX } from '../failover-experiment.ts';
@@ -17,10 +18,14 @@ const target = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('node'), nodeId }),
   z.strictObject({ kind: z.enum(['leader', 'follower']) }),
 ]);
-const messages = z.union([
+const message = z.union([
   z.strictObject({ id: positive }),
-  z.strictObject({ from: nodeId, to: nodeId }),
-  z.literal('all'),
+  z.strictObject({
+    from: nodeId,
+    to: nodeId,
+    messageType: z.enum(MESSAGE_TYPES).optional(),
+    position: positive.optional(),
+  }),
 ]);
 
 function of<const Type extends string, Fields extends z.ZodRawShape>(types: Type[], fields: Fields) {
@@ -75,8 +80,8 @@ export const commandSchema: z.ZodType<ConsoleCommand> = z.lazy(() =>
     of(['memberRemove'], { target, folder: z.enum(['setAside', 'delete']) }),
     of(['memberReplace'], { target, by: nodeId }),
     of(['step'], { isOn: z.boolean() }),
-    of(['deliver', 'drop'], { messages }),
-    of(['duplicate'], { id: positive }),
+    of(['deliver', 'drop'], { messages: message.or(z.literal('all')) }),
+    of(['duplicate'], { message }),
     of(['hold'], {
       next: z.strictObject({ from: target, to: target, type: z.enum(HOLDABLE_TYPES) }).nullable(),
     }),

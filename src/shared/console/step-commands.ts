@@ -1,4 +1,5 @@
 // The console commands of step mode and the sandbox, as data.
+import { MESSAGE_TYPES } from '../../../engine/protocol/control/message-choice.ts';
 import { EXTENSIONS, HOLDABLE_TYPES, SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
 import type { ArgumentHelp, CommandHelp } from './command.ts';
 
@@ -8,10 +9,12 @@ export const MOVES_MAX = 2000;
 export const SANDBOX_RULES = [...SAFETY_RULES, ...EXTENSIONS] as const;
 
 const onOrOff: ArgumentHelp = { name: 'on|off', kind: 'choice', choices: ['on', 'off'] };
-const messageChoice: readonly ArgumentHelp[] = [
-  { name: 'id|all|from', kind: 'nodeOrAll' },
+const messageName: readonly ArgumentHelp[] = [
   { name: 'to', kind: 'node', optional: true },
+  { name: 'type', kind: 'choice', choices: MESSAGE_TYPES, optional: true },
+  { name: 'position', kind: 'number', optional: true },
 ];
+const messageChoice: readonly ArgumentHelp[] = [{ name: 'id|all|from', kind: 'nodeOrAll' }, ...messageName];
 
 export const STEP_COMMANDS: readonly CommandHelp[] = [
   {
@@ -36,24 +39,24 @@ export const STEP_COMMANDS: readonly CommandHelp[] = [
     group: 'steps',
     arguments: messageChoice,
     summary:
-      'Deliver a held message by its ID, the oldest from one node to another, or all that are held now.',
-    examples: ['deliver 3', 'deliver n1 n2', 'deliver all'],
+      'Deliver a held message by its ID, the oldest (or nth) of a type from one node to another, or all that are held now.',
+    examples: ['deliver 3', 'deliver n1 n2', 'deliver n1 n2 AppendEntries 2', 'deliver all'],
   },
   {
     name: 'drop',
     aliases: [],
     group: 'steps',
     arguments: messageChoice,
-    summary: 'Discard a held message by its ID, the oldest from one node to another, or all.',
-    examples: ['drop 3', 'drop n1 n2', 'drop all'],
+    summary: 'Discard held messages, chosen as for deliver.',
+    examples: ['drop 3', 'drop n1 n2 RequestVote', 'drop all'],
   },
   {
     name: 'duplicate',
     aliases: [],
     group: 'steps',
-    arguments: [{ name: 'id', kind: 'number' }],
+    arguments: [{ name: 'id|from', kind: 'node' }, ...messageName],
     summary: 'Hold a second copy of a message.',
-    examples: ['duplicate 3'],
+    examples: ['duplicate 3', 'duplicate n1 n2'],
   },
   {
     name: 'hold',

@@ -1,4 +1,5 @@
 // Parses the console commands of step mode and the sandbox.
+import { MESSAGE_TYPES, type OneMessage } from '../../../engine/protocol/control/message-choice.ts';
 import {
   EDITABLE_RULES,
   type EditableRule,
@@ -25,8 +26,7 @@ export function parseStepCommand(help: CommandHelp, words: readonly Word[]): Ste
     case 'drop':
       return { type: help.name, messages: parseChoice(help, words) };
     case 'duplicate':
-      checkCount(help, words, 1, 1);
-      return { type: 'duplicate', id: parseId(help, words[0]) };
+      return { type: 'duplicate', message: parseMessage(help, words) };
     case 'hold':
       return parseHold(help, words);
     case 'timeout':
@@ -70,27 +70,42 @@ function parseId(help: CommandHelp, word: Word | undefined): number {
 }
 
 function parseChoice(help: CommandHelp, words: readonly Word[]): MessageChoice {
-  checkCount(help, words, 1, 2);
+  return words.length === 1 && words[0]?.text.toLowerCase() === 'all' ? 'all' : parseMessage(help, words);
+}
+
+function parseMessage(help: CommandHelp, words: readonly Word[]): OneMessage {
+  checkCount(help, words, 1, 4);
   const [first = '', second] = words.map(({ text }) => text.toLowerCase());
   if (second === undefined) {
     if (/^n\d+$/.test(first)) wrongArguments(help, 'Specify the receiver after the sender.');
-    return first === 'all' ? 'all' : { id: parseId(help, words[0]) };
+    return { id: parseId(help, words[0]) };
   }
   // Two bare numbers could be meant as two message IDs.
   if (!first.startsWith('n') || !second.startsWith('n'))
     wrongArguments(help, 'Specify one message ID, or a sender and a receiver such as n1 n2.');
   const [from, to] = [nodeOf(help, first), nodeOf(help, second)];
   if (from === to) wrongArguments(help, 'The sender and the receiver must be different nodes.');
-  return { from, to };
+  const [type, position] = words.slice(2).map(({ text }) => text);
+  if (type === undefined) return { from, to };
+  const messageType = parseType(help, type, MESSAGE_TYPES);
+  if (position === undefined) return { from, to, messageType };
+  if (!/^[1-9]\d{0,5}$/.test(position))
+    wrongArguments(help, `Invalid position "${position}". The oldest message of that type is 1.`);
+  return { from, to, messageType, position: Number(position) };
+}
+
+function parseType<Type extends string>(help: CommandHelp, name: string, types: readonly Type[]): Type {
+  return (
+    types.find((known) => known.toLowerCase() === name.replaceAll('_', '').toLowerCase()) ??
+    wrongArguments(help, `Unknown message type "${name}". Available types: ${types.join(', ')}.`)
+  );
 }
 
 function parseHold(help: CommandHelp, words: readonly Word[]): SteppingCommand {
   if (words.length === 1 && words[0]?.text.toLowerCase() === 'cancel') return { type: 'hold', next: null };
   checkCount(help, words, 2, 3);
   const [from, to, name = HOLDABLE_TYPES[0]] = words.map(({ text }) => text);
-  const type =
-    HOLDABLE_TYPES.find((known) => known.toLowerCase() === name.replaceAll('_', '').toLowerCase()) ??
-    wrongArguments(help, `Unknown message type "${name}". Available types: ${HOLDABLE_TYPES.join(', ')}.`);
+  const type = parseType(help, name, HOLDABLE_TYPES);
   return { type: 'hold', next: { from: targetOf(help, from), to: targetOf(help, to), type } };
 }
 

@@ -152,7 +152,7 @@ function MessageButtons({ message }: { message: HeldMessage }) {
         data-shape="icon"
         aria-label={`Duplicate ${name}`}
         title="Duplicate"
-        command={{ type: 'duplicate', id }}
+        command={{ type: 'duplicate', message: { id } }}
       >
         <CopyPlus size={13} />
       </ActionButton>

@@ -13,7 +13,7 @@ it('keeps an edit of several lines through undo, links and lessons', async () =>
   const line = decodeSandbox(encodeSandbox({ kind: 'paper', nodes: 3, moves })).moves[0]?.line ?? '';
   expect(parseConsoleLine(line)).toEqual({ ok: true, command });
   await run(`rule one-vote off, ${line}`);
-  expect(draftSandboxLesson(moves, await view(), 'paper')).toContain(line);
+  expect(draftSandboxLesson(moves, await view(), 'paper').steps[0].do).toContain(line);
   for (const discard of ['rule one-vote on', 'rule one-vote off', 'sandbox reset']) {
     await run(discard);
     expect((await state()).step.edits).toBeUndefined();

@@ -172,8 +172,24 @@ describe('lessons', () => {
     await run('corrupt n3, restart n3, stop n4, play 9');
     const lesson = await rehearse(await host.call('lesson:draft', undefined));
     expect([lesson.held, await lesson.state()]).toEqual([true, await state()]);
-    await run('at n1 set x $leader');
-    await expect(host.call('lesson:draft', undefined)).rejects.toThrow('lesson variable');
+  });
+
+  it('names messages by their meaning, keeps a variable literal, and gives each fault a step', async () => {
+    const { host, run } = await openSandbox();
+    await run('timeout n1, duplicate 1, drop 3, settle, at n1 set x $leader, kill n3, settle, get x');
+    const text = await host.call('lesson:draft', undefined);
+    expect(text).toMatch(/^title/);
+    expect(parse(text).steps.map((step) => step.do)).toEqual([
+      [
+        'timeout n1',
+        'duplicate n1 n2 RequestVote',
+        'drop n1 n2 RequestVote 2',
+        'settle',
+        'at n1 set x "\\u0024leader"',
+      ],
+      ['kill n3'],
+      ['settle', 'get x'],
+    ]);
   });
 
   it.each([

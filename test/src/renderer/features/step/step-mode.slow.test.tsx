@@ -32,7 +32,7 @@ test('a sandbox shows its violations and pending operations, and a replay disabl
   for (const control of controls()) fireEvent.click(control);
   await act(settled);
   expect(bridge.commands).toEqual([
-    { type: 'duplicate', id: 7 },
+    { type: 'duplicate', message: { id: 7 } },
     { type: 'rule', rule: 'one-vote', isOn: true },
     { type: 'timeout', target: { kind: 'node', nodeId: 2 } },
     { type: 'sandboxReset' },
