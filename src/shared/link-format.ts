@@ -17,8 +17,6 @@ declare const URLSearchParams: new (
 
 /** The moves are not compressed, so this also bounds their decoded size. */
 export const LINK_CHARACTERS_MAX = 64_000;
-/** Work also holds the text of every question, and a lesson can have 100,000 characters. */
-const WORK_CHARACTERS_MAX = 1_000_000;
 /** A window keeps this many records of work. */
 export const KEPT_WORK_MAX = 200;
 /** Precedes a move that failed after it had changed the state. */
@@ -31,7 +29,7 @@ export interface SandboxLink {
   moves: readonly SavedMove[];
 }
 
-/** `work` is the argument of `decodeWork`. */
+/** `work` is the argument of `readWork`. */
 export type LinkTarget = { work?: string | undefined } & (
   | { kind: 'lesson'; name: string; step: number | undefined }
   /** `link` is the argument of `decodeSandbox`, and `summary` that of `decodeSummary`. */
@@ -42,51 +40,6 @@ const sandboxContent = z.tuple([z.int(), z.literal(SANDBOX_KINDS)], z.string());
 const legacySandboxContent = z.tuple([z.int()], z.string());
 export const savedMoves = z.array(z.string().transform(parseMove));
 export const choiceSchema = z.union([z.int().min(1), z.array(z.int().min(1)).min(1).readonly()]);
-export const answerWork = z.object({
-  choice: choiceSchema.nullable(),
-  wasSkipped: z.boolean(),
-  /** The Unix time in milliseconds of a choice on a page without solutions, where the latest counts. */
-  chosenAt: z.number().optional(),
-});
-export const goalWork = z.object({
-  moves: savedMoves,
-  isSolved: z.boolean(),
-  hints: z.int().min(0),
-  /** `shownAfter`: after the reader had solved the challenge. `skipped`: played by a link to a later step. */
-  solution: z.enum(['unseen', 'shown', 'shownAfter', 'skipped']),
-});
-/** A question or goal as the reader saw it, with the work on it. */
-const storedTask = z.object({
-  kind: z.enum(['question', 'goal']),
-  text: z.string(),
-  /** The checksums of a question's options or of a goal's expectations. */
-  parts: z.array(z.string()),
-  /** `texts` holds the chosen options in ascending order. */
-  answer: answerWork.extend({ texts: z.array(z.string()) }).optional(),
-  goal: goalWork.optional(),
-  /** The task was added or changed by an edit after which some work could not be placed. */
-  isChanged: z.literal(true).optional(),
-});
-const storedWork = z.object({
-  /** The checksum of the lesson's script, on which `current` and `stop` depend. A repair recognizes work by this first field. */
-  version: z.string(),
-  /** The name of the lesson. */
-  lesson: z.string(),
-  /** Distinguishes the reader's own links from those of others. */
-  id: z.int(),
-  /** Every question and goal, in the lesson's order. */
-  tasks: z.array(storedTask),
-  /** Work on tasks that an edit has changed or removed. It is placed if the edit is undone. */
-  unplaced: z.array(storedTask),
-  /** The moves in effect at the link's stop. */
-  current: z.union([z.literal('solution'), savedMoves]),
-  /** That stop, in work that a window keeps. A link has `step` instead. */
-  stop: z.int().min(1).optional(),
-  /** The key under which a window keeps the work. */
-  key: z.string().optional(),
-  /** In work that a window keeps, the record or link that it continues. Null if the reader has declined earlier work. */
-  source: z.string().nullable().optional(),
-});
 
 /** What the What if panel says about the moves of a sandbox link. */
 const summary = z.object({
@@ -100,20 +53,6 @@ const summary = z.object({
 });
 
 export type LinkSummary = z.infer<typeof summary>;
-export type GoalWork = z.infer<typeof goalWork>;
-export type AnswerWork = z.infer<typeof answerWork>;
-export type StoredTask = z.infer<typeof storedTask>;
-export type StoredWork = z.infer<typeof storedWork>;
-
-/** Work whose answers and goals are placed in the current version of a lesson. Steps count from 1. */
-export interface LessonWork extends Pick<StoredWork, 'id' | 'unplaced' | 'current' | 'stop'> {
-  answers: Record<string, AnswerWork>;
-  goals: Record<string, GoalWork>;
-  /** The steps whose task has `isChanged`. */
-  changedSteps: readonly number[];
-  /** The lesson was edited, so a link's step no longer applies and the goals must be checked again. */
-  isOutdated?: boolean;
-}
 
 /** Returns null if the fragment names nothing to open. Throws if its step is not a number, or if its work is damaged. */
 export function parseFragment(fragment: string): LinkTarget | null {
@@ -144,24 +83,6 @@ export function encodeSandbox({ kind, nodes, moves }: SandboxLink): string {
   return encode(3, JSON.stringify([nodes, kind, ...moves.map(formatMove)]));
 }
 
-export function encodeWork(work: StoredWork): string {
-  return encode(
-    2,
-    JSON.stringify(work, (key, value: unknown) =>
-      Array.isArray(value) && ['moves', 'current'].includes(key) ? value.map(formatMove) : value,
-    ),
-    WORK_CHARACTERS_MAX,
-  );
-}
-
-/** Reads version 2. Version 1 has its own reader, legacy/work-v1.ts. */
-export function decodeWork(link: string): StoredWork {
-  const work = decode(link, ['2'], storedWork, WORK_CHARACTERS_MAX);
-  for (const { goal } of [...work.tasks, ...work.unplaced]) checkMoveCount(goal?.moves.length ?? 0);
-  if (work.current !== 'solution') checkMoveCount(work.current.length);
-  return work;
-}
-
 export function checkMoveCount(count: number): void {
   if (count > MOVES_MAX)
     throw new Error(`The link has ${count} moves, but a sandbox holds at most ${MOVES_MAX}.`);
@@ -181,7 +102,7 @@ export function decodeSummary(link: string): LinkSummary {
   return decode(link, ['1'], summary);
 }
 
-function formatMove({ line, ok }: SavedMove): string {
+export function formatMove({ line, ok }: SavedMove): string {
   return ok ? line : FAILED + line;
 }
 
@@ -190,7 +111,7 @@ function parseMove(line: string): SavedMove {
 }
 
 /** Throws if the link would be too long to open. */
-function encode(version: number, json: string, charactersMax = LINK_CHARACTERS_MAX): string {
+export function encode(version: number, json: string, charactersMax = LINK_CHARACTERS_MAX): string {
   const bytes = new TextEncoder().encode(json);
   const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
   const payload = base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');

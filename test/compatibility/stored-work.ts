@@ -5,12 +5,35 @@ import { lessonNames } from '../../src/backend/lessons/lesson-files.ts';
 import { openWork } from '../../src/backend/lessons/open-work.ts';
 import type { Lesson } from '../../src/shared/lessons/lesson.ts';
 import { parseLesson } from '../../src/shared/lessons/parse-lesson.ts';
+import { placeWork } from '../../src/shared/lessons/place-work.ts';
 import { readWork } from '../../src/shared/lessons/read-work.ts';
-import type { LessonWork } from '../../src/shared/link-format.ts';
+import type { StoredWork } from '../../src/shared/lessons/work-format.ts';
 import { takeLesson } from './lesson-work.ts';
 import { backendOf, type CreateBackend, importRelease, withSandbox } from './release-sandbox.ts';
 
 export const STORAGE_FILE = 'stored-work.local-storage.json';
+
+/** A window that is not a playground. */
+export const APP_DOCUMENT = { querySelector: () => null };
+
+/** The work by step, in the form that every release has pinned. */
+interface LessonWork extends Pick<StoredWork, 'id' | 'current' | 'stop'> {
+  answers: Record<string, object>;
+  goals: Record<string, object>;
+}
+
+function byStep({ id, current, stop, revisions }: StoredWork, lesson: Lesson): LessonWork {
+  const placed = placeWork(revisions, lesson);
+  const answers = Object.entries(placed.answers).map(([step, { choice, wasSkipped }]) => [
+    step,
+    { choice, wasSkipped },
+  ]);
+  const goals = Object.entries(placed.goals).map(([step, { attempts, hints, solution }]) => {
+    const [{ moves, isSolved } = { moves: [], isSolved: false }] = attempts;
+    return [step, { moves, isSolved, hints, solution }];
+  });
+  return { id, answers: Object.fromEntries(answers), goals: Object.fromEntries(goals), current, stop };
+}
 
 export interface ExpectedStorage {
   completed: readonly string[];
@@ -21,8 +44,8 @@ export interface ExpectedStorage {
 type Release = typeof import('../../src/renderer/store/lesson-progress.ts') &
   typeof import('../../src/backend/lessons/work-record.ts') &
   typeof import('../../src/shared/lessons/parse-lesson.ts') &
-  typeof import('../../src/shared/lessons/place-work.ts') &
-  typeof import('../../src/shared/link-format.ts');
+  typeof import('../../src/shared/lessons/describe-lesson.ts') &
+  typeof import('../../src/shared/lessons/work-format.ts');
 
 /** Returns a localStorage that reads and writes `items`. */
 export function storageOver(items: Record<string, string>): object {
@@ -45,7 +68,7 @@ export function resumeLesson(
     { nodes: lesson.nodes, kind: lesson.sandbox || true },
     async ({ backend }) => {
       await backend.call('lesson:start', { name, kept });
-      return readWork((await backend.call('lesson:work', undefined)).work, name, lesson);
+      return byStep(readWork((await backend.call('lesson:work', undefined)).work, name, lesson), lesson);
     },
     create,
   );
@@ -61,10 +84,11 @@ export async function openAnswers(
     (await lessonNames('lessons'))
       .filter((each) => each !== name)
       .map((each) => parseLesson(readFileSync(`lessons/${each}.lesson.yaml`, 'utf8')));
-  return (await openWork({ lesson, name, key: `#${name}` }, { kept }, others)).own;
+  const [own] = (await openWork({ lesson, name, key: `#${name}` }, { kept }, others)).stored;
+  return own && byStep(own, lesson);
 }
 
-/** Stores work on every built-in lesson of a release from 0.11.0 on in the global localStorage. */
+/** Stores work on every built-in lesson of a release from 0.12.0 on in the global localStorage. */
 export async function storeWork(checkout: string): Promise<ExpectedStorage> {
   const create = await backendOf(checkout);
   const release = await importRelease<Release>(
@@ -72,9 +96,11 @@ export async function storeWork(checkout: string): Promise<ExpectedStorage> {
     'src/renderer/store/lesson-progress.ts',
     'src/backend/lessons/work-record.ts',
     'src/shared/lessons/parse-lesson.ts',
-    'src/shared/lessons/place-work.ts',
-    'src/shared/link-format.ts',
+    'src/shared/lessons/describe-lesson.ts',
+    'src/shared/lessons/work-format.ts',
   );
+  Object.assign(globalThis, { document: APP_DOCUMENT });
+  const completed: string[] = [];
   const work: ExpectedStorage['work'] = {};
   for (const file of readdirSync(join(checkout, 'lessons')).filter((each) => each.endsWith('.lesson.yaml'))) {
     const name = file.replace('.lesson.yaml', '');
@@ -87,7 +113,8 @@ export async function storeWork(checkout: string): Promise<ExpectedStorage> {
       );
     } else {
       storeAnswers(release, name, lesson);
-      release.rememberLesson(name);
+      release.markCompleted(name);
+      completed.push(name);
     }
     const kept = release.keptWork();
     const restored = lesson.sandbox
@@ -95,7 +122,7 @@ export async function storeWork(checkout: string): Promise<ExpectedStorage> {
       : await openAnswers(name, lesson, kept);
     if (restored !== undefined) work[name] = restored;
   }
-  return { completed: release.takenLessons(), work };
+  return { completed, work };
 }
 
 /** The work on a real-time lesson consists of its answers, so the lesson need not run. */
@@ -104,8 +131,9 @@ function storeAnswers(release: Release, name: string, lesson: Lesson): void {
   for (const [index, { question }] of lesson.steps.entries()) {
     if (question) record.addAnswer(index + 1, question.answer);
   }
-  const work = record.save([], true);
+  if (!record.hasWork) return;
   const key = `#${name}`;
-  if (work)
-    release.keepWork({ key, work: release.encodeWork({ ...release.storeWork(work, name, lesson), key }) });
+  const { version } = release.describeLesson(lesson);
+  const work = { version, lesson: name, id: 1, current: [], key, revisions: [...record.revisions] };
+  release.keepWork({ key, work: release.encodeWork(work) });
 }

@@ -6,6 +6,7 @@ const ANSWER_TEXT = {
   wrong: 'Wrong',
   recorded: 'Recorded',
   unanswered: 'Not answered',
+  needsReview: 'Needs review',
   skipped: 'Not counted, because a link to a later step skipped the question',
 };
 export const GOAL_TEXT = {
@@ -13,6 +14,7 @@ export const GOAL_TEXT = {
   assisted: 'Not counted',
   notReached: 'Not reached',
   notAttempted: 'Not attempted',
+  needsReview: 'Needs review',
   invalid: 'Invalid moves',
   notChecked: 'Not checked',
 };
@@ -31,6 +33,8 @@ export interface AnswerResult {
   /** Null in a lesson without solutions. */
   correct: Choice | null;
   result: keyof typeof ANSWER_TEXT;
+  /** Why the answer needs review. */
+  reason?: string;
 }
 
 export interface GoalResult {
@@ -57,5 +61,6 @@ export function answerText({ result, chosen, options }: AnswerResult): string {
 /** Returns whether the item is neither done nor forfeited. */
 export function isOpen(item: AnswerResult | GoalResult): boolean {
   if ('goal' in item) return item.result !== 'reached' && item.solution === 'unseen';
+  if (item.result === 'needsReview') return item.chosen === null;
   return item.result === 'unanswered' || (item.result === 'skipped' && item.correct === null);
 }

@@ -7,10 +7,9 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { finishedBetween, type Reply } from '../../shared/lessons/replies.ts';
 import type { LessonCluster, LessonRun, RunMemory } from '../../shared/lessons/run-lesson.ts';
 import type { Instruction } from '../../shared/lessons/script.ts';
-import type { MadeMove, MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
+import { type MadeMove, type MovesMark, portableMove, type SandboxMoves } from '../steps/sandbox-moves.ts';
 import { compareMove, replyOf } from './compare-runs.ts';
 import type { GoalChecker } from './goal-result.ts';
-import { UNTOUCHED_GOAL } from './work-record.ts';
 
 export type ChallengeInstruction = Extract<Instruction, { type: 'challenge' }>;
 
@@ -57,6 +56,23 @@ export async function challengePrompt(
   };
 }
 
+/** Repeats the moves of a solved attempt with the rule on. See `repeatWithRule`. */
+export async function comparisonPrompt(
+  attempt: Attempt & Pick<ComparisonPrompt, 'solvedBy'>,
+  rule: SandboxRule,
+  sandbox: Parameters<typeof repeatWithRule>[2],
+): Promise<ComparisonPrompt> {
+  const { expression } = attempt.instruction;
+  return {
+    kind: 'comparison',
+    rule,
+    ...(expression !== undefined && { expression }),
+    solvedBy: attempt.solvedBy,
+    moves: attempt.moves.map(({ line }) => line),
+    difference: await repeatWithRule(attempt, rule, sandbox),
+  };
+}
+
 /** Returns why the checker of a handed-in link would reject moves that reach the goal, or null if it would not. */
 export async function objectionTo(
   { instruction: { step, challenge }, moves }: Attempt,
@@ -64,7 +80,14 @@ export async function objectionTo(
   check: GoalChecker | undefined,
 ): Promise<string | null> {
   if (challenge.rule === null || check === undefined) return null;
-  const results = await check(lesson, { [step]: { ...UNTOUCHED_GOAL, moves: [...moves] } });
+  const attempt = {
+    moves: moves.map(portableMove),
+    isSolved: true,
+    at: 0,
+    isCurrent: true,
+    solution: 'unseen',
+  } as const;
+  const results = await check(lesson, { [step]: { attempts: [attempt], hints: 0, solution: 'unseen' } });
   return results.find((each) => each.step === step && each.result === 'notReached')?.reason ?? null;
 }
 

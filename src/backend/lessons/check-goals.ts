@@ -2,9 +2,9 @@
 
 import type { GoalResult } from '../../analysis/model/work-summary.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
+import type { PlacedAttempt, PlacedGoal, PlacedWork } from '../../shared/lessons/place-work.ts';
 import { type LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
 import { scriptOf } from '../../shared/lessons/script.ts';
-import type { GoalWork, LessonWork } from '../../shared/link-format.ts';
 import { replayMoves } from '../steps/replay-link.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
 import {
@@ -14,16 +14,18 @@ import {
   trivialGoalWarning,
 } from './challenge-attempt.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
-import { UNTOUCHED_GOAL } from './work-record.ts';
 
 const RULE_UNUSED =
   "The same moves reach the goal with Raft's own rule too, so they do not show what that rule prevents.";
 
-type Verdict = Pick<GoalResult, 'result' | 'reason'>;
+const UNTOUCHED_GOAL: PlacedGoal = { attempts: [], hints: 0, solution: 'unseen' };
+
+/** `attempt` is the one that the result is about. */
+type Verdict = Pick<GoalResult, 'result' | 'reason'> & { attempt?: PlacedAttempt };
 
 export async function checkGoals(
   lesson: Lesson,
-  goals: LessonWork['goals'],
+  goals: PlacedWork['goals'],
   { cluster, moves }: { cluster: LessonCluster; moves: SandboxMoves },
 ): Promise<GoalResult[]> {
   await awaitSandbox(cluster);
@@ -34,13 +36,16 @@ export async function checkGoals(
     const { step } = instruction;
     if (instruction.type === 'challenge') {
       const work = goals[step] ?? UNTOUCHED_GOAL;
+      const { attempt = work.attempts[0], ...verdict } =
+        failure ?? (await gradeGoal(work, (each) => checkAttempt(each, instruction, run, moves)));
+      const isSolved = attempt?.isSolved || verdict.result === 'reached';
       results.push({
         step,
         goal: run.fill(instruction.challenge.goal),
-        ...(failure ?? (await checkGoal(work, instruction, run, moves))),
-        moves: work.moves.map(({ line }) => line),
+        ...verdict,
+        moves: attempt?.moves.map(({ line }) => line) ?? [],
         hints: work.hints,
-        solution: work.solution,
+        solution: (isSolved && attempt?.solution) || work.solution,
       });
     }
     if (failure === null && !(await run.perform(instruction)))
@@ -49,9 +54,28 @@ export async function checkGoals(
   return results;
 }
 
+/** Grades the first attempt that reaches the goal. A solution that an edit of the lesson has broken is not a failure. */
+async function gradeGoal(
+  { attempts, isChanged }: PlacedGoal,
+  check: (attempt: PlacedAttempt) => Promise<Verdict>,
+): Promise<Verdict> {
+  let latest: Verdict = { result: 'notAttempted', reason: null };
+  let broken: Verdict | undefined;
+  for (const attempt of attempts) {
+    latest = { ...(await check(attempt)), attempt };
+    if (latest.result === 'reached' || latest.result === 'assisted') return latest;
+    if (!attempt.isSolved || attempt.isCurrent) continue;
+    const reason = `The link reports that these moves reached the goal in an earlier version of the lesson. In this one: ${latest.reason}`;
+    broken = { result: 'needsReview', reason, attempt };
+  }
+  if (broken !== undefined || !isChanged) return broken ?? latest;
+  const reason = 'The goal is new or was edited, and the moves for an earlier goal could not be placed.';
+  return { ...latest, result: 'needsReview', reason };
+}
+
 /** Returns the sandbox and the run to the start of the challenge afterwards. */
-async function checkGoal(
-  work: GoalWork,
+async function checkAttempt(
+  work: PlacedAttempt,
   instruction: ChallengeInstruction,
   run: LessonRun,
   moves: SandboxMoves,

@@ -10,7 +10,6 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { plainEvent } from '../../shared/lessons/replied-lines.ts';
 import { isStepping } from '../../shared/lessons/run-lesson.ts';
 import type { LessonEvent, LessonReader, StallChoice } from '../../shared/lessons/run-types.ts';
-import type { LessonWork } from '../../shared/link-format.ts';
 import type { Workload } from '../clients/workload.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import type { Timing } from '../cluster/timing.ts';
@@ -59,7 +58,7 @@ export class ClusterLesson {
     transcript: LessonTranscript,
     notice: LessonNotice | null,
     firstStop = 1,
-    saved?: LessonWork,
+    isRestoring = false,
   ) {
     this.#options = options;
     this.#timing = options.timing();
@@ -76,7 +75,7 @@ export class ClusterLesson {
         transcript.stopAt(stop);
         if (stop.prompt.kind === 'end') return;
         if (stop.number >= firstStop) return this.#wait();
-        transcript.skipQuestion(saved);
+        transcript.skipQuestion(isRestoring);
         transcript.leaveStop();
       },
       choose: (stall) => this.#choose(stall),

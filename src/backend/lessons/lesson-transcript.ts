@@ -14,10 +14,10 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
 import type { LessonEvent, ScriptStop } from '../../shared/lessons/run-types.ts';
 import { countStops, hiddenAt, scriptOf } from '../../shared/lessons/script.ts';
-import type { LessonWork } from '../../shared/link-format.ts';
 import type { GoalChecker } from './goal-result.ts';
+import { gradeAnswers } from './grade-answers.ts';
 import type { ReaderWork } from './reader-work.ts';
-import { answerResults, type WorkRecord } from './work-record.ts';
+import type { WorkRecord } from './work-record.ts';
 
 export class LessonTranscript {
   readonly #work: ReaderWork | undefined;
@@ -125,19 +125,19 @@ export class LessonTranscript {
     return true;
   }
 
-  /** Passes the open question. While `saved` work is restored, it shows the recorded choice. */
-  skipQuestion(saved: LessonWork | undefined): void {
+  /** Passes the open question. While work is restored, it shows the recorded choice. */
+  skipQuestion(isRestoring: boolean): void {
     const { step, stop } = this.#view;
     this.#openQuestions.delete(step);
     if (stop?.prompt.kind !== 'question') return;
-    this.#record?.skip(step, saved !== undefined);
-    if (saved) this.changeQuestion({ chosen: this.#record?.answering(step).recorded ?? null });
+    this.#record?.skip(step, 'question', isRestoring);
+    if (isRestoring) this.changeQuestion({ chosen: this.#record?.answering(step).recorded ?? null });
   }
 
   /** Runs the grader on the recorded moves. The next change of the view includes the results. */
   async gradeGoals(check: GoalChecker | undefined): Promise<void> {
     if (check && this.#lesson.steps.some(({ challenge }) => challenge))
-      this.#goals = await check(this.#lesson, this.#record?.save([])?.goals ?? {});
+      this.#goals = await check(this.#lesson, this.#record?.placed.goals ?? {});
   }
 
   leaveStop(canGoBack = false): void {
@@ -205,7 +205,7 @@ export class LessonTranscript {
     const record = this.#record;
     if (record && view.waitsFor === 'answer') return { ...view, answering: record.answering(view.step) };
     if (!record || view.ended === null) return view;
-    const summary = { answers: answerResults(this.#lesson, record.save([])), goals: this.#goals };
+    const summary = { answers: gradeAnswers(this.#lesson, record.placed), goals: this.#goals };
     const skippedGoals = this.#goals.filter(isOpen).length || undefined;
     return { ...view, summary, ended: { ...view.ended, skippedGoals } };
   }

@@ -4,14 +4,14 @@ import { isWorkV1, type RecordV1, readRecordV1 } from '../../shared/legacy/work-
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { lessonNameOf } from '../../shared/lessons/lesson-name.ts';
 import { placeWork } from '../../shared/lessons/place-work.ts';
-import { readWork } from '../../shared/lessons/read-work.ts';
+import { isOutdated, readRecord, readWork } from '../../shared/lessons/read-work.ts';
 import { countStops, scriptOf } from '../../shared/lessons/script.ts';
-import { decodeWork, type LessonWork, type StoredWork } from '../../shared/link-format.ts';
+import type { StoredWork } from '../../shared/lessons/work-format.ts';
 
 export interface WorkOwner {
   lesson: Lesson;
   name: string;
-  /** The storage key of the reader's own work, which names the page and the lesson. */
+  /** The key of the reader's own work, which names the page and the lesson. */
   key: string;
 }
 
@@ -19,14 +19,14 @@ export interface WorkOwner {
 export interface WorkOffer {
   origin: 'release' | 'page' | 'link';
   source: string;
-  work: LessonWork;
+  work: StoredWork;
 }
 
 export interface OpenedWork {
-  /** The reader's own work. Absent if there is none, or if `linked` is another reader's. */
-  own: LessonWork | undefined;
-  linked: LessonWork | undefined;
-  /** Set if `linked` is not the reader's own work. */
+  /** The records that the lesson continues, newest first. */
+  stored: readonly StoredWork[];
+  linked: StoredWork | undefined;
+  /** Set if `linked` is not the reader's own work. `stored` then holds the reader's changes to it. */
   isFromLink: boolean;
   /** The key under which the work is stored from now on. */
   key: string;
@@ -36,6 +36,8 @@ export interface OpenedWork {
 
 type Request = CallArgument<'lesson:start'>;
 
+const LINK_KEY = / link -?\d+$/;
+
 export function workOwner(request: Request, lesson: Lesson): WorkOwner {
   const { page = '' } = request;
   if ('name' in request) return { lesson, name: request.name, key: `${page}#${request.name}` };
@@ -44,23 +46,28 @@ export function workOwner(request: Request, lesson: Lesson): WorkOwner {
   return { lesson, name, key: `${page}#file/${name}` };
 }
 
-/** Returns the stop at which the lesson opens, and the work to restore on the way. Throws if there is no such stop. */
+/**
+ * Returns the stop at which the lesson opens, and the moves to restore there. `current` is absent unless the way to the
+ * stop restores work. Throws if there is no such stop.
+ */
 export function startingPoint(
   request: Request,
   lesson: Lesson,
-  { own, linked }: OpenedWork,
-): { step: number; saved: LessonWork | undefined } {
+  { stored, linked }: OpenedWork,
+): { step: number; current: StoredWork['current'] | undefined } {
   const stops = countStops(scriptOf(lesson));
   const { isReload } = request;
   const canResume =
     (isReload || (request.step ?? linked) === undefined) && lesson.sandbox && 'name' in request;
-  const latest = own ?? linked;
+  const latest = stored[0] ?? linked;
   // A finished lesson starts again, except that a reload returns to its summary.
-  if (canResume && latest?.stop !== undefined && latest.stop <= (isReload ? stops : stops - 1))
-    return { step: latest.stop, saved: latest };
-  const step = linked?.isOutdated ? 1 : (request.step ?? 1);
+  const lastStop = isReload ? stops : stops - 1;
+  if (canResume && latest?.stop !== undefined && latest.stop <= lastStop && !isOutdated(latest, lesson))
+    return { step: latest.stop, current: latest.current };
+  if (linked !== undefined && isOutdated(linked, lesson)) return { step: 1, current: [] };
+  const step = request.step ?? 1;
   if (step > stops) throw new Error(`"${lesson.title}" has no step ${step}. Choose one from 1 to ${stops}.`);
-  return { step, saved: linked };
+  return { step, current: linked?.current };
 }
 
 /** Throws if the link cannot be read. `otherLessons` returns the page's lessons without this one. */
@@ -71,47 +78,58 @@ export async function openWork(
 ): Promise<OpenedWork> {
   const { lesson, name, key } = owner;
   const linked = link === undefined ? undefined : readWork(link, name, lesson);
-  const records = decodeRecords(kept);
-  const stored = records.find((record) => record.key === key);
-  const old = stored?.source === undefined ? await unclaimedRecords(lesson, kept, records, otherLessons) : [];
+  const records = readRecords(kept, lesson);
+  const own = records.filter((record) => record.key === key);
+  const knownSource = own.find((record) => record.source !== undefined)?.source;
+  const old = knownSource === undefined ? await unclaimedRecords(lesson, kept, records, otherLessons) : [];
   const exact = old.filter(({ isExact }) => isExact);
-  const adopted = stored === undefined && exact.length === 1 ? exact[0] : undefined;
-  const own = stored ? placeWork(stored, lesson) : adopted?.work;
-  if (link !== undefined && linked !== undefined && linked.id !== own?.id)
-    return openLinkedWork(owner, link, linked, records);
-  const source = adopted ? adopted.source : stored?.source;
+  const adopted = own.length === 0 && exact.length === 1 ? exact[0] : undefined;
+  const stored = adopted ? [adopted.work] : own;
+  const source = adopted ? adopted.source : knownSource;
+  const isOwn = ({ id }: StoredWork): boolean => stored.some((record) => record.id === id);
+  if (linked !== undefined && !isOwn(linked)) {
+    const opened = openLinkedWork(owner, linked, records);
+    // A reader who has chosen that work as their own continues it.
+    if (opened.key !== source) return opened;
+  }
   const elsewhere = records
-    .filter((record) => record.lesson === name && record.key !== key && record.id !== own?.id)
-    .map((record) => offerOf(record, owner))
-    .filter(({ origin }) => origin !== 'link' || own === undefined || isEmpty(own));
-  const earlier = old.map(({ source, work }): WorkOffer => ({ origin: 'release', source, work }));
-  const offers = source === undefined ? [...earlier, ...elsewhere].filter(({ work }) => !isEmpty(work)) : [];
-  return { own, linked, isFromLink: false, key, source, offers };
+    .filter((record) => record.lesson === name && record.key !== key && !isOwn(record))
+    .map((work): WorkOffer => {
+      const { key: itsKey = '' } = work;
+      return { origin: LINK_KEY.test(itsKey) ? 'link' : 'page', source: itsKey, work };
+    })
+    .filter(({ origin }) => origin !== 'link' || stored.every((work) => isEmpty(work, lesson)));
+  const earlier = old.map(
+    (record): WorkOffer => ({ origin: 'release', source: record.source, work: record.work }),
+  );
+  const offers = source === undefined ? [...earlier, ...elsewhere] : [];
+  return {
+    stored,
+    linked,
+    isFromLink: false,
+    key,
+    source,
+    offers: offers.filter(({ work }) => !isEmpty(work, lesson)),
+  };
 }
 
-/** A link opens as it was sent. Changes to it are stored beside the reader's own work, and offered when it opens again. */
-function openLinkedWork(
-  owner: WorkOwner,
-  link: string,
-  linked: LessonWork,
-  records: readonly StoredWork[],
-): OpenedWork {
-  // After a reload, `link` is the tab's record, which names the link that it continues.
-  const continued = decodeRecords([link])[0]?.source;
-  const source = continued ?? String(linked.id);
-  const key = `${owner.key} link ${source}`;
-  const changed = continued ? [] : records.filter((record) => record.key === key);
-  const offers = changed.map((record) => offerOf(record, owner));
-  return { own: undefined, linked, isFromLink: true, key, source, offers };
+/** Changes to a link are stored beside the reader's own work, and continue whenever the link or a copy of it is opened. */
+function openLinkedWork(owner: WorkOwner, linked: StoredWork, records: readonly StoredWork[]): OpenedWork {
+  const prefix = `${owner.key} link `;
+  // A changed link has an ID of its own, and its record names the link that it continues.
+  const changed = records.find(({ key, id }) => key?.startsWith(prefix) && id === linked.id);
+  const source = changed?.source ?? String(linked.id);
+  const key = prefix + source;
+  return { stored: recordsAt(key, records), linked, isFromLink: true, key, source, offers: [] };
 }
 
-function offerOf(record: StoredWork, owner: WorkOwner): WorkOffer {
-  const { key = '' } = record;
-  const origin = / link -?\d+$/.test(key) ? 'link' : 'page';
-  return { origin, source: key, work: placeWork(record, owner.lesson) };
+/** Returns the records with this key. After a reload, the tab's record of a link that the reader has not changed is not one. */
+export function recordsAt(key: string, records: readonly StoredWork[]): StoredWork[] {
+  return records.filter((record) => record.key === key && !key.endsWith(` link ${record.id}`));
 }
 
-function isEmpty({ answers, goals }: LessonWork): boolean {
+function isEmpty({ revisions }: StoredWork, lesson: Lesson): boolean {
+  const { answers, goals } = placeWork(revisions, lesson);
   return Object.keys({ ...answers, ...goals }).length === 0;
 }
 
@@ -133,9 +151,9 @@ async function unclaimedRecords(
   });
 }
 
-/** Returns the records in the current version. */
-export function decodeRecords(kept: readonly string[]): StoredWork[] {
-  return readEach(kept, decodeWork);
+/** Returns the records that name their lesson. */
+export function readRecords(kept: readonly string[], lesson: Lesson): StoredWork[] {
+  return readEach(kept, (text) => readRecord(text, lesson));
 }
 
 /** Omits the texts that `read` rejects. They stay in the window's storage. */

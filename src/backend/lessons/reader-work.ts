@@ -3,44 +3,51 @@ import { choiceText } from '../../analysis/model/choice.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import type { LessonView } from '../../analysis/model/lesson-view.ts';
 import type { CallResult } from '../../shared/contract.ts';
-import { placeWork, storeWork } from '../../shared/lessons/place-work.ts';
+import { describeLesson } from '../../shared/lessons/describe-lesson.ts';
+import { placeWork } from '../../shared/lessons/place-work.ts';
 import { fillText } from '../../shared/lessons/texts.ts';
-import { encodeWork, type LessonWork, type StoredWork } from '../../shared/link-format.ts';
+import { encodeWork, type StoredWork } from '../../shared/lessons/work-format.ts';
 import type { GoalChecker } from './goal-result.ts';
-import { decodeRecords, type OpenedWork, type WorkOffer, type WorkOwner } from './open-work.ts';
-import { answerResults, WorkRecord } from './work-record.ts';
+import { gradeAnswers } from './grade-answers.ts';
+import { type OpenedWork, readRecords, recordsAt, type WorkOffer, type WorkOwner } from './open-work.ts';
+import { WorkRecord } from './work-record.ts';
 
 export class ReaderWork {
   readonly record: WorkRecord;
   readonly #owner: WorkOwner;
   readonly #opened: OpenedWork;
   readonly #check: GoalChecker | undefined;
+  /** A changed link gets a new ID too, so that it cannot merge into its author's work. */
+  #id: number;
+  #isStored: boolean;
   #source: StoredWork['source'];
   #offers: readonly WorkOffer[];
 
   constructor(owner: WorkOwner, opened: OpenedWork, check: GoalChecker | undefined) {
+    const { stored, linked } = opened;
     this.#owner = owner;
     this.#opened = opened;
     this.#check = check;
+    this.#id = stored[0]?.id ?? Math.floor(Math.random() * 2 ** 32);
+    this.#isStored = stored.length > 0;
     this.#source = opened.source;
     this.#offers = opened.offers;
-    const earlier = [opened.own, opened.linked].flatMap((work) => work ?? []);
-    // With a new ID, a changed link cannot merge into its author's work.
-    this.record = new WorkRecord(owner.lesson, earlier, opened.isFromLink ? undefined : earlier[0]?.id);
+    const earlier = [...stored, linked].flatMap((work) => work?.revisions ?? []);
+    this.record = new WorkRecord(owner.lesson, earlier);
   }
 
-  /** Replays the moves of outdated work against the current lesson. Call it before the lesson begins. */
-  async checkOutdated(works = [this.#opened.own, this.#opened.linked]): Promise<void> {
-    const { goals } = this.record.snapshot([]);
-    if (this.#check && works.some((work) => work?.isOutdated) && Object.keys(goals).length > 0)
-      this.record.confirmGoals(await this.#check(this.#owner.lesson, goals));
+  /** Replays the moves from other versions of the lesson. Call it before the lesson begins. */
+  async verify(): Promise<void> {
+    if (this.#check) await this.record.verify(this.#check);
   }
 
   /** Returns the fields of the lesson's view that describe where the work comes from. */
-  describe(): Pick<LessonView, 'isFromLink' | 'offers'> {
+  describe(): Pick<LessonView, 'isFromLink' | 'isLinkChanged' | 'offers'> {
+    const { isFromLink } = this.#opened;
     const offers = this.#offers.map(({ origin, work }) => ({ origin, text: this.#summary(work) }));
     return {
-      isFromLink: this.#opened.isFromLink || undefined,
+      isFromLink: isFromLink || undefined,
+      isLinkChanged: (isFromLink && this.#unchangedLink() === undefined) || undefined,
       offers: offers.length > 0 ? offers : undefined,
     };
   }
@@ -51,51 +58,60 @@ export class ReaderWork {
     if (offer === undefined) throw new Error('The lesson does not offer this work.');
     this.#offers = [];
     if (!this.#opened.isFromLink) this.#source = offer?.source ?? null;
-    if (offer === null) return;
-    this.record.absorb(offer.work);
-    await this.checkOutdated([offer.work]);
+    if (offer !== null && this.record.absorb(offer.work.revisions)) await this.verify();
   }
 
-  /** Merges what other tabs have added to the reader's own work. Returns whether that changed anything. */
-  absorb(kept: readonly string[]): boolean {
-    const { isFromLink, key } = this.#opened;
-    const stored = isFromLink ? undefined : decodeRecords(kept).find((record) => record.key === key);
-    if (stored === undefined) return false;
-    if (this.#source === undefined && stored.source !== undefined)
-      [this.#source, this.#offers] = [stored.source, []];
-    return this.record.absorb(placeWork(stored, this.#owner.lesson));
+  /** Merges what other tabs have stored. Resolves to whether that changed anything. */
+  async absorb(kept: readonly string[]): Promise<boolean> {
+    const stored = recordsAt(this.#opened.key, readRecords(kept, this.#owner.lesson));
+    const [latest] = stored;
+    if (latest === undefined) return false;
+    this.#id = latest.id;
+    this.#isStored = true;
+    if (this.#source === undefined && latest.source !== undefined)
+      [this.#source, this.#offers] = [latest.source, []];
+    if (!this.record.absorb(stored.flatMap(({ revisions }) => revisions))) return false;
+    await this.verify();
+    return true;
   }
 
   /** Returns the `work` of a link, if there is any. */
-  link(current: LessonWork['current']): string | undefined {
-    return this.record.save(current) === null ? undefined : encodeWork(this.#stored(current));
+  link(current: StoredWork['current']): string | undefined {
+    return this.record.hasWork || current.length > 0 ? encodeWork(this.#stored(current)) : undefined;
   }
 
-  keep(current: LessonWork['current'], stop: number | undefined): NonNullable<CallResult<'lesson:work'>> {
+  keep(current: StoredWork['current'], stop: number | undefined): NonNullable<CallResult<'lesson:work'>> {
     const { isFromLink, key } = this.#opened;
     const isWorthStoring = isFromLink
       ? this.#unchangedLink() === undefined
-      : this.#source !== undefined || this.record.save(current, true) !== null;
+      : this.#source !== undefined || this.record.revisions.length + current.length > 0;
     const work = encodeWork({ ...this.#stored(current), stop, key, source: this.#source });
     return { key: isWorthStoring ? key : null, work };
   }
 
-  #stored(current: LessonWork['current']): StoredWork {
-    const id = this.#unchangedLink()?.id ?? this.record.id;
-    return storeWork({ ...this.record.snapshot(current), id }, this.#owner.name, this.#owner.lesson);
+  #stored(current: StoredWork['current']): StoredWork {
+    return {
+      version: describeLesson(this.#owner.lesson).version,
+      lesson: this.#owner.name,
+      id: this.#unchangedLink()?.id ?? this.#id,
+      current,
+      revisions: [...this.record.revisions],
+    };
   }
 
-  #unchangedLink(): LessonWork | undefined {
+  #unchangedLink(): StoredWork | undefined {
     const { isFromLink, linked } = this.#opened;
-    return isFromLink && linked !== undefined && this.record.equals(linked) ? linked : undefined;
+    return isFromLink && !this.#isStored && !this.record.isModified ? linked : undefined;
   }
 
-  #summary(work: LessonWork): string {
-    const answers = answerResults(this.#owner.lesson, work).flatMap(({ chosen, options }) =>
+  #summary({ revisions }: StoredWork): string {
+    const { lesson } = this.#owner;
+    const work = placeWork(revisions, lesson);
+    const answers = gradeAnswers(lesson, work).flatMap(({ chosen, options }) =>
       chosen === null ? [] : `"${fillText(choiceText(chosen, options), null)}"`,
     );
     const goals = Object.values(work.goals).map(
-      ({ moves }) => `a goal with ${counted(moves.length, 'move')}`,
+      ({ attempts }) => `a goal with ${counted(attempts[0]?.moves.length ?? 0, 'move')}`,
     );
     return [...answers, ...goals].join(', ') || 'skipped questions';
   }

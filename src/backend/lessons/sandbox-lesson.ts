@@ -27,11 +27,11 @@ import {
   scriptOf,
   taskPosition,
 } from '../../shared/lessons/script.ts';
-import type { LessonWork } from '../../shared/link-format.ts';
+import type { StoredWork } from '../../shared/lessons/work-format.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import { replayMoves } from '../steps/replay-link.ts';
-import type { MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
-import { type Attempt, challengePrompt, objectionTo, repeatWithRule } from './challenge-attempt.ts';
+import { type MovesMark, portableMove, type SandboxMoves } from '../steps/sandbox-moves.ts';
+import { type Attempt, challengePrompt, comparisonPrompt, objectionTo } from './challenge-attempt.ts';
 import type { GoalChecker } from './goal-result.ts';
 import type { LessonTranscript } from './lesson-transcript.ts';
 import { type PerformLessonOptions, sandboxCluster } from './perform-lesson.ts';
@@ -72,6 +72,8 @@ export class SandboxLesson {
   /** Null before the first stop, between two stops, and after a failure. */
   #current: Checkpoint | null = null;
   #attempt: Attempt | null = null;
+  /** The moves being made are not a new attempt. */
+  #isRestoring = false;
   /** The number of revealed hints, by step. */
   readonly #hints = new Map<number, number>();
   #queue: Promise<unknown> = Promise.resolve();
@@ -113,7 +115,7 @@ export class SandboxLesson {
     return this.#inTurn(async () => {
       const current = this.#current;
       if (current?.attempt?.solvedBy === null && hasRecordedWork(this.#transcript.view)) {
-        const moves = this.#record.snapshot([]).goals[current.attempt.instruction.step]?.moves ?? [];
+        const moves = this.#record.solution(current.attempt.instruction.step)?.moves ?? [];
         await replayMoves(moves, this.#moves, () => this.#run.observe());
         return this.#refresh();
       }
@@ -122,17 +124,18 @@ export class SandboxLesson {
     });
   }
 
-  /** Continues to the stop with this number and restores `saved`. An unsolved challenge gets its solution. */
-  async skipTo(number: number, saved?: LessonWork): Promise<void> {
-    for (const [step, { hints }] of Object.entries(saved?.goals ?? {})) this.#hints.set(Number(step), hints);
+  /** Continues to the stop with this number. With `moves` for that stop, it restores the work. An unsolved challenge gets its solution. */
+  async skipTo(number: number, moves?: StoredWork['current']): Promise<void> {
+    const goals = moves === undefined ? {} : this.#record.placed.goals;
+    for (const [step, { hints }] of Object.entries(goals)) this.#hints.set(Number(step), hints);
     for (let current = this.#current; current !== null; current = this.#current) {
       if (!this.isUnderWay || (current.view.stop?.number ?? number) >= number)
-        return saved && this.#replay(saved.current);
-      this.#transcript.skipQuestion(saved);
+        return moves === undefined ? undefined : this.#replay(moves);
+      this.#transcript.skipQuestion(moves !== undefined);
       if (current.attempt?.solvedBy === null) {
-        const goal = saved?.goals[current.attempt.instruction.step];
-        if (goal?.isSolved) await this.#replay(goal.moves);
-        if (this.#current === current) await this.solve(saved ? 'restored' : 'skipped');
+        const solution = moves && this.#record.solution(current.attempt.instruction.step);
+        if (solution) await this.#replay(solution.moves);
+        if (this.#current === current) await this.solve(moves ? 'restored' : 'skipped');
       } else await this.#inTurn(() => this.#leave(current));
     }
   }
@@ -141,20 +144,26 @@ export class SandboxLesson {
     if (!this.#transcript.view.canReturnToSummary) throw new Error('The lesson has no summary to return to.');
     this.#transcript.show({ canReturnToSummary: false });
     await this.returnToScript();
-    await this.skipTo(Number.POSITIVE_INFINITY, this.#record.snapshot([]));
+    await this.skipTo(Number.POSITIVE_INFINITY, []);
   }
 
-  #replay(moves: LessonWork['current']): Promise<void> {
-    if (moves === 'solution') return this.solve();
-    return this.asReader(() => replayMoves(moves, this.#moves, () => this.#run.observe()));
+  async #replay(moves: StoredWork['current']): Promise<void> {
+    if (moves === 'solution') return this.solve('restored');
+    this.#isRestoring = true;
+    try {
+      await this.asReader(() => replayMoves(moves, this.#moves, () => this.#run.observe()));
+    } finally {
+      this.#isRestoring = false;
+    }
   }
 
   /** Returns the reader's moves at this stop. At a solved challenge, these are the moves that solved it. */
-  currentMoves(): LessonWork['current'] {
+  currentMoves(): StoredWork['current'] {
     if (this.#current === null) return [];
     const { attempt, position, mark } = this.#current;
-    if (this.#script[position]?.type !== 'solved') return [...this.#moves.madeSince(mark.position)];
-    return attempt?.solvedBy === 'reader' ? [...attempt.moves] : 'solution';
+    if (this.#script[position]?.type !== 'solved')
+      return this.#moves.madeSince(mark.position).map(portableMove);
+    return attempt?.solvedBy === 'reader' ? attempt.moves.map(portableMove) : 'solution';
   }
 
   /** Returns to the question or goal of `step`, or else to the last stop before the present state. */
@@ -210,8 +219,8 @@ export class SandboxLesson {
           position: challengeEnd(this.#script, attempt.instruction.step),
         });
       }
-      if (cause === 'shown') this.#record.addSolution(attempt.instruction.step, cause);
-      else this.#record.skip(attempt.instruction.step, cause === 'restored');
+      if (cause === 'shown') this.#record.showSolution(attempt.instruction.step);
+      else this.#record.skip(attempt.instruction.step, 'goal', cause === 'restored');
       return this.#drive(async () => {
         await this.#playSolution(attempt);
         this.#attempt = {
@@ -336,17 +345,10 @@ export class SandboxLesson {
     if (instruction.type === 'resume') await this.#playSolution(attempt);
     if (instruction.type !== 'compare' || rule === null) return null;
     this.#forgetState();
-    const difference = await repeatWithRule(attempt, rule, { moves: this.#moves, cluster: this.#cluster });
-    const moves = attempt.moves.map(({ line }) => line);
-    const { expression } = attempt.instruction;
-    return {
-      kind: 'comparison',
-      rule,
-      ...(expression !== undefined && { expression }),
-      solvedBy: attempt.solvedBy,
-      moves,
-      difference,
-    };
+    return comparisonPrompt({ ...attempt, solvedBy: attempt.solvedBy }, rule, {
+      moves: this.#moves,
+      cluster: this.#cluster,
+    });
   }
 
   async #playSolution({ start, history, instruction: { step, challenge, expect } }: Attempt): Promise<void> {
@@ -359,8 +361,10 @@ export class SandboxLesson {
   async #challengePrompt(attempt: Attempt): Promise<ChallengePrompt> {
     const { step } = attempt.instruction;
     const prompt = await challengePrompt(attempt, this.#run, this.#hints.get(step) ?? 0);
+    const isOpen = attempt.solvedBy === null;
+    if (isOpen && this.#record.isGoalChanged(step)) prompt.isChanged = true;
     if (this.#record.isAssisted(step)) return { ...prompt, isAssisted: true };
-    return attempt.solvedBy === null && this.#record.isSolved(step) ? { ...prompt, wasSolved: true } : prompt;
+    return isOpen && this.#record.isSolved(step) ? { ...prompt, wasSolved: true } : prompt;
   }
 
   /** Shows how far the reader has left the script, or ends a challenge whose goal is reached. */
@@ -378,7 +382,8 @@ export class SandboxLesson {
     const objection = isReached ? await this.#objectionTo(attempt) : null;
     const isSolved = isReached && objection === null;
     if (objection !== null) this.#record.reject(attempt.instruction.step, moves);
-    this.#record.addMoves(attempt.instruction.step, moves, isSolved);
+    if (isSolved || !this.#isRestoring)
+      this.#record.addMoves(attempt.instruction.step, moves.map(portableMove), isSolved);
     if (!isSolved) return this.#update({ ...stop, prompt: { ...prompt, objection }, details: [] });
     this.#attempt = { ...attempt, solvedBy: 'reader' };
     await this.#drive(() => {

@@ -1,182 +1,185 @@
-// Records a reader's work on a lesson. Going back, restarting or reopening the lesson removes nothing from it, because the
-// window keeps the record and passes it to the next start.
-import type { Choice } from '../../analysis/model/choice.ts';
+// Records a reader's work on a lesson. Every action is merged into the record, so the work only grows.
+import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
 import type { LessonView } from '../../analysis/model/lesson-view.ts';
-import { type AnswerResult, type GoalResult, gradeChoice } from '../../analysis/model/work-summary.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
+import { revisionWith } from '../../shared/lessons/describe-lesson.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
-import type { GoalWork, LessonWork } from '../../shared/link-format.ts';
-
-export const UNTOUCHED_GOAL: GoalWork = { moves: [], isSolved: false, hints: 0, solution: 'unseen' };
-
-export function answerResults({ steps }: Lesson, work: LessonWork | null): AnswerResult[] {
-  return steps.flatMap(({ question }, index) => {
-    if (question === null) return [];
-    const { ask, options, answer: correct } = question;
-    const { choice: chosen = null, wasSkipped = false } = work?.answers[index + 1] ?? {};
-    const result = wasSkipped ? 'skipped' : gradeChoice(chosen, correct);
-    return { step: index + 1, ask, options, chosen, correct, result };
-  });
-}
+import { mergeWork } from '../../shared/lessons/merge-work.ts';
+import { type PlacedAttempt, type PlacedWork, placeWork } from '../../shared/lessons/place-work.ts';
+import type { Revision, StoredTask, TaskWork } from '../../shared/lessons/work-format.ts';
+import type { GoalChecker } from './goal-result.ts';
 
 export class WorkRecord {
-  id: number;
+  /** Whether the reader has added anything since the lesson was opened. */
+  isModified = false;
   readonly #lesson: Lesson;
   /** The steps whose answer or solution was shown while work was restored. See `skip`. */
   readonly #revealed = new Set<number>();
-  #answers: LessonWork['answers'] = {};
-  #goals: LessonWork['goals'] = {};
-  readonly #unplaced: LessonWork['unplaced'] = [];
-  readonly #changedSteps = new Set<number>();
-  /** The steps whose solution was withdrawn. */
-  readonly #rejected = new Set<string>();
+  /** Whether an attempt reaches its goal in this version of the lesson, by `attemptKey`, if a replay has shown it. */
+  readonly #verdicts = new Map<string, boolean>();
+  #revisions: readonly Revision[];
+  #placed: PlacedWork;
 
-  /** Continues the `earlier` work, oldest first. */
-  constructor(lesson: Lesson, earlier: readonly LessonWork[], id = Math.floor(Math.random() * 2 ** 32)) {
+  /** Throws if an answer in `earlier` is not one of its question's options. */
+  constructor(lesson: Lesson, earlier: readonly Revision[]) {
     this.#lesson = lesson;
-    this.id = id;
-    for (const work of earlier) this.#merge(work);
+    this.#revisions = mergeWork(earlier);
+    this.#placed = placeWork(this.#revisions, lesson);
+  }
+
+  get revisions(): readonly Revision[] {
+    return this.#revisions;
+  }
+
+  get placed(): PlacedWork {
+    return this.#placed;
+  }
+
+  /** Whether the reader has done anything. Following a link to a later step does not count. */
+  get hasWork(): boolean {
+    return this.#works().some(
+      ({ answer, attempts, hints, shownAt }) => answer || attempts || hints || shownAt !== undefined,
+    );
+  }
+
+  /** Merges work from elsewhere, and returns whether that changed anything. */
+  absorb(revisions: readonly Revision[]): boolean {
+    const merged = mergeWork([...this.#revisions, ...revisions]);
+    if (sameJson(merged, this.#revisions)) return false;
+    this.#placed = placeWork(merged, this.#lesson);
+    this.#revisions = merged;
+    return true;
   }
 
   addAnswer(step: number, choice: Choice): void {
-    // The time increases even if the clock is behind that of the earlier answer.
-    const chosenAt = Math.max(Math.round(wallClockMs()), (this.#answers[step]?.chosenAt ?? 0) + 1);
-    const answer = { choice, wasSkipped: this.#revealed.has(step) };
-    this.#mergeAnswer(step, this.#lesson.solutions === false ? { ...answer, chosenAt } : answer);
+    const isFinal = this.#lesson.solutions !== false;
+    if (isFinal && this.answering(step).recorded !== null) return;
+    if (this.#revealed.has(step)) this.skip(step, 'question', false);
+    const options = this.#lesson.steps[step - 1]?.question?.options ?? [];
+    const texts = optionsOf(choice).map((position) => options[position - 1] ?? '');
+    this.#add(step, 'question', { answer: { choice, texts, at: this.#now(), isFinal } });
   }
 
   /**
    * Records that a link has passed a question or goal and so revealed its solution. Restoring work must not change its
    * grade, so in that case only a later attempt is marked.
    */
-  skip(step: number, isRestoring: boolean): void {
-    if (this.#lesson.solutions === false) return;
+  skip(step: number, kind: StoredTask['kind'], isRestoring: boolean): void {
+    const isDone = kind === 'goal' ? this.isSolved(step) : this.answering(step).recorded !== null;
+    if (this.#lesson.solutions === false || isDone) return;
     if (isRestoring) this.#revealed.add(step);
-    else if (this.#lesson.steps[step - 1]?.challenge) this.addSolution(step, 'skipped');
-    else this.#mergeAnswer(step, { choice: null, wasSkipped: true });
+    else this.#add(step, kind, { skippedAt: this.#now() });
   }
 
   answering(step: number): NonNullable<LessonView['answering']> {
-    const { choice: recorded = null, wasSkipped = this.#revealed.has(step) } = this.#answers[step] ?? {};
-    const isChanged = recorded === null && this.#changedSteps.has(step);
+    const { answers, changedSteps } = this.#placed;
+    const { choice: recorded = null, wasSkipped = this.#revealed.has(step) } = answers[step] ?? {};
+    const isChanged = changedSteps.includes(step);
     if (this.#lesson.solutions === false) return { counts: 'last', recorded, isChanged };
     return { counts: wasSkipped ? 'none' : 'first', recorded, isChanged };
   }
 
-  addHints(step: number, count: number): void {
-    const goal = this.#goal(step);
-    goal.hints = Math.max(goal.hints, count);
+  addHints(step: number, hints: number): void {
+    this.#add(step, 'goal', { hints });
   }
 
-  addSolution(step: number, cause: GoalWork['solution']): void {
-    const goal = this.#goal(step);
-    if (goal.solution !== 'unseen') return;
-    if (!goal.isSolved) goal.solution = cause;
-    else if (cause === 'shown' || cause === 'shownAfter') goal.solution = 'shownAfter';
+  showSolution(step: number): void {
+    this.#add(step, 'goal', { shownAt: this.#now() });
   }
 
-  /** Keeps the first moves that reached the goal, or else the latest. */
+  /** Has no effect once the goal is solved. */
   addMoves(step: number, moves: readonly SavedMove[], isSolved: boolean): void {
-    if (this.#revealed.has(step)) this.addSolution(step, 'skipped');
-    this.#mergeMoves(step, moves, isSolved);
+    const latest = this.#placed.goals[step]?.attempts.at(-1);
+    if (this.isSolved(step) || (!isSolved && sameJson(latest?.moves, moves))) return;
+    if (this.#revealed.has(step)) this.skip(step, 'goal', false);
+    this.#verdicts.set(attemptKey(step, moves), isSolved);
+    this.#add(step, 'goal', { attempts: [{ moves: [...moves], isSolved, at: this.#now() }] });
   }
 
-  #mergeMoves(step: number, moves: readonly SavedMove[], isSolved: boolean): void {
-    const goal = this.#goal(step);
-    if (!goal.isSolved)
-      this.#goals[step] = { ...goal, moves: moves.map(({ line, ok }) => ({ line, ok })), isSolved };
+  /** Replays the attempts from other versions of the lesson, to find out which of them reach their goals now. */
+  async verify(check: GoalChecker): Promise<void> {
+    const { goals } = this.#placed;
+    const isUnknown = Object.entries(goals).some(([step, { attempts }]) =>
+      attempts.some(({ isCurrent, moves }) => !isCurrent && !this.#verdicts.has(attemptKey(step, moves))),
+    );
+    if (!isUnknown) return;
+    for (const { step, result, moves: lines } of await check(this.#lesson, goals))
+      for (const { moves, isSolved, at } of goals[step]?.attempts ?? []) {
+        const isGraded = sameJson(linesOf(moves), lines);
+        const isReached = isGraded && (result === 'reached' || result === 'assisted');
+        this.#verdicts.set(attemptKey(step, moves), isReached);
+        // As a solution, it outlasts later attempts.
+        if (isReached && !isSolved)
+          this.absorb([this.#revision(step, 'goal', { attempts: [{ moves, isSolved: true, at }] })]);
+      }
   }
 
-  /** Marks the goals as solved that the recorded moves reach in the current version of the lesson. */
-  confirmGoals(results: readonly GoalResult[]): void {
-    for (const { step, result } of results)
-      if (result === 'reached' || result === 'assisted') this.#goal(step).isSolved = true;
-  }
-
-  /** Withdraws a solution that an earlier release has accepted wrongly, so that the reader can replace it. */
+  /** Notes that the moves do not count, so that the reader can replace a solution that an earlier release has accepted. */
   reject(step: number, moves: readonly SavedMove[]): void {
-    const goal = this.#goal(step);
-    const isSame =
-      goal.moves.length === moves.length && goal.moves.every(({ line }, at) => line === moves[at]?.line);
-    if (!isSame) return;
-    goal.isSolved = false;
-    this.#rejected.add(String(step));
+    this.#verdicts.set(attemptKey(step, moves), false);
+  }
+
+  /** Returns the first attempt that reaches the goal in this version of the lesson. */
+  solution(step: number): PlacedAttempt | undefined {
+    return this.#placed.goals[step]?.attempts.find(
+      ({ moves, isSolved, isCurrent }) =>
+        this.#verdicts.get(attemptKey(step, moves)) ?? (isSolved && isCurrent),
+    );
+  }
+
+  isSolved(step: number): boolean {
+    return this.solution(step) !== undefined;
+  }
+
+  /** Returns whether an edit of the lesson has left the goal without the moves that the reader had made for it. */
+  isGoalChanged(step: number): boolean {
+    const { attempts = [], isChanged = false } = this.#placed.goals[step] ?? {};
+    return (
+      !this.isSolved(step) &&
+      (isChanged || attempts.some(({ isSolved, isCurrent }) => isSolved && !isCurrent))
+    );
   }
 
   /** Returns whether the solution was played before the reader had solved the challenge. */
   isAssisted(step: number): boolean {
     if (this.#revealed.has(step) && !this.isSolved(step)) return true;
-    return ['shown', 'skipped'].includes(this.#goals[step]?.solution ?? '');
+    const { solution } = this.solution(step) ?? this.#placed.goals[step] ?? {};
+    return solution === 'shown' || solution === 'skipped';
   }
 
-  isSolved(step: number): boolean {
-    return this.#goals[step]?.isSolved === true;
+  #add(step: number, kind: StoredTask['kind'], work: Omit<TaskWork, 'text'>): void {
+    if (this.absorb([this.#revision(step, kind, work)])) this.isModified = true;
   }
 
-  /** Returns whether the reader has added nothing to `work`. */
-  equals({ answers, goals }: Pick<LessonWork, 'answers' | 'goals'>): boolean {
-    return sameJson([answers, goals], [this.#answers, this.#goals]);
+  #revision(step: number, kind: StoredTask['kind'], work: Omit<TaskWork, 'text'>): Revision {
+    return revisionWith(this.#lesson, (each, itsKind) =>
+      each === step && itsKind === kind ? work : undefined,
+    );
   }
 
-  /** Merges the window's stored work, to which another tab may have added. Returns whether that changed anything. */
-  absorb(kept: LessonWork): boolean {
-    const own = this.snapshot([]);
-    [this.#answers, this.#goals] = [{}, {}];
-    this.id = kept.id;
-    this.#merge(kept);
-    for (const step of this.#rejected) this.#goal(Number(step)).isSolved = false;
-    this.#merge(own);
-    return !this.equals(own);
+  #works(): TaskWork[] {
+    return this.#revisions.flatMap(({ tasks }) => tasks.flatMap(({ work }) => work ?? []));
   }
 
-  /** Keeps the latest of the choices that have a time, and otherwise the first. */
-  #mergeAnswer(step: number, answer: LessonWork['answers'][string]): void {
-    const earlier = this.#answers[step];
-    if (earlier === undefined || (answer.chosenAt ?? 0) > (earlier.chosenAt ?? 0))
-      this.#answers[step] = answer;
-    else if (earlier.choice === null) this.#answers[step] = { ...answer, wasSkipped: true };
+  /** Returns a time after every recorded action, even if the clock is behind. */
+  #now(): number {
+    return this.#works()
+      .flatMap(({ answer, attempts = [], shownAt, skippedAt }) => [
+        answer?.at,
+        shownAt,
+        skippedAt,
+        attempts.at(-1)?.at,
+      ])
+      .reduce((now: number, at = 0) => Math.max(now, at + 1), Math.round(wallClockMs()));
   }
+}
 
-  #merge({ answers, goals, unplaced, changedSteps }: LessonWork): void {
-    for (const step of changedSteps) this.#changedSteps.add(step);
-    for (const task of unplaced)
-      if (!this.#unplaced.some((known) => sameJson(known, task))) this.#unplaced.push(task);
-    for (const [step, answer] of Object.entries(answers)) this.#mergeAnswer(Number(step), answer);
-    for (const [step, { hints, solution, moves, isSolved }] of Object.entries(goals)) {
-      this.addHints(Number(step), hints);
-      this.addSolution(Number(step), solution);
-      if (isSolved || moves.length > 0) this.#mergeMoves(Number(step), moves, isSolved);
-    }
-  }
+function linesOf(moves: readonly SavedMove[]): string[] {
+  return moves.map(({ line }) => line);
+}
 
-  /** Returns null if the reader has done nothing. */
-  save(current: LessonWork['current'], countsSkips = false): LessonWork | null {
-    const [answers, goals] = [this.#answers, this.#goals];
-    const hasWork =
-      current.length + this.#unplaced.length > 0 ||
-      (countsSkips && Object.keys({ ...answers, ...goals }).length > 0) ||
-      Object.values(answers).some(({ choice }) => choice !== null) ||
-      Object.values(goals).some(
-        ({ hints, moves, solution }) => hints + moves.length > 0 || solution === 'shown',
-      );
-    return hasWork ? this.snapshot(current) : null;
-  }
-
-  snapshot(current: LessonWork['current']): LessonWork {
-    return {
-      id: this.id,
-      answers: this.#answers,
-      goals: this.#goals,
-      unplaced: [...this.#unplaced],
-      changedSteps: [...this.#changedSteps],
-      current,
-    };
-  }
-
-  #goal(step: number): GoalWork {
-    this.#goals[step] ??= { ...UNTOUCHED_GOAL };
-    return this.#goals[step];
-  }
+function attemptKey(step: number | string, moves: readonly SavedMove[]): string {
+  return `${step} ${JSON.stringify(linesOf(moves))}`;
 }

@@ -11,120 +11,177 @@ import {
   type GoalResult,
   SOLUTION_TEXT,
 } from '../../analysis/model/work-summary.ts';
-import { answerResults } from '../../backend/lessons/work-record.ts';
+import { gradeAnswers } from '../../backend/lessons/grade-answers.ts';
+import { UNDATED_MAX } from '../../shared/legacy/task-work.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { lessonNameOf } from '../../shared/lessons/lesson-name.ts';
+import { type PlacedWork, placeWork } from '../../shared/lessons/place-work.ts';
 import { type LinkedWork, readWork } from '../../shared/lessons/read-work.ts';
 import { fillText } from '../../shared/lessons/texts.ts';
 import { parseFragment } from '../../shared/link-format.ts';
-import { DAMAGED, distinctLinks } from '../../shared/link-repair.ts';
+import { type ListedLink, listLinks } from '../../shared/link-list.ts';
+import { DAMAGED } from '../../shared/link-repair.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode, reportError } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
 import { inGradingSandbox } from './grading-sandbox.ts';
 
-/** Reports each distinct link in `texts`, and sets the highest of their exit codes. */
+/** The work in a link, if it has any. */
+interface Submission {
+  work: LinkedWork | null;
+  placed: PlacedWork;
+}
+
+interface Entry extends ListedLink {
+  /** The position in the list, from 1. */
+  number: number;
+  submission: Submission | UsageError;
+  /** See `tracesOf`. */
+  traces: ReadonlySet<string>;
+}
+
+/** Reports each link in `texts`, and sets the highest of their exit codes. */
 export async function checkLinks(
   name: string,
   lesson: Lesson,
   texts: readonly string[],
-  flags: { json?: true },
+  { json }: { json?: true },
 ): Promise<void> {
-  const links = [...distinctLinks(texts)];
+  const entries = texts.flatMap(listLinks).map((link, index): Entry => {
+    const submission = submissionIn(link.text, name, lesson);
+    const work = submission instanceof UsageError ? null : submission.work;
+    return { ...link, number: index + 1, submission, traces: tracesOf(work) };
+  });
+  const isList = entries.length > 1;
   const exitCodes: number[] = [];
-  for (const [index, [key, link]] of links.entries()) {
-    const label = links.length > 1 ? key : undefined;
-    if (label !== undefined && !flags.json)
-      printLine(`${index > 0 ? '\n' : ''}Link ${index + 1} of ${links.length} (${printable(label)})`);
-    try {
-      exitCodes.push(await checkLink(name, lesson, link, { ...flags, label }));
-    } catch (cause) {
-      if (label === undefined) throw cause;
-      const { exitCode, ...error } = reportError(cause);
-      if (flags.json) printJson({ link: label, error, exitCode });
+  for (const entry of entries) {
+    const { number, key, label, submission, traces } = entry;
+    const copies = entries.filter(
+      (other) => other !== entry && [...traces].some((each) => other.traces.has(each)),
+    );
+    const heading = {
+      ...(isList && { number, link: key }),
+      ...(label !== '' && { label }),
+      ...(copies.length > 0 && { sameWorkAs: copies.map((copy) => copy.number) }),
+    };
+    if (!isList && submission instanceof UsageError) throw submission;
+    if (!json && (isList || label !== '')) {
+      printLine(`${number > 1 ? '\n' : ''}Link ${number} of ${entries.length} (${printable(label || key)})`);
+      if (copies.length > 0)
+        printLine(`Holds the same work, or a part of it, as ${copies.map(nameOf).join(', ')}.`);
+    }
+    if (submission instanceof UsageError) {
+      const { exitCode, ...error } = reportError(submission);
+      if (json) printJson({ ...heading, error, exitCode });
       else printLine(`${pc.red('error:')} ${error.message}`);
       exitCodes.push(exitCode);
-    }
+    } else exitCodes.push(await grade(name, lesson, submission, json && heading));
   }
   process.exitCode = Math.max(...exitCodes);
 }
 
-/** Prints the result of one link and returns its exit code. */
-async function checkLink(
+function nameOf({ number, label }: Entry): string {
+  return label === '' ? `link ${number}` : `link ${number} (${printable(label)})`;
+}
+
+/** Returns what a copy of the work shares with it, also after a change: its ID, and the time of each answer and attempt. */
+function tracesOf(work: LinkedWork | null): Set<string> {
+  if (work === null) return new Set();
+  const actions = work.revisions
+    .flatMap(({ tasks }) => tasks)
+    .flatMap(({ name, work: done }) =>
+      [done?.answer ?? [], done?.attempts ?? []]
+        .flat()
+        .flatMap(({ at }) => (at > UNDATED_MAX ? `${name} ${at}` : [])),
+    );
+  return new Set([String(work.id), ...actions]);
+}
+
+/** Prints the result of one link, as JSON if it has `jsonFields`, and returns its exit code. */
+async function grade(
   name: string,
   lesson: Lesson,
-  link: string,
-  flags: { json?: true; label: string | undefined },
+  { work, placed }: Submission,
+  jsonFields: object | undefined,
 ): Promise<number> {
-  const work = workIn(link, name, lesson);
-  const answers = answerResults(lesson, work).filter(({ correct }) => correct !== null);
-  const goals = (await inGradingSandbox(lesson, (host) => host.checkGoals(lesson, work?.goals ?? {}))) ?? [];
+  const answers = gradeAnswers(lesson, placed).filter(({ correct }) => correct !== null);
+  const goals = (await inGradingSandbox(lesson, (host) => host.checkGoals(lesson, placed.goals))) ?? [];
   const correct = answers.filter(({ result }) => result === 'correct').length;
   const reached = goals.filter(({ result }) => result === 'reached').length;
   const passed = goals.length > 0 && reached === goals.length;
   const exitCode = passed ? CliExitCode.ok : CliExitCode.negative;
-  const warnings = work === null ? [] : warningsOf(work, answers);
-  if (flags.json) {
+  const warnings = [work?.warning ?? [], unplacedTexts(placed)].flat().map(printable);
+  if (jsonFields) {
     const result = { lesson: name, event: 'work', hasWork: work !== null, passed, answers, goals };
-    printJson({ ...result, link: flags.label, ...(warnings.length > 0 && { warnings }) });
+    printJson({ ...result, ...jsonFields, ...(warnings.length > 0 && { warnings }) });
     return exitCode;
   }
   printLine(pc.bold(lesson.title));
   for (const each of [...answers, ...goals].sort((left, right) => left.step - right.step)) {
-    const mark = ['correct', 'reached'].includes(each.result) ? pc.green('✓') : pc.red('✗');
+    const mark = markOf(each);
     const lines = 'ask' in each ? answerLines(each) : goalLines(each);
     printLine(`\n${mark} ${lines.join('\n  ')}`);
   }
   printLine('');
   if (work === null) printLine('The link contains no work. Ask for a link that was copied after the lesson.');
   for (const warning of warnings) printLine(`Warning: ${warning}`);
-  const noun = Object.values(work?.answers ?? {}).some(({ chosenAt }) => chosenAt)
-    ? 'answer'
-    : 'first answer';
+  const noun = Object.values(placed.answers).some(({ isLatest }) => isLatest) ? 'answer' : 'first answer';
+  const open = [...answers, ...goals].filter(({ result }) => result === 'needsReview').length;
   if (answers.length > 0) printLine(`${correct} of ${counted(answers.length, noun)} correct.`);
   printLine(
     goals.length === 0
       ? 'The lesson has no goals, so nothing was replayed.'
       : `${reached} of ${counted(goals.length, 'goal')} reached by the student's own moves.`,
   );
+  if (open > 0) printLine(`${counted(open, 'result')} ${open === 1 ? 'needs' : 'need'} review.`);
   return exitCode;
 }
 
-function warningsOf({ warning, unplaced }: LinkedWork, answers: readonly AnswerResult[]): string[] {
-  const isOpen = answers.some(({ result }) => result === 'unanswered');
-  const ungraded = unplaced.flatMap(({ text, answer }) => {
-    if (answer === undefined)
-      return `the moves for "${text}" are not graded, because the lesson no longer has that goal.`;
-    return isOpen
-      ? `the answer "${answer.texts.join('; ')}" to "${text}" is not graded, because the question or its options have changed.`
-      : [];
-  });
-  return [warning ?? [], ungraded].flat().map(printable);
+function markOf({ result }: AnswerResult | GoalResult): string {
+  if (result === 'needsReview') return pc.yellow('?');
+  return result === 'correct' || result === 'reached' ? pc.green('✓') : pc.red('✗');
 }
 
-/** Returns null for a plain link to a lesson. */
-function workIn(link: string, name: string, lesson: Lesson): LinkedWork | null {
+/** An unplaced answer matters only while a question is waiting for a new one. */
+function unplacedTexts({ unplaced, changedSteps }: PlacedWork): string[] {
+  return unplaced.flatMap(({ text, answer }) => {
+    if (answer === undefined)
+      return `the moves for "${text}" are not graded, because the lesson no longer has that goal.`;
+    if (changedSteps.length === 0) return [];
+    const chosen = answer.texts.length === 0 ? '' : ` "${answer.texts.join('; ')}"`;
+    return `the answer${chosen} to "${text}" is not graded, because the question, its options or its scenario have changed.`;
+  });
+}
+
+/** Returns an error if the link cannot be graded. A plain link to a lesson has no work. */
+function submissionIn(link: string, name: string, lesson: Lesson): Submission | UsageError {
   const fileName = lessonNameOf(basename(name));
   try {
     const target = parseFragment(link.trim().replace(/^[^#&]*#(?=lesson=|sandbox=)/, ''));
-    if (target?.work !== undefined) return readWork(target.work, fileName, lesson);
+    if (target?.work !== undefined) {
+      const work = readWork(target.work, fileName, lesson);
+      return { work, placed: placeWork(work.revisions, lesson) };
+    }
     if (target?.kind === 'lesson' && target.name !== fileName && fileName.startsWith(target.name))
       throw new Error(DAMAGED);
-    if (target?.kind === 'lesson') return null;
+    if (target?.kind === 'lesson') return { work: null, placed: placeWork([], lesson) };
   } catch (error) {
-    throw new UsageError(`--link: ${(error as Error).message}`);
+    return new UsageError(`--link: ${(error as Error).message}`);
   }
-  throw new UsageError('--link: The link names no lesson. Choose Copy link while the lesson is open.');
+  return new UsageError('--link: The link names no lesson. Choose Copy link while the lesson is open.');
 }
 
 /** A link does not record the values of a question's variables, so they are described. */
 function answerLines(answer: AnswerResult): string[] {
-  const { ask, options, correct, result } = answer;
+  const { ask, options, correct, result, reason } = answer;
   return [
     `Question: ${ask}`,
     answerText(answer),
-    ...(result === 'wrong' && correct !== null ? [`Expected: ${choiceText(correct, options)}`] : []),
+    ...(reason === undefined ? [] : [reason]),
+    ...(['wrong', 'needsReview'].includes(result) && correct !== null
+      ? [`Expected: ${choiceText(correct, options)}`]
+      : []),
   ].map((line) => fillText(line, null));
 }
 

@@ -53,7 +53,7 @@ Exit codes:
   3  the cluster did not start, or accepted no writes before the first step
 
 With --link, 0 means that the lesson has goals and the student's own moves reach all of them.
-Several links get one result each, and the highest exit code.`,
+Several links get one result each, labeled with the text before the link, and the highest exit code.`,
     )
     .action(async (name: string | undefined, flags: LessonFlags) => {
       const { rehearse } = await import('./rehearse.ts');

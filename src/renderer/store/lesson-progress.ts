@@ -6,8 +6,15 @@ import { playgroundData } from '../transport/playground-data.ts';
 import { recall, remember } from './remember.ts';
 
 const WORK = 'lesson-work';
-/** A built-in lesson is stored by name; files, and lessons of earlier releases, by title. */
-const NAME = 'lessons-taken';
+/** Holds `PAGE#NAME` for each completed lesson. */
+const MARKS = 'lessons-completed';
+const MARKS_MAX = 500;
+/** The marks up to 0.11.0, which are names or titles without a page. */
+const OLD_MARKS = 'lessons-taken';
+/** The pages whose work was erased. They ignore the old marks and records, which other pages may still need. */
+const ERASED = 'pages-erased';
+/** Follows the key of a record, so that an open tab of an earlier release, which cannot read it, does not replace it. */
+const KEY_SUFFIX = ' v3';
 /** Maps the titles that earlier releases stored to the current ones. */
 const RENAMED = new Map([
   ['One node is cut off, and comes back', 'A partitioned follower rejoins'],
@@ -18,18 +25,36 @@ const RENAMED = new Map([
 ]);
 
 /** Keeps the marks until the window closes if storage is unavailable. */
-const takenInThisWindow = new Set<string>();
+const marksOfThisWindow = new Set<string>();
 
-export function takenLessons(): readonly string[] {
+function recallTexts(name: string): string[] {
   const parse = (value: unknown) =>
-    Array.isArray(value) ? value.filter((title): title is string => typeof title === 'string') : null;
-  const stored = recall<readonly string[]>(NAME, parse, []).map((title) => RENAMED.get(title) ?? title);
-  return [...new Set([...stored, ...takenInThisWindow])];
+    Array.isArray(value) ? value.filter((each): each is string => typeof each === 'string') : null;
+  return recall(name, parse, []);
 }
 
-export function rememberLesson(nameOrTitle: string): void {
-  takenInThisWindow.add(nameOrTitle);
-  remember(NAME, takenLessons().slice(-500));
+export function isCompleted({ name, title }: { name: string; title?: string }): boolean {
+  const mark = `${pageName()}#${name}`;
+  if (marksOfThisWindow.has(mark) || recallTexts(MARKS).includes(mark)) return true;
+  const isMarked = recallTexts(OLD_MARKS).some((old) => old === name || (RENAMED.get(old) ?? old) === title);
+  if (!isMarked || wasErased()) return false;
+  // The records of 0.11.0 show on which pages the reader has worked on a lesson of this name.
+  const keys = records().flatMap(([key]) => (key.replace(KEY_SUFFIX, '').endsWith(`#${name}`) ? key : []));
+  return keys.length === 0 || keys.some(isOfThisPage);
+}
+
+export function markCompleted(name: string): void {
+  const mark = `${pageName()}#${name}`;
+  marksOfThisWindow.add(mark);
+  remember(MARKS, [...new Set([...recallTexts(MARKS), mark])].slice(-MARKS_MAX));
+}
+
+function isOfThisPage(key: string): boolean {
+  return key.startsWith(`${pageName()}#`);
+}
+
+function wasErased(): boolean {
+  return recallTexts(ERASED).includes(pageName());
 }
 
 /** The key and the encoded work of a record. */
@@ -47,7 +72,8 @@ function records(): readonly Kept[] {
 
 /** Returns the encoded work on all lessons, newest first. `preferred` precedes it. */
 export function keptWork(preferred?: string): string[] {
-  const stored = records().map(([, work]) => work);
+  const isErased = wasErased();
+  const stored = records().flatMap(([key, work]) => (isErased && !key.includes('#') ? [] : work));
   return (preferred === undefined ? stored : [preferred, ...stored]).slice(0, KEPT_WORK_MAX);
 }
 
@@ -56,30 +82,23 @@ export function pageName(): string {
   return playgroundData() === undefined ? '' : location.pathname.replace(/index\.html$/, '');
 }
 
-/** Returns the fragment to which a reload of this tab returns. It has the tab's own stop and moves. */
-export function tabFragment(): string | undefined {
-  return history.state?.fragment;
-}
-
-/** Uses the tab's history entry, which survives a reload and is not inherited by another link. */
-export function rememberTabFragment(fragment: string | undefined): void {
-  try {
-    history.replaceState({ fragment }, '');
-  } catch {
-    // Browsers limit the rate of these calls. The next change tries again.
-  }
-}
-
 /** Returns the work. Without a key, it only finds out whether storage works. */
 export function keepWork(latest: CallResult<'lesson:work'>): string | undefined {
-  const others = records().filter(([key]) => key !== latest?.key);
-  const all = latest?.key ? [[latest.key, latest.work] as const, ...others] : others;
-  useUnsavedWork.setState({ records: remember(WORK, all.slice(0, KEPT_WORK_MAX)) ? null : all });
+  // The work includes the record that an earlier release has stored under its key.
+  const others = records().filter(([key]) => key !== latest?.key && key !== latest?.key + KEY_SUFFIX);
+  storeRecords(latest?.key ? [[latest.key + KEY_SUFFIX, latest.work], ...others] : others);
   return latest?.work;
 }
 
+function storeRecords(all: readonly Kept[]): void {
+  useUnsavedWork.setState({ records: remember(WORK, all.slice(0, KEPT_WORK_MAX)) ? null : all });
+}
+
+/** Erases the work and the marks of this page. */
 export function eraseProgress(): void {
-  takenInThisWindow.clear();
-  remember(NAME, []);
-  useUnsavedWork.setState({ records: remember(WORK, []) ? null : [] });
+  const marks = recallTexts(MARKS).filter((mark) => !isOfThisPage(mark));
+  marksOfThisWindow.clear();
+  remember(MARKS, marks);
+  remember(ERASED, [...new Set([...recallTexts(ERASED), pageName()])]);
+  storeRecords(records().filter(([key]) => !isOfThisPage(key)));
 }

@@ -1,21 +1,16 @@
 // Reads work in version 1, which identifies its lesson by checksums of its structure and title, and a task by its step.
 import { z } from 'zod';
-import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
+import { optionsOf } from '../../analysis/model/choice.ts';
+import { describeLesson, revisionWith } from '../lessons/describe-lesson.ts';
 import type { SavedMove } from '../lessons/draft-sandbox-lesson.ts';
 import type { Lesson, Step } from '../lessons/lesson.ts';
 import { matchChoice } from '../lessons/match-tasks.ts';
-import { outdated, UNKNOWN_OPTION } from '../lessons/place-work.ts';
-import {
-  answerWork,
-  checkMoveCount,
-  checksumOf,
-  decode,
-  goalWork,
-  type LessonWork,
-  savedMoves,
-} from '../link-format.ts';
+import { UNKNOWN_OPTION } from '../lessons/place-work.ts';
+import type { Revision, StoredWork } from '../lessons/work-format.ts';
+import { checkMoveCount, checksumOf, decode, savedMoves } from '../link-format.ts';
 import { upgradeLine } from './console-v1.ts';
 import { asWritten, sandboxInFormat1 } from './lesson-v1.ts';
+import { oldAnswer, oldGoal, upgradeAnswer, upgradeGoal } from './task-work.ts';
 
 const stepKey = z.string().regex(/^[1-9]\d{0,5}$/);
 const workV1 = z.object({
@@ -23,8 +18,8 @@ const workV1 = z.object({
   version: z.string(),
   id: z.int(),
   /** `options` holds the checksums of the options, separated by periods. The first releases omitted it. */
-  answers: z.record(stepKey, answerWork.extend({ options: z.string().optional() })),
-  goals: z.record(stepKey, goalWork),
+  answers: z.record(stepKey, oldAnswer.extend({ options: z.string().optional() })),
+  goals: z.record(stepKey, oldGoal),
   current: z.union([z.literal('solution'), savedMoves]),
   stop: z.int().min(1).optional(),
 });
@@ -34,7 +29,7 @@ type WorkV1 = z.infer<typeof workV1>;
 export interface RecordV1 {
   /** Identifies the record. */
   source: string;
-  work: LessonWork;
+  work: StoredWork;
   /** Returns whether a lesson has the record's structure, title and options. */
   matches: (lesson: Lesson) => boolean;
 }
@@ -44,7 +39,7 @@ export function isWorkV1(link: string): boolean {
 }
 
 /** Reads a link. Throws if it is damaged or does not belong to this lesson. */
-export function readWorkV1(link: string, lesson: Lesson): LessonWork & { warning?: string } {
+export function readWorkV1(link: string, lesson: Lesson): StoredWork & { warning?: string } {
   const old = decode(link, ['1'], workV1);
   if (!hasStructure(old, lesson)) {
     const checksum = /^[0-9a-f]{8}/.exec(old.version)?.[0] ?? 'unknown';
@@ -52,12 +47,7 @@ export function readWorkV1(link: string, lesson: Lesson): LessonWork & { warning
       `The link was made for another lesson, or another version of "${lesson.title}" (checksum ${checksum}). Use the lesson file or the page from which it was copied.`,
     );
   }
-  const work = upgradeWork(old, lesson);
-  if (work.changedSteps.length > 0)
-    return {
-      ...work,
-      warning: 'an answer is not graded, because its options were both reordered and changed.',
-    };
+  const work = upgradeWork(old, lesson, true);
   if (hasTitle(old, lesson)) return work;
   return { ...work, warning: 'the link was made for a lesson with the same steps, but another title.' };
 }
@@ -68,13 +58,10 @@ export function readRecordV1(text: string, lesson: Lesson): RecordV1 | null {
   const isSameScript = hasStructure(old, lesson);
   const hasSameOptions = Object.values(old.answers).some(({ options }) => options) && hasOptions(old, lesson);
   if (!isSameScript && !hasSameOptions && !old.version.endsWith(`.${checksumOf(lesson.title)}`)) return null;
-  const work = upgradeWork(
-    isSameScript || hasOptions(old, lesson) ? old : withMovedAnswers(old, lesson),
-    lesson,
-  );
+  const placed = isSameScript || hasOptions(old, lesson) ? old : withMovedAnswers(old, lesson);
   return {
     source: `${old.version} ${old.id}`,
-    work: isSameScript ? work : outdated(work),
+    work: upgradeWork(placed, lesson, isSameScript),
     matches: (each) =>
       isListed(old, each) || (hasStructure(old, each) && hasTitle(old, each) && hasOptions(old, each)),
   };
@@ -92,36 +79,55 @@ function withMovedAnswers(old: WorkV1, { steps }: Lesson): WorkV1 {
   return { ...old, answers: Object.fromEntries(answers) };
 }
 
-function upgradeWork(old: WorkV1, { steps }: Lesson): LessonWork {
-  const answers: LessonWork['answers'] = {};
-  const changedSteps: number[] = [];
-  for (const [step, { options, ...answer }] of Object.entries(old.answers)) {
-    const current = steps[Number(step) - 1]?.question?.options.map(checksumOf) ?? [];
-    if ((optionsOf(answer.choice).at(-1) ?? 1) > current.length) throw new Error(UNKNOWN_OPTION);
-    const choice = answer.choice && upgradeChoice(answer.choice, options?.split('.') ?? current, current);
-    if (choice === null && answer.choice !== null) changedSteps.push(Number(step));
-    else answers[step] = { ...answer, choice };
-  }
-  const goals = Object.entries(old.goals)
-    .filter(([step]) => steps[Number(step) - 1]?.challenge)
-    .map(([step, goal]) => [step, { ...goal, moves: upgradeMoves(goal.moves) }]);
-  const work: LessonWork = {
+function upgradeWork(old: WorkV1, lesson: Lesson, isSameScript: boolean): StoredWork {
+  const { answers, changed } = upgradeAnswers(old, lesson);
+  const revision = revisionWith(lesson, (step, kind) => {
+    const [answer, goal] = [answers[step], old.goals[step]];
+    if (kind === 'goal') return goal && upgradeGoal({ ...goal, moves: upgradeMoves(goal.moves) });
+    const options = lesson.steps[step - 1]?.question?.options ?? [];
+    const texts = optionsOf(answer?.choice).map((position) => options[position - 1] ?? '');
+    return answer && upgradeAnswer(answer, texts);
+  });
+  return {
+    version: isSameScript && Object.keys(changed).length === 0 ? describeLesson(lesson).version : '',
+    lesson: '',
     id: old.id,
-    answers,
-    goals: Object.fromEntries(goals),
-    unplaced: [],
-    changedSteps,
     current: old.current === 'solution' ? old.current : upgradeMoves(old.current),
     stop: old.stop,
+    revisions: [isSameScript ? revision : { ...revision, script: '' }, withUnknownOptions(changed, lesson)],
   };
-  return changedSteps.length > 0 ? outdated(work) : work;
 }
 
-/** Version 1 allowed any rewording, so a choice keeps its position unless an option has moved. */
-function upgradeChoice(choice: Choice, before: readonly string[], after: readonly string[]): Choice | null {
-  const hasMoved = before.some((option, index) => option !== after[index] && after.includes(option));
-  // The record has no texts that could show that a changed option is still the same.
-  return hasMoved ? matchChoice(choice, before, after, () => false) : choice;
+/** `changed` holds the answers whose option the lesson no longer has. */
+function upgradeAnswers(old: WorkV1, lesson: Lesson): Record<'answers' | 'changed', WorkV1['answers']> {
+  const answers: WorkV1['answers'] = {};
+  const changed: WorkV1['answers'] = {};
+  for (const [step, answer] of Object.entries(old.answers)) {
+    const after = lesson.steps[Number(step) - 1]?.question?.options.map(checksumOf) ?? [];
+    if ((optionsOf(answer.choice).at(-1) ?? 1) > after.length) throw new Error(UNKNOWN_OPTION);
+    const before = answer.options?.split('.') ?? after;
+    // By listing the checksum, the author declares that options which have not moved were only reworded.
+    const hasMoved = before.some((option, index) => option !== after[index] && after.includes(option));
+    const choice =
+      isListed(old, lesson) && !hasMoved
+        ? answer.choice
+        : answer.choice && matchChoice(answer.choice, before, after);
+    if (choice === null && answer.choice !== null) changed[step] = answer;
+    else answers[step] = { ...answer, choice };
+  }
+  return { answers, changed };
+}
+
+/** Returns a revision in which the answers belong to options that no lesson has. */
+function withUnknownOptions(answers: WorkV1['answers'], lesson: Lesson): Revision {
+  const { tasks } = revisionWith(lesson, (step, kind) => {
+    const answer = kind === 'question' ? answers[step] : undefined;
+    return answer && upgradeAnswer(answer, []);
+  });
+  return {
+    script: '',
+    tasks: tasks.map((task) => (task.work ? { ...task, parts: task.parts.map(() => '') } : task)),
+  };
 }
 
 function upgradeMoves(moves: readonly SavedMove[]): SavedMove[] {

@@ -1,110 +1,153 @@
-// Converts between work by step, which a running lesson uses, and stored work, which describes each question and goal so
-// that it survives edits of the lesson. Stored work does not depend on `answer`, `because` or `solution`.
-import { optionsOf } from '../../analysis/model/choice.ts';
-import {
-  type AnswerWork,
-  checksumOf,
-  type LessonWork,
-  type StoredTask,
-  type StoredWork,
-} from '../link-format.ts';
+// Places stored work in the current version of its lesson. Placing never changes the work, so undoing an edit restores it.
+import { type Choice, optionsOf } from '../../analysis/model/choice.ts';
+import type { GoalResult } from '../../analysis/model/work-summary.ts';
+import { describeLesson, identityOf } from './describe-lesson.ts';
 import type { Lesson } from './lesson.ts';
 import { matchChoice, matchTasks } from './match-tasks.ts';
-import { isCorrection } from './text-correction.ts';
+import { compareAnswers, mergeTaskWork } from './merge-work.ts';
+import type { Revision, StoredAttempt, StoredTask, TaskWork } from './work-format.ts';
 
 export const UNKNOWN_OPTION =
   'The link has an answer that the lesson does not offer. Ask its sender for a new link.';
 
-/** Returns the questions and goals without work, by step. */
-function tasksOf({ steps }: Lesson): Map<number, StoredTask> {
-  const tasks = new Map<number, StoredTask>();
-  for (const [index, { question, challenge, expect }] of steps.entries()) {
-    if (question)
-      tasks.set(index + 1, { kind: 'question', text: question.ask, parts: question.options.map(checksumOf) });
-    if (challenge)
-      tasks.set(index + 1, { kind: 'goal', text: challenge.goal, parts: expect.map(checksumOf) });
+export interface PlacedAnswer {
+  choice: Choice | null;
+  /** A link to a later step revealed the answer before the reader chose. */
+  wasSkipped: boolean;
+  /** The answer was given on a page without solutions, where the latest counts. */
+  isLatest?: boolean;
+  /** The positions of the options that were added or changed after the answer. */
+  unseen?: readonly number[];
+  /** The texts before the question may have changed after the answer. */
+  isContextChanged?: boolean;
+}
+
+export interface PlacedAttempt extends StoredAttempt {
+  /** Whether the attempt was made in the current version of the lesson, so that `isSolved` still holds. */
+  isCurrent: boolean;
+  /** The use of the solution, if these moves reach the goal. */
+  solution: GoalResult['solution'];
+}
+
+export interface PlacedGoal {
+  /** Every solution, oldest first, and then the latest attempt if it is unsolved. */
+  attempts: readonly PlacedAttempt[];
+  hints: number;
+  /** The use of the solution, unless an attempt reaches the goal. */
+  solution: GoalResult['solution'];
+  /** The goal is new or edited, and the moves for an earlier goal could not be placed. */
+  isChanged?: boolean;
+}
+
+/** Work by step of the current lesson, from 1. */
+export interface PlacedWork {
+  answers: Record<string, PlacedAnswer>;
+  goals: Record<string, PlacedGoal>;
+  /** The steps whose question has no answer, but may be the edited form of one that had. */
+  changedSteps: readonly number[];
+  /** The answers and moves that could not be placed. */
+  unplaced: readonly TaskWork[];
+}
+
+/** The work on an earlier form of a task. */
+interface Found {
+  old: StoredTask;
+  work: TaskWork;
+  isCurrent: boolean;
+}
+
+/** Throws if an answer is not one of its question's options. */
+export function placeWork(revisions: readonly Revision[], lesson: Lesson): PlacedWork {
+  const { revision, steps } = describeLesson(lesson);
+  const { found, changed, unplaced } = locate(revisions, revision);
+  const answers: PlacedWork['answers'] = {};
+  const goals: PlacedWork['goals'] = {};
+  const changedSteps: number[] = [];
+  for (const [index, task] of revision.tasks.entries()) {
+    const step = steps[index] ?? 0;
+    const forms = found.get(task) ?? [];
+    if (task.kind === 'goal') {
+      if (forms.length > 0 || changed.has(task)) goals[step] = placeGoal(forms, changed.has(task));
+      continue;
+    }
+    const answer = placeAnswer(forms, task);
+    if (answer.choice !== null || answer.wasSkipped) answers[step] = answer;
+    if (answer.choice !== null) continue;
+    const lost = forms.flatMap(({ work }) => (work.answer ? work : []));
+    unplaced.push(...lost);
+    if (lost.length > 0 || changed.has(task)) changedSteps.push(step);
   }
-  return tasks;
+  return { answers, goals, changedSteps, unplaced };
 }
 
-/** Covers everything that determines the lesson's stops and the sandbox's state at them. */
-function scriptChecksum({ nodes, sandbox, steps }: Lesson): string {
-  const script = steps.map(({ say, question, do: lines, challenge, expect, happened }) => [
-    [say, question, happened].map(Boolean),
-    [lines, expect],
-    challenge && [challenge.rule, challenge.allow],
-  ]);
-  return checksumOf(JSON.stringify([nodes, sandbox, script]));
-}
-
-export function storeWork(work: LessonWork, name: string, lesson: Lesson): StoredWork {
-  const tasks = [...tasksOf(lesson)].map(([step, task]): StoredTask => {
-    const answer = work.answers[step];
-    const options = lesson.steps[step - 1]?.question?.options ?? [];
-    const texts = optionsOf(answer?.choice).map((position) => options[position - 1] ?? '');
-    return {
-      ...task,
-      answer: answer && { ...answer, texts },
-      goal: work.goals[step],
-      isChanged: work.changedSteps.includes(step) || undefined,
-    };
-  });
-  const { id, unplaced, current, stop } = work;
-  return { version: scriptChecksum(lesson), lesson: name, id, tasks, unplaced, current, stop };
-}
-
-/** Places stored work in the current version of its lesson. Throws if an answer is not one of its question's options. */
-export function placeWork(stored: StoredWork, lesson: Lesson): LessonWork {
-  const tasks = tasksOf(lesson);
-  const matches = matchTasks([...tasks.values()], stored.tasks, stored.unplaced);
-  const [answers, goals]: [LessonWork['answers'], LessonWork['goals']] = [{}, {}];
-  const placed = new Map<number, StoredTask>();
-  for (const [step, task] of tasks) {
-    const old = matches.get(task);
-    const answer = old && placeAnswer(old, lesson.steps[step - 1]?.question?.options ?? []);
-    if (old === undefined || answer === null) continue;
-    placed.set(step, old);
-    if (answer) answers[step] = answer;
-    if (old.goal) goals[step] = old.goal;
+/** `changed` holds the tasks that a revision with unplaced work of their kind did not have. */
+function locate(
+  revisions: readonly Revision[],
+  current: Revision,
+): { found: Map<StoredTask, Found[]>; changed: Set<StoredTask>; unplaced: TaskWork[] } {
+  const found = new Map<StoredTask, Found[]>(current.tasks.map((task) => [task, []]));
+  const changed = new Set<StoredTask>();
+  const unplaced: TaskWork[] = [];
+  for (const revision of revisions) {
+    const isCurrent = identityOf(revision) === identityOf(current);
+    const matches = isCurrent
+      ? new Map(revision.tasks.map((old, index) => [old, current.tasks[index]]))
+      : matchTasks(revision.tasks, current.tasks);
+    const lostKinds = new Set<StoredTask['kind']>();
+    for (const old of revision.tasks) {
+      const { work } = old;
+      const task = matches.get(old);
+      if (work === undefined) continue;
+      if (optionsOf(work.answer?.choice).some((position) => position > old.parts.length))
+        throw new Error(UNKNOWN_OPTION);
+      if (task !== undefined) found.get(task)?.push({ old, work, isCurrent });
+      else if (work.answer ?? work.attempts) {
+        unplaced.push(work);
+        lostKinds.add(old.kind);
+      }
+    }
+    const known = new Set(matches.values());
+    for (const task of current.tasks) if (lostKinds.has(task.kind) && !known.has(task)) changed.add(task);
   }
-  const order = [...tasks.keys()].map((step) => placed.get(step));
-  const isLeft = (task: StoredTask): boolean =>
-    !order.includes(task) && Boolean(task.answer?.choice ?? task.goal);
-  const left = stored.tasks.filter(isLeft);
-  const work: LessonWork = {
-    id: stored.id,
-    answers,
-    goals,
-    unplaced: [...stored.unplaced.filter(isLeft), ...left],
-    changedSteps: [...tasks.keys()].filter((step) =>
-      placed.has(step) ? placed.get(step)?.isChanged : left.length > 0,
-    ),
-    current: stored.current,
-    stop: stored.stop,
+  return { found, changed, unplaced };
+}
+
+function placeAnswer(forms: readonly Found[], task: StoredTask): PlacedAnswer {
+  const { skippedAt } = mergeTaskWork(forms.map(({ work }) => work));
+  const counted = forms
+    .flatMap(({ old, work: { answer } }) =>
+      answer ? { old, answer, choice: matchChoice(answer.choice, old.parts, task.parts) } : [],
+    )
+    .sort((left, right) => compareAnswers(left.answer, right.answer))
+    // A final answer whose option is gone yields to the next one. A replaced answer never counts again.
+    .find(({ answer, choice }) => choice !== null || !answer.isFinal);
+  if (!counted?.choice) return { choice: null, wasSkipped: skippedAt !== undefined };
+  const { old, answer, choice } = counted;
+  return {
+    choice,
+    wasSkipped: answer.isFinal && skippedAt !== undefined && skippedAt < answer.at,
+    isLatest: !answer.isFinal,
+    unseen: task.parts.flatMap((part, index) => (old.parts.includes(part) ? [] : index + 1)),
+    isContextChanged: old.scenario?.context !== task.scenario?.context,
   };
-  const isCurrent =
-    stored.version === scriptChecksum(lesson) && order.every((task, index) => task === stored.tasks[index]);
-  return isCurrent ? work : outdated(work);
 }
 
-/** Returns the work without the parts that depend on the lesson's script. */
-export function outdated(work: LessonWork): LessonWork {
-  const goals = Object.entries(work.goals).map(([step, goal]) => [step, { ...goal, isSolved: false }]);
-  return { ...work, goals: Object.fromEntries(goals), current: [], stop: undefined, isOutdated: true };
+function placeGoal(forms: readonly Found[], isChanged: boolean): PlacedGoal {
+  const work = mergeTaskWork(forms.map((form) => form.work));
+  const current = forms.flatMap((form) => (form.isCurrent && form.work.attempts) || []);
+  const attempts = (work.attempts ?? []).map((attempt) => ({
+    ...attempt,
+    isCurrent: current.some(({ at }) => at === attempt.at),
+    solution: solutionUse(work, attempt.at),
+  }));
+  return { attempts, hints: work.hints ?? 0, solution: solutionUse(work, Number.MAX_VALUE), isChanged };
 }
 
-/** Returns undefined if the task has no answer, and null if its answer cannot be placed. */
-function placeAnswer(
-  { answer, parts }: StoredTask,
-  options: readonly string[],
-): AnswerWork | null | undefined {
-  if (answer === undefined) return undefined;
-  const { texts, ...work } = answer;
-  if (work.choice === null) return work;
-  const chosen = optionsOf(work.choice);
-  if (chosen.some((position) => position > parts.length)) throw new Error(UNKNOWN_OPTION);
-  const choice = matchChoice(work.choice, parts, options.map(checksumOf), (from, to) =>
-    isCorrection(texts[chosen.indexOf(from)] ?? '', options[to - 1] ?? ''),
-  );
-  return choice === null ? null : { ...work, choice };
+/** Returns how the solution was used, for a reader who reached the goal at `solvedAt`. */
+function solutionUse(
+  { shownAt = Infinity, skippedAt = Infinity }: TaskWork,
+  solvedAt: number,
+): GoalResult['solution'] {
+  if (Math.min(shownAt, skippedAt) < solvedAt) return shownAt <= skippedAt ? 'shown' : 'skipped';
+  return shownAt === Infinity ? 'unseen' : 'shownAfter';
 }

@@ -52,14 +52,16 @@ function course(page: Page, info: TestInfo) {
       return link.slice(link.indexOf('#') + 1);
     },
     grade: (name: string, link: string) =>
-      cli('lesson', fileOf(name), '--link', `#${link}`).stdout.match(/(Correct|Wrong): .*|Not answered/g),
+      cli('lesson', fileOf(name), '--link', `#${link}`).stdout.match(
+        /(Correct|Wrong): .*|Not answered|Needs review/g,
+      ),
   };
 }
 
 test('answers survive each edit of a published lesson', async ({ page }, info) => {
   const { column, visit, publish, handIn, grade } = course(page, info);
   let title = 'Week 3: Raft basiks';
-  let votes = ask('How many of five nodes elct a leader?', ['Two votes', 'Three votes', 'Five votes'], 1);
+  let votes = ask('How many of five nodes elect a leader?', ['Two votes', 'Three votes', 'Five votes'], 1);
   let leaders = ask('Can one term have two leaders?', ['Yes', 'No'], 1);
   let check = { expect: 'no leader' };
   const week = () => quiz(title, votes, { ...leaders, ...check });
@@ -73,8 +75,8 @@ test('answers survive each edit of a published lesson', async ({ page }, info) =
         { ...leaders, answer: 2 },
       ];
     },
-    'a corrected title and typo': () => {
-      [title, votes] = ['Week 3: Raft basics', { ...votes, ask: votes.ask.replace('elct', 'elect') }];
+    'a corrected title and other option': () => {
+      [title, votes] = ['Week 3: Raft basics', { ...votes, options: votes.options.with(2, 'All votes') }];
     },
     'a corrected expectation': () => {
       check = { expect: 'n1 follows' };
@@ -107,7 +109,7 @@ test('answers survive each edit of a published lesson', async ({ page }, info) =
   await test.step('an inserted question, and a replaced one', async () => {
     const replaced = ask('Does a restart keep the log?', ['No', 'Yes'], 2);
     publish({ 'week-3': quiz('Week 4', replaced, ask('Is n1 up?', ['It is', 'It is not'], 1), votes) });
-    expect(grade('week-3', first)).toEqual(['Not answered', 'Not answered', grades[0]]);
+    expect(grade('week-3', first)).toEqual(['Needs review', 'Needs review', grades[0]]);
     await visit('lesson=week-3');
     await expect(column).toContainText('The lesson has changed since you answered');
     expect(grade('week-3', await handIn('Yes', 'It is', 'Continue'))).toEqual([
@@ -126,6 +128,7 @@ test("a classmate's link opens beside the student's work, and a reload keeps cha
   const select = async (...names: string[]) => {
     for (const name of names) await button(name).click();
   };
+  const marks = () => page.evaluate("localStorage.getItem('quorumlab:lessons-completed')");
   await visit('lesson=quiz');
   await select('Role');
   const classmates = await handIn('Continue');
@@ -134,6 +137,7 @@ test("a classmate's link opens beside the student's work, and a reload keeps cha
   await select('Term', 'Vote');
   await handIn('Continue');
 
+  await page.evaluate("localStorage.removeItem('quorumlab:lessons-completed')");
   await visit(classmates);
   await expect(column).toContainText('Opened from a link');
   await select('Return to the question', 'Term', 'Summary');
@@ -142,8 +146,13 @@ test("a classmate's link opens beside the student's work, and a reload keeps cha
   await page.reload();
   await expect(column).toContainText('Opened from a link');
   expect(grade('quiz', await handIn())).toEqual(['Wrong: Term']);
+  await visit(classmates);
+  await expect(column).toContainText('with your changes');
+  await expect(page.getByTestId('lesson-summary')).toContainText('Recorded: Term');
+  expect(await marks()).toBeNull();
   await visit('lesson=quiz');
   expect(grade('quiz', await handIn('Continue'))).toEqual(['Correct: Term; Vote']);
+  expect(await marks()).toContain('course.html#quiz');
 
   await visit(
     `sandbox=${encodeSandbox({ kind: 'paper', nodes: 3, moves: [{ line: 'timeout n2', ok: true }] })}`,
@@ -155,6 +164,31 @@ test("a classmate's link opens beside the student's work, and a reload keeps cha
   await page.reload();
   await expect(page.getByTestId('node-1')).toHaveAttribute('data-state', 'crashed');
   await expect(page.getByTestId('node-2')).toHaveAttribute('data-role', 'candidate');
+});
+
+test('a solution that an edit has broken is reported, and the goal is asked again', async ({
+  page,
+}, info) => {
+  const { column, visit, publish, handIn } = course(page, info);
+  const goal = (node: string) => ({
+    goal: 'Start an election.',
+    solution: `timeout ${node}`,
+    expect: `${node} campaigns`,
+  });
+  publish({ week: quiz('Week', goal('n1')) });
+  await visit('lesson=week');
+  await expect(column).toContainText('Your goal');
+  await page.getByTestId('console-input').fill('timeout n1');
+  await page.keyboard.press('Enter');
+  await expect(column).toContainText('Challenge solved');
+  await handIn();
+  publish({ week: quiz('Week', goal('n2')) });
+  await visit('lesson=week');
+  await expect(column).toContainText('your earlier moves do not reach this goal');
+  await page.screenshot({ path: '/tmp/teach/broken.png' });
+  await column.getByRole('button', { name: 'Skip for now' }).click();
+  await expect(page.getByTestId('lesson-summary')).toContainText('Needs review');
+  await page.screenshot({ path: '/tmp/teach/summary.png' });
 });
 
 test('work that 0.10.12 stored is adopted, or offered if its lesson has changed', async ({ page }, info) => {

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parseLesson } from '../../../src/shared/lessons/parse-lesson.ts';
-import { storeWork } from '../../../src/shared/lessons/place-work.ts';
-import { encodeWork } from '../../../src/shared/link-format.ts';
+import { encodeWork } from '../../../src/shared/lessons/work-format.ts';
 import { runHere } from '../../integration/cluster/run-here.ts';
+import { workOn } from '../shared/lessons/sample-work.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'check-link-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -21,15 +21,8 @@ writeFileSync(file, QUIZ);
 /** Returns the link of a student who saw `options`. */
 function link(choice: number, options = ['Leader', 'Follower'], current = [], name = 'quiz'): string {
   const lesson = parseLesson(QUIZ.replace('Leader, Follower', options.join()));
-  const work = {
-    id: 1,
-    answers: { 1: { choice, wasSkipped: false } },
-    goals: {},
-    unplaced: [],
-    changedSteps: [],
-    current,
-  };
-  return `page.html#lesson=${name}&work=${encodeWork(storeWork(work, name, lesson))}`;
+  const work = { ...workOn(lesson, { 1: choice }, {}, 1000 * choice), lesson: name, id: choice, current };
+  return `page.html#lesson=${name}&work=${encodeWork(work)}`;
 }
 
 const grade = (texts: string[], ...flags: string[]) =>
@@ -50,12 +43,12 @@ test('"-" reads links from standard input', async () => {
 });
 
 test.each([
-  ['lines', [`${right}\n${wrong}\n${right}`], ['correct', 'wrong'], 1],
+  ['lines', [`${right}\n${wrong}\n${right}`], ['correct', 'wrong', 'correct'], 1],
   ['flags', [right, wrong], ['correct', 'wrong'], 1],
   ['wrapped mail', [`${right} ${wrong}`.replace(/.{13}/g, '$&\n> ')], ['correct', 'wrong'], 1],
   ['a list with a plain link', [`page.html#lesson=quiz\n${right}`], ['unanswered', 'correct'], 1],
   ['a list with a truncated link', [`${wrong.slice(0, -9)}\n${right}`], ['USAGE', 'correct'], 2],
-])('distinct links in %s have one result each', async (_, texts, results, exitCode) => {
+])('the links in %s have one result each', async (_, texts, results, exitCode) => {
   const { stdout, code } = await grade(texts, '--json');
   const lines = stdout
     .trim()
@@ -65,15 +58,35 @@ test.each([
   expect(code).toBe(exitCode);
 });
 
+test('a class list has a label for each link, and names the links with the same work', async () => {
+  const changed = `#lesson=quiz&work=${encodeWork({ ...workOn(parseLesson(QUIZ), { 1: 1 }), id: 7 })}`;
+  const list = `Ann,${right}\nBob\x1b[2J,${wrong}\nEve,${right}\nMallory,${changed}`;
+  const results = (await grade([list], '--json')).stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  expect(results.map(({ number, sameWorkAs }) => [number, sameWorkAs])).toEqual([
+    [1, [3, 4]],
+    [2, undefined],
+    [3, [1, 4]],
+    [4, [1, 3]],
+  ]);
+  const { stdout } = await grade([list]);
+  expect(stdout).toContain(
+    'Link 3 of 4 (Eve)\nHolds the same work, or a part of it, as link 1 (Ann), link 4 (Mallory).',
+  );
+  expect(stdout).not.toContain('\x1b[2J');
+});
+
 test.each([
   [['Follower', 'Leader'], 'Wrong: Follower'],
-  [['Leeder', 'Follower'], 'Correct: Leader'],
-  [['Candidate', 'Follower'], 'Not answered'],
+  [['leader.', 'Follower'], 'Correct: Leader'],
+  [['Candidate', 'Follower'], 'Needs review'],
 ])('the first of the options %j is graded as "%s"', async (options, verdict) => {
   const { stdout } = await grade([link(1, options)]);
   expect(stdout).toContain(verdict);
   expect(stdout.includes('the answer "Candidate" to "Which?" is not graded')).toBe(
-    verdict === 'Not answered',
+    verdict === 'Needs review',
   );
 });
 

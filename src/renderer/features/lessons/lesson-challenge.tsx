@@ -58,6 +58,11 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
         {prompt.wasSolved && !objection ? (
           <Prose className="lesson-aside">You reached this goal earlier, and those moves are kept.</Prose>
         ) : null}
+        {prompt.isChanged ? (
+          <Prose className="text-warn">
+            The lesson has changed, and your earlier moves do not reach this goal. Solve it again.
+          </Prose>
+        ) : null}
         {objection ? <Prose className="text-warn">These moves do not count. {objection}</Prose> : null}
         <fieldset className="flex flex-wrap gap-1.5" disabled={time === 'past'}>
           <Button disabled={hintsLeft === 0} onClick={() => void actions.revealHint()}>

@@ -4,17 +4,13 @@ import { useEffect, useRef, useState } from 'react';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { focusInPage, scrollInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
-import { takenLessons } from '../../store/lesson-progress.ts';
+import { isCompleted } from '../../store/lesson-progress.ts';
 import './lesson-course.css';
 
 interface CourseProps {
   lessons: readonly LessonBrief[];
   isDisabled: boolean;
   onChoose: (lesson: LessonBrief) => void;
-}
-
-function isTaken({ name, title }: LessonBrief): boolean {
-  return takenLessons().some((taken) => taken === name || taken === title);
 }
 
 export function Course(props: CourseProps) {
@@ -81,7 +77,7 @@ function Topic({
 function Row({ lesson, lessons, isDisabled, onChoose }: CourseProps & { lesson: LessonBrief }) {
   const { name, title, about, refusal } = lesson;
   const path = lessons.filter(({ isOnPath }) => isOnPath);
-  const isNext = lesson === path.find((each) => !isTaken(each) && each.refusal === null);
+  const isNext = lesson === path.find((each) => !isCompleted(each) && each.refusal === null);
   const challenge = lessons.find(({ follows }) => follows === name);
   return (
     <li>
@@ -94,8 +90,8 @@ function Row({ lesson, lessons, isDisabled, onChoose }: CourseProps & { lesson: 
         disabled={refusal !== null || isDisabled}
         onClick={() => onChoose(lesson)}
       >
-        <span className="lesson-number" translate="no" data-taken={isTaken(lesson)}>
-          {isTaken(lesson) ? <Check size={14} aria-label="Completed" /> : path.indexOf(lesson) + 1 || ''}
+        <span className="lesson-number" translate="no" data-taken={isCompleted(lesson)}>
+          {isCompleted(lesson) ? <Check size={14} aria-label="Completed" /> : path.indexOf(lesson) + 1 || ''}
         </span>
         <span className="font-semibold">{title}</span>
         <Prose as="span" className="text-small text-accent">
@@ -109,13 +105,13 @@ function Row({ lesson, lessons, isDisabled, onChoose }: CourseProps & { lesson: 
         <button
           type="button"
           className="lesson-challenge"
-          aria-label={`${challenge.title}${isTaken(challenge) ? ', completed' : ''}`}
+          aria-label={`${challenge.title}${isCompleted(challenge) ? ', completed' : ''}`}
           title={challenge.title}
           data-lesson={challenge.name}
           disabled={challenge.refusal !== null || isDisabled}
           onClick={() => onChoose(challenge)}
         >
-          {isTaken(challenge) ? <Check size={14} className="text-good" /> : <Puzzle size={14} />}
+          {isCompleted(challenge) ? <Check size={14} className="text-good" /> : <Puzzle size={14} />}
           <span>Challenge</span>
         </button>
       )}

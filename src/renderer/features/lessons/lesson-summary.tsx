@@ -60,6 +60,7 @@ export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) 
             <Prose className={['correct', 'reached', 'recorded'].includes(item.result) ? '' : 'text-warn'}>
               {'ask' in item ? answerText(item) : goalText(item)}
             </Prose>
+            {item.result === 'needsReview' ? <Prose className="lesson-aside">{item.reason}</Prose> : null}
             {'ask' in item ? review(item) : null}
             {canReturn && (isOpen(item) || item.result === 'recorded') ? (
               <Button size="small" onClick={() => void actions.backInLesson({ step: item.step })}>

@@ -3,7 +3,7 @@ import { X } from 'lucide-react';
 import { useState } from 'react';
 import { Button, IconButton } from '../../components/button.tsx';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
-import { takenLessons } from '../../store/lesson-progress.ts';
+import { isCompleted } from '../../store/lesson-progress.ts';
 import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { recall, remember } from '../../store/remember.ts';
 
@@ -18,7 +18,7 @@ export function OpeningOffer() {
   const isPresenting = useInterface((state) => state.isPresenting);
   const [isStarting, setStarting] = useState(false);
   const [isDismissed, setDismissed] = useState(
-    () => recall(DISMISSED, (value) => value === true, false) || takenLessons().includes(OPENING_LESSON),
+    () => recall(DISMISSED, (value) => value === true, false) || isCompleted({ name: OPENING_LESSON }),
   );
   const isFirstScreen = host === 'page' && cluster !== 'sandbox' && cluster !== 'recording' && !hasLesson;
   if (!isFirstScreen || isPresenting || isDismissed) return null;

@@ -7,8 +7,8 @@ import {
   type LinkTarget,
   parseFragment,
 } from '../../../shared/link-format.ts';
-import { tabFragment } from '../../store/lesson-progress.ts';
 import type { Panel } from '../../store/panel-context.tsx';
+import { tabState } from '../../store/tab-state.ts';
 import { useWhatIf } from '../../store/what-if-store.ts';
 import { closeLinkDialog, showLinkDialog } from './link-dialog.tsx';
 import { linkedReport } from './linked-report.ts';
@@ -18,12 +18,14 @@ const NAME_CHARS_MAX = 60;
 /** Never rejects. It stays pending if the window switches clusters, which replaces `panel`. */
 export async function openLink(panel: Panel, fragment: string, isReload = false): Promise<void> {
   try {
-    const target = parseFragment((isReload && tabFragment()) || fragment);
+    const tab = isReload ? tabState() : {};
+    if (tab.saved !== undefined) useWhatIf.setState({ saved: tab.saved });
+    const target = parseFragment(tab.fragment ?? fragment);
     if (target === null) return;
     closeLinkDialog();
     panel.tape.live();
     await panel.actions.cancelLoad();
-    await open(panel, target, isReload);
+    await open(panel, target, isReload, tab.position);
   } catch (error) {
     showLinkDialog({ title: 'The link cannot be opened', text: (error as Error).message });
     const empty = encodeSandbox({ kind: 'paper', nodes: SANDBOX_NODES.usual, moves: [] });
@@ -33,11 +35,16 @@ export async function openLink(panel: Panel, fragment: string, isReload = false)
   }
 }
 
-async function open({ actions }: Panel, target: LinkTarget, isReload: boolean): Promise<void> {
+async function open(
+  { actions }: Panel,
+  target: LinkTarget,
+  isReload: boolean,
+  position: number | undefined,
+): Promise<void> {
   if (target.kind === 'sandbox') {
     // The backend checks the link too, but would reject an oversized one as an invalid call.
     const sandbox = decodeSandbox(target.link);
-    if (target.summary === undefined) return actions.loadSandbox(target.link);
+    if (target.summary === undefined) return actions.loadSandbox(target.link, position);
     const summary = decodeSummary(target.summary);
     useWhatIf.setState({ afterSwitch: linkedReport(target.link, sandbox, summary) });
     return actions

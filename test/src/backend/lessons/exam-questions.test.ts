@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import { stepObstacles } from '../../../../src/renderer/features/step/node-requests.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
-import { decodeWork, encodeWork } from '../../../../src/shared/link-format.ts';
+import { decodeWork, encodeWork } from '../../../../src/shared/lessons/work-format.ts';
 import { modeOf } from '../../../../src/shared/mode.ts';
 import { runHere } from '../../../integration/cluster/run-here.ts';
 import { openSandbox } from '../steps/sandbox.ts';
@@ -46,7 +46,7 @@ test('the window and the checker accept only the moves that a goal allows', asyn
   const solved = await work();
   expect((await type('kill n1')).ok).toBe(true);
   expect((await grade(GOAL, solved)).goals).toMatchObject([{ result: 'reached' }]);
-  solved.tasks[0].goal.moves.unshift({ line: 'kill n1', ok: true });
+  solved.revisions[0].tasks[0].work.attempts[0].moves.unshift({ line: 'kill n1', ok: true });
   expect((await grade(GOAL, solved)).goals).toMatchObject([
     { result: 'invalid', reason: expect.stringContaining(REASON) },
   ]);

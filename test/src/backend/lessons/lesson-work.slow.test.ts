@@ -2,7 +2,8 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
-import { decodeWork, encodeWork, parseFragment } from '../../../../src/shared/link-format.ts';
+import { decodeWork, encodeWork } from '../../../../src/shared/lessons/work-format.ts';
+import { parseFragment } from '../../../../src/shared/link-format.ts';
 import { runHere } from '../../../integration/cluster/run-here.ts';
 import { openSandbox } from '../steps/sandbox.ts';
 
@@ -106,7 +107,7 @@ test('forbidden moves, another lesson and a truncated link are rejected', async 
   const link = await (await openPage()).act(...MOVES);
   for (const line of ['rule election-restriction off', 'reset', 'x\n\x1b[2J']) {
     const work = decodeWork(parseFragment(link)?.work ?? '');
-    work.tasks[0].goal.moves.unshift({ line, ok: true });
+    work.revisions[0].tasks[0].work.attempts[0].moves.unshift({ line, ok: true });
     const { code, stdout } = await check(`lesson=a&work=${encodeWork(work)}`);
     expect([code, stdout]).toEqual([1, expect.stringContaining('Invalid moves')]);
     expect(stdout).not.toContain('x\n');
@@ -134,7 +135,7 @@ test('a reload resumes the kept work although the address has an earlier link', 
   const first = await openPage(undefined, kept);
   const [early, late] = [await first.act('timeout n3'), await first.act('timeout n2')];
   expect(await (await openPage(early, kept, true)).act()).toBe(late);
-  expect(await (await openPage(early, kept)).act()).toBe(early);
+  expect(await (await openPage(early, kept)).prompt()).toMatchObject({ moves: ['timeout n3'] });
 });
 
 test('a reload of a finished lesson returns to its summary, and a new page starts it again', async () => {
@@ -183,7 +184,7 @@ test('moves that break safety without the rule of the challenge do not pass', as
     'restart n3',
   ];
   const lines = [...lies, 'partition n1 --replace', 'timeout n2', 'settle'];
-  work.tasks[0].goal.moves = lines.map((line) => ({ line, ok: true }));
+  work.revisions[0].tasks[0].work.attempts[0].moves = lines.map((line) => ({ line, ok: true }));
   const { code, stdout } = await check(`lesson=a&work=${encodeWork(work)}`);
   expect([code, stdout]).toEqual([1, expect.stringContaining("Raft's own rule too")]);
 });

@@ -84,14 +84,31 @@ test("a changed link stays beside the reader's work, and does not merge into its
     lines: [{ chosen: 3 }],
   });
   expect(await reader.open('week')).toMatchObject({ isFromLink: undefined, answering: { recorded: 2 } });
-  expect(await reader.open('week', { work })).toMatchObject({
-    answering: { recorded: 1 },
-    offers: [{ origin: 'link', text: '"C"' }],
-  });
+  for (const link of [work, changed])
+    expect(await reader.open('week', { work: link })).toMatchObject({
+      isLinkChanged: true,
+      answering: { recorded: 3 },
+    });
   expect(await author.open('week', { work: changed })).toMatchObject({ isFromLink: true });
   expect(await author.open('week', { work })).toMatchObject({
     isFromLink: undefined,
     answering: { recorded: 1 },
+  });
+});
+
+test("work that continues a link can become the reader's own, and the link then opens it", async () => {
+  const lessons = { week: lesson('Week') };
+  const [laptop, desktop] = [await student(lessons), await student(lessons)];
+  await laptop.open('week');
+  const work = await laptop.answer(1);
+  await desktop.open('week', { work });
+  await desktop.answer(2);
+  expect(await desktop.open('week')).toMatchObject({ offers: [{ origin: 'link', text: '"B"' }] });
+  await desktop.call('lesson:adopt', { offer: 0 });
+  await desktop.answer(3);
+  expect(await desktop.open('week', { work })).toMatchObject({
+    isFromLink: undefined,
+    answering: { recorded: 3 },
   });
 });
 
@@ -107,6 +124,7 @@ test.each([
   lessons.week = lessons.week.replace('n1 campaigns', check);
   const { prompt } = (await open('week', { step: undefined })).stop;
   expect([prompt.kind, prompt.solvedBy, prompt.wasSolved]).toEqual(['challenge', null, wasSolved]);
+  expect(prompt.isChanged).toBe(wasSolved ? undefined : true);
 });
 
 test('a record of 0.10.12 is adopted once, by the only lesson that matches it', async () => {

@@ -2,9 +2,10 @@
 import { expect, test } from 'vitest';
 import { upgradeLine } from '../../../../src/shared/legacy/console-v1.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
-import { storeWork } from '../../../../src/shared/lessons/place-work.ts';
+import { placeWork } from '../../../../src/shared/lessons/place-work.ts';
 import { readWork } from '../../../../src/shared/lessons/read-work.ts';
-import { checksumOf, encodeWork } from '../../../../src/shared/link-format.ts';
+import { encodeWork } from '../../../../src/shared/lessons/work-format.ts';
+import { checksumOf } from '../../../../src/shared/link-format.ts';
 
 const lesson = parseLesson(`title: Week
 sandbox: paper
@@ -20,17 +21,17 @@ function linkV1(fields: object): string {
   return `1.${checksumOf(payload)}.${payload}`;
 }
 
-test('old moves are converted, and stay unchanged in version 2', () => {
+test('old moves are converted, and stay unchanged in the current version', () => {
   const line = " set path 'C:\\\\dir' ";
   const goals = { 2: { moves: [`!${line}`], isSolved: false, hints: 0, solution: 'unseen' } };
   const work = readWork(linkV1({ goals, current: [line] }), 'week', lesson);
   const converted = {
-    goals: { 2: { moves: [{ line: upgradeLine(line), ok: false }] } },
+    goals: { 2: { attempts: [{ moves: [{ line: upgradeLine(line), ok: false }] }] } },
     current: [{ line: upgradeLine(line), ok: true }],
   };
   expect(upgradeLine(line)).not.toBe(line);
-  expect(work).toMatchObject(converted);
-  expect(readWork(encodeWork(storeWork(work, 'week', lesson)), 'week', lesson)).toMatchObject(converted);
+  for (const each of [work, readWork(encodeWork({ ...work, lesson: 'week' }), 'week', lesson)])
+    expect({ ...each, ...placeWork(each.revisions, lesson) }).toMatchObject(converted);
 });
 
 test.each([
@@ -39,6 +40,6 @@ test.each([
   [['A follower', 'Leader'], undefined],
 ])('the first of the options %j is now option %s', (seen, choice) => {
   const answers = { 1: { choice: 1, wasSkipped: false, options: seen.map(checksumOf).join('.') } };
-  const work = readWork(linkV1({ answers }), 'week', lesson);
-  expect([work.answers[1]?.choice, work.warning !== undefined]).toEqual([choice, choice === undefined]);
+  const work = placeWork(readWork(linkV1({ answers }), 'week', lesson).revisions, lesson);
+  expect([work.answers[1]?.choice, work.changedSteps.includes(1)]).toEqual([choice, choice === undefined]);
 });

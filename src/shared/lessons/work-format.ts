@@ -1,0 +1,97 @@
+// Writes and reads a student's work. docs/reference/link-format.md specifies the format.
+import { z } from 'zod';
+import { checkMoveCount, choiceSchema, decode, encode, formatMove, savedMoves } from '../link-format.ts';
+
+/** Work describes every question of a lesson, which can have 100,000 characters. */
+export const WORK_CHARACTERS_MAX = 1_000_000;
+
+/** A Unix time in milliseconds. Within one record, each action is later than those before it. */
+const time = z.number();
+
+const answer = z.object({
+  /** Positions in the task's `parts`, from 1. */
+  choice: choiceSchema,
+  /** The chosen options, for a report. */
+  texts: z.array(z.string()),
+  at: time,
+  /** The page had solutions, so the first answer counts instead of the latest. */
+  isFinal: z.boolean(),
+});
+const attempt = z.object({ moves: savedMoves, isSolved: z.boolean(), at: time });
+const taskWork = z.object({
+  /** The question or the goal, for a report. */
+  text: z.string(),
+  answer: answer.optional(),
+  attempts: z.array(attempt).optional(),
+  hints: z.int().min(0).optional(),
+  /** When Show me first played the solution. */
+  shownAt: time.optional(),
+  /** When a link to a later step first revealed the answer or the solution. */
+  skippedAt: time.optional(),
+});
+/** The checksums of what the reader saw before a task. */
+const scenario = z.object({
+  /** The cluster's size, the commands since the last reset, and the rule of a goal. */
+  commands: z.string(),
+  /** The latest texts that no task separates. Consecutive tasks share them. */
+  context: z.string(),
+  /** The last of those texts, unless another task follows it. */
+  lead: z.string(),
+});
+const storedTask = z.object({
+  kind: z.enum(['question', 'goal']),
+  /** The checksum of the question or the goal. */
+  name: z.string(),
+  /** The checksums of a question's options or of a goal's expectations. */
+  parts: z.array(z.string()),
+  /** Absent if the work is from a release that did not record it. */
+  scenario: scenario.optional(),
+  work: taskWork.optional(),
+});
+/** One version of a lesson, with the work that was done on it. Its descriptions never change. */
+const revision = z.object({
+  /** The checksum of the lesson's commands, checks and stops. */
+  script: z.string(),
+  /** Every question and goal, in the lesson's order. */
+  tasks: z.array(storedTask),
+});
+export const workFields = {
+  /** The checksum of the revision to which `current` and `stop` refer. A repair recognizes work by this first field. */
+  version: z.string(),
+  /** The name of the lesson. */
+  lesson: z.string(),
+  /** Distinguishes the reader's own links from those of others. */
+  id: z.int(),
+  /** The moves in effect at the link's stop. */
+  current: z.union([z.literal('solution'), savedMoves]),
+  /** That stop, in work that a window keeps. A link has `step` instead. */
+  stop: z.int().min(1).optional(),
+  /** In work that a window keeps, the page and the lesson that it belongs to. */
+  key: z.string().optional(),
+  /** In work that a window keeps, the record or link that it continues. Null if the reader has declined earlier work. */
+  source: z.string().nullable().optional(),
+};
+const storedWork = z.object({ ...workFields, revisions: z.array(revision) });
+
+export type StoredAnswer = z.infer<typeof answer>;
+export type StoredAttempt = z.infer<typeof attempt>;
+export type TaskWork = z.infer<typeof taskWork>;
+export type StoredTask = z.infer<typeof storedTask>;
+export type Revision = z.infer<typeof revision>;
+export type StoredWork = z.infer<typeof storedWork>;
+
+export function encodeWork({ version, ...rest }: StoredWork): string {
+  const json = JSON.stringify({ version, ...rest }, (key, value: unknown) =>
+    Array.isArray(value) && ['moves', 'current'].includes(key) ? value.map(formatMove) : value,
+  );
+  return encode(3, json, WORK_CHARACTERS_MAX);
+}
+
+/** Reads version 3. The earlier versions have their own readers in ../legacy. */
+export function decodeWork(link: string): StoredWork {
+  const work = decode(link, ['3'], storedWork, WORK_CHARACTERS_MAX);
+  const attempts = work.revisions.flatMap(({ tasks }) => tasks.flatMap((task) => task.work?.attempts ?? []));
+  for (const { moves } of attempts) checkMoveCount(moves.length);
+  if (work.current !== 'solution') checkMoveCount(work.current.length);
+  return work;
+}
