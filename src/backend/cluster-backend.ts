@@ -5,20 +5,20 @@ import type { GoalResult } from '../analysis/model/work-summary.ts';
 import type { ClusterHost } from '../cluster/local/cluster-host.ts';
 import type { AppInfo } from '../shared/contract.ts';
 import type { Lesson } from '../shared/lessons/lesson.ts';
+import type { PlacedWork } from '../shared/lessons/place-work.ts';
 import type { LessonEvent } from '../shared/lessons/run-lesson.ts';
-import type { LessonWork } from '../shared/link-format.ts';
 import { answerCall, type WindowHost } from './backend.ts';
 import type { LessonEnd } from './lessons/perform-lesson.ts';
 import type { FindingListener } from './lessons/rehearse-sandbox.ts';
 import { createHandlers } from './local/handlers.ts';
-import type { PanelHostOptions } from './local/options.ts';
+import type { DraftCluster, PanelHostOptions } from './local/options.ts';
 import { closeParts, createParts } from './local/parts.ts';
 import type { BackendPlatform } from './local/platform.ts';
 import type { ProcessParts } from './local/process-parts.ts';
 import type { MadeMove } from './steps/sandbox-moves.ts';
 import { TemporaryClusters } from './temporary-clusters.ts';
 
-export interface PanelHost extends WindowHost {
+export interface PanelHost extends WindowHost, Pick<DraftCluster, 'tryOut'> {
   /** Resolves when every node serves or has failed. */
   readonly started: Promise<void>;
   /** Controls and observes the nodes without the checks and confirmations of a window's commands. */
@@ -26,7 +26,7 @@ export interface PanelHost extends WindowHost {
   /** Returns the moves in effect with their results. Empty outside a sandbox. */
   madeMoves(): readonly MadeMove[];
   /** Replays a student's moves in each challenge. It needs a new sandbox. */
-  checkGoals(lesson: Lesson, goals: LessonWork['goals']): Promise<GoalResult[]>;
+  checkGoals(lesson: Lesson, goals: PlacedWork['goals']): Promise<GoalResult[]>;
   /** Runs a lesson without a reader. */
   rehearse(
     lesson: Lesson,
@@ -63,8 +63,10 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
     });
     return parts.changes.announceMoved(cluster.moved());
   });
-  const handlers = createHandlers(parts, info, options.sandbox);
   const temporaries = new TemporaryClusters(openTemporary);
+  const handlers = createHandlers(parts, info, options.sandbox, ({ nodes, sandbox }) =>
+    temporaries.open(nodes, sandbox || undefined),
+  );
   const windows = new Set<unknown>();
   let closing: Promise<void> | null = null;
   const closeAll = (): Promise<void> => {
@@ -83,6 +85,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
     madeMoves: () => parts.steps.moves?.madeSince(0) ?? [],
     checkGoals: (lesson, goals) => parts.lessons.checkGoals(lesson, goals, parts.steps.moves),
     rehearse: (lesson, tell, onFinding) => parts.lessons.rehearse(lesson, parts.steps.moves, tell, onFinding),
+    tryOut: (lesson, tell) => parts.lessons.tryOut(lesson, parts.steps.moves, tell),
     onBatch: (listener) => {
       const unsubscribe = parts.recorder.subscribeWindow(listener);
       windows.add(listener);

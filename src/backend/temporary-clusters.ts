@@ -4,17 +4,17 @@ import type { WindowHost } from './backend.ts';
 
 type StartingHost = WindowHost & { readonly started: Promise<void> };
 
-export class TemporaryClusters {
-  readonly #create: (nodes: number, sandbox: SandboxKind | undefined) => Promise<StartingHost>;
+export class TemporaryClusters<Host extends StartingHost> {
+  readonly #create: (nodes: number, sandbox: SandboxKind | undefined) => Promise<Host>;
   readonly #opening = new Set<Promise<unknown>>();
   readonly #hosts = new Set<WindowHost>();
   #isClosed = false;
 
-  constructor(create: (nodes: number, sandbox: SandboxKind | undefined) => Promise<StartingHost>) {
+  constructor(create: (nodes: number, sandbox: SandboxKind | undefined) => Promise<Host>) {
     this.#create = create;
   }
 
-  async open(nodes: number, sandbox: SandboxKind | undefined): Promise<WindowHost> {
+  async open(nodes: number, sandbox: SandboxKind | undefined): Promise<Host> {
     this.#mustBeOpen();
     const opening = this.#create(nodes, sandbox).then((host) => {
       this.#hosts.add(host);

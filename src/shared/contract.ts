@@ -283,7 +283,7 @@ export interface Calls {
   'lesson:solve': [undefined, undefined];
   /** Retries or skips what the lesson is stalled on: see `stall` in LessonView. */
   'lesson:resolve': [{ choice: 'retry' | 'skip' }, undefined];
-  /** The text of a lesson that repeats what was typed into the console in the last minutes, or the moves of a sandbox. */
+  /** The text of a lesson that repeats what was typed into the console in the last minutes, or the moves of a sandbox. It is run first, and starts with a comment if it needs notes. */
   'lesson:draft': [undefined, string];
   /** Ends the lesson, or closes one that has ended. Also ends all faults. */
   'lesson:stop': [undefined, undefined];

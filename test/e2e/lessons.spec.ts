@@ -30,6 +30,23 @@ async function isLoadRunning(page: Page): Promise<boolean> {
   return (await call(page)('cluster:view', undefined)).workload.running;
 }
 
+test('a draft is run on a temporary cluster, and its notes are shown before it is saved', async ({
+  window,
+}) => {
+  const panel = new PanelPage(window);
+  await panel.run('get ready');
+  await call(window)('keys:write', { key: 'balance', value: { bytes: '100', isJson: false }, revision: 0 });
+  for (const line of ['cas balance 100 90', 'kill leader', 'get balance', 'status']) await panel.run(line);
+  await panel.button('Lessons').click();
+  await panel.button('Save console commands').click();
+  const dialog = window.getByTestId('lesson-draft');
+  await expect(dialog).toContainText('Running the draft');
+  await window.screenshot({ path: '/tmp/teach/draft1.png' });
+  await expect(dialog.getByRole('button', { name: 'Save' })).toBeEnabled({ timeout: 150_000 });
+  await window.screenshot({ path: '/tmp/teach/draft2.png' });
+  await expect(dialog.getByRole('listitem')).toHaveText(['balance', 'status', 'changes in the Keys tab']);
+});
+
 test('a reader answers, goes back, leaves the script and solves a challenge', async ({ window }) => {
   const panel = new PanelPage(window);
   const lesson = window.getByTestId('lesson');

@@ -106,7 +106,15 @@ export function createActionParts(context: Context): ActionParts {
     watches,
     experiment,
     lessons: createLessons(context, { changes, workload, panelConsole, steps }),
-    typed: new TypedLines({ panelConsole, tape, supervisor, engine: cluster.folder.engine }),
+    typed: new TypedLines({
+      panelConsole,
+      tape,
+      supervisor,
+      engine: cluster.folder.engine,
+      keys: context.options.sandbox
+        ? null
+        : { view: () => recorder.view(), clientAt: (id) => clientAt(context, id) },
+    }),
     keys,
     transfers: new KeyTransfers(clients.client),
   };

@@ -16,12 +16,13 @@ import {
   type UnsafeFinding,
 } from '../../sandbox/search/types.ts';
 import { ruleLine } from '../../shared/console/step-grammar.ts';
+import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import { encodeSandbox } from '../../shared/link-format.ts';
 import type { Counterexample, Divergence } from '../../shared/what-if/report.ts';
 import { compareMove } from '../lessons/compare-runs.ts';
 import { createMemoryBackend } from '../memory-backend.ts';
 import { markersOf } from '../steps/move-markers.ts';
-import type { MadeMove, MoveState } from '../steps/sandbox-moves.ts';
+import { type MadeMove, type MoveState, portableMove } from '../steps/sandbox-moves.ts';
 
 export class UnconfirmedError extends Error {
   override readonly name = 'UnconfirmedError';
@@ -36,6 +37,8 @@ export class UnconfirmedError extends Error {
 interface Confirmation
   extends Pick<Counterexample, 'nodes' | 'lines' | 'setupMoves' | 'link' | 'divergence'> {
   end: ClusterView;
+  /** The moves as a lesson writes them. */
+  moves: readonly SavedMove[];
 }
 
 /** Rejects with an UnconfirmedError unless the link that it returns shows the finding. */
@@ -55,7 +58,15 @@ export async function confirmFinding(
   if (reason !== null) throw new UnconfirmedError(reason);
   const paperLines = [...setup.map(({ paperLine }) => paperLine), ...finding.lines];
   const divergence = await findDivergence(nodes, moves, paperLines);
-  return { nodes, lines, setupMoves: setup.length, link: linkOf(nodes, moves), divergence, end };
+  return {
+    nodes,
+    lines,
+    setupMoves: setup.length,
+    link: linkOf(nodes, moves),
+    divergence,
+    end,
+    moves: moves.map(portableMove),
+  };
 }
 
 /** Returns the moves that set the rules, each with its counterpart for the paper's safety rules. */

@@ -2,17 +2,18 @@
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { searchSchedule } from '../../sandbox/search/search.ts';
 import type { SearchRequest } from '../../sandbox/search/types.ts';
+import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { SearchMessage, WhatIfProgress, WhatIfReport } from '../../shared/what-if/report.ts';
 import { confirmFinding } from './confirm-finding.ts';
 import { describeFinding, describeNothingFound, describeSettings, summarySteps } from './summary-text.ts';
 
 const PROGRESS_INTERVAL_MS = 100;
 
-/** `end` is the sandbox after a counterexample. Rejects if the sandbox does not confirm a finding. */
+/** `end` is the sandbox after a counterexample's `moves`. Rejects if the sandbox does not confirm a finding. */
 export async function runSearch(
   request: SearchRequest,
   onProgress: (progress: WhatIfProgress) => void,
-): Promise<{ report: WhatIfReport; end?: ClusterView }> {
+): Promise<{ report: WhatIfReport; end?: ClusterView; moves?: readonly SavedMove[] }> {
   const search = searchSchedule(request);
   let next = search.next();
   for (let reportAt = 0; !next.done; next = search.next()) {
@@ -25,10 +26,14 @@ export async function runSearch(
   if (result.verdict === 'nothingFound')
     return { report: { verdict: result.verdict, ...describeNothingFound(result), ...searched } };
   onProgress({ phase: 'confirming', moves: result.moves, budgetMoves: request.budgetMoves });
-  const { end, ...confirmed } = await confirmFinding(request, result);
+  const { end, moves, ...confirmed } = await confirmFinding(request, result);
   const steps = summarySteps(result).map(({ text, move }) => ({ text, move: move + confirmed.setupMoves }));
   const description = describeFinding(result, confirmed.setupMoves, end);
-  return { report: { verdict: result.verdict, ...description, ...searched, steps, ...confirmed }, end };
+  return {
+    report: { verdict: result.verdict, ...description, ...searched, steps, ...confirmed },
+    end,
+    moves,
+  };
 }
 
 /** Sends the progress, and then a report or an error. */

@@ -9,8 +9,9 @@ import { editWarnings } from '../../sandbox/rule-language/compile-rule.ts';
 import { RULE_DEFINITIONS } from '../../sandbox/rule-language/editable-rules.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { ruleLine } from '../../shared/console/step-grammar.ts';
-import { draftSandboxLesson } from '../../shared/lessons/draft-sandbox-lesson.ts';
-import { counterexampleFragment, decodeSandbox } from '../../shared/link-format.ts';
+import { draftText } from '../../shared/lessons/draft.ts';
+import { draftSandboxLesson, type SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
+import { counterexampleFragment } from '../../shared/link-format.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import {
   type Counterexample,
@@ -35,9 +36,11 @@ export async function whatIf(
   const request = searchRequestOf({ ...changeOf(rule, expression), seed });
   for (const warning of editWarnings(request.edits)) remark(warning);
   const progress = showProgress();
-  const { report, end } = await runSearch(request, ({ moves }) =>
-    progress.show(`Searched ${counted(moves, 'move')}`),
-  )
+  const {
+    report,
+    end,
+    moves = [],
+  } = await runSearch(request, ({ moves }) => progress.show(`Searched ${counted(moves, 'move')}`))
     .catch((error: unknown) => {
       throw error instanceof UnconfirmedError ? new UnavailableError(error.message) : error;
     })
@@ -46,7 +49,7 @@ export async function whatIf(
   if (out !== undefined) {
     if (report.verdict === 'nothingFound' || end === undefined)
       remark(`${out} was not written, because there is no counterexample.`);
-    else await writeLesson(out, report, end);
+    else await writeLesson(out, report, moves, end);
   }
   if (json) printJson(reportJson(report));
   if (report.verdict !== 'nothingFound') process.exitCode = CliExitCode.negative;
@@ -71,12 +74,15 @@ function changeOf(rule: SafetyRule, expression: string | undefined): WhatIfReque
 
 async function writeLesson(
   path: string,
-  { link, headline, detail, steps }: Counterexample,
+  { headline, detail, steps }: Counterexample,
+  moves: readonly SavedMove[],
   end: ClusterView,
 ): Promise<void> {
-  const { moves } = decodeSandbox(link);
   try {
-    await writeFile(path, draftSandboxLesson(moves, end, 'paper', { title: headline, about: detail, steps }));
+    await writeFile(
+      path,
+      draftText(draftSandboxLesson(moves, end, 'paper', { title: headline, about: detail, steps })),
+    );
   } catch (error) {
     throw new UsageError(`cannot write ${path}: ${(error as Error).message}`);
   }

@@ -1,11 +1,12 @@
 // Writes the moves of a sandbox as a lesson that expects the state in which they ended.
 
-import { stringify } from 'yaml';
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { LESSON_FORMAT } from './lesson.ts';
-import { parseLesson } from './parse-lesson.ts';
-import { sampleText } from './texts.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { COMMAND_TABLE } from '../console/command-table.ts';
+import { parseConsoleLine } from '../console/grammar.ts';
+import { announcement, type Draft, type DraftStep } from './draft.ts';
+import { literalLine } from './literal-line.ts';
 
 export interface SavedMove {
   /** The canonical console line. */
@@ -21,56 +22,53 @@ interface Narration {
   steps: readonly { move: number; text: string }[];
 }
 
-const NO_NARRATION: Narration = {
-  title: 'My lesson',
-  about: 'The moves of a sandbox and their result.',
-  steps: [],
-};
+/** `reply` is that of a key command. */
+type DraftedMove = SavedMove & { reply?: readonly ConsoleLine[] | undefined };
 
-interface DraftStep {
-  say?: string;
-  do?: string[];
-  expect?: string[];
-}
-
-/** Returns the text of the file. Throws if there is no move, or if a lesson cannot contain one of the moves. */
+/** Without a narration, each fault has a step of its own. Throws if there is no move, or if a lesson cannot contain one. */
 export function draftSandboxLesson(
-  moves: readonly SavedMove[],
+  moves: readonly DraftedMove[],
   end: ClusterView,
   sandbox: SandboxKind,
-  narration: Narration = NO_NARRATION,
-): string {
+  narration?: Narration,
+): Draft {
   if (moves.length === 0) throw new Error('The sandbox has no moves to save. Make a move first.');
   const steps: DraftStep[] = [];
   let lines: string[] = [];
-  for (const [position, { line, ok }] of moves.entries()) {
-    if (line.includes('\n') || sampleText(line) !== line)
+  let replies: DraftStep['replies'] = {};
+  for (const [index, move] of moves.entries()) {
+    const line = move.line.includes('\n') ? null : literalLine(move.line);
+    if (line === null)
       throw new Error(
-        `Move ${position + 1} cannot be saved, because it contains a line break or a lesson variable such as $leader. Undo it, and write it differently.`,
+        `Move ${index + 1} cannot be saved, because it contains a line break or a lesson variable such as $leader. Undo it, and write it differently.`,
       );
     lines.push(line);
-    const say = narration.steps.flatMap(({ move, text }) => (move === position + 1 ? text : [])).join(' ');
-    if (ok && say === '' && position < moves.length - 1) continue;
-    steps.push({ ...(say !== '' && { say }), do: lines, ...(!ok && { expect: ['refused'] }) });
-    lines = [];
+    if (move.reply !== undefined) replies[lines.length] = move.reply;
+    const next = moves[index + 1];
+    const say = narration?.steps.flatMap((each) => (each.move === index + 1 ? each.text : [])).join(' ');
+    const endsStep = say === undefined ? isFault(line) || isFault(next?.line ?? '') : say !== '';
+    if (move.ok && !endsStep && next !== undefined) continue;
+    const text = say ?? announcement(lines, lines.find(isFault));
+    steps.push({
+      ...(text !== '' && { say: text }),
+      do: lines,
+      replies,
+      ...(!move.ok && { expect: ['refused'] }),
+    });
+    [lines, replies] = [[], {}];
   }
   const last = moves.at(-1)?.ok ? steps.pop() : undefined;
   steps.push({ ...last, expect: expectationsOf(end) });
-  const lesson = {
-    title: narration.title,
-    about: narration.about,
-    format: LESSON_FORMAT,
-    nodes: end.nodes.length - countAdded(moves),
-    sandbox,
-    steps,
-  };
-  const text = stringify(lesson, { lineWidth: 0 });
-  try {
-    parseLesson(text);
-  } catch (error) {
-    throw new Error(`The moves cannot be saved as a lesson: ${(error as Error).message}`);
-  }
-  return text;
+  const { title = 'My lesson', about = 'The moves of a sandbox and their result.' } = narration ?? {};
+  return { settings: { title, about, nodes: end.nodes.length - countAdded(moves), sandbox }, steps };
+}
+
+/** Returns whether the line acts on a node, a link or a disk, and not on keys, messages or rules. */
+function isFault(line: string): boolean {
+  const parsed = parseConsoleLine(line);
+  if (!parsed.ok || parsed.command === null) return false;
+  const { isClient, isStepping } = COMMAND_TABLE[parsed.command.type];
+  return !isClient && !isStepping;
 }
 
 /** The number of nodes that were added since the last reset. */

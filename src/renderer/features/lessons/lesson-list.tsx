@@ -1,4 +1,4 @@
-// The dialog that starts a lesson of the course or from a file.
+// The dialog that starts a lesson of the course or from a file, and the one that saves a draft.
 
 import { Download, Eraser, FolderOpen } from 'lucide-react';
 import { useState } from 'react';
@@ -9,11 +9,21 @@ import { Prose } from '../../components/prose.tsx';
 import { pickFile } from '../../store/files.ts';
 import { eraseProgress } from '../../store/lesson-progress.ts';
 import { useActions, useCluster, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
+import { DraftDialog } from './draft-dialog.tsx';
 import { Course } from './lesson-course.tsx';
 import { useEndLesson } from './use-end-lesson.ts';
 import { useLessons } from './use-lessons.ts';
 
 export function LessonList() {
+  return (
+    <>
+      <CourseDialog />
+      <DraftDialog />
+    </>
+  );
+}
+
+function CourseDialog() {
   const { ui } = usePanel();
   const open = useInterface((state) => state.overlay === 'lessons');
   const isPage = useMode().host === 'page';
@@ -54,7 +64,7 @@ function Lessons({ close }: { close: () => void }) {
   const erasure = {
     title: 'Erase your work?',
     description:
-      'This erases your answers, moves, hints and completed lessons here, and closes the open lesson. Links that you have copied still contain your work.',
+      'This erases your answers, moves, hints and completed lessons on this page, and closes the open lesson. Links that you have copied still contain your work.',
     confirm: 'Erase',
     onConfirm: (): void => {
       if (cluster.lesson !== null) void endLesson();

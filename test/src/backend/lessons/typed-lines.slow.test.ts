@@ -1,6 +1,7 @@
 // Drafts of lessons when typed commands and controls alternate, on production nodes in memory.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { ClusterClient } from '../../../../engine/client/cluster-client.ts';
 import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
 import { isUndisturbed } from '../../../../src/analysis/model/assessment.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
@@ -29,12 +30,15 @@ async function draft() {
   return {
     lines: steps.flatMap((step) => step.do),
     electing: steps.filter((step) => `${step.expect}`.includes('new leader')).map((step) => step.do.at(-1)),
-    omitted: [...text.matchAll(/^# - (.*)/gm)].map(([, action]) => action),
+    omitted: [...text.matchAll(/^# - (?!step \d)(.*)/gm)].map(([, action]) => action),
   };
 }
 
+let cluster: ReturnType<typeof persistentMemoryCluster>;
+
 beforeEach(async () => {
-  await watch(await persistentMemoryCluster().launch());
+  cluster = persistentMemoryCluster();
+  await watch(await cluster.launch());
   await healthy();
 });
 
@@ -75,6 +79,61 @@ it('names what it leaves out, and does not credit its effects to a line', async 
     electing: [],
     omitted: ['status', 'a custom disk fault', 'changes in the Keys tab'],
   });
+});
+
+it('creates the keys that the commands found, and names those whose values it copies', async () => {
+  await host.call('keys:write', { key: 'unused', value: null, revision: 0 });
+  const other = new ClusterClient(
+    { addresses: view.nodes.map(({ process }) => process.clientAddress) },
+    cluster.dial,
+  );
+  const values = { balance: '100', count: 7, 'doc:1': { cost: '$term' }, secret: 'hunter2', old: 'hunter3' };
+  for (const [key, value] of Object.entries(values)) await other.set(key, value);
+  await other.set('session', 'a', { ttlMs: 600_000 });
+  other.close();
+  const lines = [
+    'cas balance 100 90',
+    'incr count',
+    'scan doc:',
+    'del secret',
+    'set old new',
+    'get old count',
+    'ttl session',
+  ];
+  for (const line of lines) await run(line);
+  const text = await host.call('lesson:draft', undefined);
+  expect(text.match(/^#.*/gm)).toEqual([
+    expect.stringContaining('values that you did not type'),
+    '# - balance',
+    '# - count',
+    '# - doc:1',
+    expect.stringContaining('leaves out'),
+    '# - changes in the Keys tab',
+  ]);
+  expect(text).not.toMatch(/hunter|unused/);
+});
+
+it('waits where a TTL expired', async () => {
+  await run('set lock a --ttl 1s');
+  await expect.poll(() => run('ttl lock'), { timeout: 20_000, interval: 1200 }).toBe('(nil)');
+  await run('set lock b --only-if absent');
+  const text = await host.call('lesson:draft', undefined);
+  expect(text).toContain('$leader stores no lock within 6s');
+  expect(text).not.toMatch(/^#.*(--only-if|instead of \(nil\))/m);
+});
+
+it('lists each reply that a run of the draft does not repeat', async () => {
+  await run('set a 1');
+  const other = new ClusterClient(
+    { addresses: view.nodes.map(({ process }) => process.clientAddress) },
+    cluster.dial,
+  );
+  await other.set('a', '2').finally(() => other.close());
+  for (const line of ['cas a 2 3', 'get a']) await run(line);
+  expect((await host.call('lesson:draft', undefined)).match(/^# - .*/gm)).toEqual([
+    '# - step 2: "cas a 2 3" failed: Not applied: the current value is "1"',
+    '# - step 2: "get a" returned "1" instead of "3"',
+  ]);
 });
 
 it('repeats a write that waited for a quorum, and restarts the same victim', async () => {

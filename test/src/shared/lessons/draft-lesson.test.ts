@@ -3,14 +3,23 @@ import { expect, it } from 'vitest';
 import type { LinkFault } from '../../../../engine/protocol/control/faults.ts';
 import type { ProcessState } from '../../../../engine/protocol/control/process-view.ts';
 import { initialView, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
-import { draftLesson, type TypedLine } from '../../../../src/shared/lessons/draft-lesson.ts';
+import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
+import { draftText } from '../../../../src/shared/lessons/draft.ts';
+import { draftLesson as draftOf } from '../../../../src/shared/lessons/draft-lesson.ts';
 import type { Lesson } from '../../../../src/shared/lessons/lesson.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
+import type { TypedLine } from '../../../../src/shared/lessons/typed-line.ts';
 import { sampleProcess, sampleStatus } from '../../backend/sample-values.ts';
 
 const typed = (line: string, from: number, ok = true, pace = 1): TypedLine => ({
-  ...{ line, ok, from, to: from + 10, pace },
+  line,
+  command: parseConsoleLine(line).command,
+  ok,
+  from,
+  to: from + 10,
+  pace,
 });
+const draftLesson = (lines, options) => draftText(draftOf(lines, options));
 
 type States = Record<number, ProcessState>;
 
@@ -61,10 +70,13 @@ it('keeps what was done, and what came of it', () => {
   const { steps, nodes } = parseLesson(draftLesson(lines, { viewAt, now: 5100, canSetTimeouts: true }));
   expect(nodes).toBe(3);
   expect(steps.slice(1).map(({ do: done, expect: expected }) => [done, expected])).toEqual([
-    [['set colour blue', 'kill leader'], ['new leader within 5s']],
+    [['set colour blue'], []],
+    [['kill leader'], ['new leader within 5s']],
     [['at $dead get colour'], ['refused']],
     [['restart $dead'], []],
   ]);
+  // A reader stops only at a step with text.
+  expect(steps.filter(({ say }) => say === null)).toEqual([]);
 });
 
 it.each([
@@ -99,7 +111,8 @@ it('waits for the leader to step down before it addresses that node as a followe
   const lines = [typed('kill n2', 2000), typed('kill n3', 3000), typed('kill n1', 4000)];
   const text = draftLesson(lines, { viewAt: withoutMajority, now: 4100, canSetTimeouts: true });
   expect(parseLesson(text).steps.slice(1)).toMatchObject([
-    { do: ['kill follower', 'kill follower'], expect: ['no leader within 5s'] },
+    { do: ['kill follower'] },
+    { do: ['kill follower'], expect: ['no leader within 5s'] },
     { do: ['kill follower'] },
   ]);
 });
@@ -108,6 +121,19 @@ it('takes keys and values as they are', () => {
   const lines = [typed('set n1 $money', 1000), typed('at n1 get n1', 1100)];
   const { steps } = parseLesson(draftLesson(lines, { viewAt, now: 1200, canSetTimeouts: true }));
   expect(steps.at(-1)?.do).toEqual(['set n1 $money', 'at leader get n1']);
+});
+
+it.each([
+  'set price $term',
+  "set '$leader' 'a $dead1 b'",
+  'set k {"a":"$term"}',
+  'bulk-set {"a":{"b":"$term"}}',
+  'bulk-set a=$term $lost=2',
+  'txn if k = $term then set k $$former',
+])('keeps the variables in "%s" literal', (line) => {
+  const [written] = repeated([line, up]);
+  expect(written).not.toMatch(/\$[a-z]/);
+  expect(parseConsoleLine(written)).toEqual(parseConsoleLine(line));
 });
 
 it('calls a follower by its role', () => {

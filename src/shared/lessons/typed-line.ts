@@ -1,0 +1,29 @@
+// The record of a demonstration, from which a lesson is drafted.
+import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
+import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { ConsoleCommand } from '../console/command.ts';
+
+export interface TypedLine {
+  line: string;
+  command: ConsoleCommand;
+  /** False if the command failed. */
+  ok: boolean;
+  /** The Unix times in milliseconds of the command's start and of its reply. */
+  from: number;
+  to: number;
+  /** The cluster's slowdown factor at the reply. */
+  pace: number;
+  /** The reply to a key command, unless it is too long to keep. */
+  reply?: readonly ConsoleLine[] | undefined;
+  /** The keys on which the command depended, as they were before it. Keys that did not exist are missing. */
+  found?: readonly ReplyItem[] | undefined;
+}
+
+/** An action that the lesson does not repeat, such as an edit in the Keys tab. */
+export interface OmittedAction {
+  at: number;
+  /** The console line, or a description. */
+  text: string;
+  /** False for queries, and for writes and loads, which also occur while the lesson runs. */
+  canDisturb: boolean;
+}
