@@ -1,11 +1,12 @@
 // Reads what `quorumlab playground` has embedded in the page.
 import type { PlaygroundData } from '../../shared/playground-page.ts';
 
-let data: PlaygroundData | undefined;
+const parsed = new WeakMap<Element, PlaygroundData>();
 
 /** Returns undefined if this page is not a playground. */
 export function playgroundData(): PlaygroundData | undefined {
-  const json = data === undefined && document.querySelector('script#playground')?.textContent;
-  if (json) data = JSON.parse(json);
-  return data;
+  const script = document.querySelector('script#playground');
+  if (script === null) return undefined;
+  if (!parsed.has(script) && script.textContent) parsed.set(script, JSON.parse(script.textContent));
+  return parsed.get(script);
 }

@@ -29,7 +29,7 @@ it.each([
   ['rule one-vote = "N > 1"', 'Inputs: votedFor, candidateId.'],
   ['rule pre-vote = "true"', 'can only be turned on or off'],
   ['rule one-vote = votedFor == 0', 'in quotes'],
-  ['rule one-vote="votedFor == 0"', 'Put a space before it'],
+  ['rule one-vote="votedFor == 0"', 'Put spaces around ='],
 ])('rejects %s', (line, message) => {
   expect(parseConsoleLine(line)).toEqual({ ok: false, message: expect.stringContaining(message) });
 });
