@@ -41,9 +41,7 @@ test('a draft is run on a temporary cluster, and its notes are shown before it i
   await panel.button('Save console commands').click();
   const dialog = window.getByTestId('lesson-draft');
   await expect(dialog).toContainText('Running the draft');
-  await window.screenshot({ path: '/tmp/teach/draft1.png' });
   await expect(dialog.getByRole('button', { name: 'Save' })).toBeEnabled({ timeout: 150_000 });
-  await window.screenshot({ path: '/tmp/teach/draft2.png' });
   await expect(dialog.getByRole('listitem')).toHaveText(['balance', 'status', 'changes in the Keys tab']);
 });
 

@@ -185,10 +185,8 @@ test('a solution that an edit has broken is reported, and the goal is asked agai
   publish({ week: quiz('Week', goal('n2')) });
   await visit('lesson=week');
   await expect(column).toContainText('your earlier moves do not reach this goal');
-  await page.screenshot({ path: '/tmp/teach/broken.png' });
   await column.getByRole('button', { name: 'Skip for now' }).click();
   await expect(page.getByTestId('lesson-summary')).toContainText('Needs review');
-  await page.screenshot({ path: '/tmp/teach/summary.png' });
 });
 
 test('work that 0.10.12 stored is adopted, or offered if its lesson has changed', async ({ page }, info) => {
