@@ -22,6 +22,12 @@ const FORMATS = {
   },
 };
 
+/** Makes ws use its JavaScript code instead of its optional native packages. */
+const WITHOUT_NATIVE_WS = {
+  'process.env.WS_NO_BUFFER_UTIL': 'true',
+  'process.env.WS_NO_UTF_8_VALIDATE': 'true',
+};
+
 /**
  * Makes each bundle import those below it instead of containing a copy.
  * @param {string} extension
@@ -59,8 +65,8 @@ export async function bundleLibrary(outdir) {
       platform: 'node',
       target: 'node20.19',
       inject: ['engine/client/real-timers.ts'],
-      // The last two are optional native helpers of ws.
-      external: ['@playwright/test', 'bufferutil', 'utf-8-validate'],
+      external: ['@playwright/test'],
+      define: { ...format.define, ...WITHOUT_NATIVE_WS },
       plugins: [sharedBundles(extension)],
       logLevel: 'error',
     }),

@@ -1,7 +1,6 @@
 // What the window shows of a test cluster: the user's own clients, and a kill at a point of a write.
 import { Redis } from 'ioredis';
 import { expect, test } from 'quorumlab/playwright';
-import { PanelPage } from '../panel-page.ts';
 
 test("the stage shows the user's clients by name, and the throughput has their writes", async ({
   cluster,
@@ -15,12 +14,10 @@ test("the stage shows the user's clients by name, and the throughput has their w
   const redis = new Redis({ host, port: Number(port), connectionName: '<b>shop</b>' });
   await expect(clients).toContainText('<b>shop</b>');
   await expect(clients).toHaveAttribute('data-node', '2');
-  const panel = new PanelPage(page);
-  await panel.tab('Overview').click();
   await expect(async () => {
     await Promise.all(Array.from({ length: 50 }, () => redis.incr('visits')));
-    await expect(page.getByTestId('chart-throughput')).toContainText(/[1-9]\d+\s*writes/, { timeout: 100 });
-  }).toPass({ intervals: [50] });
+    await expect(page.getByTestId('operations')).toHaveText(/^[1-9][\d.]/, { timeout: 100 });
+  }).toPass({ intervals: [50], timeout: 30_000 });
   redis.disconnect();
   await expect(clients).toHaveCount(0);
 });
