@@ -111,6 +111,7 @@ const AREAS = {
   },
   'src/testing': {
     uses: ['src/backend', 'src/shared', ...APPLICATION],
+    types: ['engine/raft'],
     packages: ['@playwright/test'],
     node: true,
   },
@@ -143,7 +144,7 @@ const AREAS = {
 
 /** The parts of an area, lowest first. A part may import only parts in earlier groups. */
 const ORDERS = {
-  'engine/protocol': [['bytes', 'control'], ['operations'], ['peer', 'json-lines', 'redis']],
+  'engine/protocol': [['bytes'], ['control'], ['operations'], ['peer', 'json-lines', 'redis']],
   'engine/server': [['requests'], ['json-lines', 'redis']],
   'engine/replica': [['driver'], ['steps'], ['replica.ts'], ['runtime']],
   'src/analysis': [['model'], ['timeline'], ['reducer'], ['recording']],
@@ -266,7 +267,11 @@ module.exports = {
     forbid('only tests import tests', '^(engine|src|scripts)/', { path: '^test/' }),
     // The end-to-end tests import the built package by its name.
     forbid('every import resolves', '', { couldNotResolve: true, pathNot: '^quorumlab/' }),
-    forbid('every package is declared', '', { dependencyTypes: ['npm-no-pkg', 'npm-unknown'] }),
+    // dependency-cruiser also marks a declared package as npm-no-pkg if peerDependenciesMeta lists it.
+    forbid('every package is declared', '', {
+      dependencyTypes: ['npm-no-pkg', 'npm-unknown'],
+      dependencyTypesNot: ['npm-peer'],
+    }),
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
