@@ -74,6 +74,15 @@ export function resumeLesson(
   );
 }
 
+const builtInLessons = new Map<string, Lesson>();
+
+/** Parses each lesson only once, because every old record is compared with all of them. */
+function builtInLesson(name: string): Lesson {
+  const lesson = builtInLessons.get(name) ?? parseLesson(readFileSync(`lessons/${name}.lesson.yaml`, 'utf8'));
+  builtInLessons.set(name, lesson);
+  return lesson;
+}
+
 /** Returns the work with which a real-time lesson opens. It consists of answers, so the lesson need not run. */
 export async function openAnswers(
   name: string,
@@ -81,9 +90,7 @@ export async function openAnswers(
   kept: string[],
 ): Promise<LessonWork | undefined> {
   const others = async () =>
-    (await lessonNames('lessons'))
-      .filter((each) => each !== name)
-      .map((each) => parseLesson(readFileSync(`lessons/${each}.lesson.yaml`, 'utf8')));
+    (await lessonNames('lessons')).filter((each) => each !== name).map(builtInLesson);
   const [own] = (await openWork({ lesson, name, key: `#${name}` }, { kept }, others)).stored;
   return own && byStep(own, lesson);
 }
@@ -127,7 +134,7 @@ export async function storeWork(checkout: string): Promise<ExpectedStorage> {
 
 /** The work on a real-time lesson consists of its answers, so the lesson need not run. */
 function storeAnswers(release: Release, name: string, lesson: Lesson): void {
-  const record = new release.WorkRecord(lesson, []);
+  const record = new release.WorkRecord(lesson);
   for (const [index, { question }] of lesson.steps.entries()) {
     if (question) record.addAnswer(index + 1, question.answer);
   }

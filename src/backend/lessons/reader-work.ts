@@ -6,7 +6,7 @@ import type { CallResult } from '../../shared/contract.ts';
 import { describeLesson } from '../../shared/lessons/describe-lesson.ts';
 import { placeWork } from '../../shared/lessons/place-work.ts';
 import { fillText } from '../../shared/lessons/texts.ts';
-import { encodeWork, type StoredWork } from '../../shared/lessons/work-format.ts';
+import { encodeWork, idsOf, type StoredWork } from '../../shared/lessons/work-format.ts';
 import type { GoalChecker } from './goal-result.ts';
 import { gradeAnswers } from './grade-answers.ts';
 import { type OpenedWork, readRecords, recordsAt, type WorkOffer, type WorkOwner } from './open-work.ts';
@@ -19,6 +19,8 @@ export class ReaderWork {
   readonly #check: GoalChecker | undefined;
   /** A changed link gets a new ID too, so that it cannot merge into its author's work. */
   #id: number;
+  /** The IDs of all work that was merged into the record. */
+  readonly #mergedIds = new Set<number>();
   #isStored: boolean;
   #source: StoredWork['source'];
   #offers: readonly WorkOffer[];
@@ -32,8 +34,8 @@ export class ReaderWork {
     this.#isStored = stored.length > 0;
     this.#source = opened.source;
     this.#offers = opened.offers;
-    const earlier = [...stored, linked].flatMap((work) => work?.revisions ?? []);
-    this.record = new WorkRecord(owner.lesson, earlier);
+    this.record = new WorkRecord(owner.lesson);
+    this.#merge(linked === undefined ? stored : [...stored, linked]);
   }
 
   /** Replays the moves from other versions of the lesson. Call it before the lesson begins. */
@@ -58,7 +60,7 @@ export class ReaderWork {
     if (offer === undefined) throw new Error('The lesson does not offer this work.');
     this.#offers = [];
     if (!this.#opened.isFromLink) this.#source = offer?.source ?? null;
-    if (offer !== null && this.record.absorb(offer.work.revisions)) await this.verify();
+    if (offer !== null && this.#merge([offer.work])) await this.verify();
   }
 
   /** Merges what other tabs have stored. Resolves to whether that changed anything. */
@@ -70,7 +72,7 @@ export class ReaderWork {
     this.#isStored = true;
     if (this.#source === undefined && latest.source !== undefined)
       [this.#source, this.#offers] = [latest.source, []];
-    if (!this.record.absorb(stored.flatMap(({ revisions }) => revisions))) return false;
+    if (!this.#merge(stored)) return false;
     await this.verify();
     return true;
   }
@@ -89,11 +91,20 @@ export class ReaderWork {
     return { key: isWorthStoring ? key : null, work };
   }
 
+  /** Returns whether the record has changed. */
+  #merge(works: readonly StoredWork[]): boolean {
+    for (const id of works.flatMap(idsOf)) this.#mergedIds.add(id);
+    return this.record.absorb(works.flatMap(({ revisions }) => revisions));
+  }
+
   #stored(current: StoredWork['current']): StoredWork {
+    const id = this.#unchangedLink()?.id ?? this.#id;
+    const continues = [...this.#mergedIds].filter((each) => each !== id);
     return {
       version: describeLesson(this.#owner.lesson).version,
       lesson: this.#owner.name,
-      id: this.#unchangedLink()?.id ?? this.#id,
+      id,
+      continues: continues.length > 0 ? continues : undefined,
       current,
       revisions: [...this.record.revisions],
     };

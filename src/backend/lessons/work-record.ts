@@ -19,14 +19,12 @@ export class WorkRecord {
   readonly #revealed = new Set<number>();
   /** Whether an attempt reaches its goal in this version of the lesson, by `attemptKey`, if a replay has shown it. */
   readonly #verdicts = new Map<string, boolean>();
-  #revisions: readonly Revision[];
+  #revisions: readonly Revision[] = [];
   #placed: PlacedWork;
 
-  /** Throws if an answer in `earlier` is not one of its question's options. */
-  constructor(lesson: Lesson, earlier: readonly Revision[]) {
+  constructor(lesson: Lesson) {
     this.#lesson = lesson;
-    this.#revisions = mergeWork(earlier);
-    this.#placed = placeWork(this.#revisions, lesson);
+    this.#placed = placeWork([], lesson);
   }
 
   get revisions(): readonly Revision[] {
@@ -44,7 +42,7 @@ export class WorkRecord {
     );
   }
 
-  /** Merges work from elsewhere, and returns whether that changed anything. */
+  /** Merges work from elsewhere, and returns whether that changed anything. Throws if an answer is not an option. */
   absorb(revisions: readonly Revision[]): boolean {
     const merged = mergeWork([...this.#revisions, ...revisions]);
     if (sameJson(merged, this.#revisions)) return false;

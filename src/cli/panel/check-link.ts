@@ -12,12 +12,12 @@ import {
   SOLUTION_TEXT,
 } from '../../analysis/model/work-summary.ts';
 import { gradeAnswers } from '../../backend/lessons/grade-answers.ts';
-import { UNDATED_MAX } from '../../shared/legacy/task-work.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { lessonNameOf } from '../../shared/lessons/lesson-name.ts';
 import { type PlacedWork, placeWork } from '../../shared/lessons/place-work.ts';
 import { type LinkedWork, readWork } from '../../shared/lessons/read-work.ts';
 import { fillText } from '../../shared/lessons/texts.ts';
+import { idsOf } from '../../shared/lessons/work-format.ts';
 import { parseFragment } from '../../shared/link-format.ts';
 import { type ListedLink, listLinks } from '../../shared/link-list.ts';
 import { DAMAGED } from '../../shared/link-repair.ts';
@@ -37,8 +37,8 @@ interface Entry extends ListedLink {
   /** The position in the list, from 1. */
   number: number;
   submission: Submission | UsageError;
-  /** See `tracesOf`. */
-  traces: ReadonlySet<string>;
+  /** The IDs of the work and of the work that it continues. */
+  ids: readonly number[];
 }
 
 /** Reports each link in `texts`, and sets the highest of their exit codes. */
@@ -51,15 +51,13 @@ export async function checkLinks(
   const entries = texts.flatMap(listLinks).map((link, index): Entry => {
     const submission = submissionIn(link.text, name, lesson);
     const work = submission instanceof UsageError ? null : submission.work;
-    return { ...link, number: index + 1, submission, traces: tracesOf(work) };
+    return { ...link, number: index + 1, submission, ids: work === null ? [] : idsOf(work) };
   });
   const isList = entries.length > 1;
   const exitCodes: number[] = [];
   for (const entry of entries) {
-    const { number, key, label, submission, traces } = entry;
-    const copies = entries.filter(
-      (other) => other !== entry && [...traces].some((each) => other.traces.has(each)),
-    );
+    const { number, key, label, submission, ids } = entry;
+    const copies = entries.filter((other) => other !== entry && ids.some((id) => other.ids.includes(id)));
     const heading = {
       ...(isList && { number, link: key }),
       ...(label !== '' && { label }),
@@ -83,19 +81,6 @@ export async function checkLinks(
 
 function nameOf({ number, label }: Entry): string {
   return label === '' ? `link ${number}` : `link ${number} (${printable(label)})`;
-}
-
-/** Returns what a copy of the work shares with it, also after a change: its ID, and the time of each answer and attempt. */
-function tracesOf(work: LinkedWork | null): Set<string> {
-  if (work === null) return new Set();
-  const actions = work.revisions
-    .flatMap(({ tasks }) => tasks)
-    .flatMap(({ name, work: done }) =>
-      [done?.answer ?? [], done?.attempts ?? []]
-        .flat()
-        .flatMap(({ at }) => (at > UNDATED_MAX ? `${name} ${at}` : [])),
-    );
-  return new Set([String(work.id), ...actions]);
 }
 
 /** Prints the result of one link, as JSON if it has `jsonFields`, and returns its exit code. */

@@ -20,8 +20,6 @@ export const oldGoal = z.object({
 const BEFORE = 0;
 const UNDATED = 1;
 const AFTER = 2;
-/** The latest time that does not come from a clock. */
-export const UNDATED_MAX = AFTER;
 
 export function upgradeAnswer(
   { choice, wasSkipped, chosenAt }: z.infer<typeof oldAnswer>,

@@ -71,7 +71,12 @@ export const workFields = {
   /** In work that a window keeps, the record or link that it continues. Null if the reader has declined earlier work. */
   source: z.string().nullable().optional(),
 };
-const storedWork = z.object({ ...workFields, revisions: z.array(revision) });
+const storedWork = z.object({
+  ...workFields,
+  /** The IDs of the other work that was merged into this, such as a link that the reader has changed. */
+  continues: z.array(z.int()).optional(),
+  revisions: z.array(revision),
+});
 
 export type StoredAnswer = z.infer<typeof answer>;
 export type StoredAttempt = z.infer<typeof attempt>;
@@ -79,6 +84,11 @@ export type TaskWork = z.infer<typeof taskWork>;
 export type StoredTask = z.infer<typeof storedTask>;
 export type Revision = z.infer<typeof revision>;
 export type StoredWork = z.infer<typeof storedWork>;
+
+/** Returns the IDs of the work and of the work that it continues. */
+export function idsOf({ id, continues = [] }: StoredWork): number[] {
+  return [id, ...continues];
+}
 
 export function encodeWork({ version, ...rest }: StoredWork): string {
   const json = JSON.stringify({ version, ...rest }, (key, value: unknown) =>

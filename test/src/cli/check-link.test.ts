@@ -21,7 +21,7 @@ writeFileSync(file, QUIZ);
 /** Returns the link of a student who saw `options`. */
 function link(choice: number, options = ['Leader', 'Follower'], current = [], name = 'quiz'): string {
   const lesson = parseLesson(QUIZ.replace('Leader, Follower', options.join()));
-  const work = { ...workOn(lesson, { 1: choice }, {}, 1000 * choice), lesson: name, id: choice, current };
+  const work = { ...workOn(lesson, { 1: choice }), lesson: name, id: choice, current };
   return `page.html#lesson=${name}&work=${encodeWork(work)}`;
 }
 
@@ -59,7 +59,7 @@ test.each([
 });
 
 test('a class list has a label for each link, and names the links with the same work', async () => {
-  const changed = `#lesson=quiz&work=${encodeWork({ ...workOn(parseLesson(QUIZ), { 1: 1 }), id: 7 })}`;
+  const changed = `#lesson=quiz&work=${encodeWork({ ...workOn(parseLesson(QUIZ), { 1: 1 }), id: 7, continues: [1] })}`;
   const list = `Ann,${right}\nBob\x1b[2J,${wrong}\nEve,${right}\nMallory,${changed}`;
   const results = (await grade([list], '--json')).stdout
     .trim()

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { createMemoryBackend } from '../../../../src/backend/memory-backend.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
+import { decodeWork } from '../../../../src/shared/lessons/work-format.ts';
 import { parseFragment } from '../../../../src/shared/link-format.ts';
 import { fixturePath } from '../../../compatibility/fixture-files.ts';
 
@@ -79,6 +80,7 @@ test("a changed link stays beside the reader's work, and does not merge into its
   const [work] = [await author.answer(1), await reader.answer(2)];
   expect(await reader.open('week', { work })).toMatchObject({ isFromLink: true, answering: { recorded: 1 } });
   const changed = await reader.answer(3);
+  expect(decodeWork(changed).continues).toEqual([decodeWork(work).id]);
   expect(await reader.reload('week')).toMatchObject({
     isFromLink: true,
     lines: [{ chosen: 3 }],
