@@ -15,6 +15,7 @@ const READ = { consistency: 'stale', deadlineMs: 250, valueBytesMax: 1000 } as c
 
 export interface KeySource {
   view: () => ClusterView;
+  /** Creates a client, which the caller must close. */
   clientAt: (nodeId: NodeId) => Client;
 }
 
@@ -38,7 +39,9 @@ export function findKeys(
     const page = client.scanPage({ ...READ, prefix, match, start, end, limit: Math.min(limit, KEYS_MAX) });
     reads.push(page.then(({ items }) => items.filter(({ key }) => !String(key).startsWith(APP_PREFIX))));
   }
-  return Promise.all(reads.map((read) => read.catch(() => []))).then((found) => found.flat());
+  return Promise.all(reads.map((read) => read.catch(() => [])))
+    .then((found) => found.flat())
+    .finally(() => client.close());
 }
 
 /** Prefers the leader, because the view can be older than the last write. */

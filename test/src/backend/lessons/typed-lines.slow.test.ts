@@ -113,6 +113,17 @@ it('creates the keys that the commands found, and names those whose values it co
   expect(text).not.toMatch(/hunter|unused/);
 });
 
+it('closes the connections on which it has read the keys', async () => {
+  const connections = () => view.nodes.reduce((sum, { status }) => sum + status.clients.connections, 0);
+  const before = connections();
+  for (let count = 0; count < 20; count++) await run('incr count');
+  const doneAt = view.at;
+  await waitUntil('every node has reported again', () =>
+    view.nodes.every(({ status }) => status.at > doneAt),
+  );
+  expect(connections()).toBeLessThan(before + 10);
+});
+
 it('waits where a TTL expired', async () => {
   await run('set lock a --ttl 1s');
   await expect.poll(() => run('ttl lock'), { timeout: 20_000, interval: 1200 }).toBe('(nil)');
