@@ -12,6 +12,7 @@ import { InputDialog, WarningDialog } from './features/workspace/action-dialogs.
 import { Connecting, Opening } from './features/workspace/connection-states.tsx';
 import { useDeferredLoading } from './features/workspace/deferred.tsx';
 import { useFramedForms } from './features/workspace/use-framed-forms.ts';
+import { useFullScreen } from './features/workspace/use-full-screen.ts';
 import { Workspace } from './features/workspace/workspace.tsx';
 import { closeInspector } from './store/interface-store.ts';
 import { useCluster, useInterface, usePanel, useTape } from './store/panel-context.tsx';
@@ -28,6 +29,7 @@ export function App() {
   const isOpening = useTape(({ hasLive, recording }) => !hasLive && recording === null);
   useShortcuts();
   useFramedForms();
+  useFullScreen();
   useDeferredLoading();
   const { cluster, ui, tape, actions } = usePanel();
   useEffect(() => followWatches(cluster, ui), [cluster, ui]);

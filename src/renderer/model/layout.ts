@@ -11,9 +11,11 @@ export interface Selection {
   hasWhatIf: boolean;
   /** Also true for the recording of a sandbox. */
   isSandbox: boolean;
+  /** Set in Present. `charts`: a chart fills the window. `board`: the nodes or a drawing do. */
+  presented?: 'all' | 'charts' | 'board' | undefined;
 }
 
-/** The panels of the right column. A lesson is shown below both. */
+/** The panels of the right column. Outside Present, a lesson is shown below both. */
 interface Layout {
   upper: 'steps' | 'findings' | 'charts' | null;
   lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'whatIf' | 'events' | null;
@@ -22,10 +24,17 @@ interface Layout {
 export function layoutOf(mode: Mode, selection: Selection): Layout {
   const { inspected } = selection;
   const resting = restingLayout(mode, selection);
-  if (inspected === null) return resting;
+  if (inspected === null) return presentedLayout(resting, selection);
   // An explanation is long, so it replaces any upper panel except the charts.
   if (inspected === 'why' && resting.upper !== 'charts') return { upper: null, lower: 'inspector' };
   return { upper: resting.upper, lower: inspected === 'details' ? 'details' : 'inspector' };
+}
+
+/** Present gives the charts the room of the event log. */
+function presentedLayout(resting: Layout, { presented }: Selection): Layout {
+  if (presented === 'board') return { upper: null, lower: null };
+  const hasOnlyCharts = presented === 'charts' || (presented === 'all' && resting.upper === 'charts');
+  return hasOnlyCharts ? { upper: 'charts', lower: null } : resting;
 }
 
 function restingLayout({ time }: Mode, selection: Selection): Layout {

@@ -17,6 +17,10 @@ export const VIEWS = [
   'members',
   'metrics',
   'write',
+  'nodes',
+  'election',
+  'throughput',
+  'lag',
 ] as const;
 
 /** The value of `format` in a new lesson. */

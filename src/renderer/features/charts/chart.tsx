@@ -1,27 +1,30 @@
 // One chart: its title, its current values and its plot.
 import type { ReactNode } from 'react';
+import { Figure } from '../../components/figure.tsx';
+import type { FigureId } from '../../store/interface-store.ts';
 import { Plot, type PlotProps } from './plot.tsx';
 
 interface ChartProps extends PlotProps {
   title: string;
   unit: string;
   testId?: string;
+  figureId?: FigureId;
   /** The current values, shown at the right of the title. */
   children: ReactNode;
   /** The text to show instead of the plot when this metric has no values. */
   empty?: string | null;
 }
 
-export function Chart({ title, unit, testId, children, empty, ...plot }: ChartProps) {
+export function Chart({ title, unit, testId, figureId, children, empty, ...plot }: ChartProps) {
   const emptyText = plot.data.empty ?? empty;
   return (
-    <figure className="chart" aria-label={title} data-testid={testId}>
+    <Figure name={title} figureId={figureId} className="chart" data-testid={testId}>
       <figcaption>
         <span className="chart-title">{title}</span>
         <span className="truncate text-small text-faint">{unit}</span>
         <span className="chart-values">{children}</span>
       </figcaption>
       {emptyText ? <p className="chart-empty">{emptyText}</p> : <Plot {...plot} />}
-    </figure>
+    </Figure>
   );
 }

@@ -1,5 +1,5 @@
 // Places the names of a chart's lines next to the lines.
-import type { Series } from './series.ts';
+import { DOWN_COLOUR, type Series } from './series.ts';
 
 export interface Line extends Series {
   /** In pixels. A null `y` interrupts the line. */
@@ -33,7 +33,7 @@ export function endLabels(lines: readonly Line[], right: number): LineLabel[] {
   for (const { line, y } of ends.sort((a, b) => b.y - a.y)) {
     const group = groups.find(
       (other) =>
-        ends.length > SEPARATE_LABELS_MAX && other.line.colour === line.colour && other.y - y < HEIGHT_PX,
+        ends.length > SEPARATE_LABELS_MAX && isDown(other.line) === isDown(line) && other.y - y < HEIGHT_PX,
     );
     if (group === undefined) groups.push({ line, y, names: [line.name] });
     else group.names.push(line.name);
@@ -46,13 +46,17 @@ export function endLabels(lines: readonly Line[], right: number): LineLabel[] {
     const text = names.length > 1 && joined.length > CHARACTERS_MAX ? `${names.length} nodes` : joined;
     return {
       text,
-      colour: line.colour,
+      colour: names.length === 1 || isDown(line) ? line.colour : 'var(--dim)',
       x: right + 4,
       y: below,
       anchor: 'start',
       dash: names.length === 1 && line.isNode ? line.dash : undefined,
     };
   });
+}
+
+function isDown({ colour }: Line): boolean {
+  return colour === DOWN_COLOUR;
 }
 
 /** Labels the past peaks of nodes, which the label at the end of the line does not identify. Higher peaks win. */

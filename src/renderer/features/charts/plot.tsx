@@ -6,7 +6,7 @@ import { PointerLine } from '../../components/pointer-line.tsx';
 import { useSize } from '../../components/use-size.ts';
 import { clockSeconds, clockTime, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { usePanel } from '../../store/panel-context.tsx';
-import { timeLabels, valueTicks } from './axes.ts';
+import { labelledTicks, timeLabels, valueAxis } from './axes.ts';
 import { type ChartRow, withWriteGaps } from './chart-data.ts';
 import {
   type ChartMarker,
@@ -26,6 +26,8 @@ export interface PlotProps {
   axisFormat: (value: number) => string;
   /** The axis reaches at least this value, so that noise stays flat. */
   axisMin: number;
+  /** Whether the values span orders of magnitude. See `valueAxis`. */
+  hasWideRange?: boolean;
   /** Charts that are shown together label their markers once. */
   hasMarkerLabels?: boolean;
 }
@@ -50,7 +52,7 @@ const GAP_WIDTH_MIN_PX = 5;
 const NEAR_SHARE = 0.02;
 
 export function Plot(props: PlotProps) {
-  const { data, series, axisFormat, axisMin, hasMarkerLabels = false } = props;
+  const { data, series, axisFormat, axisMin, hasWideRange = false, hasMarkerLabels = false } = props;
   const { from, to, markers, gaps } = data;
   const { tape } = usePanel();
   const { ref, size } = useSize<HTMLDivElement>();
@@ -59,7 +61,7 @@ export function Plot(props: PlotProps) {
   const hasWrites = series.some(({ key }) => key === 'writes');
   const rows = hasWrites ? withWriteGaps(data.rows, gaps, data.timing) : data.rows;
   const highest = Math.max(axisMin, ...series.flatMap(({ key }) => rows.map((row) => row[key] ?? 0)));
-  const ticks = valueTicks(highest);
+  const { ticks, shareOf } = valueAxis(highest, hasWideRange);
   const left = Math.max(32, ...ticks.map((tick) => axisFormat(tick).length * 6.5 + 6));
   const right = width - LINE_LABELS_PX;
   const labelRows = hasMarkerLabels ? (height < TWO_ROWS_MIN_PX ? 1 : 2) : 0;
@@ -67,7 +69,7 @@ export function Plot(props: PlotProps) {
   const hasTimeAxis = height - top >= TIME_AXIS_MIN_PX;
   const bottom = height - (hasTimeAxis ? BOTTOM_PX : 6);
   const xOf = (at: number): number => left + ((at - from) / (to - from)) * (right - left);
-  const yOf = (value: number): number => bottom - (value / (ticks.at(-1) ?? highest)) * (bottom - top);
+  const yOf = (value: number): number => bottom - shareOf(value) * (bottom - top);
   const lines = series.map((line) => ({
     ...line,
     points: rows.flatMap((row, index) => {
@@ -111,13 +113,11 @@ export function Plot(props: PlotProps) {
             stroke="var(--line)"
           />
           <g fill="var(--faint)">
-            {ticks.map((tick, index) =>
-              index === 1 && bottom - top < 36 ? null : (
+            {labelledTicks(ticks, yOf).map((tick) => (
                 <text key={tick} x={left - 6} y={yOf(tick) + 4} textAnchor="end">
                   {axisFormat(tick)}
                 </text>
-              ),
-            )}
+            ))}
             {hasTimeAxis ? <TimeAxis data={data} xOf={xOf} y={height - 2} /> : null}
           </g>
           {/* A nested viewport clips the lines at the left edge. */}
@@ -194,7 +194,7 @@ function Curves({ lines, bottom }: { lines: readonly Line[]; bottom: number }) {
         points={points}
         fill="none"
         stroke={colour}
-        strokeWidth={1.75}
+        className="chart-line"
         strokeLinejoin="round"
         strokeDasharray={dash ?? '0'}
       />

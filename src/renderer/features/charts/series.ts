@@ -27,15 +27,15 @@ export const LATENCY: readonly Series[] = [
   { key: 'p99', name: 'p99', colour: 'var(--text)', dash: '5 2' },
 ];
 
+export const DOWN_COLOUR = 'var(--dead)';
 const NODE_DASHES = ['0', '6 3', '2 2', '8 2 2 2', '12 3', '2 5', '6 2 2 2 2 2'];
 
 /** Returns one line for each node that has a value in `rows`. */
 export function nodeSeries({ rows, down }: ChartData, metric: NodeSeries): Series[] {
-  const colour = metric === 'lag' ? 'var(--follower)' : 'var(--dim)';
   return nodesOfSeries(rows, metric).map((nodeId) => ({
     key: `${metric}${nodeId}`,
     name: briefName(nodeId),
-    colour: down.includes(nodeId) ? 'var(--dead)' : colour,
+    colour: down.includes(nodeId) ? DOWN_COLOUR : `var(--series-${((nodeId - 1) % NODE_DASHES.length) + 1})`,
     isNode: true,
     dash: NODE_DASHES[(nodeId - 1) % NODE_DASHES.length] ?? '0',
   }));

@@ -3,6 +3,7 @@
 import { memo } from 'react';
 import { assess } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, paceOf } from '../../../analysis/model/cluster-view.ts';
+import { useEnlarged } from '../../components/use-presentation.ts';
 import { fittingName } from '../../model/text/appearance.ts';
 import { axisCount, count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { useIsSimulated, useView } from '../../store/panel-context.tsx';
@@ -24,10 +25,11 @@ const READS_SHARE_MIN = 0.5;
 
 export const SideCharts = memo(function SideCharts() {
   const data = useChartData(useView(paceOf) === undefined ? SPAN_MS : SLOW_SPAN_MS, { keepsIncident: true });
+  const enlarged = useEnlarged();
   return (
     <div className="side-charts">
-      <ThroughputChart data={data} />
-      <LagChart data={data} />
+      {enlarged === 'lag' ? null : <ThroughputChart data={data} />}
+      {enlarged === 'throughput' ? null : <LagChart data={data} hasMarkerLabels={enlarged === 'lag'} />}
     </div>
   );
 });
@@ -46,6 +48,7 @@ function ThroughputChart({ data }: { data: ChartData }) {
       title={isSimulated ? 'Simulated throughput' : 'Throughput'}
       unit="ops/s"
       testId="chart-throughput"
+figureId="throughput"
       data={data}
       series={series}
       format={shortCount}
@@ -78,7 +81,7 @@ function rateWithoutSample({ samples, at }: ClusterView): string | null {
   return at - sample.at > STALE_MS ? '0' : null;
 }
 
-function LagChart({ data }: { data: ChartData }) {
+function LagChart({ data, hasMarkerLabels }: { data: ChartData; hasMarkerLabels: boolean }) {
   const series = nodeSeries(data, 'lag');
   const reason = useView(noLagReason);
   return (
@@ -86,11 +89,14 @@ function LagChart({ data }: { data: ChartData }) {
       title="Replication lag"
       unit="entries"
       testId="chart-lag"
+figureId="lag"
       data={data}
       series={series}
       format={count}
       axisFormat={axisCount}
       axisMin={2 * NORMAL_LAG_ENTRIES}
+      hasWideRange
+      hasMarkerLabels={hasMarkerLabels}
       empty={series.length === 0 ? reason : null}
     >
       <WorstLag data={data} />

@@ -3,11 +3,14 @@ import { useEffect } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { LessonView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
-import { closeInspector, DEFAULT_TAB, type InterfaceStore } from '../../store/interface-store.ts';
+import { closeInspector, DEFAULT_TAB, type FigureId, type InterfaceStore } from '../../store/interface-store.ts';
 import { usePanel, useView } from '../../store/panel-context.tsx';
 
 /** Outlives the panel, which is mounted again when Present mode changes, so that a closed view stays closed. */
 const lastShownAt = new WeakMap<InterfaceStore, number>();
+
+/** The views that fill the window in Present. */
+const ENLARGED: Partial<Record<string, FigureId>> = { nodes: 'nodes', election: 'drawing', throughput: 'throughput', lag: 'lag' };
 
 export function useStepView({ show, lines }: LessonView): void {
   const { ui } = usePanel();
@@ -28,9 +31,10 @@ export function useStepView({ show, lines }: LessonView): void {
   }, [index, term, ui]);
 }
 
-/** `stage`, `log`, `write` and `metrics` all show the Overview. `members` adds the detail of `memberId`. */
+/** A view that is neither a node nor a tab shows the Overview. `members` adds the detail of `memberId`. */
 function openView(ui: InterfaceStore, name: string, memberId: NodeId | null): void {
   closeInspector(ui);
+  ui.setState({ enlarged: ENLARGED[name] ?? null });
   if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });
   else if (name === 'disk')
     ui.setState({ tab: name, diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });

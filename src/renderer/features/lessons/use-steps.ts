@@ -27,6 +27,8 @@ export interface Steps {
   canGoBack: boolean;
   back: () => void;
   next: () => void;
+  /** Like `next`, but also passes an unanswered question, an unsolved challenge and a stalled step. */
+  pass: () => void;
   /** Submits the selected options, and returns to the summary. */
   toSummary: () => Promise<void>;
   answer: (choice: number) => void;
@@ -69,6 +71,13 @@ export function useSteps(lesson: LessonView): Steps {
       if (stop.ownMoves > 0) void actions.returnToLesson();
       else if (canSubmit) void actions.nextInLesson(selected);
       else if (!isPlaying && steps.canContinue) void actions.nextInLesson();
+    },
+    pass: () => {
+      const { prompt, ownMoves } = stop;
+      if (isPast || isPlaying || ownMoves > 0 || steps.canContinue) steps.next();
+      else if (lesson.stall !== undefined) void actions.resolveLessonStall('skip');
+      else if (canAnswer) void actions.nextInLesson('skip');
+      else if (!isRunning && prompt.kind === 'challenge') void actions.playSolution();
     },
     toSummary: async () => {
       if (!canSubmit || (await actions.nextInLesson(selected))) await actions.returnToSummary();
@@ -126,8 +135,8 @@ function useReplay(lesson: LessonView, isPast: boolean) {
   };
 }
 
-/** The arrow keys move between stops. In Present mode, 1 to 9 choose an answer. */
-function useKeys({ stop: { prompt }, canAnswer, back, next, answer }: Steps): void {
+/** The arrow keys move between stops. In Present, they pass every stop, and 1 to 9 choose an answer. */
+function useKeys({ stop: { prompt }, canAnswer, back, next, pass, answer }: Steps): void {
   const isPresenting = useInterface((state) => state.isPresenting);
   const optionCount = isPresenting && canAnswer && prompt.kind === 'question' ? prompt.options.length : 0;
   const motionEndedAt = useRef(Number.NEGATIVE_INFINITY);
@@ -146,13 +155,21 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, answer }: Steps): vo
       event.altKey ||
       event.ctrlKey ||
       event.metaKey ||
-      isTaken(passesPrompt(event) ? null : event.target);
+      isTaken(passesPrompt(event, isPresenting) ? null : event.target);
+    const forward = isPresenting ? pass : next;
+    const moves: Record<string, () => void> = { ArrowRight: forward, PageDown: forward, ArrowLeft: back, PageUp: back };
     const onArrow = (event: KeyboardEvent) => {
       if (event.defaultPrevented || isIgnored(event) || isElsewhere(event.target)) return;
-      if (event.key === 'ArrowRight' || event.key === 'PageDown') next();
-      else if (event.key === 'ArrowLeft' || event.key === 'PageUp') back();
-      else return;
+      if (!Object.hasOwn(moves, event.key)) return;
       event.preventDefault();
+      moves[event.key]?.();
+    };
+    // A clicker must work wherever the focus is, so its keys reach no other part of the window.
+    const onClicker = (event: KeyboardEvent) => {
+      if (!isPresenting || !event.key.startsWith('Page') || isIgnored(event)) return;
+      event.preventDefault();
+      if (isPrompt(event.target)) event.target.blur();
+      moves[event.key]?.();
     };
     const onDigit = (event: KeyboardEvent) => {
       const choice = Number(event.key);
@@ -163,17 +180,23 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, answer }: Steps): vo
     document.addEventListener('keydown', onArrow);
     // Before the window's own handler, which gives all text to the console.
     document.addEventListener('keydown', onDigit, { capture: true });
+    document.addEventListener('keydown', onClicker, { capture: true });
     return () => {
+      document.removeEventListener('keydown', onClicker, { capture: true });
       document.removeEventListener('keydown', onArrow);
       document.removeEventListener('keydown', onDigit, { capture: true });
     };
   });
 }
 
-/** The prompt keeps the focus after a command. While it is empty, it reserves only the arrow keys. */
-function passesPrompt({ target, key }: KeyboardEvent): boolean {
-  const isPrompt = target instanceof HTMLInputElement && target.id === CONSOLE_INPUT_ID;
-  return isPrompt && target.value === '' && !key.startsWith('Arrow');
+/** The prompt keeps the focus after a command. While it is empty, it reserves only the arrow keys. It never takes those of a clicker. */
+function passesPrompt({ target, key }: KeyboardEvent, isPresenting: boolean): boolean {
+  if (!isPrompt(target)) return false;
+  return (isPresenting && key.startsWith('Page')) || (target.value === '' && !key.startsWith('Arrow'));
+}
+
+function isPrompt(target: EventTarget | null): target is HTMLInputElement {
+  return target instanceof HTMLInputElement && target.id === CONSOLE_INPUT_ID;
 }
 
 /** Whether the target is in another part of the window that uses the arrow keys. */

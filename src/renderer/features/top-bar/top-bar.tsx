@@ -43,7 +43,7 @@ export function TopBar() {
   return (
     <header
       translate="no"
-      className={`top-bar flex ${isPresenting ? 'min-h-10' : isFull ? 'min-h-12' : ''} shrink-0 flex-wrap items-center gap-x-4 narrow:gap-x-3 border-b border-line bg-surface px-3`}
+      className={`top-bar flex ${isPresenting ? 'min-h-9' : isFull ? 'min-h-12' : ''} shrink-0 flex-wrap items-center gap-x-4 narrow:gap-x-3 border-b border-line bg-surface px-3`}
     >
       <div className="flex min-w-0 has-[>[data-level]]:min-w-min flex-1 items-center gap-4 narrow:gap-3">
         <Mark />

@@ -8,6 +8,9 @@ import { copyText, inlineText, keyWords } from '../../model/text/keys.ts';
 import { openTab } from '../../store/interface-store.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 
+/** In Present, a longer value takes the room of its key on the smallest card. */
+const SHORT_CHARACTERS_MAX = 12;
+
 export function KeyFigure({ process, written }: { process: ProcessView; written: ComparedCopies }) {
   const { ui } = usePanel();
   const { nodeId } = process;
@@ -15,12 +18,13 @@ export function KeyFigure({ process, written }: { process: ProcessView; written:
   const name = inlineText(keyWords(written.key));
   const value = copy && (copy.record === null ? 'no value' : copyText(copy.record));
   const description = `${name} on ${nodeName(nodeId)}: ${value ?? 'cannot be read'}${copy?.isStale ? ' (stale)' : ''}`;
+  const characters = `${value ?? UNKNOWN}${copy?.isStale ? ' stale' : ''}`.length;
   const open = (): void => {
     ui.setState({ selectedKey: written.key, isWritingNewKey: false });
     openTab(ui, 'keys');
   };
   return (
-    <div className="node-key" data-stale={copy?.isStale === true} title={description}>
+    <div className="node-key" data-stale={copy?.isStale === true} data-long={characters > SHORT_CHARACTERS_MAX} style={{ ['--characters' as string]: characters }} title={description}>
       <dt>{name}</dt>
       <dd>
         <button

@@ -4,6 +4,7 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import { partitionSides } from '../../../analysis/model/partition.ts';
 import { deferred } from '../../components/deferred.tsx';
 import { useHiddenParts, useOpenLesson } from '../../components/use-open-lesson.ts';
+import { useIsPresented } from '../../components/use-presentation.ts';
 import { useSize } from '../../components/use-size.ts';
 import { useStable } from '../../components/use-stable.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
@@ -52,11 +53,13 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const sides = useStable(isThirdParty ? withIsolatedTogether(allSides) : allSides);
   const isStepping = step !== undefined;
   const lesson = useOpenLesson();
-  const written = useKeyCopies(null, cluster === 'own' && time === 'running' && lesson === null);
+  const isPresented = useIsPresented();
+  const written = useKeyCopies(null, cluster === 'own' && time === 'running' && (lesson === null || isPresented));
   const isInChallenge = useIsInChallenge();
-  const isQuiet = isStepping && lesson !== null && !isInChallenge;
+  const isQuiet = isPresented || (isStepping && lesson !== null && !isInChallenge);
   // A quiet card shows its values in place of its buttons.
-  const kind = !isStepping ? 'live' : step.logs === undefined || isQuiet ? 'step' : 'state';
+  const liveKind = isPresented ? 'presented' : 'live';
+  const kind = !isStepping ? liveKind : step.logs === undefined || isQuiet ? 'step' : 'state';
   const requests = step?.requests ?? lessonRequests(lesson);
   const hasClient = requests !== undefined;
   const { layout, client } = useMemo(
@@ -82,7 +85,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
       .map(({ path }) => ({ ...pointAt(path, 0.5), ...FAULT_LABEL })),
   );
   const reserved = useMemo(() => (client ? [...faultLabels, client] : faultLabels), [faultLabels, client]);
-  const stepClient = requests && <StepClient requests={requests} layout={layout} box={client} kind={kind} />;
+  const stepClient = requests && <StepClient requests={requests} layout={layout} box={client} kind={isStepping ? kind : 'live'} />;
   const hasHeadline = hasHead && !isPast && isStepping && step.holds === undefined;
   const walledPeers = (id: NodeId) =>
     (isThirdParty && layout.columns.length === 0 ? [] : allSides).filter((side) => !side.includes(id)).flat();
@@ -104,7 +107,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
         </div>
       ) : null}
       {step && !hasHeadline ? <ViolationStrip violations={step.violations} /> : null}
-      <div ref={ref} className="topology-stage">
+      <div ref={ref} className="topology-stage" data-cards={kind}>
         <PartitionWalls
           view={view}
           sides={sides}

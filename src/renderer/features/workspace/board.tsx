@@ -9,7 +9,7 @@ import { ConsolePrompt } from '../console/console-prompt.tsx';
 import { MoveControls } from '../step/move-controls.tsx';
 import { ReplayControls } from '../timeline/timeline.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
-import { Stage, useHasWideHead } from './stage.tsx';
+import { Stage } from './stage.tsx';
 import { TabPanel } from './tab-panel.tsx';
 
 /** Two rows of cards keep their buttons at these heights, which exclude the head of the stage. */
@@ -17,22 +17,24 @@ const CARDS_HEIGHT_MIN = { wide: 217, narrow: 243 };
 const HEAD_HEIGHT = 64;
 const SMALL_STAGE_HEIGHT_MIN = 220;
 
+/** Whether a lesson has introduced the tabs. `controls` shows them even without the logs, whereas `details` does not. */
+export function useHasTabs(): boolean {
+  const hidden = useHiddenParts();
+  return !hidden.includes('logs') || (hidden.includes('details') && !hidden.includes('controls'));
+}
+
 export function Board() {
   const isSandbox = useIsSandbox();
   const isThirdParty = useIsThirdParty();
   const isFull = useLayout() === 'full';
-  const hasWideHead = useHasWideHead();
   const cards = useView(({ nodes, step }) => (nodes.length > 3 || step ? 'narrow' : 'wide'));
-  const stageHeightMin = CARDS_HEIGHT_MIN[cards] + (hasWideHead ? 0 : HEAD_HEIGHT);
-  const clusterRows = hasWideHead ? (['present-rows', '50%'] as const) : (['rows', '46%'] as const);
+  const stageHeightMin = CARDS_HEIGHT_MIN[cards] + HEAD_HEIGHT;
   const [name, height] = isSandbox
     ? ['sandbox-rows', '42%']
     : isThirdParty
       ? ['lab-rows', '34%']
-      : clusterRows;
-  const hidden = useHiddenParts();
-  // `controls` shows the tabs even without the logs, whereas `details` does not.
-  const hasTabs = !hidden.includes('logs') || (hidden.includes('details') && !hidden.includes('controls'));
+      : ['rows', '46%'];
+  const hasTabs = useHasTabs();
   const key = hasTabs ? name : 'stage-only';
   return (
     <div translate="no" className="board flex h-full flex-col">
@@ -57,7 +59,7 @@ export function Board() {
 }
 
 /** The prompt and its latest reply. In a sandbox, the bar also has the controls of the moves. */
-function PromptBar() {
+export function PromptBar() {
   const moves = useView(({ step }) => step?.moves);
   const isSandbox = useIsSandbox();
   const hasLive = useTape((state) => state.hasLive);

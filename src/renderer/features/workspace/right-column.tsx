@@ -4,6 +4,7 @@ import { deferred } from '../../components/deferred.tsx';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { useEnlarged, useIsPresented } from '../../components/use-presentation.ts';
 import { layoutOf } from '../../model/layout.ts';
 import { useDiagnosis, useFindings, useSelectedFinding } from '../../store/findings.ts';
 import { useInterface, useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
@@ -19,6 +20,8 @@ const SandboxPanel = deferred('SandboxPanel');
 const StepPanel = deferred('StepPanel');
 const WhatIfPanel = deferred('WhatIfPanel');
 
+const PRESENTED = { none: 'all', nodes: 'board', drawing: 'board', throughput: 'charts', lag: 'charts' } as const;
+
 export function RightColumn() {
   const inspected = useInterface(({ detailsId, why, selectedNode }) => {
     if (detailsId !== null) return 'details';
@@ -28,10 +31,13 @@ export function RightColumn() {
   const mode = useMode();
   const liveLesson = useOpenLesson();
   const report = useTape(({ recording }) => recording?.lesson ?? null);
-  const lesson =
-    mode.cluster === 'recording'
-      ? report && <LessonReport lesson={report} />
-      : liveLesson && <LessonPanel lesson={liveLesson} />;
+  const isPresented = useIsPresented();
+  const enlarged = useEnlarged();
+  const isRecording = mode.cluster === 'recording';
+  // In Present, the running lesson is a caption below the stage.
+  const lesson = isRecording
+    ? report && enlarged === null && <LessonReport lesson={report} />
+    : liveLesson && !isPresented && <LessonPanel lesson={liveLesson} />;
   const isSandbox = useIsSandbox();
   const hasFindings = useFindings().length > 0;
   const hasChain = useDiagnosis() !== null;
@@ -43,7 +49,8 @@ export function RightColumn() {
     inspected,
     isSandbox,
     hasWhatIf,
-    hasLesson: lesson !== null,
+    hasLesson: (isRecording ? report : liveLesson) !== null,
+    presented: isPresented ? PRESENTED[enlarged ?? 'none'] : undefined,
     hasReport: hasFindings || isTest,
     hasSteps: step !== undefined,
   });
@@ -57,6 +64,7 @@ export function RightColumn() {
     whatIf: <WhatIfPanel />,
     events: <EventsPanel />,
   };
+  const partCount = [upper, lower, lesson].filter(Boolean).length;
   const reportKind = hasSelectedFinding || hasChain ? 'finding' : 'outcome';
   return (
     <div
@@ -64,7 +72,8 @@ export function RightColumn() {
       data-upper={upper === 'findings' ? reportKind : 'other'}
       data-explaining={lower === 'details'}
       data-lower={lesson ? 'lesson' : (lower ?? 'none')}
-      style={upper || (lesson && lower) ? undefined : { gridTemplateRows: 'minmax(0, 1fr)' }}
+      hidden={partCount === 0}
+      style={partCount > 1 ? undefined : { gridTemplateRows: 'minmax(0, 1fr)' }}
     >
       {upper && (
         <div className="column-part min-h-0" translate="no">
@@ -81,7 +90,7 @@ export function RightColumn() {
       </div>
       {lesson && (
         <div className="column-part min-h-0">
-          <DrawingGuard key={mode.cluster === 'recording' ? report?.at : liveLesson?.title}>
+          <DrawingGuard key={isRecording ? report?.at : liveLesson?.title}>
             {lesson}
           </DrawingGuard>
         </div>

@@ -1,6 +1,8 @@
 // The stage. For third-party nodes, the messages can take the place of the nodes.
 
 import { deferred } from '../../components/deferred.tsx';
+import { Figure } from '../../components/figure.tsx';
+import { useIsPresented } from '../../components/use-presentation.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import type { StageView } from '../../store/interface-store.ts';
 import { useInterface, useMode, usePanel, useView } from '../../store/panel-context.tsx';
@@ -19,11 +21,11 @@ const VIEWS: readonly { id: StageView; label: string }[] = [
 
 /** In Present, the result spans both columns, because its sentence needs their width. */
 export function useHasWideHead(): boolean {
-  const isPresenting = useInterface((state) => state.isPresenting);
+  const isPresented = useIsPresented();
   const isStepping = useView(({ step }) => step !== undefined);
   const isThirdParty = useIsThirdParty();
   const { cluster } = useMode();
-  return (cluster === 'own' || (cluster === 'recording' && !isThirdParty)) && isPresenting && !isStepping;
+  return (cluster === 'own' || (cluster === 'recording' && !isThirdParty)) && isPresented && !isStepping;
 }
 
 export function WideHead() {
@@ -37,6 +39,14 @@ export function WideHead() {
 }
 
 export function Stage() {
+  return (
+    <Figure name="Nodes" figureId="nodes" className="h-full">
+      <StageContent />
+    </Figure>
+  );
+}
+
+function StageContent() {
   const { ui } = usePanel();
   const isThirdParty = useIsThirdParty();
   const isRecording = useMode().cluster === 'recording';

@@ -4,6 +4,7 @@ import { type ComponentType, createElement } from 'react';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { DrawingGuard } from '../../components/drawing-guard.tsx';
+import { Figure } from '../../components/figure.tsx';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { openTab, type Tab } from '../../store/interface-store.ts';
 import { useActions, useInterface, useMode, usePanel, useView } from '../../store/panel-context.tsx';
@@ -23,12 +24,14 @@ export function TabPanel() {
   const { ui } = usePanel();
   const tabs = useTabs();
   const shown = useInterface(({ tab }) => (tabs.some(({ id }) => id === tab) ? tab : 'overview'));
+  const isChosen = useInterface(({ tabSource }) => tabSource === 'user');
   return (
     <Tabs.Root
       value={shown}
       onValueChange={(value) => openTab(ui, value as Tab)}
       activationMode="manual"
-      className="flex h-full flex-col bg-surface"
+      className="tab-panel relative flex h-full flex-col bg-surface"
+      data-quiet={shown === 'overview' || !isChosen}
     >
       <div className="tab-bar">
         <Tabs.List aria-label="Panels" className="mr-auto flex h-8">
@@ -49,7 +52,8 @@ export function TabPanel() {
         <SandboxAction />
       </div>
       <Tabs.Content value={shown} className="relative min-h-0 flex-1" tabIndex={-1}>
-        <DrawingGuard key={shown}>{createElement(BODIES[shown])}</DrawingGuard>
+        <Figure name="Drawing" figureId="drawing" className="h-full">
+<DrawingGuard key={shown}>{createElement(BODIES[shown])}</DrawingGuard></Figure>
       </Tabs.Content>
     </Tabs.Root>
   );

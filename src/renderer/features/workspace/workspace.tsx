@@ -7,7 +7,8 @@ import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { focusInPage } from '../../components/host-page.ts';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
-import { useHiddenParts, useOpenLesson } from '../../components/use-open-lesson.ts';
+import { useHiddenParts } from '../../components/use-open-lesson.ts';
+import { useIsPresented } from '../../components/use-presentation.ts';
 import { useInterface, useIsSimulated, useMode, useTape } from '../../store/panel-context.tsx';
 import { OpeningOffer } from '../lessons/opening-offer.tsx';
 import { LinkProgress } from '../links/link-progress.tsx';
@@ -17,6 +18,7 @@ import { Timeline } from '../timeline/timeline.tsx';
 import { TopBar } from '../top-bar/top-bar.tsx';
 import { Board } from './board.tsx';
 import { ConnectionNotice } from './connection-states.tsx';
+import { Presentation } from './presentation.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
 import { RightColumn } from './right-column.tsx';
 import { useHasWideHead, WideHead } from './stage.tsx';
@@ -25,12 +27,11 @@ import { useAutomaticTab } from './use-automatic-tab.ts';
 const MessagesPanel = deferred('MessagesPanel');
 
 export function Workspace() {
-  const isPresenting = useInterface((state) => state.isPresenting);
+  const isPresented = useIsPresented();
   const hasNodes = useTape(({ recording }) => recording === null || recording.all.spans.length > 0);
-  const { cluster, time } = useMode();
+  const { time } = useMode();
   const layout = useLayout();
   const hasWideHead = useHasWideHead();
-  const hasProse = useOpenLesson() !== null || cluster === 'sandbox';
   const hidden = useHiddenParts();
   useLayoutEffect(() => {
     document.documentElement.dataset.layout = layout;
@@ -58,7 +59,7 @@ export function Workspace() {
         </DrawingGuard>
       ) : null}
       <main className="min-h-0 flex-1">
-        {layout === 'stacked' ? (
+        {isPresented ? <Presentation /> : layout === 'stacked' ? (
           <>
             <div className="board-frame">{board}</div>
             <DrawingGuard>
@@ -67,8 +68,7 @@ export function Workspace() {
           </>
         ) : (
           <Group
-            key={String(isPresenting)}
-            {...rememberedLayout(isPresenting ? 'present-columns' : 'main-columns')}
+{...rememberedLayout('main-columns')}
           >
             <Panel id="stage-panel" minSize={layout === 'full' ? 520 : 400}>
               {board}{' '}
@@ -77,7 +77,7 @@ export function Workspace() {
             <Panel
               id="inspector-panel"
               defaultSize="26%"
-              minSize={isPresenting && !hasProse ? 260 : isPresenting || layout === 'compact' ? 300 : 320}
+              minSize={layout === 'compact' ? 300 : 320}
               maxSize={640}
             >
               <DrawingGuard>

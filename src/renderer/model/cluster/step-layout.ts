@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import {
   type Box,
-  type CardKind,
+  type CardKind, isLiveCard,
   coversCard,
   LABELED_STEP_CARD_WIDTH_MIN,
   type LinkPath,
@@ -30,7 +30,7 @@ const CLIENT_CARDS = {
 } as const;
 const SHARES = Array.from({ length: 41 }, (_, step) => step / 40);
 
-const clientCard = (kind: CardKind) => CLIENT_CARDS[kind === 'live' ? 'live' : 'step'];
+const clientCard = (kind: CardKind) => CLIENT_CARDS[isLiveCard(kind) ? 'live' : 'step'];
 
 export function requestRowsIn({ height }: Box, kind: CardKind): number {
   return (height - HEADING_HEIGHT) / clientCard(kind).rowHeight;
@@ -54,7 +54,7 @@ export function layoutWithClient(
   const beside = layoutTopology(ids, stage, sides, kind, MARGIN + width);
   const isAsClear =
     stage.width >= width + beside.card.width + 3 * MARGIN &&
-    beside.card.width >= (kind === 'live' ? layout.card.width : LABELED_STEP_CARD_WIDTH_MIN) &&
+    beside.card.width >= (isLiveCard(kind) ? layout.card.width : LABELED_STEP_CARD_WIDTH_MIN) &&
     beside.columns.length === layout.columns.length &&
     beside.links.every(({ path }) => path.bend === undefined);
   return isAsClear && boxes[0] ? { layout: beside, client: boxes[0] } : { layout, client: null };

@@ -117,13 +117,23 @@ const STEP_PREFERENCES: typeof PREFERENCES = [
   [TINY, inRing],
 ];
 
+const PRESENTED_CARDS = new Map([
+  [FULL, { ...FULL, height: 100 }],
+  [SMALL, { ...SMALL, height: 58 }],
+]);
+
 const STATE_ROW_HEIGHT = 20;
 
-/** `state` is a step card that has a row for the applied values if there is room. */
-export type CardKind = 'live' | 'step' | 'state';
+/** `state` is a step card that has a row for the applied values if there is room. `presented` needs none for buttons. */
+export type CardKind = 'live' | 'presented' | 'step' | 'state';
+
+export function isLiveCard(kind: CardKind): boolean {
+  return kind === 'live' || kind === 'presented';
+}
 
 const PREFERENCES_BY_KIND: Record<CardKind, typeof PREFERENCES> = {
   live: PREFERENCES,
+  presented: PREFERENCES.map(([card, arrange]) => [PRESENTED_CARDS.get(card) ?? card, arrange]),
   step: STEP_PREFERENCES,
   state: STEP_PREFERENCES.flatMap(([card, arrange]) => {
     const taller: CardSize = { ...card, height: card.height + STATE_ROW_HEIGHT, hasStateRow: true };
@@ -146,7 +156,7 @@ export function layoutTopology(
     if (layout !== null) return layout;
   }
   // In step mode, buttons and held messages need the room below the cards.
-  const bottom = kind === 'live' ? CLEARANCE : MARGIN;
+  const bottom = isLiveCard(kind) ? CLEARANCE : MARGIN;
   const region = {
     x: (area.width + inset) / 2,
     y: (area.height + MARGIN - bottom) / 2,
