@@ -86,7 +86,7 @@ test('the first screen', async ({ window }) => {
     await panel.button('Present').click();
     await expect.poll(async () => (await box(name)).width).toBeGreaterThan(normal.width * 1.15);
     await expect(window.locator('.topology')).toContainText('Leader');
-    for (const id of ['election-sequence', 'chart-throughput', 'chart-lag', 'events', 'console-input'])
+    for (const id of ['election-sequence', 'chart-throughput', 'chart-lag', 'console-input'])
       await expectOnScreen(window.getByTestId(id));
     await expect(window.getByTestId('timeline')).toHaveCount(0);
     await expectOnScreen(panel.button('More actions'));

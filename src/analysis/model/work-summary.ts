@@ -7,7 +7,7 @@ const ANSWER_TEXT = {
   recorded: 'Recorded',
   unanswered: 'Not answered',
   needsReview: 'Needs review',
-  skipped: 'Not counted, because a link to a later step skipped the question',
+  skipped: 'Not counted, because the question was skipped',
 };
 export const GOAL_TEXT = {
   reached: 'Reached',

@@ -109,7 +109,7 @@ export class ClusterLesson {
     return stop?.number === 0 && waitsFor !== null;
   }
 
-  next(choice: Choice | undefined): void {
+  next(choice: Choice | 'skip' | undefined): void {
     if (!this.#transcript.accept(choice)) return;
     this.#transcript.leaveStop();
     this.#goOn?.resolve();

@@ -110,9 +110,13 @@ export class LessonTranscript {
   }
 
   /** Returns whether the reader can continue with `choice`, which it records, or else with the recorded answer. Throws if there is no such option. */
-  accept(choice: Choice | undefined): boolean {
+  accept(choice: Choice | 'skip' | undefined): boolean {
     const prompt = this.#view.stop?.prompt;
     if (prompt?.kind !== 'question') return this.#view.waitsFor !== null;
+    if (choice === 'skip') {
+      this.skipQuestion(false);
+      return true;
+    }
     const chosen = choice ?? this.#view.answering?.recorded ?? null;
     if (chosen === null) return false;
     if (Array.isArray(choice) && !prompt.multiple) throw new Error('This question takes only one option.');

@@ -111,7 +111,7 @@ export class SandboxLesson {
     return this.#inTurn(() => (notice === null ? this.#begin() : this.#transcript.showNotice(notice)));
   }
 
-  next(choice: Choice | undefined): Promise<void> {
+  next(choice: Choice | 'skip' | undefined): Promise<void> {
     return this.#inTurn(async () => {
       const current = this.#current;
       if (current?.attempt?.solvedBy === null && hasRecordedWork(this.#transcript.view)) {

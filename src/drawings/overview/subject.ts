@@ -30,7 +30,11 @@ export const LINK_REPORTS_MS = 50;
 /** On a busy machine, cutting all links of a partition can take this long. */
 export const PARTITION_MS_MAX = 3000;
 const LAUNCH: Action = { kind: 'election', at: 0 };
-const LESSON_SUBJECTS: Partial<Record<string, Subject>> = { log: 'logs', write: 'write' };
+const LESSON_SUBJECTS: Partial<Record<string, Subject>> = {
+  log: 'logs',
+  write: 'write',
+  election: 'election',
+};
 
 export function chooseSubject(
   { feed, writes = [], lesson, faultResult, at: now }: ClusterView,

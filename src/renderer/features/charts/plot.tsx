@@ -114,9 +114,9 @@ export function Plot(props: PlotProps) {
           />
           <g fill="var(--faint)">
             {labelledTicks(ticks, yOf).map((tick) => (
-                <text key={tick} x={left - 6} y={yOf(tick) + 4} textAnchor="end">
-                  {axisFormat(tick)}
-                </text>
+              <text key={tick} x={left - 6} y={yOf(tick) + 4} textAnchor="end">
+                {axisFormat(tick)}
+              </text>
             ))}
             {hasTimeAxis ? <TimeAxis data={data} xOf={xOf} y={height - 2} /> : null}
           </g>
@@ -217,7 +217,16 @@ function LineLabels({
     ({ text, colour, x, y, anchor, dash }, position) => (
       // biome-ignore lint/suspicious/noArrayIndexKey: labels have no state, and their texts can repeat
       <Fragment key={position}>
-        <text x={x} y={y} textAnchor={anchor} fontWeight={500} fill={colour}>
+        <text
+          x={x}
+          y={y}
+          textAnchor={anchor}
+          fontWeight={500}
+          fill={colour}
+          stroke="var(--surface)"
+          strokeWidth={3}
+          paintOrder="stroke"
+        >
           {text}
         </text>
         {dash === undefined ? null : (

@@ -48,7 +48,7 @@ function ThroughputChart({ data }: { data: ChartData }) {
       title={isSimulated ? 'Simulated throughput' : 'Throughput'}
       unit="ops/s"
       testId="chart-throughput"
-figureId="throughput"
+      figureId="throughput"
       data={data}
       series={series}
       format={shortCount}
@@ -89,7 +89,7 @@ function LagChart({ data, hasMarkerLabels }: { data: ChartData; hasMarkerLabels:
       title="Replication lag"
       unit="entries"
       testId="chart-lag"
-figureId="lag"
+      figureId="lag"
       data={data}
       series={series}
       format={count}

@@ -16,7 +16,7 @@ import type { Steps } from './use-steps.ts';
 const COUNTS_TEXT = {
   first: 'Your first answer is final.',
   last: 'Your last answer counts.',
-  none: 'This answer does not count, because a link skipped the question.',
+  none: 'This answer does not count, because the question was skipped.',
 };
 
 export function StopContent({ lesson, steps }: { lesson: LessonView; steps: Steps }) {

@@ -3,14 +3,24 @@ import { useEffect } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { LessonView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
-import { closeInspector, DEFAULT_TAB, type FigureId, type InterfaceStore } from '../../store/interface-store.ts';
+import {
+  closeInspector,
+  DEFAULT_TAB,
+  type FigureId,
+  type InterfaceStore,
+} from '../../store/interface-store.ts';
 import { usePanel, useView } from '../../store/panel-context.tsx';
 
 /** Outlives the panel, which is mounted again when Present mode changes, so that a closed view stays closed. */
 const lastShownAt = new WeakMap<InterfaceStore, number>();
 
 /** The views that fill the window in Present. */
-const ENLARGED: Partial<Record<string, FigureId>> = { nodes: 'nodes', election: 'drawing', throughput: 'throughput', lag: 'lag' };
+const ENLARGED: Partial<Record<string, FigureId>> = {
+  nodes: 'nodes',
+  election: 'drawing',
+  throughput: 'throughput',
+  lag: 'lag',
+};
 
 export function useStepView({ show, lines }: LessonView): void {
   const { ui } = usePanel();

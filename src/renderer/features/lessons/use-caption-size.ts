@@ -9,17 +9,17 @@ export function useCaptionSize(caption: RefObject<HTMLElement | null>, isCaption
   useLayoutEffect(() => {
     const text = caption.current?.querySelector<HTMLElement>('.lesson-step');
     if (!isCaption || text == null) return;
-    const fit = (): void => {
+    const resize = (): void => {
       const heightMin = Number.parseFloat(getComputedStyle(text).minHeight);
       for (const size of FONT_SIZES_PX) {
         text.style.fontSize = `${size}px`;
         if (text.scrollHeight <= Math.ceil(heightMin)) return;
       }
     };
-    fit();
-    const observer = new MutationObserver(fit);
+    resize();
+    const observer = new MutationObserver(resize);
     observer.observe(text, { childList: true, characterData: true, subtree: true });
-    const unsubscribe = subscribeToResize(fit);
+    const unsubscribe = subscribeToResize(resize);
     return () => {
       observer.disconnect();
       unsubscribe();

@@ -76,7 +76,6 @@ export function useSteps(lesson: LessonView): Steps {
       const { prompt, ownMoves } = stop;
       if (isPast || isPlaying || ownMoves > 0 || steps.canContinue) steps.next();
       else if (lesson.stall !== undefined) void actions.resolveLessonStall('skip');
-      else if (canAnswer) void actions.nextInLesson('skip');
       else if (!isRunning && prompt.kind === 'challenge') void actions.playSolution();
     },
     toSummary: async () => {
@@ -157,7 +156,12 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, pass, answer }: Step
       event.metaKey ||
       isTaken(passesPrompt(event, isPresenting) ? null : event.target);
     const forward = isPresenting ? pass : next;
-    const moves: Record<string, () => void> = { ArrowRight: forward, PageDown: forward, ArrowLeft: back, PageUp: back };
+    const moves: Record<string, () => void> = {
+      ArrowRight: forward,
+      PageDown: forward,
+      ArrowLeft: back,
+      PageUp: back,
+    };
     const onArrow = (event: KeyboardEvent) => {
       if (event.defaultPrevented || isIgnored(event) || isElsewhere(event.target)) return;
       if (!Object.hasOwn(moves, event.key)) return;

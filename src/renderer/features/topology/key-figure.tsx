@@ -24,7 +24,13 @@ export function KeyFigure({ process, written }: { process: ProcessView; written:
     openTab(ui, 'keys');
   };
   return (
-    <div className="node-key" data-stale={copy?.isStale === true} data-long={characters > SHORT_CHARACTERS_MAX} style={{ ['--characters' as string]: characters }} title={description}>
+    <div
+      className="node-key"
+      data-stale={copy?.isStale === true}
+      data-long={characters > SHORT_CHARACTERS_MAX}
+      style={{ ['--characters' as string]: characters }}
+      title={description}
+    >
       <dt>{name}</dt>
       <dd>
         <button

@@ -1,6 +1,7 @@
 // The stage: the result strip, the nodes with their links and messages, the clients and the quorum.
 import { useMemo } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { partitionSides } from '../../../analysis/model/partition.ts';
 import { deferred } from '../../components/deferred.tsx';
 import { useHiddenParts, useOpenLesson } from '../../components/use-open-lesson.ts';
@@ -10,7 +11,7 @@ import { useStable } from '../../components/use-stable.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
 import { withIsolatedTogether } from '../../model/cluster/partition-sides.ts';
 import { layoutWithClient } from '../../model/cluster/step-layout.ts';
-import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
+import { type CardKind, layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
 import { useStageView } from '../../store/use-stage-view.ts';
@@ -53,13 +54,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const sides = useStable(isThirdParty ? withIsolatedTogether(allSides) : allSides);
   const isStepping = step !== undefined;
   const lesson = useOpenLesson();
-  const isPresented = useIsPresented();
-  const written = useKeyCopies(null, cluster === 'own' && time === 'running' && (lesson === null || isPresented));
-  const isInChallenge = useIsInChallenge();
-  const isQuiet = isPresented || (isStepping && lesson !== null && !isInChallenge);
-  // A quiet card shows its values in place of its buttons.
-  const liveKind = isPresented ? 'presented' : 'live';
-  const kind = !isStepping ? liveKind : step.logs === undefined || isQuiet ? 'step' : 'state';
+  const { kind, isQuiet, written } = useCards(step);
   const requests = step?.requests ?? lessonRequests(lesson);
   const hasClient = requests !== undefined;
   const { layout, client } = useMemo(
@@ -85,7 +80,9 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
       .map(({ path }) => ({ ...pointAt(path, 0.5), ...FAULT_LABEL })),
   );
   const reserved = useMemo(() => (client ? [...faultLabels, client] : faultLabels), [faultLabels, client]);
-  const stepClient = requests && <StepClient requests={requests} layout={layout} box={client} kind={isStepping ? kind : 'live'} />;
+  const stepClient = requests && (
+    <StepClient requests={requests} layout={layout} box={client} kind={isStepping ? kind : 'live'} />
+  );
   const hasHeadline = hasHead && !isPast && isStepping && step.holds === undefined;
   const walledPeers = (id: NodeId) =>
     (isThirdParty && layout.columns.length === 0 ? [] : allSides).filter((side) => !side.includes(id)).flat();
@@ -161,4 +158,18 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
       </div>
     </section>
   );
+}
+
+/** Returns the kind of the cards, and the key that they show. A quiet card shows its values in place of its buttons. */
+function useCards(step: ClusterView['step']) {
+  const { cluster, time } = useMode();
+  const hasLesson = useOpenLesson() !== null;
+  const isPresented = useIsPresented();
+  const isInChallenge = useIsInChallenge();
+  const written = useKeyCopies(null, cluster === 'own' && time === 'running' && (!hasLesson || isPresented));
+  const isQuiet = isPresented || (step !== undefined && hasLesson && !isInChallenge);
+  const liveKind = isPresented ? 'presented' : 'live';
+  const kind: CardKind =
+    step === undefined ? liveKind : step.logs === undefined || isQuiet ? 'step' : 'state';
+  return { kind, isQuiet, written } as const;
 }

@@ -20,7 +20,13 @@ const SandboxPanel = deferred('SandboxPanel');
 const StepPanel = deferred('StepPanel');
 const WhatIfPanel = deferred('WhatIfPanel');
 
-const PRESENTED = { none: 'all', nodes: 'board', drawing: 'board', throughput: 'charts', lag: 'charts' } as const;
+const PRESENTED = {
+  none: 'all',
+  nodes: 'board',
+  drawing: 'board',
+  throughput: 'charts',
+  lag: 'charts',
+} as const;
 
 export function RightColumn() {
   const inspected = useInterface(({ detailsId, why, selectedNode }) => {
@@ -90,9 +96,7 @@ export function RightColumn() {
       </div>
       {lesson && (
         <div className="column-part min-h-0">
-          <DrawingGuard key={isRecording ? report?.at : liveLesson?.title}>
-            {lesson}
-          </DrawingGuard>
+          <DrawingGuard key={isRecording ? report?.at : liveLesson?.title}>{lesson}</DrawingGuard>
         </div>
       )}
     </div>

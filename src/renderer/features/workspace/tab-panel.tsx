@@ -53,7 +53,8 @@ export function TabPanel() {
       </div>
       <Tabs.Content value={shown} className="relative min-h-0 flex-1" tabIndex={-1}>
         <Figure name="Drawing" figureId="drawing" className="h-full">
-<DrawingGuard key={shown}>{createElement(BODIES[shown])}</DrawingGuard></Figure>
+          <DrawingGuard key={shown}>{createElement(BODIES[shown])}</DrawingGuard>
+        </Figure>
       </Tabs.Content>
     </Tabs.Root>
   );

@@ -59,7 +59,9 @@ export function Workspace() {
         </DrawingGuard>
       ) : null}
       <main className="min-h-0 flex-1">
-        {isPresented ? <Presentation /> : layout === 'stacked' ? (
+        {isPresented ? (
+          <Presentation />
+        ) : layout === 'stacked' ? (
           <>
             <div className="board-frame">{board}</div>
             <DrawingGuard>
@@ -67,9 +69,7 @@ export function Workspace() {
             </DrawingGuard>
           </>
         ) : (
-          <Group
-{...rememberedLayout('main-columns')}
-          >
+          <Group {...rememberedLayout('main-columns')}>
             <Panel id="stage-panel" minSize={layout === 'full' ? 520 : 400}>
               {board}{' '}
             </Panel>

@@ -2,8 +2,9 @@
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import {
   type Box,
-  type CardKind, isLiveCard,
+  type CardKind,
   coversCard,
+  isLiveCard,
   LABELED_STEP_CARD_WIDTH_MIN,
   type LinkPath,
   layoutTopology,

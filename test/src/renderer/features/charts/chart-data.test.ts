@@ -5,7 +5,12 @@ import { expect, test } from 'vitest';
 import { TIMING_RESTART } from '../../../../../engine/protocol/control/process-view.ts';
 import type { FeedItem, RateSample } from '../../../../../src/analysis/model/cluster-view.ts';
 import { withAccount } from '../../../../../src/analysis/reducer/fault-account.ts';
-import { timeLabels, valueTicks } from '../../../../../src/renderer/features/charts/axes.ts';
+import {
+  labelledTicks,
+  timeLabels,
+  valueAxis,
+  valueTicks,
+} from '../../../../../src/renderer/features/charts/axes.ts';
 import {
   type ChartRow,
   chartRows,
@@ -274,4 +279,19 @@ test('only the markers of the current incident are labelled, or else the newest 
   const markers = [0, 4990, 5100].map((at) => ({ id: at, at, kind: 'fault', label: 'fault' }) as const);
   expect(currentMarkers(markers, 5000)).toEqual(markers.slice(1));
   expect(currentMarkers(markers, null)).toEqual(markers.slice(2));
+});
+
+test.each([30, 100, 101, 3000, 10_000])('a lag of 30 is visible after a peak of %i', (peak) => {
+  const { shareOf } = valueAxis(peak, true);
+  expect(shareOf(0)).toBe(0);
+  expect(shareOf(30)).toBeGreaterThan(0.19);
+  expect(shareOf(peak)).toBeLessThanOrEqual(1);
+});
+
+test.each([
+  [30, [10_000, 0]],
+  [80, [10_000, 1000, 100, 0]],
+])('a value axis of %i px labels %j', (height, labelled) => {
+  const { ticks, shareOf } = valueAxis(3000, true);
+  expect(labelledTicks(ticks, (value) => height * shareOf(value))).toEqual(labelled);
 });

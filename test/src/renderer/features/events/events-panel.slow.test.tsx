@@ -248,14 +248,3 @@ test.each([
   fireEvent.keyDown(document.activeElement, { key: 'g' });
   expect(document.activeElement).toBe(screen.getByTestId('console-input'));
 });
-
-test('Present starts without the search, whose controls would leave little room for events', async () => {
-  const { rows } = await openEvents('leader-cut-off');
-  const unfiltered = rows();
-  fireEvent.click(screen.getByRole('button', { name: 'Search and filter events' }));
-  fireEvent.change(screen.getByLabelText('Filter events'), { target: { value: 'granted its vote' } });
-  fireEvent.click(screen.getByRole('button', { name: 'Present' }));
-  expect(screen.queryByLabelText('Filter events')).toBeNull();
-  const presented = within(screen.getByTestId('events')).getAllByRole('listitem');
-  expect(presented.map((row) => row.title)).toEqual(unfiltered);
-});

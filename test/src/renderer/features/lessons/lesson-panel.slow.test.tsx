@@ -169,6 +169,20 @@ test('presenter mode keeps the way back and forward when it begins in the past',
   expect(goTo).toHaveBeenLastCalledWith(START + 101);
 });
 
+test.each([
+  { view: 'stage', figures: ['Nodes', 'Drawing', 'Throughput', 'Replication lag'] },
+  { view: 'nodes', figures: ['Nodes'] },
+  { view: 'election', figures: ['Drawing'] },
+  { view: 'throughput', figures: ['Throughput'] },
+  { view: 'lag', figures: ['Replication lag'] },
+])('Present shows $figures above a question for $view', async ({ view, figures }) => {
+  const { ui, happen } = await openPanel(<App />);
+  act(() => ui.setState({ isPresenting: true, enlarged: 'nodes' }));
+  await act(async () => happen(lesson({ show: { at: START, view }, stop: stop(2, QUESTION) })));
+  expect(screen.getAllByRole('figure').map((figure) => figure.getAttribute('aria-label'))).toEqual(figures);
+  expect(screen.getByTestId('lesson').dataset.prompt).toBe('question');
+});
+
 test('ending a lesson does not end Present mode', async () => {
   const { ui, happen } = await openPanel(<App />);
   happen(lesson({ waitsFor: 'next' }));
