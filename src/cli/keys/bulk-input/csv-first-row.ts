@@ -10,6 +10,8 @@ const DATE =
 /** A number, address or UUID, a JSON literal, object or array, a URL, an email address, and an absolute path. */
 const NEVER_A_NAME =
   /^[^\p{L}\d]*\d[^\p{L}]*$|^[\d.+-]+e[+-]?\d+$|^[\da-f]{8}(-[\da-f]{4}){3}-|^[\da-f]{0,4}(:[\da-f]{0,4}){2,7}$|^(true|false|null)$|^\{|^\[[^\p{L}]|:\/\/|\w@\w|^\/\S/u;
+/** A house number and a street. */
+const STREET_ADDRESS = /^\d{1,5}\p{L}?,? +\d*\p{L}/u;
 const PREFIX = /^[^\s:/._-]+[:/._-](?=\S)/;
 /** The end of a name such as user_id, which shares its prefix with the keys below it. */
 const COLUMN_NOUN = /[:/._-](id|key|name|code|no|number|type)$/;
@@ -19,6 +21,7 @@ export function couldBeHeader([key = '', value = '']: Row, below: readonly Row[]
   if (COMMENT.test(key) || areNumberedColumns(key, value)) return true;
   const [keys = [], values = []] = [0, 1].map((at) => below.flatMap((row) => row[at] || []));
   if (isData(key) || hasPatternOf(key, keys) || sharesPrefix(key, keys)) return false;
+  if (STREET_ADDRESS.test(key) && keys.some((each) => STREET_ADDRESS.test(each))) return false;
   // The key differs from all others, as `id` does above 1, 2 and 3.
   if (keys.length > 1 && keys.every((each) => isData(each) || isPeriod(each))) return true;
   if (isData(value) || hasPatternOf(value, values)) return false;
