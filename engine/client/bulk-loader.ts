@@ -4,9 +4,9 @@
 import { U48_MAX } from '../protocol/bytes/little-endian.ts';
 import type { ClientKey } from '../protocol/json-lines/client-value.ts';
 import { REPLACED_LISTED_MAX } from '../protocol/operations/bulk-load.ts';
-import { itemJson, readItem } from './backup-file.ts';
 import type { BulkItem, Client } from './client-api.ts';
 import { ClientError } from './client-error.ts';
+import { itemJson, readItem } from './item-line.ts';
 import type { RepeatedKeys } from './repeated-keys.ts';
 
 /** The position at which an interrupted load of the same file resumes. */

@@ -22,6 +22,15 @@ export type BulkItem = readonly [key: ClientKey, value: ClientValue, expiry?: Ex
 /** The fields of a node's reply to `status`, unchanged. */
 export type StatusFields = Readonly<Record<string, unknown>>;
 
+/** A page whose items are lines of a backup file. */
+export interface LinesPage {
+  /** UTF-8 text, in which each line ends with a line feed. */
+  lines: Uint8Array;
+  /** The number of lines. */
+  keys: number;
+  cursor: string | null;
+}
+
 /** One page of a backup. All pages of a backup have the same revision. */
 export interface BackupPage {
   revision: number;
@@ -142,6 +151,16 @@ export interface Client {
   scan(options?: ScanOptions): AsyncGenerator<ReplyItem, void, undefined>;
   /** Reads all keys at a single revision. A backup cannot resume after an error; start a new one. */
   backup(options?: CallOptions): AsyncGenerator<BackupPage, void, undefined>;
+  /**
+   * Like `scanPage`, without parsing the items.
+   * @internal
+   */
+  scanLines(options: ScanOptions): Promise<LinesPage>;
+  /**
+   * Like `backup`, without parsing the items.
+   * @internal
+   */
+  backupLines(): AsyncGenerator<LinesPage & Omit<BackupPage, 'items'>, void, undefined>;
   /** Returns the status of the node at `address`, or of any node. Fails immediately if `address` is unreachable. */
   status(
     options?: CallOptions & { address?: string | undefined },

@@ -1,7 +1,12 @@
 // The implementation of the client library. It connects through the given `Dial` and uses no Node.js API.
 
 import { JsonText } from '../protocol/bytes/json-text.ts';
-import { type ClientCommand, encodeRequest, type ReplyItem } from '../protocol/json-lines/client.ts';
+import {
+  type ClientCommand,
+  encodeRequest,
+  type OkReply,
+  type ReplyItem,
+} from '../protocol/json-lines/client.ts';
 import type {
   ExpireCommand,
   SetOptions,
@@ -12,7 +17,7 @@ import { operationResult } from '../protocol/json-lines/client-result.ts';
 import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../protocol/json-lines/client-value.ts';
 import { isRead, type Operation } from '../protocol/operations/command.ts';
 import type { CallOptions, Effect, Settled, Target, WriteTrace } from './call.ts';
-import type { BackupPage, BulkItem, Client } from './client-api.ts';
+import type { BackupPage, BulkItem, Client, LinesPage } from './client-api.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
 import type { Dial } from './dial.ts';
 import { Dispatcher } from './dispatcher.ts';
@@ -32,6 +37,7 @@ import {
   type WriteOptions,
   writeNumberingOf,
 } from './options.ts';
+import { linesPageOf } from './reply-reader.ts';
 import { type Timer, unref } from './timer.ts';
 import { isTlsAddress, tlsOptionsOf, withoutTlsScheme } from './tls/tls-options.ts';
 import { type Watch, type WatchHost, type WatchOptions, WatchStream } from './watch.ts';
@@ -40,7 +46,6 @@ import { TRACE, type TracedOptions } from './write-trace.ts';
 /** So often a client with watches asks whether another node leads now. */
 const LOOKOUT_MS = 1000;
 const DEADLINE_MS = 5_000;
-const REPLY_CHARS_MAX = 256 * 1024 * 1024;
 
 export class ClusterClient implements Client {
   readonly #dispatcher: Dispatcher;
@@ -68,7 +73,6 @@ export class ClusterClient implements Client {
     this.#ownsSequence = options.clientId === undefined;
     const link = {
       connectTimeoutMs: options.connectTimeoutMs ?? 1_000,
-      replyCharsMax: REPLY_CHARS_MAX,
       password: options.password ?? dial.password ?? null,
       route: options.route ?? ((address: string) => address),
       dial,
@@ -283,14 +287,7 @@ export class ClusterClient implements Client {
   }
 
   async scanPage(options: ScanOptions = {}) {
-    asOptions(options, "{ prefix: 'user:' }", SCAN_MEMBERS, 'scan');
-    const { deadlineMs, consistency, prefix, match, start, end, limit, cursor } = options;
-    const range = { prefix, match, start, end, limit, cursor };
-    const preview = { value_bytes_max: options.valueBytesMax, known_digest: options.knownDigest };
-    const { reply, receipt } = await this.#read(
-      { command: 'scan', ...range, ...preview },
-      { deadlineMs, consistency },
-    );
+    const { reply, receipt } = await this.#scan(options);
     const items = reply.items ?? [];
     for (const item of items) item.value = this.#decode(item.key, item.value);
     const page = { items, cursor: reply.cursor, receipt };
@@ -309,14 +306,35 @@ export class ClusterClient implements Client {
     } while (cursor !== null);
   }
 
-  async *backup({ deadlineMs }: CallOptions = {}): AsyncGenerator<BackupPage, void, undefined> {
+  async scanLines(options: ScanOptions): Promise<LinesPage> {
+    return linesPageOf((await this.#scan(options, true)).reply);
+  }
+
+  #scan(options: ScanOptions, lines?: true): Promise<Settled> {
+    asOptions(options, "{ prefix: 'user:' }", SCAN_MEMBERS, 'scan');
+    const { deadlineMs, consistency, prefix, match, start, end, limit, cursor } = options;
+    const range = { prefix, match, start, end, limit, cursor };
+    const preview = { value_bytes_max: options.valueBytesMax, known_digest: options.knownDigest };
+    return this.#read({ command: 'scan', ...range, ...preview, lines }, { deadlineMs, consistency });
+  }
+
+  async *backup(options: CallOptions = {}): AsyncGenerator<BackupPage, void, undefined> {
+    for await (const { revision, count, items } of this.#backupReplies(options))
+      yield { revision: revision ?? 0, count: count ?? 0, items: items ?? [] };
+  }
+
+  async *backupLines() {
+    for await (const reply of this.#backupReplies({}, true))
+      yield { ...linesPageOf(reply), revision: reply.revision ?? 0, count: reply.count ?? 0 };
+  }
+
+  async *#backupReplies({ deadlineMs }: CallOptions, lines?: true): AsyncGenerator<OkReply, void, undefined> {
     let target = this.#only ?? 'leader';
     let cursor: string | undefined;
     do {
-      const command = { command: 'backup', cursor } as const;
       const how = { effect: 'read', target, deadlineMs, session: null } as const;
-      const { reply, receipt }: Settled = await this.#submit(command, how);
-      yield { revision: reply.revision ?? 0, count: reply.count ?? 0, items: reply.items ?? [] };
+      const { reply, receipt }: Settled = await this.#submit({ command: 'backup', cursor, lines }, how);
+      yield reply;
       target = this.#dispatcher.finder.link(receipt.node);
       cursor = reply.cursor ?? undefined;
     } while (cursor !== undefined);

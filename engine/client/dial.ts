@@ -2,7 +2,7 @@
 
 import type { Route } from './route.ts';
 
-/** A connection that carries UTF-8 text. */
+/** A connection that sends UTF-8 text and receives bytes. */
 export interface Connection {
   /** True while the send buffer is full. The listener's `drained` is called when it has room again. */
   readonly needsDrain: boolean;
@@ -19,10 +19,9 @@ export interface Connection {
 
 /** No method is called before `Dial` has returned. `closed` may be called more than once, also after `destroy`. */
 export interface ConnectionListener {
-  /** If set, `received` gets one character for each byte instead of decoded UTF-8. */
-  readonly isBinary?: true;
   opened(): void;
-  received(text: string): void;
+  /** The listener may retain `bytes`. */
+  received(bytes: Uint8Array): void;
   drained?(): void;
   /** `isTlsRejection` is true if a certificate or TLS setting must change. The node has then processed no request. */
   closed(reason: string, isTlsRejection?: boolean): void;

@@ -1,8 +1,9 @@
 // One connection to one node. Requests are sent without waiting for the replies to earlier ones, and all requests of one turn
 // of the event loop in one write. Leaders, retries and deadlines are the Dispatcher's business.
 import { isLoopback } from '../protocol/control/member-address.ts';
-import { parseReply, type Reply } from '../protocol/json-lines/client.ts';
+import type { Reply } from '../protocol/json-lines/client.ts';
 import { APP_GREETING, type Connection, type Dial, dialRouted, splitAddress } from './dial.ts';
+import { ReplyReader } from './reply-reader.ts';
 import type { Route } from './route.ts';
 import { startTimer, type Timer } from './timer.ts';
 
@@ -30,8 +31,6 @@ const RECONNECT_MS_MAX = 500;
 
 export interface NodeLinkOptions {
   connectTimeoutMs: number;
-  /** The maximum length of a reply. A longer reply closes the connection. */
-  replyCharsMax: number;
   /** The password to send before the first request, or null. */
   password: string | null;
   route: Route;
@@ -58,8 +57,6 @@ export class NodeLink {
   #flushScheduled = false;
   /** A gate has been sent, and is not answered yet. */
   #isGated = false;
-  #partial: string[] = [];
-  #partialChars = 0;
   #failuresInRow = 0;
   #retryAt = 0;
   /** When the last reply came, or when a request was sent after a time without any. */
@@ -90,10 +87,11 @@ export class NodeLink {
     if (this.state !== 'closed') return;
     this.state = 'connecting';
     this.tlsRejection = null;
+    const replies = new ReplyReader((reply) => this.#answer(reply));
     const socket: Connection = dialRouted(this.address, this.#options, {
       opened: () => this.#connected(socket),
-      received: (text) => {
-        if (socket === this.#socket) this.#received(text);
+      received: (bytes) => {
+        if (socket === this.#socket) this.#received(replies, bytes);
       },
       drained: () => {
         if (socket === this.#socket) this.#flush();
@@ -138,8 +136,6 @@ export class NodeLink {
       Math.min(RECONNECT_MS_MAX, RECONNECT_MS_MIN * 2 ** Math.min(this.#failuresInRow - 1, 10));
     this.#clearConnectTimer();
     socket.destroy();
-    this.#partial = [];
-    this.#partialChars = 0;
     const sent = this.#awaiting.slice(this.#awaitingHead);
     const unsent = this.#unsent;
     this.#awaiting = [];
@@ -185,38 +181,17 @@ export class NodeLink {
     this.#unsent = at === this.#unsent.length ? [] : this.#unsent.slice(at);
   }
 
-  #received(chunk: string): void {
+  #received(replies: ReplyReader, bytes: Uint8Array): void {
     this.#heardAt = performance.now();
     this.#failuresInRow = 0;
-    let start = 0;
-    for (let end = chunk.indexOf('\n'); end !== -1; end = chunk.indexOf('\n', start)) {
-      let line = chunk.slice(start, end);
-      if (this.#partialChars > 0) {
-        line = this.#partial.join('') + line;
-        this.#partial = [];
-        this.#partialChars = 0;
-      }
-      start = end + 1;
-      if (!this.#answer(line)) return;
-    }
-    if (start === chunk.length) return;
-    // Kept in pieces until the line end comes, so that a long reply is not copied with each of them.
-    this.#partial.push(start === 0 ? chunk : chunk.slice(start));
-    this.#partialChars += chunk.length - start;
-    if (this.#partialChars > this.#options.replyCharsMax) {
-      this.abandon(`the reply exceeds ${this.#options.replyCharsMax} characters`);
-    }
+    const failure = replies.push(bytes);
+    if (failure !== null) this.abandon(failure);
   }
 
   /** Returns false when the connection was dropped meanwhile. */
-  #answer(line: string): boolean {
+  #answer(reply: Reply): boolean {
     const socket = this.#socket;
     const exchange = this.#awaiting[this.#awaitingHead];
-    const reply = parseReply(line, 'text');
-    if (reply === null) {
-      this.abandon(`not a Quorumlab client port: the server replied ${JSON.stringify(line.slice(0, 80))}`);
-      return false;
-    }
     if (exchange === undefined) {
       // A node that accepts no further connections says so without being asked.
       this.abandon(reply.status === 'error' ? reply.message : 'the node sent an unexpected reply');

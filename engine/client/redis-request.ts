@@ -1,6 +1,7 @@
 // Sends one command to a node's Redis API. It is never retried, because that API has no sessions.
 
 import type { ByteString } from '../protocol/bytes/byte-string.ts';
+import { readByteString } from '../protocol/bytes/byte-string.ts';
 import { type Dial, dialRouted } from './dial.ts';
 import type { Route } from './route.ts';
 
@@ -44,10 +45,9 @@ export function sendRedis(
       address,
       { dial, route },
       {
-        isBinary: true,
         opened: () => (password ? connection.write(encode(['AUTH', password])) : send()),
-        received: (text) => {
-          reply += text;
+        received: (bytes) => {
+          reply += readByteString(bytes);
           // If AUTH failed and the node requires it, the command fails with NOAUTH.
           if (!isSent && reply.endsWith('\r\n')) send();
         },

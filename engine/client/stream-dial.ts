@@ -1,6 +1,5 @@
 // Connections to nodes over byte streams in memory. They flush in microtasks, without a timer.
 
-import { readByteString } from '../protocol/bytes/byte-string.ts';
 import type { Dial } from './dial.ts';
 import { plainReason } from './node-link.ts';
 
@@ -20,12 +19,9 @@ export interface ClientStream {
 export function streamDial(open: (address: string) => ClientStream): Dial {
   return (address, listener) => {
     const stream = open(address);
-    const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
     let isPaused = false;
     stream.on('connect', () => listener.opened());
-    stream.on('data', (bytes) =>
-      listener.received(listener.isBinary ? readByteString(bytes) : decoder.decode(bytes, { stream: true })),
-    );
+    stream.on('data', (bytes) => listener.received(bytes));
     stream.on('drain', () => listener.drained?.());
     stream.on('error', (error) => listener.closed(error ? plainReason(error) : 'connection reset'));
     stream.on('end', () => listener.closed('connection closed by the node'));

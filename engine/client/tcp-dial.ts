@@ -26,17 +26,16 @@ function connectionOver(
 ): Connection {
   let isOpen = false;
   let hasReceived = false;
-  socket.setEncoding(listener.isBinary ? 'latin1' : 'utf8');
   socket.on(openEvent, () => {
     isOpen = true;
     // Under Wine, a socket fails to connect if keep-alive is enabled earlier.
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     listener.opened();
   });
-  socket.on('data', (text: string) => {
-    const rejection = hasReceived ? null : rejectionIn(text);
+  socket.on('data', (bytes: Buffer) => {
+    const rejection = hasReceived ? null : rejectionIn(bytes.toString());
     hasReceived = true;
-    if (rejection === null) listener.received(text);
+    if (rejection === null) listener.received(bytes);
     else listener.closed(rejection.reason, true);
   });
   socket.on('drain', () => listener.drained?.());

@@ -231,16 +231,17 @@ export class WatchStream implements Watch {
     this.#address = address;
     this.#tlsRejections.delete(address);
     this.#term = Number.POSITIVE_INFINITY;
+    const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
     const socket: Connection = dialRouted(address, this.#host, {
       opened: () => {
         if (socket !== this.#socket) return;
         if (needsProbe(address, this.#host.password)) socket.write('{"command":"ping","id":"probe"}\n');
         else this.#subscribe(socket);
       },
-      received: (text) => {
+      received: (bytes) => {
         if (socket !== this.#socket) return;
         this.#expectWithin(SILENCE_MS_MAX, socket);
-        this.#received(text);
+        this.#received(decoder.decode(bytes, { stream: true }));
       },
       closed: (reason, isTlsRejection) => {
         if (socket !== this.#socket) return;

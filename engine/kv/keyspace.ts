@@ -32,12 +32,12 @@ import { LEGACY_LIMITS, legacyValueHolds } from './legacy-rules.ts';
 import type { OperationLimits } from './operation-limits.ts';
 import { execute } from './operations.ts';
 import { randomKey } from './random-key.ts';
-import type { KeyRecord, ScanPage } from './records/key-record.ts';
+import type { KeyRecord, ScanItem, ScanPage } from './records/key-record.ts';
 import { KeyStore } from './records/key-store.ts';
 import { emptyFields } from './records/record-bytes.ts';
 import { Records } from './records/records.ts';
 import { RemovedRevisions } from './records/removed-revisions.ts';
-import { type KeyWalk, keysPage, scanPage, walkKeys } from './scan.ts';
+import { type KeyWalk, keysPage, type ScanVisitor, scanItemOf, scanPage, walkKeys } from './scan.ts';
 import { type EntryPosition, Sessions } from './sessions.ts';
 import {
   executeTransaction,
@@ -248,10 +248,17 @@ export class Keyspace {
     return this.#store.factsOf(key)?.valueBytes ?? 0;
   }
 
-  /** One page of keys and values: see scanPage. The caller limits the number of items, `scanBytesMax` their bytes. */
-  scan(range: KeyRange, accepts?: (key: ByteString) => boolean): ScanPage {
+  /** Visits one page of records: see scanPage. The caller limits the number of items, `scanBytesMax` their bytes. */
+  scanRecords(range: KeyRange, visitor: ScanVisitor): ByteString | null {
     const { records, time } = this.#store;
-    return scanPage(records, range, { bytesMax: this.#scanBytesMax, time }, accepts);
+    return scanPage(records, range, { bytesMax: this.#scanBytesMax, time }, visitor);
+  }
+
+  /** Returns a copy of one page of records. */
+  scan(range: KeyRange, accepts?: (key: ByteString) => boolean): ScanPage {
+    const items: ScanItem[] = [];
+    const next = this.scanRecords(range, { accepts, take: (fields) => items.push(scanItemOf(fields)) });
+    return { items, next };
   }
 
   /** Like `scan`, without the values. */

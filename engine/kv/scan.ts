@@ -1,7 +1,9 @@
-import type { ByteString } from '../protocol/bytes/byte-string.ts';
-import type { KeyRange } from '../protocol/operations/command.ts';
+import { type ByteString, readByteString } from '../protocol/bytes/byte-string.ts';
+import type { KeyRange, ValueKind } from '../protocol/operations/command.ts';
 import { type Address, NO_ADDRESS } from './records/byte-arena.ts';
-import type { ScanItem, ScanPage } from './records/key-record.ts';
+import type { OrderPosition } from './records/key-order.ts';
+import type { ScanItem } from './records/key-record.ts';
+import { emptyFields, type RecordFields } from './records/record-bytes.ts';
 import type { Records } from './records/records.ts';
 
 /** The first key behind all that begin with `prefix`; null when there is none, because all its bytes are 0xff. */
@@ -22,25 +24,29 @@ function earlier(left: ByteString | null, right: ByteString | null): ByteString 
   return left < right ? left : right;
 }
 
+/** Returns the position of the first record in the range, and the first key after the range. */
+function boundsOf(records: Records, range: KeyRange): { start: OrderPosition; end: ByteString | null } {
+  let first = later(range.prefix, range.start);
+  // The next possible key after another is that key with a zero byte at its end.
+  if (range.after !== null) first = later(first, `${range.after}\0`);
+  const end = earlier(range.end, endOfPrefix(range.prefix));
+  return { start: records.seek(earlier(first, end) ?? first), end };
+}
+
 /** The keys of a range, also those that have ended. Ignores the range's limit. */
 function* keysOf(
   records: Records,
   range: KeyRange,
   { passed }: PageBounds,
 ): Generator<[ByteString, Address], void, undefined> {
-  let first = later(range.prefix, range.start);
-  // The next possible key after another is that key with a zero byte at its end.
-  if (range.after !== null) first = later(first, `${range.after}\0`);
-  const end = earlier(range.end, endOfPrefix(range.prefix));
-  let position = records.seek(first);
-  for (;;) {
+  const { start, end } = boundsOf(records, range);
+  for (let position = start; ; position = records.next(position)) {
     const address = records.at(position);
     if (address === NO_ADDRESS) return;
     const key = records.keyAt(address);
     if (end !== null && key >= end) return;
     passed?.(key);
     yield [key, address];
-    position = records.next(position);
   }
 }
 
@@ -59,39 +65,55 @@ const WALKED_KEYS_MAX = 4096;
 const WALKED_BYTES_MAX = 1024 * 1024;
 
 /** Which share of what a page may look at one key is. */
-function shareOf(key: ByteString): number {
-  return Math.max(1 / WALKED_KEYS_MAX, key.length / WALKED_BYTES_MAX);
+function shareOf(keyBytes: number): number {
+  return Math.max(1 / WALKED_KEYS_MAX, keyBytes / WALKED_BYTES_MAX);
+}
+
+export interface ScanVisitor {
+  /** Selects keys. By default, all are selected. */
+  accepts?: ((key: ByteString) => boolean) | undefined;
+  /** `fields` are valid only during the call. */
+  take(fields: Readonly<RecordFields>): void;
 }
 
 /**
- * Keys and values of the range in byte order, up to `range.limit` items and `bytesMax`; with `accepts` only some of them.
- * `next` is the last key that was looked at, or null when there is no other. [K3]
+ * Visits the records of the range in byte order, up to `range.limit` items and `bytesMax`. Returns the last key that was
+ * examined, or null if the range has no further key. [K3]
  */
 export function scanPage(
   records: Records,
   range: KeyRange,
-  bounds: PageBounds,
-  accepts: ((key: ByteString) => boolean) | null = null,
-): ScanPage {
-  const items: ScanItem[] = [];
-  let last: ByteString | null = null;
-  let bytes = 0;
-  let walked = 0;
-  for (const [key, address] of keysOf(records, range, bounds)) {
-    if (last !== null && (items.length >= range.limit || walked >= 1)) return { items, next: last };
-    const hasEnded = records.hasEnded(address, bounds.time);
-    if (hasEnded || accepts !== null) walked += shareOf(key);
-    if (!hasEnded && (accepts === null || accepts(key))) {
-      const { value, kind, revision, expiresAt } = records.recordAt(address);
-      bytes += key.length + value.length;
-      if (items.length > 0 && bytes > bounds.bytesMax) return { items, next: last };
-      items.push(
-        expiresAt === undefined ? { key, value, kind, revision } : { key, value, kind, revision, expiresAt },
-      );
+  { bytesMax, time }: PageBounds,
+  { accepts, take }: ScanVisitor,
+): ByteString | null {
+  const { start, end } = boundsOf(records, range);
+  const endAddress = end === null ? NO_ADDRESS : records.at(records.seek(end));
+  const fields = emptyFields();
+  let last = NO_ADDRESS;
+  let [count, bytes, walked] = [0, 0, 0];
+  for (let position = start; ; position = records.next(position)) {
+    const address = records.at(position);
+    if (address === endAddress) return null;
+    if (last !== NO_ADDRESS && (count >= range.limit || walked >= 1)) return records.keyAt(last);
+    records.fieldsAt(address, fields);
+    const keyBytes = fields.keyEnd - fields.keyStart;
+    const hasEnded = records.hasEnded(address, time);
+    if (hasEnded || accepts !== undefined) walked += shareOf(keyBytes);
+    if (!hasEnded && (accepts === undefined || accepts(records.keyAt(address)))) {
+      bytes += keyBytes + fields.valueEnd - fields.valueStart;
+      if (count++ > 0 && bytes > bytesMax) return records.keyAt(last);
+      take(fields);
     }
-    last = key;
+    last = address;
   }
-  return { items, next: null };
+}
+
+/** Returns a copy of a record. */
+export function scanItemOf(fields: Readonly<RecordFields>): ScanItem {
+  const { bytes, revision, expiresAt } = fields;
+  const key = readByteString(bytes, fields.keyStart, fields.keyEnd);
+  const value = readByteString(bytes, fields.valueStart, fields.valueEnd);
+  return { key, value, kind: fields.kind as ValueKind, revision, ...(expiresAt !== 0 && { expiresAt }) };
 }
 
 /** Like scanPage, without the values. */
@@ -105,7 +127,7 @@ export function keysPage(
   let walked = 0;
   for (const [key, address] of keysOf(records, range, bounds)) {
     if (records.hasEnded(address, bounds.time)) {
-      walked += shareOf(key);
+      walked += shareOf(key.length);
       if (walked >= 1 && bounds.passed === undefined) return { keys, next: key };
       continue;
     }
@@ -140,7 +162,7 @@ export function walkKeys(
   let walked = 0;
   const take = (address: Address): void => {
     const key = records.keyAt(address);
-    walked += shareOf(key);
+    walked += shareOf(key.length);
     if (records.hasEnded(address, time) || !accepts(key)) return;
     keys.push(key);
     bytes += key.length;

@@ -4,9 +4,16 @@
 import type { ByteWriter } from '../../protocol/bytes/byte-writer.ts';
 import { type Address, ByteArena, NO_ADDRESS } from './byte-arena.ts';
 import { KeyOrder } from './key-order.ts';
-import { compareKey, emptyFields, readRecord, recordBytes, writeRecord } from './record-bytes.ts';
+import {
+  compareKey,
+  emptyFields,
+  type RecordFields,
+  readRecord,
+  recordBytes,
+  writeRecord,
+} from './record-bytes.ts';
 
-/** `fill` returns after skipping so many records that are newer than the view. */
+/** `read` returns after skipping so many records that are newer than the view. */
 const SKIPPED_MAX = 4096;
 
 export interface RecordCounts {
@@ -72,11 +79,19 @@ export class RecordsView {
     order.add(kept, page, keyStart, keyEnd);
   }
 
-  /**
-   * Adds the next records to `block` until it has `blockBytes`. Also returns after skipping many newer records, so that
-   * the caller can do other work. False at the end.
-   */
+  /** Adds the next records to `block` until it has `blockBytes`. See `read`. */
   fill(block: ByteWriter, blockBytes: number): boolean {
+    return this.read(({ bytes, valueEnd }, start) => {
+      block.raw(bytes, start, valueEnd);
+      return block.length < blockBytes;
+    });
+  }
+
+  /**
+   * Passes the next records to `take`, each with its offset, until that returns false. Also returns after skipping many
+   * newer records, so that the caller can do other work. Returns false at the end.
+   */
+  read(take: (fields: Readonly<RecordFields>, start: number) => boolean): boolean {
     const fields = this.#fields;
     let live = firstBehind(this.#order, this.#cursor);
     let kept = firstBehind(this.#keptOrder, this.#cursor);
@@ -90,13 +105,12 @@ export class RecordsView {
       if (order <= 0) live = this.#order.next(live);
       if (order >= 0) kept = this.#keptOrder.next(kept);
       // If a key is in both, the copy belongs to the view.
-      const [arena, address] = order < 0 ? [this.#arena, liveAddress] : [this.#keptArena, keptAddress];
-      const [page, offset] = [arena.bytesOf(address), arena.offsetOf(address)];
-      const end = readRecord(page, offset, fields);
+      const arena = order < 0 ? this.#arena : this.#keptArena;
+      const address = order < 0 ? liveAddress : keptAddress;
+      const start = arena.offsetOf(address);
+      readRecord(arena.bytesOf(address), start, fields);
       passed = true;
-      if (fields.revision > this.#lastRevision) skipped++;
-      else block.raw(page, offset, end);
-      more = block.length >= blockBytes || skipped >= SKIPPED_MAX;
+      more = fields.revision > this.#lastRevision ? ++skipped >= SKIPPED_MAX : !take(fields, start);
       if (more) break;
     }
     if (passed) this.#cursor = fields.bytes.slice(fields.keyStart, fields.keyEnd);

@@ -29,11 +29,12 @@ export type ClientCommand =
       cursor?: string | undefined;
       value_bytes_max?: number | undefined;
       known_digest?: string | undefined;
+      lines?: true | undefined;
       consistency?: Consistency | undefined;
     }
   /** Each item is valid JSON without a line feed. */
   | { command: 'bulk_load'; itemsJson: readonly string[]; base_revision?: number | undefined }
-  | { command: 'backup'; cursor?: string | undefined }
+  | { command: 'backup'; cursor?: string | undefined; lines?: true | undefined }
   | MemberCommand
   | { command: 'open_session' }
   | { command: 'status' }
@@ -96,6 +97,8 @@ export interface OkReply {
   term: number | null;
   revision: number | null;
   items: readonly ReplyItem[] | null;
+  /** The lines that followed the reply, if the request asked for them. */
+  lines?: Uint8Array;
   cursor: string | null;
   /** The result of each operation of a transaction. */
   results: readonly TransactionResult[] | null;

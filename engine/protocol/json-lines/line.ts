@@ -88,8 +88,12 @@ export interface ScanPreview {
   knownDigest: string | null;
 }
 
+/** How a page is sent: as an array of items in the reply, or as lines of a backup file after it. */
+export type PageForm = 'items' | 'lines';
+
 export interface ScanRequest extends Routed {
   type: 'scan';
+  form: PageForm;
   range: KeyRange;
   /** The pattern that keys must match, or null for all keys in the range. */
   match: Glob | null;
@@ -100,6 +104,8 @@ export interface ScanRequest extends Routed {
 /** Reads all keys as of one revision, page by page, from one node. */
 export interface BackupRequest extends Routed {
   type: 'backup';
+  /** A node uses the form of the first page for all pages. */
+  form: PageForm;
   /** The cursor from the previous page, or null to start a backup. */
   cursor: string | null;
   consistency: 'linearizable';

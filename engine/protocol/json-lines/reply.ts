@@ -2,26 +2,12 @@
 // that is faster than JSON.stringify.
 
 import type { NodeId, Role } from '../../raft/types.ts';
-import {
-  type ByteString,
-  byteStringFromText,
-  bytesFromByteString,
-  truncateBytes,
-} from '../bytes/byte-string.ts';
-import { crc32 } from '../bytes/crc32.ts';
 import { LINE_TOO_LONG, type LineFault } from '../bytes/json-line-splitter.ts';
 import type { MemberStatus } from '../control/node-status.ts';
-import {
-  type CommandResult,
-  type KeyValue,
-  type OperationResult,
-  type StoredValue,
-  ValueKind,
-} from '../operations/command.ts';
-import { keyMembers, valueMembers } from '../operations/json-value.ts';
-import type { ErrorCode, RequestId, ScanPreview } from './line.ts';
+import type { CommandResult, OperationResult, StoredValue } from '../operations/command.ts';
+import { valueMembers } from '../operations/json-value.ts';
+import type { ErrorCode, RequestId } from './line.ts';
 import { isTooLong, resultMembers, revisionMember, transactionMembers } from './result.ts';
-import { encodeCursor } from './scan-cursor.ts';
 
 /** Returns the start of a reply: the opening brace and the request's ID, if any. */
 export function opening(id: RequestId): string {
@@ -94,71 +80,6 @@ export function readReply(id: RequestId, result: OperationResult, index: number)
   if (result.type === 'failed') return errorReply(id, result.code, result.message, result.outcome);
   if (isTooLong([result])) return errorReply(id, 'TOO_LARGE', TOO_LONG);
   return `${opening(id)}"status":"ok",${resultMembers(result)}${revisionMember(result)},"index":${index}}\n`;
-}
-
-interface ListedItem extends KeyValue {
-  revision: number;
-  expiresAt?: number;
-}
-
-/**
- * Expiries are kept in the cluster's time. `datesAhead`, in milliseconds, turns them into dates for the client; see
- * server/requests/cluster-time.ts.
- */
-function itemsMember(items: readonly ListedItem[], datesAhead: number, valueBytesMax = Infinity): string {
-  // Appending copies each piece once, when the reply is sent. A join would copy it twice.
-  let listed = '';
-  for (const item of items) {
-    const end = item.expiresAt === undefined ? '' : `,"expires_at":${item.expiresAt + datesAhead}`;
-    listed += `${listed === '' ? '{' : ',{'}${keyMembers(item.key)},${truncatedValueFields(item, valueBytesMax)},"revision":${item.revision}${end}}`;
-  }
-  return `"items":[${listed}]`;
-}
-
-/** A truncated value is sent as bytes, because a prefix of a JSON value is not that value. */
-function truncatedValueFields(stored: StoredValue, bytesMax: number): string {
-  if (stored.value.length <= bytesMax) return valueMembers(stored);
-  const prefix = valueMembers({ value: truncateBytes(stored.value, bytesMax), kind: ValueKind.bytes });
-  return `${prefix},"value_bytes":${stored.value.length}`;
-}
-
-/** Adds the digest to the encoded items, and omits the items if the client already has them. */
-function withDigest(items: string, knownDigest: string | null): string {
-  const bytes = bytesFromByteString(byteStringFromText(items));
-  const digest = `${bytes.length.toString(36)}-${crc32(bytes).toString(36)}`;
-  return `${digest === knownDigest ? '"items":[]' : items},"digest":"${digest}"`;
-}
-
-/** Builds a page of a scan. `next` is the last key of the page if another page follows. */
-export function scanReply(
-  id: RequestId,
-  page: { items: readonly ListedItem[]; next: ByteString | null },
-  index: number,
-  datesAhead = 0,
-  preview?: ScanPreview,
-): string {
-  const items = itemsMember(page.items, datesAhead, preview?.valueBytesMax);
-  const fields = preview === undefined ? items : withDigest(items, preview.knownDigest);
-  const cursor = page.next === null ? 'null' : JSON.stringify(encodeCursor(page.next));
-  return `${opening(id)}"status":"ok",${fields},"cursor":${cursor},"index":${index}}\n`;
-}
-
-/**
- * Builds a page of a backup. `revision` and the approximate `count` describe the whole backup. `cursor` is null on the
- * last page.
- */
-export function backupReply(
-  id: RequestId,
-  page: {
-    items: readonly ListedItem[];
-    cursor: string | null;
-    revision: number;
-    count: number;
-    datesAhead: number;
-  },
-): string {
-  const { items, cursor, revision, count, datesAhead } = page;
-  return `${opening(id)}"status":"ok",${itemsMember(items, datesAhead)},"cursor":${JSON.stringify(cursor)},"revision":${revision},"count":${count}}\n`;
 }
 
 export function authReply(id: RequestId): string {

@@ -34,6 +34,7 @@ import {
   DEFAULT_JSON_LIMITS,
   type ErrorCode,
   type JsonLimits,
+  type PageForm,
   type RefusedRequest,
   type Request,
   type RequestId,
@@ -105,6 +106,10 @@ function writeRequest(id: RequestId, body: Body, command: Command, context: Pars
 
 function consistencyOf(body: Body): Consistency {
   return wordOf(body, 'consistency', CONSISTENCIES);
+}
+
+function formOf(body: Body): PageForm {
+  return flagOf(body, 'lines') ? 'lines' : 'items';
 }
 
 function previewOf(body: Body): ScanPreview | undefined {
@@ -216,6 +221,7 @@ function requestOf(id: RequestId, name: unknown, body: Body, context: ParseConte
         type: 'scan',
         id,
         forward,
+        form: formOf(body),
         range,
         match,
         preview: previewOf(body),
@@ -225,7 +231,8 @@ function requestOf(id: RequestId, name: unknown, body: Body, context: ParseConte
     case 'backup': {
       const { cursor = null } = body;
       if (cursor !== null && typeof cursor !== 'string') invalid('"cursor" must be a string');
-      return { type: 'backup', id, forward: flagOf(body, 'forward'), cursor, consistency: 'linearizable' };
+      const forward = flagOf(body, 'forward');
+      return { type: 'backup', id, forward, form: formOf(body), cursor, consistency: 'linearizable' };
     }
     case 'status':
       return { type: 'status', id };

@@ -28,9 +28,10 @@ const MEMBERS: Readonly<Record<string, readonly string[]>> = {
     'key_encoding',
     'value_bytes_max',
     'known_digest',
+    'lines',
   ],
   watch: ['key', 'prefix', 'from_revision', 'watch'],
-  backup: ['cursor'],
+  backup: ['cursor', 'lines'],
   condition: ['key', 'op', 'value', 'revision', 'exists', 'or_json', 'bytes_fallback'],
 };
 /** The field that names the encoding of another field. */

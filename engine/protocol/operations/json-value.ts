@@ -60,11 +60,6 @@ function stringify(value: unknown): string | null {
 /** Matches `"`, `\` and anything but printable ASCII. Without a match, bytes, text and JSON are spelled alike. */
 const NOT_PLAIN = /[^ !#-[\]-~]/;
 
-/** Returns what JSON.stringify does, but faster for plain text. */
-export function jsonString(text: string): string {
-  return NOT_PLAIN.test(text) ? JSON.stringify(text) : `"${text}"`;
-}
-
 /** Returns the bytes as a JSON string, or null if they are not UTF-8. */
 function jsonStringOfBytes(bytes: ByteString): string | null {
   if (!NOT_PLAIN.test(bytes)) return `"${bytes}"`;

@@ -3,15 +3,16 @@
 // between two pages are bounded. [K6, K11]
 
 import type { Keyspace } from '../../kv/keyspace.ts';
-import type { ScanItem } from '../../kv/records/key-record.ts';
-import { emptyFields, readRecord } from '../../kv/records/record-bytes.ts';
 import type { RecordsView } from '../../kv/records/records-view.ts';
 import type { Clock } from '../../platform/clock.ts';
-import { readByteString } from '../../protocol/bytes/byte-string.ts';
-import { ByteWriter } from '../../protocol/bytes/byte-writer.ts';
-import type { RequestId } from '../../protocol/json-lines/line.ts';
-import { backupReply, errorReply, opening } from '../../protocol/json-lines/reply.ts';
-import { ValueKind } from '../../protocol/operations/command.ts';
+import type { BackupRequest, PageForm, RequestId } from '../../protocol/json-lines/line.ts';
+import { PageEncoder } from '../../protocol/json-lines/page-encoder.ts';
+import { backupReply } from '../../protocol/json-lines/page-reply.ts';
+import { errorReply } from '../../protocol/json-lines/reply.ts';
+import type { ReadServer } from '../requests/read-server.ts';
+
+/** The time that reads may take in one event-loop iteration. */
+type ReadBudget = Pick<ReadServer, 'isTurnOver' | 'spent'>;
 
 interface BackupClient {
   readonly closed: boolean;
@@ -21,6 +22,7 @@ interface Backup {
   /** Who asked for the last page. */
   client: BackupClient;
   records: RecordsView;
+  form: PageForm;
   revision: number;
   /** The cluster's time when the backup began: keys that had expired by then are left out. */
   time: number;
@@ -37,8 +39,7 @@ interface Backup {
 }
 
 interface Page {
-  /** The reply after its opening brace, where the request ID belongs. */
-  rest: string;
+  items: PageEncoder;
   isLast: boolean;
 }
 
@@ -49,24 +50,32 @@ const PAUSE_MS_MAX = 30 * 60_000;
 const PAUSED_BYTES_MAX = 64 * 1024 * 1024;
 const IDLE_MS_WHEN_FULL = 3000;
 const PAGE_BYTES = 256 * 1024;
+const PAGE_EXPIRED_MAX = 4096;
 const NOT_UNDER_WAY =
   'the backup cursor is not valid on this node: it has expired or was already used, or the node has restarted; start a new backup';
 
 export class Backups {
   readonly #keyspace: Keyspace;
-  readonly #clock: Pick<Clock, 'nextTurn'>;
+  readonly #clock: Pick<Clock, 'now' | 'nextTurn'>;
+  readonly #budget: ReadBudget;
   readonly #backups = new Map<number, Backup>();
   /** Starts at a random number, so that a cursor from before a restart or of another node matches no backup here. */
   #lastId: number;
 
-  constructor(keyspace: Keyspace, clock: Pick<Clock, 'random' | 'nextTurn'>) {
+  constructor(keyspace: Keyspace, clock: Pick<Clock, 'random' | 'now' | 'nextTurn'>, budget: ReadBudget) {
     this.#keyspace = keyspace;
     this.#clock = clock;
+    this.#budget = budget;
     this.#lastId = Math.floor(clock.random() * 2 ** 47);
   }
 
   /** Returns the reply with the first page. The backup shows the state as it is applied now. */
-  begin(id: RequestId, client: BackupClient, now: number, datesAhead = 0): string {
+  begin(
+    { id, form }: Pick<BackupRequest, 'id' | 'form'>,
+    client: BackupClient,
+    now: number,
+    datesAhead = 0,
+  ): string | Uint8Array {
     if (this.#backups.size >= BACKUPS_MAX) {
       const idle = [...this.#backups].filter(([, { usedAt }]) => now - usedAt > IDLE_MS_WHEN_FULL);
       // Whoever has lost its connection may go on with another one, but is more likely gone.
@@ -82,32 +91,50 @@ export class Backups {
     }
     const { records, revision, time } = this.#keyspace.view();
     const { keys: count } = this.#keyspace.status();
-    const begun = { client, records, revision, time, datesAhead, count, page: 0, usedAt: now, ahead: null };
+    const begun = {
+      client,
+      records,
+      form,
+      revision,
+      time,
+      datesAhead,
+      count,
+      page: 0,
+      usedAt: now,
+      ahead: null,
+    };
     this.#backups.set(++this.#lastId, begun);
     return this.continue(id, client, `${this.#lastId}.0`, now);
   }
 
   /** Returns the reply with the page that the cursor names, or an error. */
-  continue(id: RequestId, client: BackupClient, cursor: string, now: number): string {
+  continue(id: RequestId, client: BackupClient, cursor: string, now: number): string | Uint8Array {
     const [number = '', page = ''] = cursor.split('.');
     const backup = this.#backups.get(Number(number));
     if (backup === undefined || page !== String(backup.page)) return errorReply(id, 'REFUSED', NOT_UNDER_WAY);
-    const { rest, isLast } = backup.ahead ?? readPage(Number(number), backup);
+    const { items, isLast } = backup.ahead ?? readPage(backup);
     backup.ahead = null;
     backup.client = client;
     backup.page++;
     backup.usedAt = now;
     if (isLast) this.#end(Number(number), backup);
     else this.#readAhead(Number(number));
-    return opening(id) + rest;
+    const { revision, count } = backup;
+    return backupReply(id, items, { cursor: isLast ? null : `${number}.${backup.page}`, revision, count });
   }
 
-  /** Reads the next page while the client processes this one. The first event-loop iteration sends the reply. */
+  /**
+   * Reads the next page while the client processes this one, unless other reads have used up the budget. The first
+   * event-loop iteration sends the reply.
+   */
   #readAhead(number: number): void {
     this.#clock.nextTurn(() =>
       this.#clock.nextTurn(() => {
         const backup = this.#backups.get(number);
-        if (backup !== undefined) backup.ahead ??= readPage(number, backup);
+        if (backup?.ahead !== null || this.#budget.isTurnOver) return;
+        const startedAt = this.#clock.now();
+        backup.ahead = readPage(backup);
+        this.#budget.spent(this.#clock.now() - startedAt);
       }),
     );
   }
@@ -126,33 +153,13 @@ export class Backups {
   }
 }
 
-function readPage(number: number, { records, page, revision, count, time, datesAhead }: Backup): Page {
-  const block = new ByteWriter(PAGE_BYTES * 1.25);
-  const isLast = !records.fill(block, PAGE_BYTES);
-  const cursor = isLast ? null : `${number}.${page + 1}`;
-  const items = itemsOf(block.take(), time);
-  // Slicing joins the pieces of the string, which takes as long as building them, so it belongs to the read-ahead.
-  return { rest: backupReply(null, { items, cursor, revision, count, datesAhead }).slice(1), isLast };
-}
-
-/** The records in `bytes` that have not expired at `time`. */
-function itemsOf(bytes: Uint8Array, time: number): ScanItem[] {
-  const items: ScanItem[] = [];
-  const fields = emptyFields();
-  // One conversion of the page is faster than one of each key and value.
-  const page = readByteString(bytes);
-  for (let at = 0; at < bytes.length; ) {
-    at = readRecord(bytes, at, fields);
-    const { kind, revision, expiresAt, keyStart, keyEnd, valueStart, valueEnd } = fields;
-    if (expiresAt !== 0 && expiresAt <= time) continue;
-    const item: ScanItem = {
-      key: page.slice(keyStart, keyEnd),
-      value: page.slice(valueStart, valueEnd),
-      kind: kind === ValueKind.json ? ValueKind.json : ValueKind.bytes,
-      revision,
-    };
-    if (expiresAt !== 0) item.expiresAt = expiresAt;
-    items.push(item);
-  }
-  return items;
+function readPage({ records, form, time, datesAhead }: Backup): Page {
+  const items = new PageEncoder({ form, datesAhead, bytesExpected: PAGE_BYTES * 1.25 });
+  let expired = 0;
+  const hasMore = records.read((fields) => {
+    if (fields.expiresAt !== 0 && fields.expiresAt <= time) return ++expired < PAGE_EXPIRED_MAX;
+    items.add(fields);
+    return items.length < PAGE_BYTES;
+  });
+  return { items, isLast: !hasMore };
 }

@@ -6,17 +6,19 @@ import type {
   AuthRequest,
   Request,
   RequestId,
+  ScanRequest,
   UnwatchRequest,
   WatchRequest,
   WriteRequest,
 } from '../../protocol/json-lines/line.ts';
+import { PageEncoder } from '../../protocol/json-lines/page-encoder.ts';
+import { scanReply } from '../../protocol/json-lines/page-reply.ts';
 import {
   errorReply,
   getReply,
   pingReply,
   readReply,
   redirectReply,
-  scanReply,
   writeReply,
 } from '../../protocol/json-lines/reply.ts';
 import { encodeProposal } from '../../protocol/operations/command-codec.ts';
@@ -95,7 +97,7 @@ export class JsonRequests {
     const { raft, keyspace, time, requestTimeoutMs, watchesPerConnectionMax } = options;
     this.#options = options;
     this.#auth = new ClientAuth(options.password, options.alternatePassword, options.counters);
-    this.#backups = new Backups(keyspace, options.clock);
+    this.#backups = new Backups(keyspace, options.clock, options.queue.reads);
     this.statusWaiters = new StatusWaiters(options.clock);
     this.#refusals = refusalsOf(requestTimeoutMs);
     this.watches = new Watches({
@@ -250,23 +252,33 @@ export class JsonRequests {
     const { id } = request;
     switch (request.type) {
       case 'scan':
-        return (keyspace) => {
-          const { match } = request;
-          const page = keyspace.scan(request.range, match === null ? undefined : (key) => match.matches(key));
-          return match?.isTooSlow
-            ? errorReply(id, 'TOO_LARGE', PATTERN_TOO_SLOW)
-            : scanReply(id, page, raft.lastApplied, time.datesAhead, request.preview);
-        };
+        return (keyspace) => this.#scan(keyspace, request);
       case 'backup':
         return (_keyspace, client) =>
           request.cursor === null
-            ? this.#backups.begin(id, client, clock.now(), time.datesAhead)
+            ? this.#backups.begin(request, client, clock.now(), time.datesAhead)
             : this.#backups.continue(id, client, request.cursor, clock.now());
       case 'get':
         return (keyspace) => getReply(id, keyspace.get(request.key), raft.lastApplied);
       case 'read':
         return (keyspace) => readReply(id, time.asOfNow(keyspace.read(request.operation)), raft.lastApplied);
     }
+  }
+
+  #scan(keyspace: Keyspace, request: ScanRequest): string | Uint8Array {
+    const { raft, time } = this.#options;
+    const { form, match, range, preview } = request;
+    const items = new PageEncoder({
+      form,
+      datesAhead: time.datesAhead,
+      valueBytesMax: preview?.valueBytesMax,
+    });
+    const next = keyspace.scanRecords(range, {
+      accepts: match === null ? undefined : (key) => match.matches(key),
+      take: (fields) => items.add(fields),
+    });
+    if (match?.isTooSlow) return errorReply(request.id, 'TOO_LARGE', PATTERN_TOO_SLOW);
+    return scanReply(request, items, next, raft.lastApplied);
   }
 
   /** Called many times a second: reports progress to watches, and ends abandoned backups. */

@@ -19,6 +19,7 @@ export interface Identified {
 export interface JsonConnection extends WatchConnection {
   readonly isFull: boolean;
   isFromApp?: boolean;
+  reply(slot: number, reply: string | Uint8Array): void;
   hasRoomFor(slot: number): boolean;
   /** Called when the client has read enough replies that there is room for more. */
   onDrained: (() => void) | null;
@@ -91,7 +92,7 @@ export class JsonSession implements Requester {
     }
   }
 
-  reply(slot: number, line: string): void {
+  reply(slot: number, line: string | Uint8Array): void {
     this.owed.answered();
     this.#connection.reply(slot, line);
     if (this.held.length > 0) this.#host.goOn();

@@ -25,7 +25,7 @@ import { readReplyBytes } from './read-reply-bytes.ts';
 import type { RespVersion } from './reply.ts';
 
 /** Makes the reply to a read from the present state. */
-export type RespServe = ReadServe<RespSession, readonly ByteString[]>;
+export type RespServe = ReadServe<RespSession, readonly ByteString[], ByteString>;
 /** Makes the reply to a write that was applied. */
 export type RespWriteReply = WriteReply<RespSession, readonly ByteString[]>;
 

@@ -66,7 +66,8 @@ export class ReadServer {
     const startedAt = now();
     const reply = serve(keyspace, client, context);
     client.reply(slot, reply);
-    this.spent(now() - startedAt, client.sendsText ? textBytes(reply) : reply.length);
+    const isText = client.sendsText && typeof reply === 'string';
+    this.spent(now() - startedAt, isText ? textBytes(reply) : reply.length);
   }
 
   /** Counts towards this turn. Also for what a protocol answers by itself, and may take long. */

@@ -27,11 +27,11 @@ export interface Requester {
   readsWaiting: number;
   /** Unanswered reads that wait for a write, of this or another client. */
   readsBehindWrites: number;
-  /** The replies are text, which is sent as UTF-8. Otherwise they are byte strings. */
+  /** The replies that are strings are text, which is sent as UTF-8. Otherwise they are byte strings. */
   readonly sendsText?: true;
   /** Returns the observer for the transaction in this slot, if it has one. */
   observerOf?(slot: number): OperationObserver | undefined;
-  reply(slot: number, reply: string): void;
+  reply(slot: number, reply: string | Uint8Array): void;
   fail(slot: number, failure: RequestFailure, context: unknown): void;
 }
 
@@ -39,10 +39,14 @@ export interface Requester {
 export type WriteReply<Client, Context> = (result: CommandResult, client: Client, context: Context) => string;
 
 /** Makes the reply to a read from the present state. */
-export type ReadServe<Client, Context> = (keyspace: Keyspace, client: Client, context: Context) => string;
+export type ReadServe<Client, Context, Reply = string | Uint8Array> = (
+  keyspace: Keyspace,
+  client: Client,
+  context: Context,
+) => Reply;
 
 /** The same without types: the queue holds requests of several protocols, and calls each function with its own client. */
-export type AnyServe = (keyspace: Keyspace, client: Requester, context: unknown) => string;
+export type AnyServe = ReadServe<Requester, unknown>;
 
 export type AnyReply = (result: CommandResult, client: Requester, context: unknown) => string;
 

@@ -12,7 +12,8 @@ import { type LoadProgress, loadItems } from '../../../engine/client/bulk-loader
 import type { Client } from '../../../engine/client/client-api.ts';
 import { byteStringFromText, readByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import type { CallArgument, CallResult } from '../../shared/contract.ts';
-import { linesOf } from '../../shared/text/formats.ts';
+import { lineBatchesOf } from '../../shared/text/formats.ts';
+import type { LineBatches } from '../../shared/text/read-text.ts';
 
 /** As many as there can be pages. */
 const TRANSFERS_MAX = 32;
@@ -21,7 +22,7 @@ const CHECKS_MAX = 4;
 
 export class KeyTransfers {
   readonly #client: () => Client;
-  readonly #backups = new Transfers<{ pieces: AsyncGenerator<string>; progress: BackupProgress }>(
+  readonly #backups = new Transfers<{ pieces: AsyncGenerator<Uint8Array>; progress: BackupProgress }>(
     TRANSFERS_MAX,
   );
   readonly #checks = new Transfers<SentFile<BackupSummary>>(CHECKS_MAX);
@@ -46,7 +47,7 @@ export class KeyTransfers {
       return { pieces: takeBackup(this.#client(), (now) => Object.assign(begun, now)), progress: begun };
     });
     const { value, done } = await pieces.next();
-    return { text: done === true ? null : value, ...progress };
+    return { text: done === true ? null : new TextDecoder().decode(value), ...progress };
   }
 
   async #check({ id, text }: CallArgument<'restore:check'>): Promise<CallResult<'restore:check'>> {
@@ -112,9 +113,9 @@ class SentFile<T> {
   #piece = this.#nextPiece();
   readonly result: Promise<T>;
 
-  constructor(work: (lines: AsyncIterable<string>, show: (progress: T) => void) => Promise<T>) {
+  constructor(work: (lines: LineBatches, show: (progress: T) => void) => Promise<T>) {
     // The window sends text that it has already decompressed.
-    const lines = linesOf(this.#pieces(), 'backup', (chunks) => chunks);
+    const lines = lineBatchesOf(this.#pieces(), 'backup', (chunks) => chunks);
     this.result = work(lines, (progress) => {
       this.progress = progress;
     });

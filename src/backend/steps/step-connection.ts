@@ -21,7 +21,6 @@ import type { KeyClient } from '../console/console-keys.ts';
 
 const LINK_OPTIONS = {
   connectTimeoutMs: 10_000,
-  replyCharsMax: 256 * 1024 * 1024,
   route: (address: string) => address,
 };
 

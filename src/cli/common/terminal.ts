@@ -66,13 +66,19 @@ export function terminalText(text: string): string {
  * Writes data, which is escaped only for a terminal, and waits until there is room for more. Returns false when the
  * reader has closed standard output.
  */
-export async function writeOut(text: string): Promise<boolean> {
-  const written = process.stdout.isTTY ? terminalText(text) : withoutMarks(text);
+export async function writeOut(data: string | Uint8Array): Promise<boolean> {
+  const written = outputOf(data);
   if (!outputClosed.aborted && !process.stdout.write(written)) {
     // Rejects when the pipe is closed.
     await once(process.stdout, 'drain', { signal: outputClosed }).catch(() => {});
   }
   return !outputClosed.aborted;
+}
+
+function outputOf(data: string | Uint8Array): string | Uint8Array {
+  if (typeof data !== 'string')
+    return process.stdout.isTTY ? terminalText(Buffer.from(data).toString()) : data;
+  return process.stdout.isTTY ? terminalText(data) : withoutMarks(data);
 }
 
 const PROGRESS_INTERVAL_MS = 250;

@@ -21,7 +21,7 @@ import { groupDigits } from '../../../engine/protocol/bytes/group-digits.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
 import { counted } from '../../analysis/model/counted.ts';
-import { readLines } from '../../backend/read-lines.ts';
+import { readLineBatches } from '../../backend/read-lines.ts';
 import { describeDuration } from '../../shared/console/durations.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type CommonFlags, withClient, withClientOptions } from '../common/client-options.ts';
@@ -120,20 +120,26 @@ function explainPause(error: unknown, pausedMs: number): never {
   throw new ClientError(message, error);
 }
 
+/** Lets the next pages arrive while the file is written. */
+const WRITE_BUFFER_BYTES = 4 * 1024 * 1024;
+
 async function toFile(file: string, client: Client, show: (progress: BackupProgress) => void): Promise<Done> {
   try {
     const there = await stat(file).catch(() => null);
     if (there !== null && !there.isFile()) {
       // A pipe or a device cannot be replaced, and what was written cannot be taken back: so there is only one try.
-      const write = (pieces: AsyncIterable<string>) => pipeline(pieces, createWriteStream(file));
+      const write = (pieces: AsyncIterable<Uint8Array>) => pipeline(pieces, createWriteStream(file));
       return await writeBackup(client, write, { onProgress: show, beginningsMax: 1 });
     }
     // Of a link, the file that it points to is replaced.
     const target = there === null ? file : await realpath(file);
     const partial = `${target}.${process.pid}.partial`;
     removeAtEnd(partial);
-    const write = (pieces: AsyncIterable<string>) =>
-      pipeline(pieces, createWriteStream(partial, { mode: 0o600, flush: true }));
+    const write = (pieces: AsyncIterable<Uint8Array>) =>
+      pipeline(
+        pieces,
+        createWriteStream(partial, { mode: 0o600, flush: true, highWaterMark: WRITE_BUFFER_BYTES }),
+      );
     const done = await writeBackup(client, write, { onProgress: show });
     await retryWhileBusy(() => rename(partial, target));
     syncDirectory(dirname(target));
@@ -181,6 +187,8 @@ ${EXIT_CODES_HELP}`,
     });
 }
 
+const READ_BYTES = 256 * 1024;
+
 interface RestoreFlags extends CommonFlags {
   from?: LoadPoint & { backup: number | null };
 }
@@ -194,7 +202,7 @@ function placeOf(text: string): LoadPoint & { backup: number | null } {
 }
 
 async function restore(file: string, flags: RestoreFlags): Promise<void> {
-  const lines = () => readLines(createReadStream(file), 'backup');
+  const lines = () => readLineBatches(createReadStream(file, { highWaterMark: READ_BYTES }), 'backup');
   const {
     keys: keysTotal,
     revision,

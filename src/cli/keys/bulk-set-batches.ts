@@ -1,8 +1,9 @@
 // bulk-set --batches: validates an input of any size, and then writes it in batches.
-import { itemJson } from '../../../engine/client/backup-file.ts';
+
 import { type LoadProgress, loadItems } from '../../../engine/client/bulk-loader.ts';
 import type { BulkItem } from '../../../engine/client/client.ts';
 import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
+import { itemJson } from '../../../engine/client/item-line.ts';
 import type { RepeatedKeys } from '../../../engine/client/repeated-keys.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import { type CommonFlags, withClient } from '../common/client-options.ts';

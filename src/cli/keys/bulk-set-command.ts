@@ -1,9 +1,9 @@
 // bulk-set: many keys in one log entry, all or nothing, or with --batches in several entries.
 import { createReadStream } from 'node:fs';
 import { type Command, Option } from 'commander';
-import { itemJson } from '../../../engine/client/backup-file.ts';
 import type { BulkItem } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
+import { itemJson } from '../../../engine/client/item-line.ts';
 import { RepeatedKeys } from '../../../engine/client/repeated-keys.ts';
 import { DEFAULT_JSON_LIMITS } from '../../../engine/protocol/json-lines/line.ts';
 import { counted } from '../../analysis/model/counted.ts';

@@ -1,11 +1,12 @@
 // scan: lists keys in order.
 import { setImmediate } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { itemLine } from '../../../engine/client/backup-file.ts';
-import type { Client } from '../../../engine/client/client.ts';
+import type { LinesPage } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
+import { readNodeItem } from '../../../engine/client/item-line.ts';
 import type { ScanOptions } from '../../../engine/client/options.ts';
 import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
+import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
 import { SCAN_LIMIT_DEFAULT, SCAN_OPTIONS, type ValuesOf } from '../../shared/console/options.ts';
 import { type ReadFlags, withClient, withReadOptions } from '../common/client-options.ts';
 import { EXIT_CODES_HELP } from '../common/exit-code.ts';
@@ -47,17 +48,27 @@ ${EXIT_CODES_HELP}`,
     )
     .action(async (prefix: string | undefined, flags: ScanFlags) => {
       await withClient(flags, async (client) => {
-        const pages = readPages(client, prefix, flags);
-        await (flags.json ? printDocument(pages) : printLines(pages, flags));
+        if (!flags.json)
+          return printLines(
+            readPages((options) => client.scanLines(options), prefix, flags),
+            flags,
+          );
+        const readItems = async (options: ScanOptions): Promise<ItemsPage> => {
+          const { items, cursor } = await client.scanPage(options);
+          return { items, cursor, keys: items.length };
+        };
+        return printDocument(readPages(readItems, prefix, flags));
       });
     });
 }
 
-type Page = Awaited<ReturnType<Client['scanPage']>>;
+type AnyPage = Omit<LinesPage, 'lines'>;
+type ItemsPage = AnyPage & { items: readonly ReplyItem[] };
+type Scan<Page> = (options: ScanOptions) => Promise<Page>;
 
 /** Requests each page before the preceding one is printed, so that the node and this process work concurrently. */
-async function* readPages(
-  client: Client,
+async function* readPages<Page extends AnyPage>(
+  scan: Scan<Page>,
   prefix: string | undefined,
   flags: ScanFlags,
 ): AsyncGenerator<Page> {
@@ -65,9 +76,9 @@ async function* readPages(
   const limitDefault = flags.lines ? Number.POSITIVE_INFINITY : SCAN_LIMIT_DEFAULT;
   let left = flags.all ? Number.POSITIVE_INFINITY : (flags.limit ?? limitDefault);
   const read = (cursor: string | undefined): Promise<Page> =>
-    readPage(client, pageOptions(prefix, flags, { cursor, left }));
+    readPage(scan, pageOptions(prefix, flags, { cursor, left }));
   let page = await read(flags.cursor);
-  for (left -= page.items.length; page.cursor !== null && left > 0; left -= page.items.length) {
+  for (left -= page.keys; page.cursor !== null && left > 0; left -= page.keys) {
     const { cursor } = page;
     const next = read(cursor);
     // A failure is thrown when the page is awaited.
@@ -83,26 +94,25 @@ async function* readPages(
   yield page;
 }
 
-async function printLines(pages: AsyncIterable<Page>, flags: ScanFlags): Promise<void> {
+async function printLines(pages: AsyncIterable<LinesPage>, flags: ScanFlags): Promise<void> {
   let cursor: string | null = null;
   for await (const page of pages) {
-    if (!(await writeOut(page.items.map((item) => `${showItem(item, flags)}\n`).join('')))) return;
+    if (!(await writeOut(flags.lines ? page.lines : showLines(page.lines, flags)))) return;
     cursor = page.cursor;
   }
   if (cursor !== null) remark(`more keys remain: use --all, or continue with --cursor ${cursor}`);
 }
 
 /** Prints one line of JSON, page by page. If a page fails, the line stays invalid and the error gets a line of its own. */
-async function printDocument(pages: AsyncIterable<Page>): Promise<void> {
+async function printDocument(pages: AsyncIterable<ItemsPage>): Promise<void> {
   const opening = '{"items":[';
   let cursor: string | null = null;
   let hasItems = false;
   try {
     for await (const page of pages) {
-      for (const item of page.items) {
-        if (!(await writeOut(`${hasItems ? ',' : opening}${toJson(itemMembers(item))}`))) return;
-        hasItems = true;
-      }
+      const elements = toJson(page.items.map(itemMembers)).slice(1, -1);
+      if (page.keys > 0 && !(await writeOut(`${hasItems ? ',' : opening}${elements}`))) return;
+      hasItems ||= page.keys > 0;
       cursor = page.cursor;
     }
   } catch (error) {
@@ -113,12 +123,12 @@ async function printDocument(pages: AsyncIterable<Page>): Promise<void> {
 }
 
 /** Nodes that are set to give fewer items at a time choose the size themselves. */
-async function readPage(client: Client, options: ScanOptions): ReturnType<Client['scanPage']> {
+async function readPage<Page>(scan: Scan<Page>, options: ScanOptions): Promise<Page> {
   try {
-    return await client.scanPage(options);
+    return await scan(options);
   } catch (error) {
     if (!(error instanceof ClientError) || error.code !== 'TOO_LARGE') throw error;
-    return await client.scanPage({ ...options, limit: undefined });
+    return await scan({ ...options, limit: undefined });
   }
 }
 
@@ -132,8 +142,13 @@ function pageOptions(
   return { prefix, match, start, end, cursor, limit: Math.min(PAGE_ITEMS, left), consistency };
 }
 
-function showItem(item: ReplyItem, flags: ScanFlags): string {
-  if (flags.lines) return itemLine(item);
-  const key = shownInline(item.key);
-  return flags.keys ? key : `${key}\t${shownInline(item.value)}`;
+function showLines(lines: Uint8Array, flags: ScanFlags): string {
+  let shown = '';
+  for (const line of new TextDecoder().decode(lines).split('\n').slice(0, -1)) {
+    const item = readNodeItem(line);
+    if (typeof item === 'string') throw new Error(`the node sent an invalid item: ${item}`);
+    const key = shownInline(item[0]);
+    shown += flags.keys ? `${key}\n` : `${key}\t${shownInline(item[1] as ReplyValue)}\n`;
+  }
+  return shown;
 }

@@ -16,16 +16,16 @@ import type {
 } from '../../../engine/protocol/json-lines/line.ts';
 import type { MemberRequest } from '../../../engine/protocol/json-lines/members.ts';
 import { memberListReply } from '../../../engine/protocol/json-lines/members.ts';
+import { PageEncoder } from '../../../engine/protocol/json-lines/page-encoder.ts';
+import { backupReply, scanReply } from '../../../engine/protocol/json-lines/page-reply.ts';
 import {
   authReply,
-  backupReply,
   errorReply,
   getReply,
   opening,
   pingReply,
   readReply,
   redirectReply,
-  scanReply,
   statusReply,
 } from '../../../engine/protocol/json-lines/reply.ts';
 import {
@@ -64,6 +64,7 @@ const NO_LEADER = 'this member has no leader';
 const SILENT = 'etcd is not responding: it is paused or has not joined its cluster yet';
 
 type AnyRead = GetRequest | ReadRequest | ScanRequest | BackupRequest;
+type Reply = string | Uint8Array;
 
 export class EtcdRequests {
   readonly #store: EtcdStore;
@@ -92,7 +93,7 @@ export class EtcdRequests {
     const order = this.#orders.get(connection) ?? new RequestOrder();
     this.#orders.set(connection, order);
     for (const { slot, request } of requests) {
-      const reply = (line: string) => connection.reply(slot, line);
+      const reply = (line: Reply) => connection.reply(slot, line);
       if (request.type === 'watch') this.#watches.begin(request, connection, reply);
       else if (request.type === 'unwatch') reply(this.#watches.end(request, connection));
       else void order.run(keysOf(request), async () => reply(await this.#answer(request)));
@@ -107,7 +108,7 @@ export class EtcdRequests {
     this.#watches.close();
   }
 
-  async #answer(request: Exclude<Request, { type: 'watch' | 'unwatch' }> | MemberRequest): Promise<string> {
+  async #answer(request: Exclude<Request, { type: 'watch' | 'unwatch' }> | MemberRequest): Promise<Reply> {
     const { id } = request;
     try {
       // etcd would keep it until somebody leads, and nobody could tell whether it was done.
@@ -152,7 +153,7 @@ export class EtcdRequests {
     return this.#hearsLeader();
   }
 
-  async #timed(latency: LatencyWindow, work: Promise<string>): Promise<string> {
+  async #timed(latency: LatencyWindow, work: Promise<Reply>): Promise<Reply> {
     const startedAt = performance.now();
     const reply = await work;
     latency.record(performance.now() - startedAt);
@@ -180,7 +181,7 @@ export class EtcdRequests {
     return `${opening(id)}"status":"ok",${members}${index},"term":${result.term}${revisionMember(result)}}\n`;
   }
 
-  async #read(request: AnyRead): Promise<string> {
+  async #read(request: AnyRead): Promise<Reply> {
     const { id } = request;
     const isStale = request.consistency === 'stale';
     switch (request.type) {
@@ -197,11 +198,13 @@ export class EtcdRequests {
         return readReply(id, result, revision);
       }
       case 'scan': {
-        const { match, range, preview } = request;
+        const { form, match, range, preview } = request;
         const fits = match === null ? null : (key: ByteString) => match.matches(key);
         const cachesValues = (preview?.valueBytesMax ?? 0) > 0;
         const page = await this.#store.scan(range, { isStale, fits, cachesValues });
-        return scanReply(id, page, page.revision, 0, preview);
+        const items = new PageEncoder({ form, valueBytesMax: preview?.valueBytesMax });
+        for (const item of page.items) items.addStrings(item);
+        return scanReply(request, items, page.next, page.revision);
       }
       case 'backup':
         return this.#backup(request);
@@ -209,7 +212,7 @@ export class EtcdRequests {
   }
 
   /** The cursor holds the revision that all pages show, which etcd keeps until it is compacted. */
-  async #backup({ id, cursor }: BackupRequest): Promise<string> {
+  async #backup({ id, cursor, form }: BackupRequest): Promise<Reply> {
     const [asOf = '', key = ''] = (cursor ?? '').split('@');
     const after = cursor === null ? null : decodeCursor(key);
     if (cursor !== null && (after === null || !/^\d+$/.test(asOf))) {
@@ -223,7 +226,9 @@ export class EtcdRequests {
     const page = await this.#store.scan(range, { revision: cursor === null ? null : Number(asOf) });
     const revision = cursor === null ? page.revision : Number(asOf);
     const next = page.next === null ? null : `${revision}@${encodeCursor(page.next)}`;
-    return backupReply(id, { items: page.items, cursor: next, revision, count: page.count, datesAhead: 0 });
+    const items = new PageEncoder({ form });
+    for (const item of page.items) items.addStrings(item);
+    return backupReply(id, items, { cursor: next, revision, count: page.count });
   }
 
   #tellStatus(id: RequestId): string {

@@ -1,6 +1,6 @@
 // The kinds of text that Quorumlab reads, with their limits. docs/reference/input-files.md documents them.
 import { asJsonLines } from './json-lines.ts';
-import { type Chunks, splitLines, type TextOptions } from './read-text.ts';
+import { type Chunks, eachLine, type LineBatches, splitLines, type TextOptions } from './read-text.ts';
 
 const MIB = 1024 * 1024;
 
@@ -28,12 +28,21 @@ export const TEXT_FORMATS = {
 export type TextFormat = keyof typeof TEXT_FORMATS;
 
 /** Yields the lines of a file of this format: see `splitLines` and `asJsonLines`. */
+export function lineBatchesOf(
+  source: Chunks,
+  format: TextFormat,
+  gunzip: TextOptions['gunzip'],
+): LineBatches {
+  const { isJsonLines, ...options } = TEXT_FORMATS[format];
+  const lines = splitLines(source, { ...options, gunzip });
+  return isJsonLines ? asJsonLines(lines, options.lineCharactersMax) : lines;
+}
+
+/** Yields the same lines one by one. */
 export function linesOf(
   source: Chunks,
   format: TextFormat,
   gunzip: TextOptions['gunzip'],
 ): AsyncGenerator<string, void, undefined> {
-  const { isJsonLines, ...options } = TEXT_FORMATS[format];
-  const lines = splitLines(source, { ...options, gunzip });
-  return isJsonLines ? asJsonLines(lines, options.lineCharactersMax) : lines;
+  return eachLine(lineBatchesOf(source, format, gunzip));
 }

@@ -1,5 +1,6 @@
 // Lets every reader of JSON Lines also accept a file that is one JSON array.
 import { UsageError } from '../usage-error.ts';
+import type { LineBatches } from './read-text.ts';
 
 /** An array of objects or of arrays. `["key","value"]` is a line of JSON Lines, and `[{:a 1}]` is EDN. */
 const ARRAY_START = /^\[(\{["}]|\[|\])/;
@@ -11,35 +12,42 @@ const PIECES_MAX = 4096;
  * Yields the lines unchanged, unless they are one JSON array: then it yields the source text of each element as one line.
  * An element that starts on a line of its own keeps that line's number.
  */
-export async function* asJsonLines(
-  lines: AsyncIterable<string>,
-  elementCharactersMax: number,
-): AsyncGenerator<string, void, undefined> {
+export async function* asJsonLines(batches: LineBatches, elementCharactersMax: number): LineBatches {
   let held: string[] | null = [];
   let [start, blankLines] = ['', 0];
   let array: ArraySplitter | null = null;
-  for await (const line of lines) {
-    if (held === null) {
-      if (array === null) yield line;
-      else yield* array.push(line);
+  for await (const lines of batches) {
+    if (held === null && array === null) {
+      yield lines;
       continue;
     }
-    // Blank lines before the first character need no decision, so they are not held in memory.
-    if (start === '' && line.trim() === '') {
-      blankLines++;
-      yield line;
-      continue;
+    for (const line of lines) {
+      if (held === null) {
+        yield* converted(array, line);
+        continue;
+      }
+      // Blank lines before the first character need no decision, so they are not held in memory.
+      if (start === '' && line.trim() === '') {
+        blankLines++;
+        yield [line];
+        continue;
+      }
+      if (held.push(line) > HELD_LINES_MAX)
+        throw new UsageError(`more than ${HELD_LINES_MAX} blank lines follow the opening bracket`);
+      start += /^\s*(\S?)\s*(\S?)\s*(\S?)/.exec(line)?.slice(1).join('');
+      if (start.length < ARRAY_START_CHARACTERS && start !== '[]' && start.startsWith('[')) continue;
+      if (ARRAY_START.test(start)) array = new ArraySplitter(elementCharactersMax, blankLines);
+      for (const each of held) yield* converted(array, each);
+      held = null;
     }
-    if (held.push(line) > HELD_LINES_MAX)
-      throw new UsageError(`more than ${HELD_LINES_MAX} blank lines follow the opening bracket`);
-    start += /^\s*(\S?)\s*(\S?)\s*(\S?)/.exec(line)?.slice(1).join('');
-    if (start.length < ARRAY_START_CHARACTERS && start !== '[]' && start.startsWith('[')) continue;
-    if (ARRAY_START.test(start)) array = new ArraySplitter(elementCharactersMax, blankLines);
-    for (const each of held) yield* array === null ? [each] : array.push(each);
-    held = null;
   }
-  if (held !== null) yield* held;
-  if (array !== null) yield array.finish();
+  if (held !== null) yield held;
+  if (array !== null) yield [array.finish()];
+}
+
+/** Each element is a batch of its own, because one line may hold millions. */
+function* converted(array: ArraySplitter | null, line: string): Generator<string[], void, undefined> {
+  for (const element of array?.push(line) ?? [line]) yield [element];
 }
 
 class ArraySplitter {

@@ -6,6 +6,8 @@ import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
 import { UsageError } from '../usage-error.ts';
 
 export type Chunks = AsyncIterable<Uint8Array>;
+/** Awaiting each line of a large file takes longer than reading it. */
+export type LineBatches = AsyncIterable<readonly string[]>;
 
 export interface TextLimits {
   lineCharactersMax: number;
@@ -27,13 +29,14 @@ const BYTE_ORDER_MARK = 0xfe_ff;
 const SIGNATURE_BYTES = 4;
 
 /**
- * Yields every line without its ending, blank ones included, so that the caller can count them. As with `String.split`,
- * the last line is empty if the file ends with a line ending. Throws a UsageError for invalid text and past a limit.
+ * Yields the lines in batches, without their endings. Blank ones are included, so that the caller can count them. As with
+ * `String.split`, the last line is empty if the file ends with a line ending. Throws a UsageError for invalid text and past
+ * a limit.
  */
 export async function* splitLines(
   source: Chunks,
   options: TextOptions,
-): AsyncGenerator<string, void, undefined> {
+): AsyncGenerator<string[], void, undefined> {
   const { lineCharactersMax, bytesMax, charactersMax } = options;
   let characters = 0;
   let decoder: InstanceType<typeof TextDecoder> | undefined;
@@ -66,24 +69,28 @@ export async function* splitLines(
       if (characters > charactersMax)
         throw new UsageError(`the file exceeds the limit of ${groupDigits(charactersMax)} characters`);
     }
-    let start = 0;
-    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
-      const line = rest + text.slice(start, end);
+    const lines = text.split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() ?? '';
+    for (const line of lines) {
       checkLength(line);
-      yield trimmed(line);
-      [number, start, rest] = [number + 1, end + 1, ''];
+      number++;
     }
-    rest += text.slice(start);
+    if (lines.length > 0) yield lines.map(trimmed);
     checkLength(rest);
   }
   if (options.mayBeCutOff !== true) decode();
   // A file without any LF may use CR alone, as some spreadsheets write it.
   let start = 0;
   for (let end = number === 1 ? rest.indexOf('\r') : -1; end >= 0; end = rest.indexOf('\r', start)) {
-    yield trimmed(rest.slice(start, end));
+    yield [trimmed(rest.slice(start, end))];
     start = end + 1;
   }
-  yield trimmed(rest.slice(start));
+  yield [trimmed(rest.slice(start))];
+}
+
+export async function* eachLine(batches: LineBatches): AsyncGenerator<string, void, undefined> {
+  for await (const lines of batches) for (const line of lines) yield line;
 }
 
 /** Recognizes UTF-16 by its byte order mark, or by two leading Latin-1 characters. */

@@ -3,21 +3,16 @@
 import { setImmediate } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import {
-  checkBackup,
-  itemLine,
-  itemsOf,
-  readItem,
-  takeBackup,
-  writeBackup,
-} from '../../../engine/client/backup-file.ts';
+import { checkBackup, itemsOf, takeBackup, writeBackup } from '../../../engine/client/backup-file.ts';
 import { type LoadProgress, loadItems } from '../../../engine/client/bulk-loader.ts';
-import type { BackupPage, Client } from '../../../engine/client/client.ts';
+import type { Client } from '../../../engine/client/client.ts';
 import { refusedLocally } from '../../../engine/client/client-error.ts';
+import { readItem } from '../../../engine/client/item-line.ts';
+import { ReplyReader } from '../../../engine/client/reply-reader.ts';
 import { Keyspace } from '../../../engine/kv/keyspace.ts';
 import type { ScanItem } from '../../../engine/kv/records/key-record.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
-import { encodeRequest, type OkReply, parseReply } from '../../../engine/protocol/json-lines/client.ts';
+import { encodeRequest, type OkReply, type Reply } from '../../../engine/protocol/json-lines/client.ts';
 import { valueFields } from '../../../engine/protocol/json-lines/client-value.ts';
 import { DEFAULT_JSON_LIMITS } from '../../../engine/protocol/json-lines/line.ts';
 import { writeReply } from '../../../engine/protocol/json-lines/reply.ts';
@@ -30,20 +25,28 @@ import { checkProperty } from '../storage/check-property.ts';
 
 const OPEN = { closed: false };
 /** Pages are read ahead in a test that awaits them, and otherwise on request. */
-const clockWith = (random: number) => ({ random: () => random, nextTurn: queueMicrotask });
+function backupsOf(
+  keyspace: Keyspace,
+  random = 0,
+  budget = { isTurnOver: false, spent: (_ms: number) => {} },
+) {
+  let now = 0;
+  return new Backups(keyspace, { random: () => random, now: () => now++, nextTurn: queueMicrotask }, budget);
+}
+const LINES = { id: null, form: 'lines' } as const;
 
 /** As much of a node, and of the client that talks to it, as a backup needs. */
 class OneNode {
   readonly keyspace = new Keyspace();
-  readonly #backups = new Backups(this.keyspace, clockWith(0));
+  readonly #backups = backupsOf(this.keyspace);
 
   write(command: Operation, time = 0): void {
     const { data } = encodeProposal({ command, session: null, ...(time === 0 ? {} : { time }) });
     this.keyspace.apply(this.keyspace.lastApplied + 1, 1, data);
   }
 
-  readonly client: Pick<Client, 'backup' | 'bulkLoad'> = {
-    backup: () => this.#backup(),
+  readonly client: Pick<Client, 'backupLines' | 'bulkLoad'> = {
+    backupLines: () => this.#backup(),
     bulkLoad: async (itemsJson, { baseRevision }) => {
       const request = encodeRequest({ command: 'bulk_load', itemsJson, base_revision: baseRevision });
       const parsed = parseRequest(request.trimEnd());
@@ -56,10 +59,10 @@ class OneNode {
     },
   };
 
-  async *#backup(): AsyncGenerator<BackupPage> {
-    let reply = okOf(this.#backups.begin(null, OPEN, 0));
+  async *#backup() {
+    let reply = okOf(this.#backups.begin(LINES, OPEN, 0));
     for (;;) {
-      yield { revision: reply.revision ?? 0, count: reply.count ?? 0, items: reply.items ?? [] };
+      yield { ...reply, keys: reply.fields.lines };
       if (reply.cursor === null) return;
       reply = okOf(this.#backups.continue(null, OPEN, reply.cursor, 0));
     }
@@ -72,23 +75,29 @@ class OneNode {
   }
 }
 
-function okOf(line: string): OkReply {
-  const reply = parseReply(line, 'text');
-  if (reply?.status !== 'ok') throw new Error(line);
+function replyOf(sent: string | Uint8Array): Reply {
+  const replies: Reply[] = [];
+  new ReplyReader((reply) => replies.push(reply) > 0).push(Buffer.from(sent));
+  return replies[0];
+}
+
+function okOf(sent: string | Uint8Array): OkReply {
+  const reply = replyOf(sent);
+  if (reply.status !== 'ok') throw new Error(JSON.stringify(reply));
   return reply;
 }
 
 async function linesOf(node: OneNode, whenPaged: () => void = () => {}): Promise<string[]> {
-  const pieces: string[] = [];
+  const pieces: Uint8Array[] = [];
   for await (const piece of takeBackup(node.client)) {
     pieces.push(piece);
     whenPaged();
   }
-  return pieces.join('').trimEnd().split('\n');
+  return Buffer.concat(pieces).toString().trimEnd().split('\n');
 }
 
-async function* each(lines: readonly string[]): AsyncGenerator<string> {
-  yield* lines;
+async function* each(lines: readonly string[]): AsyncGenerator<string[]> {
+  for (let at = 0; at < lines.length; at += 3) yield lines.slice(at, at + 3);
 }
 
 async function restore(client, lines: readonly string[], options = {}) {
@@ -294,18 +303,18 @@ test('a node that is lost in the middle: a file is begun anew, and no other erro
     node.write({ type: 'set', key: `k${at}`, value: 'x'.repeat(100_000), kind: 0 });
   const lost = refusedLocally('UNAVAILABLE', 'connection reset');
   let losses = 2;
-  const client: Pick<Client, 'backup'> = {
-    async *backup() {
-      for await (const page of node.client.backup()) {
+  const client: Pick<Client, 'backupLines'> = {
+    async *backupLines() {
+      for await (const page of node.client.backupLines()) {
         yield page;
         if (losses-- > 0) throw lost;
       }
     },
   };
   let text = '';
-  const write = async (pieces: AsyncIterable<string>) => {
+  const write = async (pieces: AsyncIterable<Uint8Array>) => {
     text = '';
-    for await (const piece of pieces) text += piece;
+    for await (const piece of pieces) text += Buffer.from(piece);
   };
   expect(await writeBackup(client, write)).toEqual({ keys: 8, revision: 8 });
   expect(await checkBackup(each(text.trimEnd().split('\n')))).toMatchObject({ keys: 8 });
@@ -319,31 +328,28 @@ test('a page that got lost ends the backup, and so does a long silence; the view
   const node = new OneNode();
   for (let at = 0; at < 8; at++)
     node.write({ type: 'set', key: `k${at}`, value: 'x'.repeat(100_000), kind: 0 });
-  const backups = new Backups(node.keyspace, clockWith(0));
-  const { cursor } = okOf(backups.begin(null, OPEN, 0));
+  const backups = backupsOf(node.keyspace);
+  const { cursor } = okOf(backups.begin(LINES, OPEN, 0));
   backups.continue(null, OPEN, String(cursor), 0);
-  expect(parseReply(backups.continue(null, OPEN, String(cursor), 0))).toMatchObject({ code: 'REFUSED' });
-  const slow = okOf(backups.begin(null, { closed: true }, 20_000)).cursor;
+  expect(replyOf(backups.continue(null, OPEN, String(cursor), 0))).toMatchObject({ code: 'REFUSED' });
+  const slow = okOf(backups.begin(LINES, { closed: true }, 20_000)).cursor;
   backups.expire(45_000);
   const next = okOf(backups.continue(null, { closed: true }, String(slow), 45_000)).cursor;
   backups.expire(80_000);
-  expect(parseReply(backups.continue(null, OPEN, String(next), 80_000))).toMatchObject({ code: 'REFUSED' });
+  expect(replyOf(backups.continue(null, OPEN, String(next), 80_000))).toMatchObject({ code: 'REFUSED' });
   backups.expire(Infinity);
   // There is room for four. Who has asked for no page in a while makes way, first of all who is gone.
   const gone = { closed: true };
-  const begun = [OPEN, gone, OPEN, OPEN].map((client) => okOf(backups.begin(null, client, 80_000)).cursor);
-  expect(parseReply(backups.begin(null, OPEN, 82_000))).toMatchObject({ code: 'UNAVAILABLE' });
-  expect(parseReply(backups.begin(null, OPEN, 84_000))).toMatchObject({ status: 'ok' });
-  const goesOn = (at: number) => parseReply(backups.continue(null, OPEN, String(begun[at]), 84_000));
+  const begun = [OPEN, gone, OPEN, OPEN].map((client) => okOf(backups.begin(LINES, client, 80_000)).cursor);
+  expect(replyOf(backups.begin(LINES, OPEN, 82_000))).toMatchObject({ code: 'UNAVAILABLE' });
+  expect(replyOf(backups.begin(LINES, OPEN, 84_000))).toMatchObject({ status: 'ok' });
+  const goesOn = (at: number) => replyOf(backups.continue(null, OPEN, String(begun[at]), 84_000));
   expect([goesOn(0), goesOn(1)]).toMatchObject([{ status: 'ok' }, { code: 'REFUSED' }]);
   // After a restart of its node, say, a cursor names nobody else's backup.
-  const [before, after] = [0.1, 0.2].map((random) => new Backups(node.keyspace, clockWith(random))) as [
-    Backups,
-    Backups,
-  ];
-  after.begin(null, OPEN, 0);
-  const old = okOf(before.begin(null, OPEN, 0)).cursor;
-  expect(parseReply(after.continue(null, OPEN, String(old), 0))).toMatchObject({ code: 'REFUSED' });
+  const [before, after] = [0.1, 0.2].map((random) => backupsOf(node.keyspace, random)) as [Backups, Backups];
+  after.begin(LINES, OPEN, 0);
+  const old = okOf(before.begin(LINES, OPEN, 0)).cursor;
+  expect(replyOf(after.continue(null, OPEN, String(old), 0))).toMatchObject({ code: 'REFUSED' });
 });
 
 test.each([
@@ -357,11 +363,11 @@ test.each([
     const write = (at: number) =>
       node.write({ type: 'set', key: `k${at}`, value: 'x'.repeat(2 ** 20), kind: 0 });
     for (let at = 0; at < Math.max(2, rewrites); at++) write(at);
-    const backups = new Backups(node.keyspace, clockWith(0));
-    const { cursor } = okOf(backups.begin(null, OPEN, 0));
+    const backups = backupsOf(node.keyspace);
+    const { cursor } = okOf(backups.begin(LINES, OPEN, 0));
     for (let at = 0; at < rewrites; at++) write(at);
     backups.expire(minutes * 60_000);
-    expect(parseReply(backups.continue(null, OPEN, String(cursor), minutes * 60_000)).status).toBe(status);
+    expect(replyOf(backups.continue(null, OPEN, String(cursor), minutes * 60_000)).status).toBe(status);
   },
 );
 
@@ -412,7 +418,7 @@ test('a reformatted backup is restored, and an expired entry is counted and leav
 
 test('a value with as many JSON values as a node accepts is restored', async () => {
   const value = new JsonText(`[${Array(500_000).fill(1_700_000_000)}]`);
-  const line = itemLine({ key: Uint8Array.of(0xff), value, expiresAt: NOW });
+  const line = `{"key":"/w==","key_encoding":"base64","value":${value},"expires_at":${NOW}}`;
   const node = new OneNode();
   await restore(node.client, fileOf([line]));
   expect(node.dump()[0]?.value === value.text).toBe(true);
@@ -421,19 +427,62 @@ test('a value with as many JSON values as a node accepts is restored', async () 
 test.each(['1.0', '0.0000001', '-0', '{"price":19.90,"10":"x","2":"y"}', '{"a":1,"a":2}', '["\\u0041\\/"]'])(
   'JSON is read from the file as it is written there: %s',
   (text) => {
-    const line = itemLine({ key: 'k', value: new JsonText(text), expiresAt: null });
+    const line = `{"key":"k","value":${text}}`;
     expect(readItem(line)).toEqual(['k', new JsonText(text), {}]);
     expect(String(readItem(line)[1])).toBe(text);
   },
 );
 
-test('text that JSON makes six times as long goes as base64', () => {
-  const value = '\u0001'.repeat(2 * 1024 * 1024);
-  const line = itemLine({ key: 'k', value, expiresAt: null });
-  expect(line.length).toBeLessThan(3 * 1024 * 1024);
-  const [key, bytes] = readItem(line);
-  expect(key).toBe('k');
-  expect(Buffer.from(value).equals(bytes as Uint8Array)).toBe(true);
+test('text that JSON makes six times as long goes as base64', async () => {
+  const [from, to] = [new OneNode(), new OneNode()];
+  from.write({ type: 'set', key: 'k', value: '\u0001'.repeat(2 * 1024 * 1024), kind: 0 });
+  const lines = await linesOf(from);
+  expect(lines[1].length).toBeLessThan(3 * 1024 * 1024);
+  await restore(to.client, lines);
+  expect(to.dump()[0].value === from.dump()[0].value).toBe(true);
+});
+
+test('a line in the layout of a node is read like the same line with a space', async () => {
+  const part = fc.constantFrom(
+    ...'"\\{}[],: 1a\n\té\ud800',
+    '\\ud800',
+    '\\n',
+    '\\"',
+    'true',
+    '1e5',
+    '"x"',
+    ',"key":',
+    ',"ttl_ms":',
+  );
+  const text = fc.array(part, { maxLength: 5 }).map((parts) => parts.join(''));
+  const value = fc.oneof(
+    json,
+    text,
+    text.map((each) => `"${each}"`),
+    text.map((each) => `[${each}]`),
+  );
+  const end = fc.constantFrom('', ...[0, 5, '05', 2 ** 48].map((ms) => `,"expires_at":${ms}`));
+  const outcomeOf = (item) => (typeof item === 'string' ? 'rejected' : item);
+  await checkProperty(
+    fc.asyncProperty(fc.oneof(fc.constant('k'), text), value, end, async (key, source, expiry) => {
+      const line = `{"key":"${key}","value":${source}${expiry}}`;
+      expect(outcomeOf(readItem(line))).toEqual(outcomeOf(readItem(` ${line}`)));
+    }),
+  );
+});
+
+test.each([
+  [false, [1]],
+  [true, []],
+])('reading ahead counts against the read budget (used up: %s)', async (isTurnOver, expected) => {
+  const node = new OneNode();
+  for (const key of 'abc') node.write({ type: 'set', key, value: 'x'.repeat(300_000), kind: 0 });
+  const spent: number[] = [];
+  const backups = backupsOf(node.keyspace, 0, { isTurnOver, spent: (ms) => spent.push(ms) });
+  const { cursor } = okOf(backups.begin(LINES, OPEN, 0));
+  await setImmediate();
+  expect(spent).toEqual(expected);
+  expect(JSON.parse(Buffer.from(okOf(backups.continue(null, OPEN, cursor, 0)).lines)).key).toBe('b');
 });
 
 test('[K11] the longest key with the longest JSON fits into a line, though every byte is escaped', () => {

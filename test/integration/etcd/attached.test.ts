@@ -169,8 +169,8 @@ async function copyKeys(from, to) {
   return loadItems(to, itemsOf(linesOf(takeBackup(from))), { repeats });
 }
 
-async function* linesOf(pieces: AsyncIterable<string>): AsyncGenerator<string> {
-  for await (const piece of pieces) yield* piece.split('\n').slice(0, -1);
+async function* linesOf(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string[]> {
+  for await (const piece of pieces) yield Buffer.from(piece).toString().split('\n').slice(0, -1);
 }
 
 function attempt(work: () => unknown): boolean {

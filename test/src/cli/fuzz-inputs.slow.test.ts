@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { checkBackup } from '../../../engine/client/backup-file.ts';
-import { readLines, readText } from '../../../src/backend/read-lines.ts';
+import { readLineBatches, readText } from '../../../src/backend/read-lines.ts';
 import { readConfigFile } from '../../../src/cli/cluster/config-file.ts';
 import { collectItems } from '../../../src/cli/keys/bulk-input/collect-items.ts';
 import { ItemList } from '../../../src/cli/keys/bulk-input/item-list.ts';
@@ -112,7 +112,7 @@ const source = (bytes: Bytes) => Readable.from([Buffer.from(bytes)]);
 const items = (bytes: Bytes) => collectItems(readItems(source(bytes), '-', {}, new ItemList({})));
 
 test.each([
-  ['a backup', BACKUP, (bytes: Bytes) => checkBackup(readLines(source(bytes), 'backup'))],
+  ['a backup', BACKUP, (bytes: Bytes) => checkBackup(readLineBatches(source(bytes), 'backup'))],
   ['JSON items', ITEMS, items],
   ['CSV items', 'key,value\na,1\n"b,c","x ""y"""\n', items],
   ['.env items', '# comment\nA=1\nexport B="x\\ny"\nC=\'z\'\n', items],

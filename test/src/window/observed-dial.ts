@@ -13,13 +13,13 @@ export function observedDial(dial: Dial, bounds: () => OutageBounds, reportsSess
     const requests: { line: string; at: number }[] = [];
     const connection = dial(address, {
       ...listener,
-      received: (text) => {
-        for (const reply of linesOf(text)) {
+      received: (bytes) => {
+        for (const reply of linesOf(new TextDecoder().decode(bytes))) {
           const request = requests.shift();
           if (ACKNOWLEDGEMENT.test(reply)) bounds().acknowledged(writerOf(request?.line ?? ''), request?.at);
           if (reportsSessions && SESSION_OPENED.test(reply)) bounds().sessionOpened();
         }
-        listener.received(text);
+        listener.received(bytes);
       },
     });
     const write = connection.write.bind(connection);

@@ -1,5 +1,5 @@
 // Reads JSON items, each on one line or indented over several, or one object whose fields are the keys.
-import { readItem } from '../../../../engine/client/backup-file.ts';
+import { readItem } from '../../../../engine/client/item-line.ts';
 import { counted } from '../../../analysis/model/counted.ts';
 import { TEXT_FORMATS } from '../../../shared/text/formats.ts';
 import { describeJsonMistake, lineAt } from '../../common/json-document.ts';

@@ -1,12 +1,12 @@
 // Determines the format of a bulk-set file and reads its items. docs/reference/bulk-input.md describes the rules.
 import { basename } from 'node:path';
-import { readItem } from '../../../../engine/client/backup-file.ts';
 import type { BulkItem } from '../../../../engine/client/client.ts';
+import { readItem } from '../../../../engine/client/item-line.ts';
 import { counted } from '../../../analysis/model/counted.ts';
-import { readLines } from '../../../backend/read-lines.ts';
+import { readLineBatches } from '../../../backend/read-lines.ts';
 import { TEXT_FORMATS } from '../../../shared/text/formats.ts';
 import { asJsonLines } from '../../../shared/text/json-lines.ts';
-import type { Chunks } from '../../../shared/text/read-text.ts';
+import type { Chunks, LineBatches } from '../../../shared/text/read-text.ts';
 import { UsageError } from '../../../shared/usage-error.ts';
 import type { ValueFlags } from '../../common/values.ts';
 import { CsvItems } from './csv-items.ts';
@@ -50,14 +50,14 @@ export async function* readItems(
 ): AsyncGenerator<BulkItem[], void, undefined> {
   const name = basename(file).toLowerCase().replace(/\.gz$/, '');
   let firstCharacter: string | undefined;
-  async function* sourceLines(): AsyncGenerator<string, void, undefined> {
-    for await (const line of readLines(source, flags.batches ? 'batchedRows' : 'rows')) {
-      if (line.includes('\0'))
+  async function* sourceLines(): LineBatches {
+    for await (const lines of readLineBatches(source, flags.batches ? 'batchedRows' : 'rows')) {
+      if (lines.some((line) => line.includes('\0')))
         throw new UsageError(
           'the input contains a NUL character, so it is binary, or UTF-16 without a byte order mark. Save it as UTF-8 text',
         );
-      firstCharacter ??= line.trimStart()[0];
-      yield line;
+      firstCharacter ??= lines.find((line) => line.trim() !== '')?.trimStart()[0];
+      yield lines;
     }
   }
   const mayBeJson = (flags.format ?? 'json') === 'json';
@@ -68,17 +68,19 @@ export async function* readItems(
     return isJson ? new JsonItems(list, firstCharacter === '[') : rowReader(head, name, flags, list);
   });
   let [number, lastItemLine, count, characters] = [0, 0, 0, 0];
-  for await (const line of input) {
-    reader.push(line, ++number);
-    characters += line.length;
-    if (list.count > count) [count, lastItemLine] = [list.count, number];
-    if (number - lastItemLine > LINES_WITHOUT_ITEM_MAX)
-      throw new UsageError(
-        `the input exceeds the limit of ${counted(LINES_WITHOUT_ITEM_MAX, 'line')} without an item`,
-      );
-    if (list.items.length < CHUNK_ITEMS && characters < CHUNK_CHARACTERS) continue;
-    characters = 0;
-    yield list.items.splice(0);
+  for await (const lines of input) {
+    for (const line of lines) {
+      reader.push(line, ++number);
+      characters += line.length;
+      if (list.count > count) [count, lastItemLine] = [list.count, number];
+      if (number - lastItemLine > LINES_WITHOUT_ITEM_MAX)
+        throw new UsageError(
+          `the input exceeds the limit of ${counted(LINES_WITHOUT_ITEM_MAX, 'line')} without an item`,
+        );
+      if (list.items.length < CHUNK_ITEMS && characters < CHUNK_CHARACTERS) continue;
+      characters = 0;
+      yield list.items.splice(0);
+    }
   }
   reader.finish();
   yield list.items.splice(0);
@@ -154,6 +156,7 @@ function detectFormat(lines: readonly string[], from: number, name: string): Ite
   const start = lines.findIndex((line, at) => at >= from && !BLANK_OR_COMMENT.test(line));
   const first = lines[start] ?? '';
   const rows = sampleRows(lines.slice(Math.max(from, start)));
+  if (rows.length === 0) return 'env';
   const formats: ItemFormat[] = CSV_FORMATS.filter((format) =>
     rows.every((row) => row.includes(DELIMITERS[format])),
   );

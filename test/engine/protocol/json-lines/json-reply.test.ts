@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { byteStringFromText } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { LINE_NOT_UTF8, LINE_TOO_LONG } from '../../../../engine/protocol/bytes/json-line-splitter.ts';
 import { encodeRequest, parseReply } from '../../../../engine/protocol/json-lines/client.ts';
 import {
@@ -9,7 +8,6 @@ import {
   lineFaultReply,
   pingReply,
   redirectReply,
-  scanReply,
   statusReply,
   writeReply,
 } from '../../../../engine/protocol/json-lines/reply.ts';
@@ -80,11 +78,6 @@ describe('reply lines', () => {
       getReply(null, { value: '\xff', kind: 0, revision: 4 }, 9),
       '{"status":"ok","value":"/w==","encoding":"base64","revision":4,"index":9}\n',
     ],
-    [
-      scanReply(null, { items: [{ key: '\xff', value: '{"a":1}', kind: 1, revision: 4 }], next: 'ab' }, 9),
-      '{"status":"ok","items":[{"key":"/w==","key_encoding":"base64","value":{"a":1},"revision":4}],"cursor":"k1:YWI=","index":9}\n',
-    ],
-    [scanReply(null, { items: [], next: null }, 9), '{"status":"ok","items":[],"cursor":null,"index":9}\n'],
     [pingReply('x'), '{"id":"x","status":"ok","value":"PONG"}\n'],
     [
       lineFaultReply(LINE_NOT_UTF8, 10),
@@ -169,22 +162,6 @@ describe('what goes in comes out', () => {
       if (reply?.status !== 'ok') throw new Error(JSON.stringify(reply));
       const back = reply.value instanceof Uint8Array ? reply.value : Buffer.from(String(reply.value));
       expect(Buffer.from(back)).toEqual(Buffer.from(bytes));
-    }));
-
-  it('a page of any keys, and the cursor to the next', () =>
-    property(fc.array(fc.tuple(byteString(), byteString()), { maxLength: 5 }), (pairs) => {
-      const items = pairs.map(([key, value]) => ({ key, value, kind: 0 as const, revision: 1 }));
-      const next = items.at(-1)?.key ?? null;
-      const reply = parseReply(scanReply('id', { items, next }, 9));
-      if (reply?.status !== 'ok') throw new Error(JSON.stringify(reply));
-      const bytesOf = (one: unknown) =>
-        one instanceof Uint8Array ? Buffer.from(one).toString('latin1') : byteStringFromText(String(one));
-      expect(reply.items?.map((item) => [bytesOf(item.key), bytesOf(item.value)])).toEqual(pairs);
-      if (next === null) expect(reply.cursor).toBeNull();
-      else {
-        const request = parseRequest(encodeRequest({ command: 'scan', cursor: reply.cursor ?? '' }));
-        expect(request).toMatchObject({ range: { after: next } });
-      }
     }));
 
   it('requests of the client are the requests that the node understands', () => {

@@ -50,6 +50,7 @@ describe('requests', () => {
       '{"command":"scan"}',
       {
         type: 'scan',
+        form: 'items',
         id: null,
         forward: false,
         consistency: 'linearizable',
@@ -61,6 +62,7 @@ describe('requests', () => {
       '{"command":"scan","prefix":"p","start":"a","end":"b","limit":10000,"cursor":"k1:YWI="}',
       {
         type: 'scan',
+        form: 'items',
         id: null,
         forward: false,
         consistency: 'linearizable',

@@ -436,9 +436,9 @@ describe('one connection', () => {
 
   test('that asks for what takes long lets others go first', () => {
     const opened = openLeader();
-    const scan = vi.spyOn(opened.keyspace, 'scan').mockImplementation(() => {
+    const scan = vi.spyOn(opened.keyspace, 'scanRecords').mockImplementation(() => {
       opened.clock.ms += 15;
-      return { items: [], next: null };
+      return null;
     });
     for (let id = 1; id <= 5; id++) opened.ask({ id, command: 'scan', consistency: 'stale' });
     const counts = [opened.said().length];

@@ -32,7 +32,8 @@ export function open(start: SingleStart = {}) {
     },
     onDrained: null as (() => void) | null,
     reserve: () => slot++,
-    reply: (_slot: number, line: string) => void replies.push(JSON.parse(line) as Answer),
+    reply: (_slot: number, line: string | Uint8Array) =>
+      void replies.push(JSON.parse(Buffer.from(line).toString()) as Answer),
   };
   const hosted = hostedQueue(start, { clock, historyBytesMax: HISTORY_BYTES, goOn: () => requests.goOn() });
   const { raft, keyspace, counters, queue, time } = hosted;

@@ -96,6 +96,10 @@ test.each([
   expect((await read(text, file))[0][1]).toBe(value);
 });
 
+test.each(['a.csv', '-'])('the empty input %s has no items, and no ambiguous format', async (file) => {
+  expect(await read('\n', file)).toEqual([]);
+});
+
 test('records that span the chunks of a long CSV file are read whole, with their line numbers', async () => {
   const value = fc
     .tuple(fc.constantFrom('x', 'a "b"\n', '\n\n'), fc.nat(40_000))

@@ -1,0 +1,86 @@
+// Reads and writes one item of a backup or bulk-set file as JSON.
+import { bytesFromByteString, textFromByteString } from '../protocol/bytes/byte-string.ts';
+import { compact, ParseBudget } from '../protocol/bytes/json-source.ts';
+import { JsonText } from '../protocol/bytes/json-text.ts';
+import { parseJson } from '../protocol/bytes/parse-json.ts';
+import { printable } from '../protocol/bytes/printable.ts';
+import { ParseContext, Refusal } from '../protocol/json-lines/body.ts';
+import { lineMembers } from '../protocol/json-lines/client-operation.ts';
+import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
+import { itemOf } from '../protocol/json-lines/operation.ts';
+import { ValueKind } from '../protocol/operations/command.ts';
+import type { BulkItem } from './client-api.ts';
+
+/** A longer line must be within a node's limit on JSON values, because parsing it could exhaust the memory. */
+const UNCHECKED_CHARS_MAX = 4 * 1024 * 1024;
+/** The fields of an item do not count toward that limit, so that every value that a node accepted can be read back. */
+const ITEM_FIELDS_MAX = 5;
+/** Only the cluster knows its limits on keys and values. */
+const NO_LIMITS = { ...DEFAULT_JSON_LIMITS, keyBytesMax: Infinity, valueBytesMax: Infinity };
+
+const PLAIN_TEXT = String.raw`"([^"\\\0-\x1f]*)"`;
+const OTHER_VALUE = String.raw`("[^"\\]*(?:\\.[^"\\]*)*"|[[{].*[\]}]|[-+.\w]+)`;
+/** Matches most lines that a node writes. It captures the key, a text without escapes or else JSON, and the expiry. */
+const USUAL_LINE = new RegExp(
+  String.raw`^\{"key":${PLAIN_TEXT},"value":(?:${PLAIN_TEXT}|${OTHER_VALUE})(?:,"expires_at":([1-9]\d{0,13}))?\}$`,
+  's',
+);
+/** Bounds the stack that matching takes. */
+const USUAL_CHARS_MAX = 65_536;
+
+/** Encodes an item for a request. */
+export function itemJson([key, value, expiry]: BulkItem): string {
+  return JSON.stringify(lineMembers({ key, value, ...expiry }));
+}
+
+/** Returns the item, or the reason why `bulk_set` would not accept the line. */
+export function readItem(line: string): BulkItem | string {
+  return readUsualItem(line, readValue) ?? parseItem(line);
+}
+
+/** Like `readItem`, for a line from a node, whose JSON values need no validation. */
+export function readNodeItem(line: string): BulkItem | string {
+  return (
+    readUsualItem(line, (json) => (json[0] === '"' ? readValue(json) : new JsonText(json))) ?? parseItem(line)
+  );
+}
+
+function readUsualItem(line: string, read: typeof readValue): BulkItem | undefined {
+  const parts = line.length <= USUAL_CHARS_MAX && line.isWellFormed() ? USUAL_LINE.exec(line) : null;
+  if (parts === null) return undefined;
+  const { 1: key = '', 2: text, 3: json = '', 4: expiresAt } = parts;
+  const value = text ?? read(json);
+  return value === undefined
+    ? undefined
+    : [key, value, expiresAt === undefined ? {} : { expiresAt: Number(expiresAt) }];
+}
+
+/** Returns undefined unless `json` is one value that can be stored. */
+function readValue(json: string): string | JsonText | undefined {
+  const value = parseJson(json);
+  if (typeof value === 'string') return value.isWellFormed() ? value : undefined;
+  return value === undefined ? undefined : new JsonText(compact(json));
+}
+
+function parseItem(line: string): BulkItem | string {
+  const refusal = line.length > UNCHECKED_CHARS_MAX ? new ParseBudget(ITEM_FIELDS_MAX).refusal(line) : null;
+  if (refusal !== null) return refusal;
+  try {
+    const parsed: unknown = JSON.parse(line);
+    const { key, value, kind, expiry } = itemOf(
+      parsed,
+      'the item',
+      new ParseContext(line, NO_LIMITS).keepSources(),
+    );
+    if (expiry.type === 'keep') return '"keep_ttl" is not supported here; use "expires_at"';
+    const ends = 'ms' in expiry ? { [expiry.type === 'at' ? 'expiresAt' : 'ttlMs']: expiry.ms } : {};
+    const text = (parsed as { encoding?: unknown }).encoding === 'base64' ? null : textFromByteString(value);
+    const given =
+      text === null ? bytesFromByteString(value) : kind === ValueKind.json ? new JsonText(text) : text;
+    return [textFromByteString(key) ?? bytesFromByteString(key), given, ends];
+  } catch (error) {
+    if (error instanceof Refusal) return printable(error.message.slice(0, 500));
+    if (error instanceof SyntaxError) return `invalid JSON: ${printable(error.message.slice(0, 200))}`;
+    throw error;
+  }
+}
