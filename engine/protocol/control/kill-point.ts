@@ -22,6 +22,8 @@ export interface KillPointReport {
   point: KillPoint;
   index: number;
   term: number;
+  /** The Unix time in milliseconds at which the leader stopped sending. Its process exits a moment later. */
+  at: number;
 }
 
 /** The parent's handle of the file `KillTrigger.tokenPath`. */

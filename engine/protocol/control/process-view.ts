@@ -1,8 +1,10 @@
 // What a parent process knows about a node's process. Plain data.
+
 import type { NodeId } from '../../raft/types.ts';
 import type { DiskPlace } from './disk-page.ts';
 import type { ElectionTiming } from './election-timing.ts';
 import type { LinkFault } from './faults.ts';
+import type { KillPointReport } from './kill-point.ts';
 
 /**
  * The state of a node's process. `crashed`: it exited unexpectedly. `unreachable`: a remote node does not respond and
@@ -66,9 +68,18 @@ export interface ProcessView {
   /** The number of restarts in this session. */
   restarts: number;
   /** How the last process exited, such as "killed by SIGKILL"; null if none has exited. */
-  exit: { code: number | null; signal: string | null; reason: string; at: number } | null;
+  exit: ProcessExit | null;
   /** The Unix time in milliseconds of the last change of `state`. */
   at: number;
+}
+
+interface ProcessExit {
+  code: number | null;
+  signal: string | null;
+  reason: string;
+  at: number;
+  /** Set if a leader killed itself at an armed kill point. */
+  killPoint?: KillPointReport;
 }
 
 /** The exit reason of a node whose data directory was wiped. Its last reported status no longer applies. */

@@ -22,7 +22,7 @@ export class KillPointDetector {
   }
 
   /** Returns the entry if the node is at the kill point. Call this with every Ready, before any of it is executed. */
-  inspect({ entries }: Ready): KillPointReport | null {
+  inspect({ entries }: Ready): Omit<KillPointReport, 'at'> | null {
     const { role, currentTerm, commitIndex } = this.#raft;
     const { point, keys } = this.#trigger;
     if (role !== 'leader') return null;

@@ -310,9 +310,10 @@ export class RunningNode {
     if (trigger === null) return;
     const detector = new KillPointDetector(this.#raft, trigger);
     this.#replica.inspectReadys((ready) => {
-      const report = detector.inspect(ready);
-      if (report === null) return;
+      const entry = detector.inspect(ready);
+      if (entry === null) return;
       this.armKill(null);
+      const report = { ...entry, at: this.#platform.clock.wallTime() };
       if (!this.#host.killAtPoint?.(trigger, report)) return;
       // The ports stay open, so clients and peers see only the kill.
       this.#replica.silence();

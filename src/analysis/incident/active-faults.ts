@@ -47,7 +47,9 @@ export function effectiveState({ state, silentSince }: ProcessView): ProcessStat
 }
 
 /** An observed fault is noticed late, so it is dated to the start of the node's shutdown, or else to its last report. */
-export function startOf({ kind, nodeId, observed }: FaultAction, view: ClusterView, now: number): number {
+export function startOf(action: FaultAction, view: ClusterView, now: number): number {
+  const { kind, nodeId, observed, killPoint } = action;
+  if (killPoint) return Math.min(now, killPoint.at);
   if (kind === 'failover') return failoverStartOf(view, now);
   const node = view.nodes.find(({ process }) => process.nodeId === nodeId);
   if (observed === undefined || !node?.status || effectiveState(node.process) !== 'running') return now;

@@ -92,12 +92,14 @@ export class Failovers {
 
   takeFault(action: FaultAction): void {
     const { now, view } = this.#context();
-    const { kind, nodeId, observed } = action;
-    if (nodeId === this.#leader?.nodeId && !observed && ['kill', 'pause', 'powerCut', 'wipe'].includes(kind))
-      this.#threatenedAt = now;
+    const { kind, nodeId, observed, killPoint } = action;
+    const isInjected = !observed || killPoint !== undefined;
+    if (nodeId === this.#leader?.nodeId && isInjected && ['kill', 'pause', 'powerCut', 'wipe'].includes(kind))
+      this.#threatenedAt = startOf(action, view, now);
     const latest = this.#latest;
-    // A silence is detected seconds late, usually after the failover that it has caused.
-    if (observed === 'silence' && latest?.gap.fromLeader === nodeId && latest.gap.measuredFrom === 'loss') {
+    // A silence or a kill point can be reported after the failover that it has caused.
+    const isReportedLate = observed === 'silence' || killPoint !== undefined;
+    if (isReportedLate && latest?.gap.fromLeader === nodeId && latest.gap.measuredFrom === 'loss') {
       const lastAcknowledgedAt = Math.min(latest.gap.lastAcknowledgedAt, startOf(action, view, now));
       this.#change(latest, { lastAcknowledgedAt });
     }

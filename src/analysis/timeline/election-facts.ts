@@ -2,6 +2,7 @@
 // where each node's log ended.
 
 import { durationsOf } from '../../../engine/protocol/control/durations.ts';
+import type { KillPointReport } from '../../../engine/protocol/control/kill-point.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { LogEnd, NodeId, Reason } from '../../../engine/raft/types.ts';
 import type { FailoverGap, FeedItem } from '../model/cluster-view.ts';
@@ -55,7 +56,13 @@ export interface Campaign {
 
 /** How a leader ended, and when that was first noticed. */
 export type LeaderEnd =
-  | { how: 'died' | 'stopped'; at: number; reason: string; exitCause?: ExitCause }
+  | {
+      how: 'died' | 'stopped';
+      at: number;
+      reason: string;
+      exitCause?: ExitCause;
+      killPoint?: KillPointReport;
+    }
   | { how: 'paused'; at: number; isUnresponsive?: true }
   /** `alarm`: of its disk, which made it do so. `isInVain`: another than `target` was elected. */
   | { how: 'handedOver'; at: number; target: NodeId; alarm: Alarm | null; isInVain?: boolean }
@@ -275,7 +282,7 @@ function noticedAt({ how, at }: LeaderEnd, campaigns: readonly Campaign[], major
 
 /** Returns the time at which the user sent SIGKILL. The exit is reported later, often after the first campaign. */
 function killedAt(end: LeaderEnd, cause: Episode | null): number | undefined {
-  if (end.how !== 'died' || end.exitCause !== 'killed') return undefined;
+  if (end.how !== 'died' || end.exitCause !== 'killed' || end.killPoint) return undefined;
   return cause?.items.findLast(
     ({ source, at }) => source === 'userAction' && at <= end.at && end.at - at < LATE_MS,
   )?.at;
@@ -325,7 +332,9 @@ function endIn(item: FeedItem): LeaderEnd | null {
     if (state === 'unreachable') return { how: 'silent', at, isUnreachable: true };
     if (state !== 'crashed' && state !== 'stopped') return null;
     const how = state === 'crashed' ? 'died' : 'stopped';
-    return { how, at, reason: exit?.reason ?? '', ...(exit && { exitCause: exitCause(exit) }) };
+    if (exit === null) return { how, at, reason: '' };
+    const { reason, killPoint } = exit;
+    return { how, at, reason, exitCause: exitCause(exit), ...(killPoint && { killPoint }) };
   }
   if (item.source !== 'node') return null;
   const { event } = item;

@@ -81,11 +81,10 @@ export class FaultInjection {
     }
     if (state !== 'crashed' || before.state === 'crashed' || exit === null || this.#node(nodeId).ending)
       return;
-    const { code, signal } = exit;
+    const { code, signal, killPoint } = exit;
     // The command that starts a node reports a failed start.
     const mayFail = before.state === 'starting' || this.#node(nodeId).diskFailure?.isInjected;
     if (mayFail && signal === null && code !== ExitCode.stopped) return;
-    const killPoint = this.#node(nodeId).lastKillPoint;
     const action: FaultAction = {
       kind: 'kill',
       nodeId,

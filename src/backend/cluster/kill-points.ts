@@ -70,10 +70,10 @@ export class KillPoints {
   }
 
   /** Arms a node that has started, and completes the kill when a node has exited at the kill point. */
-  processChanged({ nodeId, state }: ProcessView): void {
+  processChanged({ nodeId, state, exit }: ProcessView): void {
     const node = this.#parts.nodes().find((each) => each.nodeId === nodeId);
     if (this.#armed === null || node === undefined) return;
-    if (state === 'crashed' && node.lastKillPoint !== undefined) this.#take()?.resolve(nodeId);
+    if (state === 'crashed' && exit?.killPoint !== undefined) this.#take()?.resolve(nodeId);
     // A node that has run before is armed already, and must keep the entry that it has matched.
     else if (state === 'running' && node.status === null)
       node.armKill(this.#armed.trigger).catch(() => undefined);

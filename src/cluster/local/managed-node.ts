@@ -6,7 +6,7 @@ import type { CorruptionRequest } from '../../../engine/protocol/control/corrupt
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { type EntriesRead, shiftedLife } from '../../../engine/protocol/control/entry-view.ts';
 import { INJECTED_DETAIL, NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
-import type { KillPointReport, KillTrigger } from '../../../engine/protocol/control/kill-point.ts';
+import type { KillTrigger } from '../../../engine/protocol/control/kill-point.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
@@ -72,8 +72,6 @@ interface Watcher {
 export class ManagedNode {
   /** What a power cut discarded when the last process exited, or null if it reported none. */
   lastPowerCut: PowerCutLoss | null = null;
-  /** The entry at which the last process killed itself, if it had reached an armed kill point. */
-  lastKillPoint: KillPointReport | undefined;
   /** Whether a power cut is in progress. It may have discarded data even if a signal then ends the process. */
   isLosingPower = false;
   /** The disk failure because of which the latest process is exiting or has exited. */
@@ -391,7 +389,6 @@ export class ManagedNode {
     // Electron can drop the last reports of a process that exits.
     if (end.code === ExitCode.diskFailed) this.#diskFailed(end.errorTail, wallClockMs());
     this.lastPowerCut = powerCutLoss(end.errorTail);
-    this.lastKillPoint = end.killPoint;
     this.#process = null;
     this.#status = null;
     const lastingIds = this.faults.links.map(({ id }) => id);
@@ -408,8 +405,9 @@ export class ManagedNode {
     const { isSimulated } = this.#view;
     const reason = purpose === undefined ? exitReason({ ...end, signal }, isSimulated) : `killed ${purpose}`;
     // Its peers notice before the system tells its parent.
-    const at = this.#struckAt ?? this.#killed?.at ?? wallClockMs();
-    const exit = { code: end.code, signal, reason, at };
+    const { code, killPoint } = end;
+    const at = killPoint?.at ?? this.#struckAt ?? this.#killed?.at ?? wallClockMs();
+    const exit = { code, signal, reason, at, ...(killPoint && { killPoint }) };
     this.#change(asked ? 'stopped' : 'crashed', { pid: 0, exit, at });
     this.#requests.processExited(reason);
     // With a purpose all nodes end, and perhaps their cluster.

@@ -22,12 +22,16 @@ test("the stage shows the user's clients by name, and the throughput has their w
   await expect(clients).toHaveCount(0);
 });
 
-test('the result and the drawing of a write show where the leader was killed', async ({ quorumlab }) => {
+test('the result, Why? and the drawing of a write show where the leader was killed', async ({
+  quorumlab,
+}) => {
   const { page, result } = quorumlab;
   expect(await quorumlab.run('kill leader --at after-commit')).toContain('after it commits your next write');
   expect(await quorumlab.run('incr sold')).toBe('1');
   const moment = /n\d was killed after it committed entry \d+, before any reply/;
   await expect(result).toContainText(moment);
-  await page.getByTestId('console-output').getByRole('button', { name: /write/i }).click();
+  await page.getByTestId('write-link').click();
   await expect(page.getByRole('tabpanel', { name: 'Overview' })).toContainText(moment);
+  await result.getByRole('button', { name: 'Why?' }).click();
+  await expect(page.getByText(/the leader of term \d+, was killed after it committed entry/)).toBeVisible();
 });

@@ -62,7 +62,7 @@ test('the third test finds the double purchase and leaves a replay, until the re
   await expect(page.locator('[data-testid^="node-"][data-state="crashed"]')).toHaveCount(1);
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
-  await expect(page.getByTestId('experiment')).toContainText('was killed after it committed entry');
+  await expect(page.getByTestId('past')).toContainText('was killed after it committed entry');
 
   const [, wrong, right] = /^-(.*)\n\+(.*)$/m.exec(await readFile(join(project, 'README.md'), 'utf8'));
   const shop = join(project, 'shop.mjs');

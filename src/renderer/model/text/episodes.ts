@@ -24,6 +24,7 @@ import { nodeName } from './appearance.ts';
 import { hadWrites, lostContactText, type Sentence, sentenceOf } from './events.ts';
 import { linkFaultWords } from './faults.ts';
 import { atPace, duration, listed, milliseconds } from './format.ts';
+import { killPointClause } from './kill-points.ts';
 import { sidesWords } from './partition.ts';
 
 export type Headline = Pick<Sentence, 'text' | 'tone'>;
@@ -71,6 +72,7 @@ export function exitLabel(cause: ExitCause | null | undefined): string {
 export function endWords(end: LeaderEnd, cause: Episode | null): string {
   switch (end.how) {
     case 'died':
+      if (end.killPoint) return killPointClause(end.killPoint);
       if (end.reason === '' || end.exitCause === 'powerCut' || end.exitCause === 'diskError')
         return exitLabel(end.exitCause);
       return end.exitCause === 'killed' ? `was ${end.reason}` : `crashed: ${firstReason(end.reason)}`;

@@ -288,6 +288,19 @@ describe('news that comes late', () => {
     expect(gaps.map(({ gapMs }) => gapMs)).toEqual([null, 0, 1100]);
   });
 
+  it.each(['before', 'after'])('a kill point that is reported %s the election starts the gap', (order) => {
+    const { gaps, tracker, acknowledge, elect } = setUp();
+    elect(1, 3);
+    const killPoint = { point: 'after-commit', index: 5, term: 3, at: STATUS_AT + 300 };
+    const action = { kind: 'kill', nodeId: 1, observed: { code: null, signal: 'SIGKILL' }, killPoint };
+    vi.setSystemTime(STATUS_AT + 340);
+    if (order === 'before') tracker.step({ type: 'fault', faultId: 1, action });
+    elect(2, 4);
+    acknowledge(2, 4);
+    if (order === 'after') tracker.step({ type: 'fault', faultId: 1, action });
+    expect(gaps.at(-1).gapMs).toBe(40);
+  });
+
   it('a long gap that nobody told of begins when the write that ended it was sent, at the latest', () => {
     const { gaps, send, acknowledge, elect } = setUp();
     elect(1, 3);
