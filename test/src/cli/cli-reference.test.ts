@@ -36,12 +36,16 @@ const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
     page: 'operations/backup-and-recovery.md',
     paragraphs: ['The command reads'],
   },
+  bench: { page: 'reference/benchmarks.md', paragraphs: ['Each store runs'] },
   lab: { page: 'guides/lab.md', paragraphs: ['For the Raft labs', 'With --workload'] },
   check: { page: 'reference/history-format.md', paragraphs: ['A history has', 'The command also'] },
 };
 
-/** The page shows one example of each command, except for these, whose examples belong together or show a format. */
-const WHOLE_EXAMPLES = ['cluster', 'session', 'completion'];
+/** The page keeps the examples of these commands, because they show a format. */
+const KEPT_EXAMPLES = ['session', 'completion'];
+
+/** No guide covers these commands, so the page describes their arguments and options. The others get a synopsis. */
+const DESCRIBED_COMMANDS = ['set', 'scan', 'watch', 'cas', 'bulk-set', 'panel'];
 
 /** These have only shared options, and the same help as in the console, so they share one table. */
 const PLAIN_KEY_COMMANDS = 'get delete incr append getrange strlen expire ttl persist'.split(' ');
@@ -68,7 +72,7 @@ function cliReference(): string {
 
 <!-- Generated from the command definitions by "npm run docs:cli". Do not edit. -->
 
-This page contains the help of every command, which \`-h\` and \`--help\` print with further examples. Where the help summarizes another page, a link replaces the summary. In a checkout, run the commands as \`npx quorumlab\`.
+This page lists every command with its options and exit codes. \`-h\` and \`--help\` also print each option's description and default, and examples. In a checkout, run the commands as \`npx quorumlab\`.
 
 | Group | Commands |
 |---|---|
@@ -152,8 +156,26 @@ function withoutParagraphs(help: string, starts: string[]): string {
     .join('\n\n');
 }
 
-function withFirstExample(help: string): string {
-  return help.replace(/^Examples:\n(.*)(\n.+)*/m, 'Example:\n$1');
+function withoutSections(help: string, titles: RegExp): string {
+  return help
+    .split('\n\n')
+    .filter((paragraph) => !titles.test(paragraph))
+    .join('\n\n');
+}
+
+/** Replaces the descriptions of the arguments and options with their names and choices. */
+function withSynopsis(help: string, command: Command): string {
+  const terms = command
+    .createHelp()
+    .visibleOptions(command)
+    .map(({ flags, argChoices }) => {
+      const names = flags.replace(', ', '|');
+      return `[${argChoices ? names.replace(/(?<= [<[])\w+/, argChoices.join('|')) : names}]`;
+    });
+  const lines = terms.join('\0').match(new RegExp(`.{1,${HELP_COLUMNS - 4}}(\0|$)`, 'g')) ?? [];
+  const options = lines.map((line) => `\n    ${line.replaceAll('\0', ' ').trim()}`).join('');
+  const synopsis = (usage: string) => usage.replace(' [options]', '') + options;
+  return withoutSections(help, /^(Arguments|Options):/).replace(/^Usage: .*/, synopsis);
 }
 
 function groupsOf(command: Command, groups: OptionGroup[]): OptionGroup[] {
@@ -181,7 +203,11 @@ function sectionsOf(command: Command, groups: OptionGroup[]): string[] {
     summary ? `See [docs/${summary.page}](../${summary.page}).\n\n` : '',
   ];
   const whole = withoutParagraphs(helpOf(command, taken), summary?.paragraphs ?? []);
-  const help = WHOLE_EXAMPLES.includes(command.name()) ? whole : withFirstExample(whole);
+  const text = KEPT_EXAMPLES.includes(command.name())
+    ? whole
+    : withoutSections(whole, /^(Examples?|Then, in another terminal):/);
+  const isDescribed = command.parent === null || DESCRIBED_COMMANDS.includes(command.name());
+  const help = isDescribed ? text : withSynopsis(text, command);
   const heading = `${path.length > 2 ? '###' : '##'} ${path.join(' ')}`;
   return [
     `${heading}\n\n${notes.join('')}\`\`\`text\n${help}\n\`\`\`\n`,

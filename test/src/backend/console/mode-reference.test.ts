@@ -65,7 +65,7 @@ ${rows.join('\n')}
 }
 
 /** A shorter example adds little to the syntax, so only `help` shows it. */
-const EXAMPLE_WORDS_MIN = 4;
+const EXAMPLE_WORDS_MIN = 5;
 const GENERATED_PART = /(?<=<!-- Generated .*-->\n)[\s\S]*(?=<!-- End -->)/;
 
 function codeList(texts: readonly string[]): string {
@@ -74,9 +74,9 @@ function codeList(texts: readonly string[]): string {
 
 function commandItem(help: CommandHelp): string {
   const aliases = help.aliases.length > 0 ? ` (also ${codeList(help.aliases)})` : '';
-  const examples = help.examples.filter((line) => line.split(' ').length >= EXAMPLE_WORDS_MIN);
-  const exampleLines = examples.map((line) => `<br>\`${line}\``).join('\n  ');
-  return `- \`${signatureOf(help)}\`${aliases}: ${help.summary}\n  ${exampleLines}`.trimEnd();
+  const example = help.examples.find((line) => line.split(' ').length >= EXAMPLE_WORDS_MIN);
+  const exampleLine = example === undefined ? '' : `\n  <br>\`${example}\``;
+  return `- \`${signatureOf(help)}\`${aliases}: ${help.summary}${exampleLine}`;
 }
 
 function commandReference(): string {
