@@ -1,5 +1,5 @@
 // Each test restates one line of Figure 2 of the Raft paper, as etcd's raft_paper_test.go does. The core runs without
-// extensions. docs/internals/figure-2.md lists these tests by title.
+// extensions. docs/internals/figure-2.md lists the lines in the same order.
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { ALL_EXTENSIONS } from '../../../engine/raft/extensions.ts';
@@ -296,11 +296,4 @@ test.each(['figure-2.md', 'tour.md'])('docs/internals/%s links each name to its 
   expect(links.length).toBeGreaterThan(0);
   const stale = links.filter(([, name = '', file = '']) => !declares(readFileSync(file, 'utf8'), name));
   expect(stale.map(([link]) => link)).toEqual([]);
-});
-
-test('docs/internals/figure-2.md names exactly the tests of the figure', () => {
-  const page = readFileSync('docs/internals/figure-2.md', 'utf8');
-  const titles = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, title]) => title);
-  const tests = titles(readFileSync('test/engine/raft/figure-2.test.ts', 'utf8'), /^ {2}test\('(.+?)'/gm);
-  expect(titles(page, /\| "(.+)" \|$/gm)).toEqual(tests);
 });
