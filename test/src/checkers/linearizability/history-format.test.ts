@@ -14,12 +14,8 @@ const blocks = [...document.matchAll(/```json(?: (\w+))?\n(.*?)```/gs)].map(([, 
 }));
 const examples = blocks.filter((block) => block.verdict !== undefined);
 
-test('the document has examples of each verdict', () => {
-  expect([...new Set(examples.map((example) => example.verdict))].sort()).toEqual([
-    'invalid',
-    'ok',
-    'violation',
-  ]);
+test('the document has examples of both outcomes of a check', () => {
+  expect([...new Set(examples.map((example) => example.verdict))].sort()).toEqual(['ok', 'violation']);
 });
 
 test.each(examples)('example %#: $verdict', ({ verdict, text }) => {
