@@ -11,6 +11,7 @@ import { answerCall, type WindowHost } from './backend.ts';
 import type { LessonEnd } from './lessons/perform-lesson.ts';
 import type { FindingListener } from './lessons/rehearse-sandbox.ts';
 import { createHandlers } from './local/handlers.ts';
+import type { ObserverParts } from './local/observer-parts.ts';
 import type { DraftCluster, PanelHostOptions } from './local/options.ts';
 import { closeParts, createParts } from './local/parts.ts';
 import type { BackendPlatform } from './local/platform.ts';
@@ -23,6 +24,8 @@ export interface PanelHost extends WindowHost, Pick<DraftCluster, 'tryOut'> {
   readonly started: Promise<void>;
   /** Controls and observes the nodes without the checks and confirmations of a window's commands. */
   readonly processes: Pick<ProcessParts, 'supervisor' | 'events'>;
+  /** Provides the view and the results without counting as a window. */
+  readonly observers: Pick<ObserverParts, 'recorder' | 'faults'>;
   /** Returns the moves in effect with their results. Empty outside a sandbox. */
   madeMoves(): readonly MadeMove[];
   /** Replays a student's moves in each challenge. It needs a new sandbox. */
@@ -78,6 +81,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
     info,
     started,
     processes: parts,
+    observers: parts,
     async call(channel, argument) {
       if (closing !== null) throw new Error('Quorumlab is closing.');
       return answerCall(handlers, channel, argument);
@@ -108,7 +112,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
 }
 
 function appInfo(
-  { version, host, runtime, isStandIn, isSearchDisabled, sandbox }: PanelHostOptions,
+  { version, host, runtime, isStandIn, isAutoplay, isSearchDisabled, sandbox }: PanelHostOptions,
   { cluster: { folder, isInMemory }, system }: Environment,
 ): AppInfo {
   return {
@@ -120,6 +124,7 @@ function appInfo(
     dataDir: folder.path,
     ephemeral: folder.ephemeral,
     ...(isStandIn && { isStandIn }),
+    ...(isAutoplay && { isAutoplay }),
     ...(sandbox && { isSandbox: true }),
     ...(isSearchDisabled && { isSearchDisabled }),
     ...(isInMemory && { isInMemory }),

@@ -1,14 +1,12 @@
 // Shows an attached cluster, a sandbox or a lesson's temporary cluster in place of the user's, which keeps running meanwhile.
-import type { ClusterBatch } from '../analysis/model/cluster-view.ts';
 import type { AttachRequest, CallChannel, CallResult } from '../shared/contract.ts';
 import { parseCallArgument } from '../shared/contract-schemas.ts';
 import { answerCall, MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
+import { HostSwitch } from './host-switch.ts';
 import { LessonRouter } from './lessons/lesson-router.ts';
 import { SandboxRouter } from './steps/sandbox-router.ts';
 import { TemporaryLoader } from './temporary-loader.ts';
 import { SearchRouter, type StartSearch } from './what-if/search-router.ts';
-
-type Batches = (batch: ClusterBatch) => void;
 
 export interface SwitchableHostOptions {
   /** Of the panel's own cluster. */
@@ -20,20 +18,13 @@ export interface SwitchableHostOptions {
 }
 
 export function createSwitchableHost({ own, attach, startSearch }: SwitchableHostOptions): WindowHost {
-  let current = own;
+  const shown = new HostSwitch(own);
   let attempt = 0;
-  const subscribed = new Map<Batches, () => void>();
-  const switched = new Set<() => void>();
-  const searches = new SearchRouter(() => current, startSearch);
+  const searches = new SearchRouter(() => shown.current, startSearch);
   const show = (next: WindowHost) => {
     searches.cancel();
-    const before = current;
-    current = next;
-    for (const [listener, unsubscribe] of subscribed) {
-      unsubscribe();
-      subscribed.set(listener, next.onBatch(listener));
-    }
-    for (const listener of switched) listener();
+    const before = shown.current;
+    shown.show(next);
     if (before !== own) before.close().catch((error: unknown) => console.error(error));
   };
   const attachTo = async (request: AttachRequest | undefined) => {
@@ -45,13 +36,14 @@ export function createSwitchableHost({ own, attach, startSearch }: SwitchableHos
     await next.close();
     throw new Error('The attempt to attach was canceled.');
   };
-  const hosts = { own, current: () => current, show, loader: new TemporaryLoader() };
+  const hosts = { own, current: () => shown.current, show, loader: new TemporaryLoader() };
   const lessons = new LessonRouter(hosts);
   const sandboxes = new SandboxRouter(hosts);
   const call = async (channel: CallChannel, argument: unknown): Promise<unknown> => {
     if (channel in searches.handlers) return answerCall(searches.handlers, channel, argument);
     const switching = hosts.loader.handle(channel, argument) ?? sandboxes.handle(channel, argument);
     if (switching !== null) return switching;
+    const { current } = shown;
     if (channel === 'cluster:attach') await attachTo(parseCallArgument(channel, argument));
     else if (channel === 'cluster:detach') {
       if (current !== own) show(own);
@@ -68,24 +60,15 @@ export function createSwitchableHost({ own, attach, startSearch }: SwitchableHos
   };
   return {
     get info() {
-      return current.info;
+      return shown.current.info;
     },
     call: <C extends CallChannel>(channel: C, argument: unknown) =>
       call(channel, argument) as Promise<CallResult<C>>,
-    onBatch(listener) {
-      subscribed.set(listener, current.onBatch(listener));
-      return () => {
-        subscribed.get(listener)?.();
-        subscribed.delete(listener);
-      };
-    },
-    onSwitched(listener) {
-      switched.add(listener);
-      return () => switched.delete(listener);
-    },
+    onBatch: shown.onBatch,
+    onSwitched: shown.onSwitched,
     async close() {
       searches.cancel();
-      await Promise.all([current === own ? null : current.close(), own.close()]);
+      await Promise.all([shown.current === own ? null : shown.current.close(), own.close()]);
     },
     killNow: () => own.killNow(),
   };

@@ -14,6 +14,7 @@ import type { ClusterBatch, ClusterView } from '../analysis/model/cluster-view.t
 import type { ConsoleLine, ConsoleReceipt } from '../analysis/model/console-line.ts';
 import type { Outline } from '../analysis/timeline/outline.ts';
 import type { TapeChunk } from '../playback/trim-recording.ts';
+import type { AutoplayState } from './autoplay.ts';
 import type { ConsoleCommand } from './console/command.ts';
 import type { Warning } from './console/confirmation.ts';
 import type { DiskView } from './disk-view.ts';
@@ -58,6 +59,8 @@ export interface AppInfo {
   ephemeral: boolean;
   /** Set if this is a temporary cluster that is shown in place of the user's, which keeps running. */
   isStandIn?: true;
+  /** Set during autoplay, where the window is open to visitors. */
+  isAutoplay?: true;
   /** Set if this is a sandbox, whose rules can be turned off. */
   isSandbox?: true;
   /** Set if the nodes, their disks and their network are simulated in memory. `dataDir` is empty. */
@@ -267,8 +270,8 @@ export interface Calls {
   'lesson:work': [{ kept: readonly string[] } | undefined, { key: string | null; work: string } | null];
   /** Continues the work at this index of `offers` in LessonView, or declines all offers with null. */
   'lesson:adopt': [{ offer: number | null }, undefined];
-  /** Undoes the reader's own moves and continues. `choice` answers a question, counted from 1. */
-  'lesson:next': [{ choice?: Choice | undefined }, undefined];
+  /** Undoes the reader's own moves and continues. `choice` answers a question, counted from 1, or skips it. */
+  'lesson:next': [{ choice?: Choice | 'skip' | undefined }, undefined];
   /** Returns a sandbox lesson and its sandbox to the previous stop, or to the question or goal of `step`. See `canGoBack` in LessonStop. */
   'lesson:back': [{ step: number } | undefined, undefined];
   /** Returns to the end of a sandbox lesson with the recorded answers and moves. See `canReturnToSummary` in LessonView. */
@@ -287,6 +290,11 @@ export interface Calls {
   'lesson:draft': [undefined, string];
   /** Ends the lesson, or closes one that has ended. Also ends all faults. */
   'lesson:stop': [undefined, undefined];
+  'autoplay:state': [undefined, AutoplayState];
+  /** Reports a visitor's input. Autoplay resumes after IDLE_MS without any. */
+  'autoplay:pause': [undefined, AutoplayState];
+  /** Ends the app or `quorumlab panel`. */
+  'autoplay:exit': [undefined, undefined];
   /** The demo load runs only while a window is visible. */
   'window:visible': [{ windowId: string; isVisible: boolean }, undefined];
   /** A summary of the whole recorded time. */

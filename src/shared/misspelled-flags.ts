@@ -3,10 +3,16 @@
 import { editDistance } from '../../engine/protocol/bytes/edit-distance.ts';
 import { UsageError } from './usage-error.ts';
 
+/** `--autoplay-policy` and `--user-data-dir` are Chromium's. */
+const KNOWN_FLAG = /^--(ephemeral|(autoplay(-policy)?|(user-)?data-dir)(=.*)?)$/s;
+
 /** Throws if an argument resembles one of `flags`, whatever its letter case and dashes, but is not that flag. */
-export function rejectMisspelledFlags(args: readonly string[], flags = ['--ephemeral', '--data-dir']): void {
+export function rejectMisspelledFlags(
+  args: readonly string[],
+  flags = ['--ephemeral', '--data-dir', '--autoplay'],
+): void {
   for (const [index, arg] of args.entries()) {
-    if (/^--(ephemeral|(user-)?data-dir(=.*)?)$/s.test(arg) || args[index - 1] === '--data-dir') continue;
+    if (KNOWN_FLAG.test(arg) || args[index - 1] === '--data-dir') continue;
     const intended = flags.find((flag) => resembles(lettersOf(arg), lettersOf(flag)));
     if (intended !== undefined) throw new UsageError(`unknown option "${arg}". Did you mean ${intended}?`);
   }

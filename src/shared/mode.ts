@@ -14,6 +14,8 @@ export interface Mode {
   hasOwnCluster: boolean;
   /** Whether the window offers What if. */
   hasSearch: boolean;
+  /** Set if the user is a visitor of an unattended screen. */
+  isAutoplay?: true;
 }
 
 /** The position on the timeline. `at` is null in the present. */
@@ -39,7 +41,8 @@ export function modeOf(
     host: info?.host ?? 'page',
     engine: info?.attached?.engine ?? info?.engine ?? 'quorumlab',
     hasOwnCluster: info?.attached?.canDetach !== false,
-    hasSearch: (cluster === 'own' || cluster === 'sandbox') && !info?.isSearchDisabled,
+    hasSearch: (cluster === 'own' || cluster === 'sandbox') && !info?.isSearchDisabled && !info?.isAutoplay,
+    ...(info?.isAutoplay && { isAutoplay: true }),
   };
 }
 

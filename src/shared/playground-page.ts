@@ -27,7 +27,8 @@ export interface PlaygroundData {
 
 /** The window sends `lessons` first, which starts the cluster. A second worker receives only `search`. */
 export type ToWorker =
-  | { lessons: readonly PlaygroundLesson[] }
+  /** `autoplay` names the lessons to play, and is null outside autoplay. */
+  | { lessons: readonly PlaygroundLesson[]; autoplay: readonly string[] | null }
   | { isPaused: boolean }
   | { search: SearchRequest }
   | { searchId: number; message: SearchMessage }

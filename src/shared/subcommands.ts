@@ -51,9 +51,24 @@ export function needsCommandLine(args: readonly string[]): boolean {
   );
 }
 
+/** Returns the lessons of `--autoplay [LESSON…]` or `--autoplay=LESSON`, or null without the flag. */
+export function autoplayFlag(args: readonly string[]): string[] | null {
+  if (!args.some((arg) => /^--autoplay(=|$)/.test(arg))) return null;
+  return args.flatMap((arg, index) =>
+    isAutoplayLesson(args, index) ? arg : (/^--autoplay=(.*)$/s.exec(arg)?.[1] ?? []),
+  );
+}
+
+function isAutoplayLesson(args: readonly string[], index: number): boolean {
+  const flag = args.findLastIndex((arg, position) => position <= index && arg.startsWith('-'));
+  return flag < index && args[flag] === '--autoplay';
+}
+
 function withoutFlagValues(args: readonly string[]): string[] {
   return args.filter((_arg, index) => {
     const previous = args[index - 1] ?? '';
-    return !CLIENT_VALUE_FLAG.test(previous) && !APP_VALUE_FLAG.test(previous);
+    return (
+      !CLIENT_VALUE_FLAG.test(previous) && !APP_VALUE_FLAG.test(previous) && !isAutoplayLesson(args, index)
+    );
   });
 }

@@ -1,7 +1,9 @@
 // The playground's worker: runs the backend with a cluster in memory, and answers the window's calls. A second
 // worker with the same script runs a search.
 import { VERSION } from '../../engine/protocol/control/version.ts';
+import { createAutoplayHost } from '../backend/autoplay/autoplay-host.ts';
 import type { WindowHost } from '../backend/backend.ts';
+import { readLesson } from '../backend/lessons/lesson-catalog.ts';
 import { createMemoryBackend } from '../backend/memory-backend.ts';
 import { createSwitchableHost } from '../backend/switchable-backend.ts';
 import { serveSearch } from '../backend/what-if/run-search.ts';
@@ -31,23 +33,40 @@ const startSearch: StartSearch = (search, onMessage) => {
   return () => send({ searchId, search: null });
 };
 
-async function startHost(lessons: readonly PlaygroundLesson[]): Promise<WindowHost> {
-  const own = await createMemoryBackend({
-    host: 'page',
+async function createHost(
+  lessons: readonly PlaygroundLesson[],
+  autoplay: readonly string[] | null,
+): Promise<WindowHost> {
+  const options = {
+    host: 'page' as const,
     version: VERSION,
     runtime: 'Web Worker',
     system: 'browser',
     isSearchDisabled: lessons.some(({ solutions }) => solutions === false),
     lessons: {
       names: async () => lessons.map(({ name }) => name),
-      read: async (wanted) => lessons.find(({ name }) => name === wanted)?.text ?? '',
+      read: async (wanted: string) => lessons.find(({ name }) => name === wanted)?.text ?? '',
     },
-  });
-  const host = createSwitchableHost({
-    own,
+  };
+  if (autoplay !== null) {
+    return createAutoplayHost({
+      lessons: autoplay,
+      readLesson: (name) => readLesson(options.lessons, name),
+      createCluster: (nodes, sandbox) =>
+        createMemoryBackend({ ...options, nodes, sandbox, isStandIn: true, isAutoplay: true }),
+      onFailure: console.error,
+      // The page ends autoplay by loading itself without the fragment.
+      onExit: () => {},
+    });
+  }
+  return createSwitchableHost({
+    own: await createMemoryBackend(options),
     startSearch,
     attach: () => Promise.reject(new Error('This page cannot attach to a cluster. Use the desktop app.')),
   });
+}
+
+function forwardPushes(host: WindowHost): WindowHost {
   host.onBatch((payload) => send({ push: 'cluster:batch', payload }));
   host.onSwitched?.(() => send({ push: 'cluster:switched', payload: null }));
   return host;
@@ -86,7 +105,8 @@ async function answer({ id, channel, argument }: CallMessage): Promise<void> {
 }
 
 self.onmessage = ({ data }: MessageEvent<ToWorker>) => {
-  if ('lessons' in data) started = { host: startHost(data.lessons), lessons: data.lessons };
+  if ('lessons' in data)
+    started = { host: createHost(data.lessons, data.autoplay).then(forwardPushes), lessons: data.lessons };
   else if ('channel' in data) void answer(data);
   else if ('search' in data) void serveSearch(data.search, (message) => self.postMessage(message));
   else if ('searchId' in data) {

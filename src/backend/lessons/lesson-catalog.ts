@@ -50,6 +50,7 @@ const FAILURES = [
   'power-cut',
   'rolling-restart',
   'two-slow-disks',
+  'tour',
 ];
 const COURSE = Object.values(SECTIONS).flat();
 /** The lessons that are listed first, in this order. A teacher's lessons follow by name. */

@@ -31,6 +31,7 @@ export interface PanelHostOptions {
   runtime: string;
   /** Set for a temporary cluster that is shown in place of the user's. It does not start the demo load. */
   isStandIn?: true;
+  isAutoplay?: true;
   /** Set if a new cluster must stay empty. The user can still switch the demo load on. */
   startsIdle?: true;
   isSearchDisabled?: boolean;

@@ -1,5 +1,5 @@
 // panel: the window and a cluster of its own, for a browser. The code for it is loaded only when the command is used.
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { programFiles } from '../../backend/app-paths.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { directoryPath, integer } from '../common/client-options.ts';
@@ -25,6 +25,12 @@ export function addPanel(program: Command): void {
     )
     .option('--ephemeral', 'use a temporary data directory and delete it on exit')
     .addOption(engineOption())
+    .addOption(
+      new Option(
+        '--autoplay [lessons...]',
+        'play lessons (names or files) in a loop on temporary clusters (default: a tour of six faults)',
+      ).conflicts(['dataDir', 'engine']),
+    )
     .option('--history <minutes>', 'retention period of the timeline', integer(1), 120)
     .option('--history-mib <n>', 'maximum disk space for the timeline, in MiB', integer(16), 256)
     .option('--no-open', 'print the URL without opening a browser')

@@ -6,6 +6,7 @@ import type { ClusterEngine } from '../../../engine/protocol/control/engine-prof
 import { secretsOf } from '../../../engine/protocol/control/secrets.ts';
 import { clusterDirIn, defaultDataDir, type programFiles, wantedPorts } from '../../backend/app-paths.ts';
 import { createAttachedHost } from '../../backend/attached-backend.ts';
+import { createLocalAutoplay } from '../../backend/autoplay/local-autoplay.ts';
 import type { WindowHost } from '../../backend/backend.ts';
 import { BROWSER_PROGRAM, createBrowserHost } from '../../backend/browser-backend.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
@@ -30,6 +31,8 @@ export interface PanelFlags extends PageFlags {
   dataDir?: string;
   ephemeral?: true;
   engine?: ClusterEngine;
+  /** True if the flag names no lesson. */
+  autoplay?: string[] | true;
   /** Minutes. */
   history: number;
   historyMib: number;
@@ -67,18 +70,31 @@ function stopOnSignals(starting: Promise<WindowHost>, serving: { server: PanelSe
 
 /** Resolves when the panel can be opened. Signals end the process, and its nodes with it. */
 export async function servePanel(flags: PanelFlags, files: ProgramFiles): Promise<void> {
-  const starting = createPanelHost({
+  const options = {
     launcher: createChildProcessLauncher({ entryPath: files.nodeEntry }),
     secrets: secretsOf(process.env),
-    dataDir: flags.ephemeral ? null : clusterDirIn(resolve(flags.dataDir ?? defaultDataDir()), flags.engine),
     ...BROWSER_PROGRAM,
     engine: flags.engine,
     ports: wantedPorts(),
     printNote: remark,
     lessonsDir: files.lessonsDir,
     history: { durationMs: flags.history * 60_000, bytes: flags.historyMib * 1024 * 1024 },
-  });
-  await serveHost(starting, flags, files);
+  };
+  if (flags.autoplay !== undefined) {
+    const lessons = flags.autoplay === true ? [] : flags.autoplay;
+    // The exit key stops the nodes in the same way as a signal.
+    const exit = (): void => void process.emit('SIGTERM', 'SIGTERM');
+    return serveHost(createLocalAutoplay(options, lessons, exit), flags, files);
+  }
+  const dataDir = flags.ephemeral
+    ? null
+    : clusterDirIn(resolve(flags.dataDir ?? defaultDataDir()), flags.engine);
+  const starting = createPanelHost({ ...options, dataDir });
+  await serveHost(
+    starting.then((own) => createBrowserHost(own, files)),
+    flags,
+    files,
+  );
 }
 
 /** The same over a cluster that somebody else has started. */
@@ -87,11 +103,19 @@ export async function serveAttached(
   request: AttachRequest,
   files: ProgramFiles,
 ): Promise<void> {
-  await serveHost(createAttachedHost({ request, program: BROWSER_PROGRAM, canDetach: false }), flags, files);
+  const starting = createAttachedHost({ request, program: BROWSER_PROGRAM, canDetach: false });
+  await serveHost(
+    starting.then((own) => createBrowserHost(own, files)),
+    flags,
+    files,
+  );
 }
 
-async function serveHost(first: Promise<WindowHost>, flags: PageFlags, files: ProgramFiles): Promise<void> {
-  const starting = first.then((own) => createBrowserHost(own, files));
+async function serveHost(
+  starting: Promise<WindowHost>,
+  flags: PageFlags,
+  files: ProgramFiles,
+): Promise<void> {
   const serving: { server: PanelServer | null } = { server: null };
   stopOnSignals(starting, serving);
   const host = await starting.catch(cannotServe);

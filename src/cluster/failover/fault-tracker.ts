@@ -54,6 +54,8 @@ function reportTimeOf(item: ClusterItem | undefined, { nodes, at }: ClusterView)
 }
 
 export class FaultTracker {
+  /** The number of writes that have been acknowledged to the app's clients. */
+  acknowledgedWrites = 0;
   readonly #options: FaultTrackerOptions;
   readonly #reducer: IncidentReducer;
   readonly #timers = new Map<TimerName, Timer>();
@@ -71,6 +73,7 @@ export class FaultTracker {
   /** Passes a report without updating the view, which would flush the recorder's batch for every write. */
   step(report: Report, reportedAt?: number): void {
     if (this.#isClosed) return;
+    if (report.type === 'acknowledged') this.acknowledgedWrites += 1;
     const requests = this.#reducer.step(report, this.#options.now());
     // Any other request can lead to the next step, whose items must not come first.
     for (const { item } of requests.filter((request) => request.type === 'record'))

@@ -3,7 +3,15 @@
 
 const PREFIX = 'quorumlab:';
 
+let isDisabled = false;
+
+/** From now on, the user's stored values can be neither read nor replaced. */
+export function disableStorage(): void {
+  isDisabled = true;
+}
+
 export function recall<T>(name: string, parse: (value: unknown) => T | null, otherwise: T): T {
+  if (isDisabled) return otherwise;
   try {
     const text = localStorage.getItem(PREFIX + name);
     return text === null ? otherwise : (parse(JSON.parse(text)) ?? otherwise);
@@ -12,8 +20,9 @@ export function recall<T>(name: string, parse: (value: unknown) => T | null, oth
   }
 }
 
-/** Returns whether the value was stored. */
+/** Returns false if the storage has failed. */
 export function remember(name: string, value: unknown): boolean {
+  if (isDisabled) return true;
   try {
     localStorage.setItem(PREFIX + name, JSON.stringify(value));
     return true;

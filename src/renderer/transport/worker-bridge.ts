@@ -1,4 +1,5 @@
 // The bridge to the playground's backend, which runs in a worker and is paused while the page is hidden.
+import { autoplayFragment } from '../../shared/autoplay.ts';
 import type { Bridge } from '../../shared/contract.ts';
 import type { FromWorker, PlaygroundData, SearchControl, ToWorker } from '../../shared/playground-page.ts';
 import { createPushListeners } from './push-listeners.ts';
@@ -39,7 +40,7 @@ export function createWorkerBridge({ worker: script, lessons }: PlaygroundData):
     for (const call of pending.values()) call.reject(failure);
     pending.clear();
   }
-  send({ lessons });
+  send({ lessons, autoplay: autoplayFragment(location.hash) });
 
   return {
     call: (channel, argument) =>

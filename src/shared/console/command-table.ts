@@ -25,6 +25,8 @@ interface CommandTraits {
   moveKind?: string;
   /** The command changes the rules or the starting state, so an unsolved challenge refuses it. */
   isLockedInChallenge?: true;
+  /** The command leaves the cluster or discards the result of an incident, so a visitor of autoplay cannot run it. */
+  isLockedInAutoplay?: true;
   /** The command goes to another position in the history, so it cannot be part of a challenge's solution. */
   seeks?: true;
   /** The target node loses its memory, and reads its files at its next start. */
@@ -103,14 +105,25 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   healLinks: { ...NETWORK, moveKind: 'heal' },
   heal: NETWORK,
   repair: { needs: 'disks', needsTime: 'Repair', lab: LAB_LIMITS.disks },
-  reset: { isMove: true, isLockedInChallenge: true, isUndrafted: true, lab: LAB_LIMITS.reset },
+  reset: {
+    isMove: true,
+    isLockedInChallenge: true,
+    isLockedInAutoplay: true,
+    isUndrafted: true,
+    lab: LAB_LIMITS.reset,
+  },
   load: { needsTime: 'Load', lab: true },
   loadDemo: { needsTime: 'Load', isUndrafted: true, lab: true },
   loadStop: { lab: true },
-  pace: { needsTime: 'Changing the speed', lab: LAB_LIMITS.pace },
-  timing: { needs: 'timing', needsTime: 'Changing the timing', lab: LAB_LIMITS.pace },
+  pace: { needsTime: 'Changing the speed', isLockedInAutoplay: true, lab: LAB_LIMITS.pace },
+  timing: {
+    needs: 'timing',
+    needsTime: 'Changing the timing',
+    isLockedInAutoplay: true,
+    lab: LAB_LIMITS.pace,
+  },
   timingShow: { needs: 'timing', readsOnly: true, isUndrafted: true, lab: LAB_LIMITS.pace },
-  step: STEP,
+  step: { ...STEP, isLockedInAutoplay: true },
   hold: STEP,
   messages: { ...STEP, needsStepMode: true, readsOnly: true, isUndrafted: true },
   deliver: MESSAGES,
@@ -132,14 +145,19 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
     isLockedInChallenge: true,
     needsSandbox: `"logs" sets the logs of a sandbox. ${OPEN_ONE}`,
   },
-  sandboxOpen: { ...SANDBOX, isUndrafted: true },
+  sandboxOpen: { ...SANDBOX, isLockedInAutoplay: true, isUndrafted: true },
   sandboxReset: {
     ...SANDBOX,
     isMove: true,
     isLockedInChallenge: true,
     needsSandbox: `No sandbox is open. ${OPEN_ONE}`,
   },
-  sandboxClose: { ...SANDBOX, isUndrafted: true, needsSandbox: 'No sandbox is open.' },
+  sandboxClose: {
+    ...SANDBOX,
+    isLockedInAutoplay: true,
+    isUndrafted: true,
+    needsSandbox: 'No sandbox is open.',
+  },
   undo: { ...HISTORY, seeks: true },
   redo: { ...HISTORY, seeks: true },
   jump: { ...HISTORY, seeks: true },

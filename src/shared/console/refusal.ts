@@ -6,6 +6,7 @@ import {
   PROFILES,
 } from '../../../engine/protocol/control/engine-profile.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import { NOT_IN_AUTOPLAY } from '../autoplay.ts';
 import { LAB_LIMITS } from '../lab.ts';
 import type { Mode } from '../mode.ts';
 import type { ConsoleCommand } from './command.ts';
@@ -24,6 +25,8 @@ export const IN_REPLAY = 'The window shows a replay. Press Esc to return to the 
 
 /** Returns null if the backend accepts the command in the state that `view` shows. */
 export function refusalOf(command: ConsoleCommand, mode: Mode, view: ClusterView): Refusal | null {
+  if (mode.isAutoplay && COMMAND_TABLE[command.type].isLockedInAutoplay)
+    return { code: 'UNSUPPORTED', reason: NOT_IN_AUTOPLAY };
   const refusal = modeRefusalOf(command, mode);
   const reason = refusal === null ? stateObstacle(command, mode, view) : null;
   return reason === null ? refusal : { code: 'WRONG_STATE', reason };

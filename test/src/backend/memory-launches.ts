@@ -22,7 +22,9 @@ const OPTIONS = {
   seed: 1,
 } as const;
 
-export function openMemoryBackend(options: { nodes?: number; sandbox?: true } = {}): Promise<PanelHost> {
+export function openMemoryBackend(
+  options: Partial<Parameters<typeof createMemoryBackend>[0]> = {},
+): Promise<PanelHost> {
   return createMemoryBackend({ ...OPTIONS, ...options });
 }
 

@@ -2,7 +2,12 @@ import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { createProgram } from '../../../src/cli/command-loaders.ts';
 import { withReadOptions } from '../../../src/cli/common/client-options.ts';
-import { COMMAND_NAMES, findSubcommand, needsCommandLine } from '../../../src/shared/subcommands.ts';
+import {
+  autoplayFlag,
+  COMMAND_NAMES,
+  findSubcommand,
+  needsCommandLine,
+} from '../../../src/shared/subcommands.ts';
 
 const program = await createProgram();
 
@@ -43,6 +48,16 @@ test.each([
   expect(needsCommandLine(line.split(' '))).toBe(true);
 });
 
+test.each([
+  ['. --ephemeral a.yaml', null],
+  ['. --autoplay-policy=none', null],
+  ['. --autoplay --no-sandbox', []],
+  ['. --autoplay fsync a.yaml --no-sandbox b.yaml', ['fsync', 'a.yaml']],
+  ['. --autoplay=fsync', ['fsync']],
+])('the autoplay lessons of "%s" are %j', (line, lessons) => {
+  expect(autoplayFlag(line.split(' '))).toEqual(lessons);
+});
+
 test("the names are the program's commands and aliases", () => {
   const names = program.commands.flatMap((command) => [command.name(), ...command.aliases()]);
   expect(COMMAND_NAMES.toSorted()).toEqual([...names, 'help'].sort());
@@ -51,9 +66,14 @@ test("the names are the program's commands and aliases", () => {
 
 test('a flag of the panel or a client hides the next argument only if it takes a value', () => {
   const panel = program.commands.find((command) => command.name() === 'panel') as Command;
-  for (const { short, long, required } of [...panel.options, ...withReadOptions(new Command()).options]) {
+  for (const { short, long, required, variadic } of [
+    ...panel.options,
+    ...withReadOptions(new Command()).options,
+  ]) {
     for (const flag of [short, long].filter((name) => name !== undefined))
-      expect(findSubcommand([flag, 'cluster', 'get']), flag).toBe(required ? 'get' : 'cluster');
+      expect(findSubcommand([flag, 'cluster', 'get']), flag).toBe(
+        variadic ? undefined : required ? 'get' : 'cluster',
+      );
   }
 });
 

@@ -11,6 +11,7 @@ test.each([
   ['—ephemeral', '--ephemeral'],
   ['--ephem', '--ephemeral'],
   ['--ephemeral=true', '--ephemeral'],
+  ['--auto-play', '--autoplay'],
   ['--datadir', '--data-dir'],
   ['--dataDir=/tmp/a', '--data-dir'],
   ['--data_dir', '--data-dir'],
@@ -25,6 +26,7 @@ test.each([
 
 test.each([
   '--ephemeral --engine etcd',
+  '--autoplay tour --autoplay=tour --autoplay-policy=user-gesture-required',
   '--data-dir=/tmp/a --icu-data-dir=/tmp/b',
   '--data-dir -ephemeral',
   '--data-dir ephemeral datadir.lesson.yaml',

@@ -145,7 +145,8 @@ function clusterItems({ actions, ui, cluster }: Panel, mode: Mode, view: Cluster
   return [...commands.filter(isOfCluster), ...inspections, ...commands.filter((each) => !isOfCluster(each))];
 }
 
-function windowItems({ actions, ui, tape }: Panel, { cluster, time, host }: Mode): PaletteItem[] {
+function windowItems({ actions, ui, tape }: Panel, { cluster, time, host, isAutoplay }: Mode): PaletteItem[] {
+  if (isAutoplay) return [];
   const { outline, hasLive } = tape.store.getState();
   const gap = outline?.gaps.findLast(({ to }) => to !== null);
   const hasLessons = (cluster === 'own' || cluster === 'sandbox') && time !== 'past';

@@ -10,6 +10,7 @@ import { useLayout } from '../../components/use-layout.ts';
 import { useHiddenParts } from '../../components/use-open-lesson.ts';
 import { useIsPresented } from '../../components/use-presentation.ts';
 import { useInterface, useIsSimulated, useMode, useTape } from '../../store/panel-context.tsx';
+import { AutoplayBar } from '../autoplay/autoplay-bar.tsx';
 import { OpeningOffer } from '../lessons/opening-offer.tsx';
 import { LinkProgress } from '../links/link-progress.tsx';
 import { focusTimeline } from '../timeline/focus-timeline.ts';
@@ -29,7 +30,7 @@ const MessagesPanel = deferred('MessagesPanel');
 export function Workspace() {
   const isPresented = useIsPresented();
   const hasNodes = useTape(({ recording }) => recording === null || recording.all.spans.length > 0);
-  const { time } = useMode();
+  const { time, isAutoplay } = useMode();
   const layout = useLayout();
   const hasWideHead = useHasWideHead();
   const hidden = useHiddenParts();
@@ -46,9 +47,7 @@ export function Workspace() {
   );
   return (
     <div className="workspace flex h-full flex-col" data-hidden={hidden.join(' ')}>
-      <DrawingGuard isBar>
-        <TopBar />
-      </DrawingGuard>
+      <DrawingGuard isBar>{isAutoplay ? <AutoplayBar /> : <TopBar />}</DrawingGuard>
       <OpeningOffer />
       <SimulationNotice />
       <LinkProgress />

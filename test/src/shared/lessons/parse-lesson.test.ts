@@ -18,7 +18,10 @@ describe('what comes along', () => {
     const text = read(`lessons/${file}`);
     const lesson = parseLesson(text);
     expect(lesson.about).not.toBe('');
-    expect(lesson.steps.some(({ question, challenge }) => question ?? challenge)).toBe(true);
+    // The tour plays unattended.
+    expect(lesson.steps.some(({ question, challenge }) => question ?? challenge)).toBe(
+      file !== 'tour.lesson.yaml',
+    );
     expect(lesson.steps[0]?.show).not.toBeNull();
   });
 });
