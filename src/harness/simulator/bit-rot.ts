@@ -2,17 +2,20 @@
 
 import type { Random } from '../../../engine/platform/random.ts';
 import type { MemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
+import type { ByteRange } from '../../../engine/storage/files/torn-write.ts';
 import {
   BATCH_HEAD_BYTES,
+  entriesEndOf,
+  isEmptyBatch,
   readBatchHead,
   SEGMENT_HEADER_BYTES,
   sequenceOfSegmentName,
 } from '../../../engine/storage/log/segment-format.ts';
 
-interface BatchRange {
+interface BatchRange extends ByteRange {
   path: string;
-  start: number;
-  end: number;
+  /** The entries of each batch that has any. */
+  entries: ByteRange[];
 }
 
 /** For each file of the log, the range of its batches. The newest file comes last. */
@@ -23,13 +26,15 @@ function batchRanges(files: MemoryFileSystem): BatchRange[] {
     const bytes = files.contentOf(path) ?? new Uint8Array(0);
     let end = SEGMENT_HEADER_BYTES;
     let batches = 0;
+    const entries: ByteRange[] = [];
     for (let head = readBatchHead(bytes, end); head !== null; head = readBatchHead(bytes, end)) {
+      if (!isEmptyBatch(head)) entries.push({ start: end + BATCH_HEAD_BYTES, end: entriesEndOf(head, end) });
       end += head.batchBytes;
       batches++;
     }
     // A segment without any valid head is a loss of all state [E14], which only a wipe may cause here.
     const start = SEGMENT_HEADER_BYTES + (batches > 1 ? 0 : BATCH_HEAD_BYTES);
-    if (end > start) ranges.push({ path, start, end: Math.min(end, bytes.length) });
+    if (end > start) ranges.push({ path, start, end: Math.min(end, bytes.length), entries });
   }
   return ranges;
 }
@@ -40,9 +45,11 @@ export function flipLogBit(files: MemoryFileSystem, random: Random): boolean {
   const newest = ranges.at(-1);
   if (newest === undefined) return false;
   // Mostly in the newest file, where entries were replaced or are not committed yet.
-  const { path, start, end } = random.chance(0.7) ? newest : random.pick(ranges);
-  const from = random.chance(0.5) ? Math.max(start, end - 500) : start;
-  flip(files, path, random.within([from, end]), random);
+  const { path, start, end, entries } = random.chance(0.7) ? newest : random.pick(ranges);
+  const candidates = random.chance(0.5) ? entries.slice(-3) : entries;
+  // Mostly in an entry: heads and trailers fill most of a small log, and the loss of one copy has no effect.
+  const range = candidates.length > 0 && random.chance(0.8) ? random.pick(candidates) : { start, end };
+  flip(files, path, random.within([range.start, range.end]), random);
   return true;
 }
 
