@@ -1,7 +1,7 @@
 // Examines the damaged end of a segment: whether it is torn, and which term, vote and indexes it can have held. [W7] [W8]
 import type { FileSystem } from '../files/file-system.ts';
 import { type ClosingMark, closesSegment } from './closing-mark.ts';
-import { examineFormat1Batch, readFormat1Head, writtenFormat } from './format-1.ts';
+import { type BatchFinding, examineFormat1Batch, readFormat1Head, writtenFormat } from './format-1.ts';
 import { boundIndexes } from './lost-entries.ts';
 import {
   BATCH_HEAD_BYTES,
@@ -33,19 +33,13 @@ export interface DamagedWrite {
 /** The head of the preceding batch in the same segment, if it is known, and the last index of the log after it. */
 export type Preceding = Pick<DamagedWrite, 'head' | 'maxIndex'>;
 
-export interface WrittenSegment {
+interface WrittenSegment {
   disk: Pick<FileSystem, 'emulatedRelease'>;
   bytes: Uint8Array;
   sequence: number;
   /** Null matches any log. */
   logId: Uint8Array | null;
   closingMark: ClosingMark | null;
-}
-
-export interface BatchFinding {
-  isTorn: boolean;
-  /** The damage may extend over the next head, where it would only resemble a torn write. A trailer rules that out. */
-  mayExtend: boolean;
 }
 
 type ExaminedBatch = DamagedWrite & BatchFinding & { endBytes: number };

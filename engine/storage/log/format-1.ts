@@ -4,7 +4,6 @@ import { readU32 } from '../../protocol/bytes/little-endian.ts';
 import { FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { SECTOR_BYTES } from '../files/torn-write.ts';
-import type { BatchFinding, WrittenSegment } from './damaged-write.ts';
 import { correctFlippedBit } from './flipped-bit.ts';
 import {
   BATCH_HEAD_BYTES,
@@ -23,6 +22,18 @@ import { entryDefect, frameLength } from './segment-scan.ts';
 /** The offset in a frame of its version, which is never zero. */
 const VERSION_OFFSET = 21;
 
+interface Format1Segment {
+  disk: Pick<FileSystem, 'emulatedRelease'>;
+  bytes: Uint8Array;
+  logId: Uint8Array | null;
+}
+
+export interface BatchFinding {
+  isTorn: boolean;
+  /** The damage may extend over the next head, where it would only resemble a torn write. A trailer rules that out. */
+  mayExtend: boolean;
+}
+
 /** Returns the format in which the log is written on this disk. */
 export function writtenFormat(disk: Pick<FileSystem, 'emulatedRelease'>): LogFormat {
   return disk.emulatedRelease === undefined ? LOG_FORMAT_VERSION : 1;
@@ -36,7 +47,7 @@ export function readFormat1Head(bytes: Uint8Array, at: number): BatchHead | null
 
 /** The batch is torn if its first record that one flipped bit does not explain lacks data. */
 export function examineFormat1Batch(
-  { bytes, logId, disk }: WrittenSegment,
+  { bytes, logId, disk }: Format1Segment,
   headAt: number,
   head: BatchHead | null,
 ): BatchFinding {
