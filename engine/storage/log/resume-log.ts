@@ -1,7 +1,13 @@
 // Changes the files of a recovered log so that it can be written again. Nothing is removed before its replacement is durable,
 // so a crash at any point does no harm.
-import { type FileHandle, FileSystemError, joinPath, UNDO_SUFFIX } from '../files/file-system.ts';
-import type { FileLogOptions } from './file-log-store.ts';
+import type { Clock } from '../../platform/clock.ts';
+import {
+  type FileHandle,
+  type FileSystem,
+  FileSystemError,
+  joinPath,
+  UNDO_SUFFIX,
+} from '../files/file-system.ts';
 import { eraseRange, writtenFormat } from './format-1.ts';
 import type { FoundLog } from './found-log.ts';
 import { FILES_OF_A_NODE } from './memory-mark.ts';
@@ -22,7 +28,10 @@ import type { PreparedSegment, SegmentPoolOptions } from './segment-pool.ts';
 const SET_ASIDE_SUFFIX = '.bad';
 const SEGMENT_HINTS = { overZeros: true, durableWrites: true };
 
-export interface ResumeOptions extends Pick<FileLogOptions, 'fs' | 'folder' | 'clock'> {
+export interface ResumeOptions {
+  fs: FileSystem;
+  folder: string;
+  clock: Pick<Clock, 'random'>;
   segmentBytes: number;
   /** The writer may begin the next segment, and wait for disk space to do so. [W12] */
   mayWait: boolean;
@@ -147,7 +156,10 @@ export async function cleanUp(
   } catch (error) {
     // A segment that this start has created must be noted before compaction removes the noted ones. [E14]
     const isNoted = active.sequence < found.nextSequence;
-    if (!(error instanceof FileSystemError && error.code === 'ENOSPC' && mayWait && isNoted)) throw error;
+    // Until a destroyed segment is set aside, every start reports its loss again, even after the node has caught up.
+    const hasLoss = found.verdicts.some(({ kind, isCovered }) => kind === 'corruption' && !isCovered);
+    const mayDefer = mayWait && isNoted && !hasLoss;
+    if (!(error instanceof FileSystemError && error.code === 'ENOSPC' && mayDefer)) throw error;
     return { ready, pendingCleanup: cleanup };
   }
 }

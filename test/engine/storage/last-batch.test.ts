@@ -7,6 +7,7 @@ import { createFaultyFileSystem } from '../../../engine/storage/files/faulty-fil
 import { createMemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
 import { verifyLog } from '../../../engine/storage/log/log-inspect.ts';
 import { repairLog } from '../../../engine/storage/log/log-repair.ts';
+import { readNote } from '../../../engine/storage/log/newest-segments.ts';
 import { PIECE_BYTES, piecesOf } from '../../../engine/storage/log/pieces.ts';
 import { segmentName } from '../../../engine/storage/log/segment-format.ts';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
@@ -289,4 +290,20 @@ it('[W12] a repair on a full disk fails instead of waiting', async () => {
   full.setFaults([{ id: 'full', operations: ['write'], effect: { kind: 'error', code: 'ENOSPC' } }]);
   const options = { fs: full, folder: FOLDER, clock: PROCESS_CLOCK, loseAcknowledged: false };
   await expect(repairLog(options)).rejects.toMatchObject({ code: 'ENOSPC' });
+});
+
+it('[E14] a start that has no space to set a destroyed segment aside fails', async () => {
+  const fs = createMemoryFileSystem();
+  const { store } = await open(fs, 512);
+  for (const index of [1, 2]) await appended(store, batchOf([entry(index, 1, 100)], EARLIER));
+  await store.close();
+  await (await open(fs, 512)).store.close();
+  const { written } = await readNote(fs, FOLDER);
+  const path = `${FOLDER}/${written.name}`;
+  fs.plant(path, fs.contentOf(path).subarray(0, 60));
+  await fs.unlink(`${FOLDER}/closing-mark`);
+  const full = createFaultyFileSystem(fs, { clock: PROCESS_CLOCK });
+  const effect = { kind: 'error', code: 'ENOSPC' };
+  full.setFaults([{ id: 'full', operations: ['write'], effect, pathContains: 'newest-segments' }]);
+  await expect(open(full, 512)).rejects.toMatchObject({ code: 'ENOSPC' });
 });
