@@ -43,9 +43,10 @@ export async function readSurvivingLog(fs: FileSystem, folder: string): Promise<
   const names = await fs.readdir(folder);
   const { snapshot, lost, damage } = await findSnapshot(fs, folder, names);
   const point = { index: snapshot?.lastIncludedIndex ?? 0, term: snapshot?.lastIncludedTerm ?? 0 };
-  const { replay, verdicts, lastDurableIndexKnown, lostSegment } = await recoverLog(fs, folder, point, lost);
+  const found = await recoverLog(fs, folder, point, lost);
+  const { replay, verdicts, lastDurableIndexKnown, lostSegment } = found;
   const { lastIndex, hardState } = replay;
-  const entries = readLegacyEntries(names, replay);
+  const entries = readLegacyEntries(found, replay);
   const hasLostMemory = (await findMemoryLoss(fs, folder, lostSegment)) !== null;
   damage.push(...verdicts.map(describeVerdict));
   // A start ends the log at the damage, and afterwards only the refetch index records the loss. [E11]

@@ -20,6 +20,7 @@ export function decideRecovery(survey: Survey): FoundLog {
   else if (markedVote !== null) replay.hardState = { ...markedVote, commitIndex: logged.commitIndex };
   const log: FoundLog = {
     names: survey.names,
+    isFormat1: survey.chain.every(({ header }) => header.format === 1),
     replay,
     logId: survey.logId,
     survivingLogId: loss?.logId ?? null,

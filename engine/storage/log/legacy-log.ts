@@ -16,6 +16,12 @@ interface RecoveredLog {
   lastTerm: number;
 }
 
+interface Directory {
+  names: readonly string[];
+  /** Whether every segment has log format 1, the only one that release d06619e wrote. */
+  isFormat1: boolean;
+}
+
 interface Boundary {
   index: number;
   term: number;
@@ -28,11 +34,13 @@ interface Boundary {
 export async function migrateLegacyEntries(
   fs: FileSystem,
   folder: string,
-  { names, replay: log }: { names: readonly string[]; replay: RecoveredLog },
+  directory: Directory,
+  log: RecoveredLog,
 ): Promise<Entry[]> {
   const { entries } = log;
-  const isFirstOpen = !names.some((name) => LATER_FILES.includes(name));
-  const boundary = findBoundary(names) ?? (isFirstOpen ? await createBoundary(fs, folder, log) : null);
+  const isFirstOpen = isUnmigrated(directory);
+  const boundary =
+    findBoundary(directory.names) ?? (isFirstOpen ? await createBoundary(fs, folder, log) : null);
   if (boundary === null) return entries;
   // An earlier open may have been killed before the marker was durable.
   if (isFirstOpen) await fs.syncFolder(folder);
@@ -40,15 +48,18 @@ export async function migrateLegacyEntries(
 }
 
 /** Returns the same entries as `migrateLegacyEntries`, without writing to the directory. */
-export function readLegacyEntries(names: readonly string[], log: RecoveredLog): Entry[] {
-  const isFirstOpen = !names.some((name) => LATER_FILES.includes(name));
-  const boundary = findBoundary(names) ?? (isFirstOpen ? firstBoundary(log) : null);
+export function readLegacyEntries(directory: Directory, log: RecoveredLog): Entry[] {
+  const boundary = findBoundary(directory.names) ?? (isUnmigrated(directory) ? firstBoundary(log) : null);
   return boundary === null ? log.entries : markLegacy(log.entries, boundary);
 }
 
 /** Returns true if release d06619e wrote the log in a directory that has since been opened. */
 export function hasLegacyMarker(names: readonly string[]): boolean {
   return findBoundary(names) !== null;
+}
+
+function isUnmigrated({ names, isFormat1 }: Directory): boolean {
+  return isFormat1 && !names.some((name) => LATER_FILES.includes(name));
 }
 
 function markLegacy(entries: readonly Entry[], boundary: Boundary): Entry[] {

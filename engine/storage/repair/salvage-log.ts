@@ -47,6 +47,7 @@ export async function salvageLog(fs: FileSystem, folder: string): Promise<Salvag
     salvage.readSegment(withoutTornWrite(bytes, next), sequence, logId);
   }
   const salvaged = salvage.finish();
+  const directory = { names, isFormat1: chain.every(({ header }) => header.format === 1) };
   for (const fragment of salvaged.fragments) {
     const { positions, lastIndex } = fragment;
     const log = {
@@ -54,7 +55,7 @@ export async function salvageLog(fs: FileSystem, folder: string): Promise<Salvag
       lastIndex,
       lastTerm: positions.at(-1)?.term ?? 0,
     };
-    const entries = new Map(readLegacyEntries(names, log).map((entry) => [entry.index, entry]));
+    const entries = new Map(readLegacyEntries(directory, log).map((entry) => [entry.index, entry]));
     fragment.positions = positions.map((each) => entries.get(each.index) ?? each);
   }
   return salvaged;

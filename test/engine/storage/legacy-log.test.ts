@@ -32,14 +32,16 @@ function append(
   return { index, term, kind: EntryKind.command, data };
 }
 
-/** Release d06619e wrote the same segments, but no `newest-segments` file. */
-async function logOf(entries: ReturnType<typeof append>[], { isLegacy = true } = {}) {
-  const fs = createMemoryFileSystem();
-  const { store } = await open(fs);
+/** Release d06619e wrote segments in format 1, but no `newest-segments` file. */
+async function logOf(entries: ReturnType<typeof append>[], { isLegacy = true, format = 1 } = {}) {
+  const written = createMemoryFileSystem({ emulatedRelease: format === 1 ? '0.11' : undefined });
+  const { store } = await open(written);
   await appended(store, batchOf(entries, { currentTerm: 2, votedFor: 1, commitIndex: 1 }));
   await store.close();
-  if (isLegacy) await fs.unlink('/log/newest-segments');
-  await fs.syncFolder('/log');
+  if (isLegacy) await written.unlink('/log/newest-segments');
+  const fs = createMemoryFileSystem();
+  await fs.mkdir('/log');
+  for (const path of written.paths()) fs.plant(path, written.contentOf(path));
   return fs;
 }
 
@@ -63,6 +65,10 @@ it('marks the entries of the old release at every open, and not those that repla
 
 it('leaves a log of a later release alone', async () => {
   expect(await legacyIndexes(await logOf([append(1, 1)], { isLegacy: false }))).toEqual([]);
+});
+
+it('leaves a log in format 2 alone, even if its other files were deleted', async () => {
+  expect(await legacyIndexes(await logOf([append(1, 1)], { format: 2 }))).toEqual([]);
 });
 
 it('leaves a log alone whose sessions show that its other files were deleted', async () => {
