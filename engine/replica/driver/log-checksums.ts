@@ -35,7 +35,7 @@ export class LogChecksums {
 
   /**
    * Compares the committed commands with a leader's history, whose entries may be compacted. Checksums are cumulative, so
-   * it is enough to compare the term of the last command, and the checksums that both sides know within that term.
+   * it is enough to compare where the term of the last command begins, and the checksums that both sides know within it.
    */
   compareCommitted(log: LogView, leaderSpans: readonly TermSpan[]): HistoryComparison {
     const ownSpans = this.#keyspace.checksums.termSpans;
@@ -47,10 +47,13 @@ export class LogChecksums {
     };
     // Every history continues the empty one.
     if (index === 0) return 'same';
-    const leaderSpan = leaderSpans.findLast(({ firstIndex }) => firstIndex <= index);
+    const leaderSpan = spanOf(leaderSpans, index);
     if (leaderSpan === undefined) return 'unknown';
-    if (term !== 0 && leaderSpan.term !== 0 && term !== leaderSpan.term) return 'different';
     const differs = [ownSpan.firstIndex, leaderSpan.firstIndex, index].some((at) => {
+      const appliedTerm = at <= ownSpan.lastIndex ? spanOf(ownSpans, at)?.term : 0;
+      const ownTerm = at === index ? term : appliedTerm;
+      const leaderTerm = spanOf(leaderSpans, at)?.term;
+      if (ownTerm && leaderTerm && ownTerm !== leaderTerm) return true;
       const own = this.at(log, at) ?? checksumInSpans(ownSpans, at);
       return own !== null && own !== (checksumInSpans(leaderSpans, at) ?? own);
     });
@@ -67,9 +70,14 @@ export class LogChecksums {
   }
 }
 
+/** Returns the span of the last command up to `index`. */
+function spanOf(spans: readonly TermSpan[], index: number): TermSpan | undefined {
+  return spans.findLast(({ firstIndex }) => firstIndex <= index);
+}
+
 /** Returns the checksum up to `index`, or null if the index is inside a span or before the first. */
 function checksumInSpans(spans: readonly TermSpan[], index: number): number | null {
-  const span = spans.findLast(({ firstIndex }) => firstIndex <= index);
+  const span = spanOf(spans, index);
   if (span === undefined) return null;
   if (index >= span.lastIndex) return span.lastChecksum;
   return index === span.firstIndex ? span.firstChecksum : null;

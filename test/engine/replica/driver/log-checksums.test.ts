@@ -105,6 +105,13 @@ test('[L12] the term spans of a leader show whether its history contains the com
     { runs: 2000 },
   ));
 
+test('[L12] a term that two leaders began at different indexes differs, even if no checksum is comparable', () => {
+  const commands = (count: number) => Array(count).fill('command');
+  const own = entriesOf([...commands(6), 'term', ...commands(3)], (at) => (at < 2 ? 'common' : 'own'));
+  const leader = entriesOf([...commands(2), 'term', ...commands(12)], (at) => (at < 2 ? 'common' : 'leader'));
+  expect(nodeOf(own).compare(nodeOf(leader))).toBe('different');
+});
+
 test.each([
   [256, 'same'],
   [257, 'unknown'],
