@@ -114,7 +114,8 @@ export function logEndOf({ log }: Core): LogEnd {
 export function handleRequestVoteResponse(core: Core, message: RequestVoteResponse): void {
   if (core.role !== 'candidate') return;
   // A log that reaches the lost index may hold other entries than the lost ones, so it also gets a loss entry. [W18]
-  if (message.lostIndex !== undefined)
+  // A rejection may describe the shorter log of an earlier campaign, and every quorum has a voter that knows of the loss.
+  if (message.voteGranted && message.lostIndex !== undefined)
     core.lostIndex = Math.max(core.lostIndex, message.lostIndex, core.log.lastIndex + 1);
   // An earlier rejection may have answered a request of an earlier term.
   if (message.voteGranted && !core.options.extensions.firstVoteResponseOnly)

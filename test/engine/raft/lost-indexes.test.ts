@@ -48,6 +48,16 @@ test('a marker that the log has passed has no effect', () => {
   expect(replicate(leader).index).toBe(6);
 });
 
+test('a rejection of an earlier campaign, with a shorter log, announces no loss', () => {
+  const candidate = new SingleNode(START);
+  candidate.raft.campaign();
+  candidate.settle();
+  candidate.say({ type: 'PreVoteResponse', from: 2, term: 2, voteGranted: true });
+  candidate.say({ type: 'RequestVoteResponse', from: 3, term: 2, voteGranted: false, lostIndex: 2 });
+  candidate.say({ type: 'RequestVoteResponse', from: 2, term: 2, voteGranted: true });
+  expect(replicate(candidate).index).toBe(6);
+});
+
 test('the next leader continues, even without the vote of the repaired node', () => {
   const first = electedBy(new SingleNode({ ...START, nodeId: 2, lostIndex: 90 }));
   const sent = ofType(
