@@ -5,6 +5,14 @@ import { type Clock, wait } from '../../platform/clock.ts';
 import type { DiskPlace } from '../../protocol/control/disk-page.ts';
 import { type DiskFault, type DiskOperation, INJECTED_DETAIL } from '../../protocol/control/faults.ts';
 import type { InjectedPlaces, NodeStatus } from '../../protocol/control/node-status.ts';
+import {
+  BATCH_HEAD_BYTES,
+  entriesEndOf,
+  isEmptyBatch,
+  readBatchHead,
+  SEGMENT_HEADER_BYTES,
+  trailerBytesOf,
+} from '../log/segment-format.ts';
 import { FaultInjector, type InjectedFault } from './fault-injector.ts';
 import {
   type Done,
@@ -17,7 +25,7 @@ import {
   type OpenOptions,
 } from './file-system.ts';
 import { seededRandom } from './seeded-random.ts';
-import type { Random } from './torn-write.ts';
+import type { ByteRange, Random } from './torn-write.ts';
 import { type PowerCutReport, UnsyncedWrites } from './unsynced-writes.ts';
 
 export interface FaultyFileSystem extends FileSystem {
@@ -333,7 +341,9 @@ class FaultyFileHandle implements FileHandle {
     let taken = bytes;
     if (injected?.bitFlip === true) {
       taken = bytes.slice();
-      this.#layer.places.bitFlip = placeOf(this.path, position + flipBit(taken, this.#layer.random));
+      const { start, end } = flipRangeOf(taken, position);
+      const offset = start + flipBit(taken.subarray(start, end), this.#layer.random);
+      this.#layer.places.bitFlip = placeOf(this.path, position + offset);
       this.#layer.hasFlippedBit = true;
     }
     if (injected?.shortWrite === true) taken = taken.subarray(0, Math.floor(taken.length / 2));
@@ -369,6 +379,15 @@ function failure(injected: InjectedFault, path: string): FileSystemError {
 
 function placeOf(path: string, offsetBytes: number): DiskPlace {
   return { file: path.slice(path.lastIndexOf('/') + 1), offsetBytes };
+}
+
+/** Returns the entries of a batch with a trailer, because recovery tolerates a bit in its head or trailer, or else all bytes. */
+function flipRangeOf(write: Uint8Array, position: number): ByteRange {
+  const headAt = position === 0 ? SEGMENT_HEADER_BYTES : 0;
+  const head = readBatchHead(write, headAt);
+  if (head === null || trailerBytesOf(head) === 0 || isEmptyBatch(head))
+    return { start: 0, end: write.length };
+  return { start: headAt + BATCH_HEAD_BYTES, end: entriesEndOf(head, headAt) };
 }
 
 /** Returns the offset of the changed byte. */

@@ -352,7 +352,8 @@ describe('a disk that is full', () => {
 });
 
 describe('a disk that lies', () => {
-  it('[W13] a bit flipped on its way to the disk is found at the next start', async () => {
+  it.each([0, 0.5, 0.999])('[W13] a bit flipped at %s of a write damages an entry', async (share) => {
+    fs = createFaultyFileSystem(memory, { clock: { ...PROCESS_CLOCK, random: () => share } });
     const { store } = await open();
     await appended(store, batchOf([entry(1)]));
     fs.setFaults([fault({ kind: 'bitFlip' }, ['write'], { countMax: 1 })]);
