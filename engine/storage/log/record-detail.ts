@@ -15,7 +15,7 @@ import { describeCommand } from '../../protocol/operations/command-text.ts';
 import { FRAME_HEADER_BYTES, RecordKind } from '../../protocol/operations/entry-frame.ts';
 import { EntryKind } from '../../raft/types.ts';
 import { findFlippedBit } from './flipped-bit.ts';
-import { isZero, readTrailer } from './segment-format.ts';
+import { isZero, readBatchHead, readTrailer, trailerBytesOf } from './segment-format.ts';
 import { frameLength } from './segment-scan.ts';
 
 const SHOWN_BYTES_MAX = 96;
@@ -27,7 +27,7 @@ type Span = Pick<RecordField, 'role' | 'label'> & { end: number };
 /** Field names by end offset. `#` is replaced with the field's value. */
 type Layout = Readonly<Record<number, string>>;
 
-const HEAD_LAYOUT: Layout = {
+const FORMAT_1_HEAD_LAYOUT: Layout = {
   14: 'After index #',
   24: 'Batch head',
   32: 'Log ID',
@@ -37,9 +37,9 @@ const HEAD_LAYOUT: Layout = {
   54: 'Vote #',
   60: 'Commit index #',
   66: 'Refetch index #',
-  70: 'Zero sectors #',
-  72: 'End',
+  72: 'Reserved',
 };
+const HEAD_LAYOUT: Layout = { ...FORMAT_1_HEAD_LAYOUT, 70: 'Zero sectors #', 72: 'End' };
 const LAYOUTS: Readonly<Record<number, Layout>> = {
   [EntryKind.command]: { 24: 'Command' },
   [EntryKind.noop]: { 24: 'No-op' },
@@ -141,7 +141,9 @@ function flippedBitOf(record: DiskRecord, bytes: Uint8Array): number | null {
 function spansOf(frame: Uint8Array): Span[] {
   const kind = frame[20] ?? 0;
   const spans: Span[] = [];
-  for (const [offset, name] of Object.entries({ ...FRAME_LAYOUT, ...LAYOUTS[kind] })) {
+  const head = readBatchHead(frame, 0);
+  const layout = head !== null && trailerBytesOf(head) === 0 ? FORMAT_1_HEAD_LAYOUT : LAYOUTS[kind];
+  for (const [offset, name] of Object.entries({ ...FRAME_LAYOUT, ...layout })) {
     const [start, end] = [spans.at(-1)?.end ?? 0, Number(offset)];
     if (end > frame.length) return spans;
     const label = name.replace('#', () => String((end - start === 4 ? readU32 : readU48)(frame, start)));
