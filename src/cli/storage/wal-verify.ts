@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { readSurvivor } from '../../../engine/node/disk/survivor.ts';
 import { shellWord } from '../../../engine/protocol/bytes/shell-word.ts';
+import { isOnlyVoter } from '../../../engine/raft/quorum.ts';
 import {
   type InspectedRecord,
   inspectLog,
@@ -42,8 +43,8 @@ interface Verification {
   verdict: 'sound' | 'tornTail' | 'damaged';
   /** Entries that are missing although they may have been acknowledged. `to` is the first index after them. */
   missing: { from: number; to: number } | null;
-  /** Whether the node needs data that it has lost, but is the only member. */
-  isStranded: boolean;
+  /** The command that restores the service if the node has lost data and is the only voter. */
+  remedy: 'wal repair' | 'recover' | null;
 }
 
 export function addWalVerify(wal: Command): void {
@@ -91,10 +92,17 @@ async function verify(folder: NodeFolder): Promise<Verification> {
     snapshots.some(({ problem }) => problem !== null);
   const verdict = isDamaged ? 'damaged' : log.verdicts.length > 0 ? 'tornTail' : 'sound';
   const missing = isMissing ? { from: log.lastIndex + 1, to: log.lastDurableIndexKnown + 1 } : null;
-  const hasLoss = isMissing || log.verdicts.some(({ kind }) => kind === 'memoryLost');
-  const survivor = hasLoss ? await readSurvivor(folder.fs, folder.path) : null;
-  const isStranded = survivor !== null && survivingMembership(survivor, survivor.owner) === 'sole';
-  return { log, findings, snapshots, verdict, missing, isStranded };
+  const hasLostMemory = log.verdicts.some(({ kind }) => kind === 'memoryLost');
+  const remedy = isMissing || hasLostMemory ? await findRemedy(folder, hasLostMemory) : null;
+  return { log, findings, snapshots, verdict, missing, remedy };
+}
+
+/** Uses the recorded members, because a damaged log can name members that have been removed since. [M11] */
+async function findRemedy(folder: NodeFolder, hasLostMemory: boolean): Promise<Verification['remedy']> {
+  const survivor = await readSurvivor(folder.fs, folder.path);
+  const { owner } = survivor;
+  if (owner?.members === undefined || !isOnlyVoter(owner.members, owner.nodeId)) return null;
+  return hasLostMemory || survivingMembership(survivor, owner) === 'lost' ? 'recover' : 'wal repair';
 }
 
 /** Finds the damaged record for each verdict: the first one in the same file at or after its offset. */
@@ -167,26 +175,28 @@ function asLines(folder: string, verification: Verification): string[] {
   return [...lines, ...adviceOnLoss(folder, verification)];
 }
 
-function adviceOnLoss(folder: string, { log, missing, isStranded }: Verification): string[] {
-  if (isStranded && log.verdicts.some(({ kind }) => kind === 'memoryLost')) {
+function adviceOnLoss(folder: string, { missing, remedy }: Verification): string[] {
+  const loss =
+    missing === null
+      ? []
+      : [`Entries ${indexRange(missing)} may have been acknowledged by this node and are missing.`];
+  if (remedy === 'recover') {
     return [
       '',
-      'This node is the only member, so it cannot catch up. To create a new cluster from the remaining data, run:',
+      ...loss,
+      'This node is the only voter, so it cannot catch up. To create a new cluster from the remaining data, run:',
       `  quorumlab recover ${shellWord(folder, process.platform === 'win32')} --to NEW_DIR`,
     ];
   }
   if (missing === null) return [];
-  const advice = isStranded
-    ? [
-        'This node is the only member, so it cannot fetch them. To continue without them, copy the directory and run:',
-        `  ${repairCommand(folder, missing)}`,
-      ]
-    : ['Start the node without a repair: it fetches them from the leader before it votes.'];
-  return [
-    '',
-    `Entries ${indexRange(missing)} may have been acknowledged by this node and are missing.`,
-    ...advice,
-  ];
+  const advice =
+    remedy === 'wal repair'
+      ? [
+          'This node is the only voter, so it cannot fetch them. To continue without them, copy the directory and run:',
+          `  ${repairCommand(folder, missing)}`,
+        ]
+      : ['Start the node without a repair: it fetches them from the leader before it votes.'];
+  return ['', ...loss, ...advice];
 }
 
 function headline(verdict: Verification['verdict']): string {

@@ -93,3 +93,17 @@ test('[M11] the loss of a membership change is not accepted', async () => {
   const { code, stdout } = await runHere(['wal', 'repair', dataDir, '--accept-loss-of', lost]);
   expect([code, stdout]).toEqual([1, expect.stringContaining('"quorumlab recover"')]);
 });
+
+test('[M11] wal verify names recover for a cluster of one whose log has lost the removal of a member', async () => {
+  const cluster = await startCluster(2);
+  onTestFinished(() => cluster.close());
+  const { node } = await cluster.elected();
+  const { client, dataDir, nodeId } = node.config;
+  await ask(client, { command: 'set', key: 'page', value: 'damaged' });
+  expect(await ask(client, { command: 'member_remove', node_id: 3 - nodeId })).toMatchObject({
+    status: 'ok',
+  });
+  await stopWithoutTransfer(node);
+  await damage(dataDir);
+  expect((await runHere(['wal', 'verify', dataDir])).stdout).toContain(`quorumlab recover ${dataDir}`);
+});
