@@ -52,9 +52,11 @@ export function checkCatchUp(cluster: Cluster): Promise<void> {
   return waitForNone(cluster, ['catch-up', 'E14'], () => {
     const { leader, upNodes, histories } = cluster;
     if (leader === null) return null;
-    const behind = upNodes.find(
-      (node) => knows(leader, node) && histories.canFollow(node, leader) && !isCaughtUp(node, leader),
-    );
+    // A node that lost its state must first receive the term of every member.
+    const areAllUp = members(leader.raft.configuration).every((id) => upNodes.some((node) => node.id === id));
+    const behind = upNodes
+      .filter((node) => areAllUp || !node.hasLostMemory)
+      .find((node) => knows(leader, node) && histories.canFollow(node, leader) && !isCaughtUp(node, leader));
     return behind === undefined
       ? null
       : `n${behind.id} shares the history of n${leader.id}, but does not catch up`;

@@ -62,26 +62,31 @@ async function rulesBrokenBy(
 
 it.each([
   ['votes again after a restart', 'oneVoteATerm', 5],
-  ['votes without comparing logs', 'committedEntryLost', 53],
-  ['accepts entries without checking the previous entry', 'logsMatch', 33],
+  ['votes without comparing logs', 'committedEntryLost', 1],
+  ['accepts entries without checking the previous entry', 'logsMatch', 24],
 ])('%s: %s', async (name, rule, seed) => {
   const withoutCheckers = [...WITHOUT, 'acknowledgement', 'read freshness'];
   expect(await rulesBrokenBy(name, rule, seed, withoutCheckers)).toContain(rule);
 });
 
 it('a run that ends at a violation says so on its tape, and how the nodes were then', async () => {
-  const rules = await rulesBrokenBy('votes without comparing logs', 'committedEntryLost', 42, []);
+  const rules = await rulesBrokenBy('votes without comparing logs', 'committedEntryLost', 1, []);
   expect(rules).toEqual(['committedEntryLost', 'violationTold']);
 });
 
-it('at the end of a sound one everybody follows the leader, and the charts have figures', async () => {
+it('at the end of a run without violations, every member follows the leader, and the charts have values', async () => {
   const { simulate } = await importUnpatched();
   const rows: string[] = [];
   await simulate(drawPlan(128), { tape: (line) => rows.push(JSON.stringify(line)) });
   const playback = new Playback(readTape(rows.join('\n')));
   const { nodes, samples } = playback.viewAt(playback.to);
-  const followed = new Set(nodes.flatMap(({ status }) => status?.raft.leaderId ?? []));
-  expect([followed.size, followed.has(0)]).toEqual([1, false]);
+  // A removed node, or one that waits to be added, has no leader.
+  const memberIds = rows
+    .map((row) => JSON.parse(row))
+    .flatMap(({ n, state, applied }) => (state && applied ? Number(n) : []));
+  const members = nodes.filter(({ status }) => memberIds.includes(status?.nodeId));
+  const followed = new Set(members.map(({ status }) => status?.raft.leaderId));
+  expect([members.length, followed.size, followed.has(0)]).toEqual([memberIds.length, 1, false]);
   expect(samples.some(({ writesPerSecond }) => writesPerSecond > 0)).toBe(true);
 });
 

@@ -34,7 +34,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
         to: 'if (configuration.votersOutgoing.length >= 0) return incoming;\n  const outgoing',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'membership', seed: 50, theme: 'members' }],
+    detections: [{ harness: 'simulator', checker: 'membership', seed: 64, theme: 'members' }],
   },
   {
     name: 'ignores the joint majority when committing',
@@ -47,7 +47,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
       },
     ],
     detections: [
-      { harness: 'simulator', checker: 'commitment', seed: 20, theme: 'members' },
+      { harness: 'simulator', checker: 'commitment', seed: 7, theme: 'members' },
       { harness: 'core', checker: 'commitment', seed: 85, withChanges: true },
     ],
   },
@@ -73,9 +73,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
         to: 'const silent = named.filter((id) => !termsHeard.has(id));\n  if (silent.length > 0) return false;',
       },
     ],
-    detections: [
-      { harness: 'simulator', checker: 'convergence', seed: 1421, theme: 'members', isRare: true },
-    ],
+    detections: [{ harness: 'simulator', checker: 'convergence', seed: 51, theme: 'members', isRare: true }],
   },
   {
     name: 'treats a directory without its log as intact',
@@ -87,7 +85,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
         to: 'null',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'durability', seed: 64, theme: 'lag' }],
+    detections: [{ harness: 'simulator', checker: 'durability', seed: 533, theme: 'lag' }],
   },
   {
     name: 'uses a new ID for each retry of a commit index request',
@@ -99,7 +97,7 @@ export const MEMBERSHIP_MUTATIONS: readonly Mutation[] = [
         to: 'rejoin.requestId =',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'convergence', seed: 149, isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'convergence', seed: 228, isRare: true }],
   },
   {
     name: 'a voter that is being removed never campaigns',

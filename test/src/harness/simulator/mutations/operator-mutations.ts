@@ -8,13 +8,13 @@ export const OPERATOR_MUTATIONS: readonly Mutation[] = [
     name: 'wal repair accepts the loss of a membership change',
     rule: 'M11',
     edits: [{ file: 'storage/repair/accept-loss.ts', from: "if (membership === 'lost' || ", to: 'if (' }],
-    detections: [{ ...PROCEDURES, checker: 'current members', seed: 1 }],
+    detections: [{ ...PROCEDURES, checker: 'current members', seed: 36 }],
   },
   {
     name: 'a node that lost its log asks only the members of its snapshot',
     rule: 'E14',
     edits: [{ file: 'raft/rejoin.ts', from: '[...core.peers(), ...contacts]', to: 'core.peers()' }],
-    detections: [{ ...PROCEDURES, checker: 'catch-up', seed: 1 }],
+    detections: [{ ...PROCEDURES, checker: 'catch-up', seed: 43 }],
   },
   {
     name: 'a fenced node gets the pre-vote of another only if that is fenced or has a prefix of its log',
@@ -35,7 +35,7 @@ export const OPERATOR_MUTATIONS: readonly Mutation[] = [
           if (type === 'PreVote' || type === 'RequestVote')`,
       },
     ],
-    detections: [{ ...PROCEDURES, checker: 'majority elects', seed: 1 }],
+    detections: [{ ...PROCEDURES, checker: 'majority elects', seed: 5 }],
   },
   {
     name: 'a fenced node votes for the leaders that differed',
@@ -47,7 +47,7 @@ export const OPERATOR_MUTATIONS: readonly Mutation[] = [
         to: 'return false;',
       },
     ],
-    detections: [{ ...PROCEDURES, checker: 'majority elects', seed: 1 }],
+    detections: [{ ...PROCEDURES, checker: 'majority elects', seed: 47 }],
   },
   {
     name: 'a snapshot is installed without a comparison',
@@ -59,7 +59,7 @@ export const OPERATOR_MUTATIONS: readonly Mutation[] = [
         to: "return 'same';",
       },
     ],
-    detections: [{ ...PROCEDURES, checker: 'erased history', seed: 1 }],
+    detections: [{ ...PROCEDURES, checker: 'erased history', seed: 3 }],
   },
   {
     name: 'a snapshot does not lift the fence',
@@ -71,18 +71,18 @@ export const OPERATOR_MUTATIONS: readonly Mutation[] = [
         to: 'if (false);',
       },
     ],
-    detections: [{ ...PROCEDURES, checker: 'catch-up', seed: 1 }],
+    detections: [{ ...PROCEDURES, checker: 'catch-up', seed: 134 }],
   },
   {
     name: 'a follower does not fence itself',
     rule: 'L12',
     edits: [{ file: 'raft/divergence.ts', from: '  core.divergence.leaderId = leader;\n', to: '' }],
-    detections: [{ ...PROCEDURES, checker: 'divergence alarm', seed: 1 }],
+    detections: [{ ...PROCEDURES, checker: 'divergence alarm', seed: 2 }],
   },
   {
     name: 'watches continue after an accepted loss',
     rule: 'W18',
     edits: [{ file: 'kv/keyspace.ts', from: 'this.#store.skipTo(lostIndex + 1);', to: '' }],
-    detections: [{ ...PROCEDURES, checker: 'lost revisions', seed: 1 }],
+    detections: [{ ...PROCEDURES, checker: 'lost revisions', seed: 15 }],
   },
 ];

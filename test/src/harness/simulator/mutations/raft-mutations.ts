@@ -34,7 +34,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       {
         harness: 'simulator',
         checker: 'commitment',
-        seed: 294,
+        seed: 38,
         theme: 'churn',
         withoutCheckers: ['own-term commit'],
         isRare: true,
@@ -89,7 +89,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
     ],
     detections: [
-      { harness: 'simulator', checker: 'commitment', seed: 29 },
+      { harness: 'simulator', checker: 'commitment', seed: 1 },
       { harness: 'core', checker: 'commitment', seed: 5 },
     ],
   },
@@ -103,7 +103,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: '',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'commitment', seed: 33 }],
+    detections: [{ harness: 'simulator', checker: 'commitment', seed: 57 }],
   },
   {
     name: 'truncates the log where entries match',
@@ -221,7 +221,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       PROBES_FROM_THE_START,
     ],
     detections: [
-      { harness: 'simulator', checker: 'commitment', seed: 14, theme: 'churn' },
+      { harness: 'simulator', checker: 'commitment', seed: 8, theme: 'churn' },
       { harness: 'core', checker: 'application', seed: 101 },
     ],
   },
@@ -236,7 +236,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
       HEARTBEAT_COMMITS_UNCOMPARED,
     ],
-    detections: [{ harness: 'simulator', checker: 'commitment', seed: 14 }],
+    detections: [{ harness: 'simulator', checker: 'commitment', seed: 5 }],
   },
   {
     name: 'applies entries out of order',
@@ -295,7 +295,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
       { file: 'raft/log.ts', from: 'if (snapshot.index <= this.commitIndex) {', to: 'if (false) {' },
     ],
-    detections: [{ harness: 'simulator', checker: 'commitment', seed: 16, theme: 'lag' }],
+    detections: [{ harness: 'simulator', checker: 'commitment', seed: 77, theme: 'lag' }],
   },
   {
     name: 'a heartbeat commits entries in a log with a gap',
@@ -308,7 +308,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
       },
       HEARTBEAT_COMMITS_UNCOMPARED,
     ],
-    detections: [{ harness: 'simulator', checker: 'commitment', seed: 91, theme: 'rot' }],
+    detections: [{ harness: 'simulator', checker: 'commitment', seed: 38, theme: 'rot' }],
   },
   {
     name: 'accepts a duplicate of a forwarded write',
@@ -320,7 +320,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: 'const isNews = true;',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'counters', seed: 208, isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'counters', seed: 137, isRare: true }],
   },
   {
     name: 'a follower learns the indexes of its writes after applying them',
@@ -332,7 +332,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: 'placed: core.volatile.commitIndex >= progress.proposedIndex ? progress.placed : null,',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'own writes', seed: 86, isRare: true }],
+    detections: [{ harness: 'simulator', checker: 'own writes', seed: 196, isRare: true }],
   },
   {
     name: 'omits its vote from the persistent state',

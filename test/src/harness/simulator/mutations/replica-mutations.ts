@@ -12,7 +12,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
         to: 'const known = resultIn(session, sequence); return known?.term === at.term ? known : null;',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'sessions', seed: 11 }],
+    detections: [{ harness: 'simulator', checker: 'sessions', seed: 6 }],
   },
   {
     name: 'treats an evicted session as a new one',
@@ -73,7 +73,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
         to: 'return;',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'application', seed: 3 }],
+    detections: [{ harness: 'simulator', checker: 'application', seed: 1 }],
   },
   {
     name: 'omits the replicated time from a snapshot',
@@ -143,7 +143,7 @@ export const REPLICA_MUTATIONS: readonly Mutation[] = [
         to: '',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'own writes', seed: 2 }],
+    detections: [{ harness: 'simulator', checker: 'own writes', seed: 50 }],
   },
   {
     name: 'a transaction keeps its effects when its reply is too large',
