@@ -35,21 +35,14 @@ export function itemJson([key, value, expiry]: BulkItem): string {
 
 /** Returns the item, or the reason why `bulk_set` would not accept the line. */
 export function readItem(line: string): BulkItem | string {
-  return readUsualItem(line, readValue) ?? parseItem(line);
+  return readUsualItem(line) ?? parseItem(line);
 }
 
-/** Like `readItem`, for a line from a node, whose JSON values need no validation. */
-export function readNodeItem(line: string): BulkItem | string {
-  return (
-    readUsualItem(line, (json) => (json[0] === '"' ? readValue(json) : new JsonText(json))) ?? parseItem(line)
-  );
-}
-
-function readUsualItem(line: string, read: typeof readValue): BulkItem | undefined {
+function readUsualItem(line: string): BulkItem | undefined {
   const parts = line.length <= USUAL_CHARS_MAX && line.isWellFormed() ? USUAL_LINE.exec(line) : null;
   if (parts === null) return undefined;
   const { 1: key = '', 2: text, 3: json = '', 4: expiresAt } = parts;
-  const value = text ?? read(json);
+  const value = text ?? readValue(json);
   return value === undefined
     ? undefined
     : [key, value, expiresAt === undefined ? {} : { expiresAt: Number(expiresAt) }];

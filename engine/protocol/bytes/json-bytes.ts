@@ -2,6 +2,7 @@
 
 const NOT_ASCII = 0;
 const PLAIN = 1;
+const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 /** The length of `\u0000`. */
 export const ESCAPE_BYTES_MAX = 6;
@@ -19,11 +20,27 @@ export const VERBATIM = IN_STRING.map((length) => Math.min(length, PLAIN));
 const BEFORE_LAST = Uint8Array.from(SPELLINGS, (spelling) => spelling.charCodeAt(spelling.length - 2));
 const LAST = Uint8Array.from(SPELLINGS, (spelling) => spelling.charCodeAt(spelling.length - 1));
 
+/** Shorter text is copied faster byte by byte than with `TypedArray.set`. */
+const BLOCK_BYTES_MIN = 48;
+const ONES = 0x01010101;
+const HIGH_BITS = 0x80808080;
+
 /** Returns the length that `copyText` writes for valid UTF-8. */
 export function copiedLength(source: Uint8Array, start: number, end: number, lengths: Uint8Array): number {
   let total = 0;
   for (let from = start; from < end; from++) total += lengths[source[from] as number] || 1;
   return total;
+}
+
+/** Two views of the same memory. */
+export interface TextTarget {
+  bytes: Uint8Array;
+  words: DataView;
+}
+
+export function textTarget(length: number): TextTarget {
+  const bytes = new Uint8Array(length);
+  return { bytes, words: new DataView(bytes.buffer) };
 }
 
 /**
@@ -35,11 +52,16 @@ export function copyText(
   start: number,
   end: number,
   lengths: Uint8Array,
-  target: Uint8Array,
+  { bytes: target, words }: TextTarget,
   offset: number,
 ): number {
   let to = offset;
-  for (let from = start; from < end; ) {
+  if (end - start >= BLOCK_BYTES_MIN) {
+    // Most text needs no change, so it is copied first and then checked four bytes at a time.
+    target.set(source.subarray(start, end), offset);
+    to = endOfPlainWords(words, offset, offset + end - start, lengths === IN_STRING);
+  }
+  for (let from = start + to - offset; from < end; ) {
     const byte = source[from] as number;
     const length = lengths[byte] as number;
     if (length === PLAIN) {
@@ -62,6 +84,19 @@ export function copyText(
     }
   }
   return to;
+}
+
+/** Returns the offset of the first incomplete word, or of the first with a byte that is not ASCII or needs an escape. */
+function endOfPlainWords(words: DataView, start: number, end: number, isInString: boolean): number {
+  let at = start;
+  for (; at + 4 <= end; at += 4) {
+    const word = words.getInt32(at, true);
+    // In a word of ASCII bytes, a subtraction sets a high bit only if a byte is below the subtracted one.
+    const escapes =
+      (word - 0x20 * ONES) | ((word ^ (QUOTE * ONES)) - ONES) | ((word ^ (BACKSLASH * ONES)) - ONES);
+    if (((isInString ? word | escapes : word) & HIGH_BITS) !== 0) break;
+  }
+  return at;
 }
 
 /** Returns the offset after the multibyte character at `start`, or -1 if it is malformed (Unicode, table 3-7). */

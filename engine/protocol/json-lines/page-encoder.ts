@@ -1,6 +1,14 @@
 // Encodes the items of a page of a scan or backup, from their stored bytes into one buffer.
 import { bytesFromByteString, readByteString, truncateBytes, writeByteString } from '../bytes/byte-string.ts';
-import { copiedLength, copyText, ESCAPE_BYTES_MAX, IN_STRING, VERBATIM } from '../bytes/json-bytes.ts';
+import {
+  copiedLength,
+  copyText,
+  ESCAPE_BYTES_MAX,
+  IN_STRING,
+  type TextTarget,
+  textTarget,
+  VERBATIM,
+} from '../bytes/json-bytes.ts';
 import { type KeyValue, ValueKind } from '../operations/command.ts';
 import type { PageForm } from './line.ts';
 
@@ -41,14 +49,14 @@ export class PageEncoder {
   count = 0;
   readonly #datesAhead: number;
   readonly #valueBytesMax: number;
-  #buffer: Uint8Array;
+  #target: TextTarget;
   #end = HEAD_BYTES;
 
   constructor({ form, datesAhead = 0, valueBytesMax = Infinity, bytesExpected = 0 }: PageOptions) {
     this.form = form;
     this.#datesAhead = datesAhead;
     this.#valueBytesMax = valueBytesMax;
-    this.#buffer = new Uint8Array(HEAD_BYTES + FIELDS_BYTES_MAX + bytesExpected);
+    this.#target = textTarget(HEAD_BYTES + FIELDS_BYTES_MAX + bytesExpected);
   }
 
   /** The length of the encoded items. */
@@ -58,7 +66,7 @@ export class PageEncoder {
 
   /** The items: elements of a JSON array, or lines of a backup file. */
   get bytes(): Uint8Array {
-    return this.#buffer.subarray(HEAD_BYTES, this.#end);
+    return this.#target.bytes.subarray(HEAD_BYTES, this.#end);
   }
 
   add(item: Readonly<StoredItem>): void {
@@ -98,11 +106,11 @@ export class PageEncoder {
   /** Returns the items between two byte strings. The encoder must not be used afterwards. */
   enclose(head: string, tail: string): Uint8Array {
     const length = head.length + this.length + tail.length;
-    const fits = head.length <= HEAD_BYTES && this.#end + tail.length <= this.#buffer.length;
+    const fits = head.length <= HEAD_BYTES && this.#end + tail.length <= this.#target.bytes.length;
     // A connection counts only the length of a reply, so a reply must not retain much more memory.
-    const isInPlace = fits && this.#buffer.length <= 2 * length;
+    const isInPlace = fits && this.#target.bytes.length <= 2 * length;
     const start = HEAD_BYTES - head.length;
-    const reply = isInPlace ? this.#buffer.subarray(start, start + length) : new Uint8Array(length);
+    const reply = isInPlace ? this.#target.bytes.subarray(start, start + length) : new Uint8Array(length);
     if (!isInPlace) reply.set(this.bytes, head.length);
     writeByteString(reply, 0, head);
     writeByteString(reply, length - tail.length, tail);
@@ -133,7 +141,7 @@ export class PageEncoder {
     if (length > lengthMax) return false;
     this.#reserve(length);
     const quote = lengths === IN_STRING ? '"' : '';
-    const after = copyText(bytes, start, end, lengths, this.#buffer, this.#end + quote.length);
+    const after = copyText(bytes, start, end, lengths, this.#target, this.#end + quote.length);
     if (after < 0) return false;
     this.#writeAscii(quote);
     this.#end = after;
@@ -145,13 +153,13 @@ export class PageEncoder {
     const base64 = btoa(readByteString(bytes, start, end));
     this.#reserve(base64.length);
     this.#writeAscii('"');
-    this.#end = writeByteString(this.#buffer, this.#end, base64);
+    this.#end = writeByteString(this.#target.bytes, this.#end, base64);
     this.#writeAscii('"');
   }
 
   /** Writes a short text, for which `#reserve` has left room. */
   #writeAscii(text: string): void {
-    const buffer = this.#buffer;
+    const buffer = this.#target.bytes;
     let end = this.#end;
     for (let at = 0; at < text.length; at++) buffer[end++] = text.charCodeAt(at);
     this.#end = end;
@@ -159,10 +167,10 @@ export class PageEncoder {
 
   #reserve(length: number): void {
     const needed = this.#end + length + FIELDS_BYTES_MAX;
-    if (needed <= this.#buffer.length) return;
+    if (needed <= this.#target.bytes.length) return;
     // The margin holds the short fields that follow a long value, which would otherwise double the buffer again.
-    const grown = new Uint8Array(Math.max(needed + FIELDS_BYTES_MAX, 2 * this.#buffer.length));
-    grown.set(this.#buffer.subarray(0, this.#end));
-    this.#buffer = grown;
+    const grown = textTarget(Math.max(needed + FIELDS_BYTES_MAX, 2 * this.#target.bytes.length));
+    grown.bytes.set(this.#target.bytes.subarray(0, this.#end));
+    this.#target = grown;
   }
 }

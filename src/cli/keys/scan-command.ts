@@ -3,21 +3,23 @@ import { setImmediate } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { LinesPage } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
-import { readNodeItem } from '../../../engine/client/item-line.ts';
 import type { ScanOptions } from '../../../engine/client/options.ts';
 import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
-import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
 import { SCAN_LIMIT_DEFAULT, SCAN_OPTIONS, type ValuesOf } from '../../shared/console/options.ts';
 import { type ReadFlags, withClient, withReadOptions } from '../common/client-options.ts';
 import { EXIT_CODES_HELP } from '../common/exit-code.ts';
 import { withOptions } from '../common/option-table.ts';
 import { remark, toJson, writeOut } from '../common/terminal.ts';
-import { itemMembers, shownInline } from '../common/values.ts';
+import { itemMembers } from '../common/values.ts';
+import { showLines } from './scan-lines.ts';
 
 type ScanFlags = ReadFlags &
   ValuesOf<typeof SCAN_OPTIONS> & { all?: true; cursor?: string; keys?: true; lines?: true };
 
 const PAGE_ITEMS = 1000;
+/** Each page needs a quorum's confirmation, so later pages are sized in bytes, within the default `scanItemsMax`. */
+const PAGE_BYTES = 1024 * 1024;
+const PAGE_ITEMS_MAX = 10_000;
 /** Printing a page takes longer than this only if the output is paused. */
 const PAUSE_MS_MIN = 100;
 
@@ -62,7 +64,7 @@ ${EXIT_CODES_HELP}`,
     });
 }
 
-type AnyPage = Omit<LinesPage, 'lines'>;
+type AnyPage = Omit<LinesPage, 'lines'> & Partial<LinesPage>;
 type ItemsPage = AnyPage & { items: readonly ReplyItem[] };
 type Scan<Page> = (options: ScanOptions) => Promise<Page>;
 
@@ -75,12 +77,13 @@ async function* readPages<Page extends AnyPage>(
   // The lines are a copy for bulk-set, which must not be cut short by a default.
   const limitDefault = flags.lines ? Number.POSITIVE_INFINITY : SCAN_LIMIT_DEFAULT;
   let left = flags.all ? Number.POSITIVE_INFINITY : (flags.limit ?? limitDefault);
-  const read = (cursor: string | undefined): Promise<Page> =>
-    readPage(scan, pageOptions(prefix, flags, { cursor, left }));
-  let page = await read(flags.cursor);
+  const read = (cursor: string | undefined, items: number): Promise<Page> =>
+    readPage(scan, pageOptions(prefix, flags, { cursor, limit: Math.min(items, left) }));
+  let page = await read(flags.cursor, PAGE_ITEMS);
   for (left -= page.keys; page.cursor !== null && left > 0; left -= page.keys) {
     const { cursor } = page;
-    const next = read(cursor);
+    const items = itemsAfter(page);
+    const next = read(cursor, items);
     // A failure is thrown when the page is awaited.
     next.catch(() => {});
     // The client sends the request at the end of this event-loop iteration.
@@ -89,15 +92,21 @@ async function* readPages<Page extends AnyPage>(
     yield page;
     // A paused terminal blocks the event loop, so the request can time out although the node has replied.
     const wasPaused = performance.now() - printedFrom > PAUSE_MS_MIN;
-    page = await (wasPaused ? next.catch(() => read(cursor)) : next);
+    page = await (wasPaused ? next.catch(() => read(cursor, items)) : next);
   }
   yield page;
+}
+
+/** Returns the number of items to request for the next page. */
+function itemsAfter({ keys, lines }: AnyPage): number {
+  if (lines === undefined || keys === 0) return PAGE_ITEMS;
+  return Math.min(PAGE_ITEMS_MAX, Math.ceil((keys * PAGE_BYTES) / lines.length));
 }
 
 async function printLines(pages: AsyncIterable<LinesPage>, flags: ScanFlags): Promise<void> {
   let cursor: string | null = null;
   for await (const page of pages) {
-    if (!(await writeOut(flags.lines ? page.lines : showLines(page.lines, flags)))) return;
+    if (!(await writeOut(flags.lines ? page.lines : showLines(page.lines, flags.keys === true)))) return;
     cursor = page.cursor;
   }
   if (cursor !== null) remark(`more keys remain: use --all, or continue with --cursor ${cursor}`);
@@ -122,33 +131,23 @@ async function printDocument(pages: AsyncIterable<ItemsPage>): Promise<void> {
   await writeOut(`${hasItems ? '' : opening}],"cursor":${JSON.stringify(cursor)}}\n`);
 }
 
-/** Nodes that are set to give fewer items at a time choose the size themselves. */
+/** Requests a smaller page from a node with a lower `scanItemsMax`, and finally lets the node choose the size. */
 async function readPage<Page>(scan: Scan<Page>, options: ScanOptions): Promise<Page> {
   try {
     return await scan(options);
   } catch (error) {
     if (!(error instanceof ClientError) || error.code !== 'TOO_LARGE') throw error;
-    return await scan({ ...options, limit: undefined });
+    if ((options.limit ?? 0) > PAGE_ITEMS) return readPage(scan, { ...options, limit: PAGE_ITEMS });
+    return scan({ ...options, limit: undefined });
   }
 }
 
 function pageOptions(
   prefix: string | undefined,
   flags: ScanFlags,
-  { cursor, left }: { cursor: string | undefined; left: number },
+  { cursor, limit }: { cursor: string | undefined; limit: number },
 ): ScanOptions {
   const { match, start, end, stale } = flags;
   const consistency = stale ? 'stale' : 'linearizable';
-  return { prefix, match, start, end, cursor, limit: Math.min(PAGE_ITEMS, left), consistency };
-}
-
-function showLines(lines: Uint8Array, flags: ScanFlags): string {
-  let shown = '';
-  for (const line of new TextDecoder().decode(lines).split('\n').slice(0, -1)) {
-    const item = readNodeItem(line);
-    if (typeof item === 'string') throw new Error(`the node sent an invalid item: ${item}`);
-    const key = shownInline(item[0]);
-    shown += flags.keys ? `${key}\n` : `${key}\t${shownInline(item[1] as ReplyValue)}\n`;
-  }
-  return shown;
+  return { prefix, match, start, end, cursor, limit, consistency };
 }

@@ -39,15 +39,15 @@ export async function* splitLines(
 ): AsyncGenerator<string[], void, undefined> {
   const { lineCharactersMax, bytesMax, charactersMax } = options;
   let characters = 0;
-  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let decoder: ChunkDecoder | undefined;
   let [number, bytes, rest] = [1, 0, ''];
   let encoding = '';
   /** Without a chunk, checks that the text does not end in the middle of a character. */
   const decode = (chunk?: Uint8Array): string => {
     encoding ||= encodingOf(chunk);
-    decoder ??= new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
+    decoder ??= chunkDecoder(encoding);
     try {
-      return decoder.decode(chunk, { stream: chunk !== undefined });
+      return decoder(chunk);
     } catch {
       const place = number === 1 ? '' : ` after line ${number - 1}`;
       throw new UsageError(`the file is not valid ${encoding.toUpperCase()} text${place}. Save it as UTF-8`);
@@ -91,6 +91,23 @@ export async function* splitLines(
 
 export async function* eachLine(batches: LineBatches): AsyncGenerator<string, void, undefined> {
   for await (const lines of batches) for (const line of lines) yield line;
+}
+
+/** Decodes the next chunk, or the end of the text. Throws for invalid text. */
+type ChunkDecoder = (chunk?: Uint8Array) => string;
+
+/** In Node.js, a decoder that has never streamed is several times faster, so it gets the chunks that split no character. */
+function chunkDecoder(encoding: string): ChunkDecoder {
+  const whole = new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
+  const streaming = new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
+  let isAtBoundary = true;
+  return (chunk) => {
+    const startsAtBoundary = isAtBoundary;
+    isAtBoundary = encoding === 'utf-8' && (chunk?.at(-1) ?? 0xff) < 0x80;
+    return startsAtBoundary && isAtBoundary
+      ? whole.decode(chunk)
+      : streaming.decode(chunk, { stream: chunk !== undefined });
+  };
 }
 
 /** Recognizes UTF-16 by its byte order mark, or by two leading Latin-1 characters. */

@@ -70,6 +70,33 @@ test('exactly the sequences that are not UTF-8 become base64', () => {
   );
 });
 
+test('each byte is escaped or rejected at each position of a long text', () => {
+  const items = Array.from({ length: 256 * 67 }, (_, at) => {
+    const value = Buffer.alloc(67, '#] !');
+    value[at >> 8] = at & 0xff;
+    return { key: Buffer.from('k'), value };
+  });
+  const lines = Buffer.from(encode(items, { form: 'lines' }))
+    .toString()
+    .split('\n')
+    .slice(1, -1);
+  expect(lines).toEqual(items.map((each) => JSON.stringify(fieldsOf(each))));
+});
+
+test('a long JSON value is copied unchanged unless it is not UTF-8', () => {
+  const value = Buffer.from(JSON.stringify(['"\n'.repeat(20), 'é', 'x'.repeat(20)]));
+  const items = [value, value.with(-9, 0xff)].map((each) => ({
+    key: Buffer.from('k'),
+    value: Buffer.from(each),
+    kind: 1,
+  }));
+  const lines = Buffer.from(encode(items, { form: 'lines' }))
+    .toString()
+    .split('\n')
+    .slice(1, -1);
+  expect(lines).toEqual([`{"key":"k","value":${value}}`, JSON.stringify(fieldsOf(items[1]))]);
+});
+
 test('a client receives the lines of each page, wherever the connection cuts them', () =>
   property(
     fc.tuple(
