@@ -1,6 +1,6 @@
 // Selects one of the messages that step mode holds.
 import type { MessageType, NodeId } from '../../raft/types.ts';
-import type { HeldMessage } from './stepping.ts';
+import type { HeldMessage, MessageName, OneMessage } from './stepping.ts';
 
 export const MESSAGE_TYPES = [
   'RequestVote',
@@ -19,18 +19,6 @@ export const MESSAGE_TYPES = [
   'Propose',
   'ProposeResponse',
 ] as const satisfies readonly MessageType[];
-
-/** Names a message by its meaning. Unlike an ID, this does not depend on how many messages were sent before. */
-export interface MessageName {
-  from: NodeId;
-  to: NodeId;
-  /** By default, any type matches. */
-  messageType?: MessageType | undefined;
-  /** The position among the matching messages, from 1 for the oldest, which is the default. */
-  position?: number | undefined;
-}
-
-export type OneMessage = { id: number } | MessageName;
 
 /** `held` is in order of age. */
 export function findMessage(held: readonly HeldMessage[], choice: OneMessage): HeldMessage | undefined {

@@ -1,7 +1,6 @@
 // Step mode, in which Raft time is stopped and every peer message is held until the user decides, and the rules that a
 // sandbox can turn off. Plain data.
 import type { MessageType, NodeId } from '../../raft/types.ts';
-import type { OneMessage } from './message-choice.ts';
 import type { KeyspaceStatus } from './node-status.ts';
 
 /** The safety rules that can be edited but have no switch. */
@@ -125,6 +124,18 @@ export interface HeldMessage {
   /** The other fields under the paper's names, in display order. `entries` is text such as `[2@4]` (index@term). */
   fields: Readonly<Record<string, number | boolean | string>>;
 }
+
+/** Names a message by its meaning. Unlike an ID, this does not depend on how many messages were sent before. */
+export interface MessageName {
+  from: NodeId;
+  to: NodeId;
+  /** By default, any type matches. */
+  messageType?: MessageType | undefined;
+  /** The position among the matching messages, from 1 for the oldest, which is the default. */
+  position?: number | undefined;
+}
+
+export type OneMessage = { id: number } | MessageName;
 
 /** One message, or all that are held now. */
 export type MessageChoice = OneMessage | 'all';

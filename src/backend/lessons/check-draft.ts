@@ -9,10 +9,18 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { parseLesson } from '../../shared/lessons/parse-lesson.ts';
 import { failureText } from '../../shared/lessons/replied-lines.ts';
 import type { LessonEvent } from '../../shared/lessons/run-types.ts';
-import type { OpenDraftCluster } from '../local/options.ts';
 
 const RUN_MINUTES_MAX = 2;
 const SHOWN_CHARS_MAX = 80;
+
+/** A new cluster on which a draft is run. */
+export interface DraftCluster {
+  /** Runs a lesson, and continues after a failure unless it is in a sandbox. Resolves to whether it reached the end. */
+  tryOut(lesson: Lesson, tell: (event: LessonEvent) => void): Promise<boolean>;
+  close(): Promise<void>;
+}
+
+export type OpenDraftCluster = (lesson: Lesson) => Promise<DraftCluster>;
 
 type Done = Extract<LessonEvent, { type: 'done' }>;
 

@@ -2,19 +2,8 @@ import { Random } from '../../../engine/platform/random.ts';
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import type { MemberSource } from '../../cluster/attach/member-source.ts';
 import type { AppInfo } from '../../shared/contract.ts';
-import type { Lesson } from '../../shared/lessons/lesson.ts';
-import type { LessonEvent } from '../../shared/lessons/run-types.ts';
 import type { GoalChecker } from '../lessons/goal-result.ts';
 import type { TapeLimits } from '../recorder/recording-ring.ts';
-
-/** A new cluster on which a draft is run. */
-export interface DraftCluster {
-  /** Runs a lesson, and continues after a failure unless it is in a sandbox. Resolves to whether it reached the end. */
-  tryOut(lesson: Lesson, tell: (event: LessonEvent) => void): Promise<boolean>;
-  close(): Promise<void>;
-}
-
-export type OpenDraftCluster = (lesson: Lesson) => Promise<DraftCluster>;
 
 /** The options that do not depend on where the nodes run. */
 export interface PanelHostOptions {

@@ -1,8 +1,12 @@
 // A cluster of a user's Maelstrom nodes, with clients, faults and a recording.
 import { join } from 'node:path';
 import { Random } from '../../../engine/platform/random.ts';
-import type { OneMessage } from '../../../engine/protocol/control/message-choice.ts';
-import type { HeldMessage, MessageChoice, NextMessage } from '../../../engine/protocol/control/stepping.ts';
+import type {
+  HeldMessage,
+  MessageChoice,
+  NextMessage,
+  OneMessage,
+} from '../../../engine/protocol/control/stepping.ts';
 import { TAPE_VERSION, type TapeHeader, type TapeLine } from '../../analysis/model/recording-line.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Interpretation } from '../inference/translate.ts';

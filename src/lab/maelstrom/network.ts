@@ -1,6 +1,11 @@
 // Decides whether a message between two nodes is delivered, delayed, held or lost.
-import { type OneMessage, requireMessage } from '../../../engine/protocol/control/message-choice.ts';
-import type { HeldMessage, MessageChoice, NextMessage } from '../../../engine/protocol/control/stepping.ts';
+import { requireMessage } from '../../../engine/protocol/control/message-choice.ts';
+import type {
+  HeldMessage,
+  MessageChoice,
+  NextMessage,
+  OneMessage,
+} from '../../../engine/protocol/control/stepping.ts';
 import type { Packet } from './calls.ts';
 import type { Link, NameOf, Report, Untimed } from './types.ts';
 

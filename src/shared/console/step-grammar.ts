@@ -1,11 +1,12 @@
 // Parses the console commands of step mode and the sandbox.
-import { MESSAGE_TYPES, type OneMessage } from '../../../engine/protocol/control/message-choice.ts';
+import { MESSAGE_TYPES } from '../../../engine/protocol/control/message-choice.ts';
 import {
   EDITABLE_RULES,
   type EditableRule,
   HOLDABLE_TYPES,
   hasSwitch,
   type MessageChoice,
+  type OneMessage,
   type SandboxRule,
 } from '../../../engine/protocol/control/stepping.ts';
 import { findRuleError } from '../../sandbox/rule-language/compile-rule.ts';
