@@ -20,7 +20,9 @@ const WRAPPED_FRAGMENT = /^[\w&=.-]*(?:\s*\n[>| ]*[\w&=.-]{20,}(?=\s|$))*/;
 /** The address before a fragment, from its last scheme. */
 const ADDRESS = /(?:https?|file):\/\/(?:(?!:\/\/)[^"<>])*$/;
 const LAST_WORD = /[^\s,;"'<>()[\]|]*$/;
-const HTML_TAG = /<\/?(?:a|div|li|p|td|tr)\b[^>]*>?/g;
+const HTML_TAG = /<\/?(?:a|div|li|p|td|tr)(?![^\s>])[^>]*>?/g;
+/** From the first to the last letter or digit, with a bracket that closes at its end. */
+const LABEL = /[\p{L}\p{N}](?:.*[\p{L}\p{M}\p{N}])?(?:(?<=\([^)]*)\)|(?<=<[^>]*)>)?/u;
 const KEYS = [/work=\d\.[0-9a-f]{8}/, /sandbox=\d\.[0-9a-f]{8}/, /lesson=[\w-]*/];
 
 /** A text without a link is returned as one link, so that its error is reported. */
@@ -87,7 +89,7 @@ function keyOf(fragment: string): string {
 function labelIn(before: string, followsLink: boolean): string {
   const lines = before.replaceAll(HTML_TAG, ' ').replaceAll('"', '').split('\n');
   const own = followsLink && lines.length > 1 ? lines.slice(1) : lines;
-  const label = own.map((line) => /[\p{L}\p{N}](?:.*[\p{L}\p{M}\p{N}])?/u.exec(line)?.[0]).findLast(Boolean);
+  const label = own.map((line) => LABEL.exec(line)?.[0]).findLast(Boolean);
   return (label ?? '').replaceAll(/\s+/g, ' ').slice(-LABEL_CHARS_MAX);
 }
 

@@ -40,6 +40,10 @@ test.each([
   expect([first, second, listLinks(text).length]).toEqual([['Ann Lee', 1], ['Zoë', 2], 2]);
 });
 
+test.each(['Ann Lee (s123)', 'Ann Lee <a.lee@example.org>'])('the label "%s" is kept whole', (label) => {
+  expect(read(`${label}: ${ann}`)).toEqual([[label, 1]]);
+});
+
 test('a repeated link is listed again', () => {
   expect(read(`Ann,${ann}\nEve,${ann}\n${ann}`)).toEqual([
     ['Ann', 1],
