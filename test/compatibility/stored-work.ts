@@ -138,7 +138,7 @@ function storeAnswers(release: Release, name: string, lesson: Lesson): void {
   for (const [index, { question }] of lesson.steps.entries()) {
     if (question) record.addAnswer(index + 1, question.answer);
   }
-  if (!record.hasWork) return;
+  if (record.revisions.length === 0) return;
   const key = `#${name}`;
   const { version } = release.describeLesson(lesson);
   const work = { version, lesson: name, id: 1, current: [], key, revisions: [...record.revisions] };

@@ -33,7 +33,7 @@ export interface AnswerResult {
   /** Null in a lesson without solutions. */
   correct: Choice | null;
   result: keyof typeof ANSWER_TEXT;
-  /** Why the answer needs review. */
+  /** The edit of the lesson that can affect the result. */
   reason?: string;
 }
 

@@ -4,6 +4,8 @@ import { type AnswerResult, gradeChoice } from '../../analysis/model/work-summar
 import type { Lesson, Question } from '../../shared/lessons/lesson.ts';
 import type { PlacedAnswer, PlacedWork } from '../../shared/lessons/place-work.ts';
 
+const CONTEXT_CHANGED = 'The steps before the question may have been edited after this answer.';
+
 export function gradeAnswers({ steps }: Lesson, { answers, changedSteps }: PlacedWork): AnswerResult[] {
   return steps.flatMap(({ question }, index) => {
     if (question === null) return [];
@@ -34,13 +36,9 @@ function verdictOf(
     };
   if (wasSkipped) return { result: 'skipped' };
   const result = gradeChoice(choice, correct);
+  if (result === 'correct' && isContextChanged) return { result, reason: CONTEXT_CHANGED };
   if (result !== 'wrong') return { result };
   if (optionsOf(correct).some((position) => unseen.includes(position)))
     return { result: 'needsReview', reason: 'A right option was added or edited after this answer.' };
-  if (isContextChanged)
-    return {
-      result: 'needsReview',
-      reason: 'The steps before the question may have been edited after this answer.',
-    };
-  return { result };
+  return isContextChanged ? { result: 'needsReview', reason: CONTEXT_CHANGED } : { result };
 }

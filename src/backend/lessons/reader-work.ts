@@ -6,7 +6,7 @@ import type { CallResult } from '../../shared/contract.ts';
 import { describeLesson } from '../../shared/lessons/describe-lesson.ts';
 import { placeWork } from '../../shared/lessons/place-work.ts';
 import { fillText } from '../../shared/lessons/texts.ts';
-import { encodeWork, idsOf, type StoredWork } from '../../shared/lessons/work-format.ts';
+import { encodeWork, hasWork, idsOf, type StoredWork } from '../../shared/lessons/work-format.ts';
 import type { GoalChecker } from './goal-result.ts';
 import { gradeAnswers } from './grade-answers.ts';
 import { type OpenedWork, readRecords, recordsAt, type WorkOffer, type WorkOwner } from './open-work.ts';
@@ -79,7 +79,9 @@ export class ReaderWork {
 
   /** Returns the `work` of a link, if there is any. */
   link(current: StoredWork['current']): string | undefined {
-    return this.record.hasWork || current.length > 0 ? encodeWork(this.#stored(current)) : undefined;
+    return hasWork(this.record.revisions) || current.length > 0
+      ? encodeWork(this.#stored(current))
+      : undefined;
   }
 
   keep(current: StoredWork['current'], stop: number | undefined): NonNullable<CallResult<'lesson:work'>> {
@@ -93,7 +95,9 @@ export class ReaderWork {
 
   /** Returns whether the record has changed. */
   #merge(works: readonly StoredWork[]): boolean {
-    for (const id of works.flatMap(idsOf)) this.#mergedIds.add(id);
+    // A teacher's link to a position has an ID but no work, and a whole class continues it.
+    const started = works.filter(({ revisions }) => hasWork(revisions));
+    for (const id of started.flatMap(idsOf)) this.#mergedIds.add(id);
     return this.record.absorb(works.flatMap(({ revisions }) => revisions));
   }
 

@@ -8,7 +8,12 @@ import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { mergeWork } from '../../shared/lessons/merge-work.ts';
 import { type PlacedAttempt, type PlacedWork, placeWork } from '../../shared/lessons/place-work.ts';
-import type { Revision, StoredTask, TaskWork } from '../../shared/lessons/work-format.ts';
+import {
+  type Revision,
+  type StoredTask,
+  type TaskWork,
+  taskWorks,
+} from '../../shared/lessons/work-format.ts';
 import type { GoalChecker } from './goal-result.ts';
 
 export class WorkRecord {
@@ -33,13 +38,6 @@ export class WorkRecord {
 
   get placed(): PlacedWork {
     return this.#placed;
-  }
-
-  /** Whether the reader has done anything. Following a link to a later step does not count. */
-  get hasWork(): boolean {
-    return this.#works().some(
-      ({ answer, attempts, hints, shownAt }) => answer || attempts || hints || shownAt !== undefined,
-    );
   }
 
   /** Merges work from elsewhere, and returns whether that changed anything. Throws if an answer is not an option. */
@@ -75,7 +73,10 @@ export class WorkRecord {
     const { answers, changedSteps } = this.#placed;
     const { choice: recorded = null, wasSkipped = this.#revealed.has(step) } = answers[step] ?? {};
     const isChanged = changedSteps.includes(step);
-    if (this.#lesson.solutions === false) return { counts: 'last', recorded, isChanged };
+    if (this.#lesson.solutions === false) {
+      const { isContextChanged = false, unseen = [] } = answers[step] ?? {};
+      return { counts: 'last', recorded, isChanged: isChanged || isContextChanged || unseen.length > 0 };
+    }
     return { counts: wasSkipped ? 'none' : 'first', recorded, isChanged };
   }
 
@@ -157,13 +158,9 @@ export class WorkRecord {
     );
   }
 
-  #works(): TaskWork[] {
-    return this.#revisions.flatMap(({ tasks }) => tasks.flatMap(({ work }) => work ?? []));
-  }
-
   /** Returns a time after every recorded action, even if the clock is behind. */
   #now(): number {
-    return this.#works()
+    return taskWorks(this.#revisions)
       .flatMap(({ answer, attempts = [], shownAt, skippedAt }) => [
         answer?.at,
         shownAt,

@@ -114,13 +114,14 @@ function locate(
 
 function placeAnswer(forms: readonly Found[], task: StoredTask): PlacedAnswer {
   const { skippedAt } = mergeTaskWork(forms.map(({ work }) => work));
-  const counted = forms
+  const given = forms
     .flatMap(({ old, work: { answer } }) =>
       answer ? { old, answer, choice: matchChoice(answer.choice, old.parts, task.parts) } : [],
     )
-    .sort((left, right) => compareAnswers(left.answer, right.answer))
-    // A final answer whose option is gone yields to the next one. A replaced answer never counts again.
-    .find(({ answer, choice }) => choice !== null || !answer.isFinal);
+    .sort((left, right) => compareAnswers(left.answer, right.answer));
+  // An answer whose option is gone yields only to a later one, so a replaced answer never counts again.
+  const since = given[0]?.answer.at ?? 0;
+  const counted = given.find(({ answer, choice }) => choice !== null && answer.at >= since);
   if (!counted?.choice) return { choice: null, wasSkipped: skippedAt !== undefined };
   const { old, answer, choice } = counted;
   return {

@@ -90,6 +90,17 @@ export function idsOf({ id, continues = [] }: StoredWork): number[] {
   return [id, ...continues];
 }
 
+export function taskWorks(revisions: readonly Revision[]): TaskWork[] {
+  return revisions.flatMap(({ tasks }) => tasks.flatMap(({ work }) => work ?? []));
+}
+
+/** Returns whether the reader has done anything. Following a link to a later step does not count. */
+export function hasWork(revisions: readonly Revision[]): boolean {
+  return taskWorks(revisions).some(
+    ({ answer, attempts, hints, shownAt }) => answer || attempts || hints || shownAt !== undefined,
+  );
+}
+
 export function encodeWork({ version, ...rest }: StoredWork): string {
   const json = JSON.stringify({ version, ...rest }, (key, value: unknown) =>
     Array.isArray(value) && ['moves', 'current'].includes(key) ? value.map(formatMove) : value,
@@ -100,7 +111,7 @@ export function encodeWork({ version, ...rest }: StoredWork): string {
 /** Reads version 3. The earlier versions have their own readers in ../legacy. */
 export function decodeWork(link: string): StoredWork {
   const work = decode(link, ['3'], storedWork, WORK_CHARACTERS_MAX);
-  const attempts = work.revisions.flatMap(({ tasks }) => tasks.flatMap((task) => task.work?.attempts ?? []));
+  const attempts = taskWorks(work.revisions).flatMap((each) => each.attempts ?? []);
   for (const { moves } of attempts) checkMoveCount(moves.length);
   if (work.current !== 'solution') checkMoveCount(work.current.length);
   return work;

@@ -93,8 +93,10 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
         <Part label={prompt.multiple ? 'Choose all that apply, then Continue' : 'Predict'}>
           {lesson.answering?.isChanged ? (
             <Prose className="text-warn">
-              The lesson has changed since you answered it. This question is new or was edited, so no earlier
-              answer counts for it.
+              The lesson has changed since you answered it.{' '}
+              {lesson.answering.recorded === null
+                ? 'This question is new or was edited, so no earlier answer counts for it.'
+                : 'Read the question again, and choose your answer again.'}
             </Prose>
           ) : null}
           <Question

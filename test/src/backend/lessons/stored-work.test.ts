@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { createMemoryBackend } from '../../../../src/backend/memory-backend.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
-import { decodeWork } from '../../../../src/shared/lessons/work-format.ts';
+import { decodeWork, encodeWork } from '../../../../src/shared/lessons/work-format.ts';
 import { parseFragment } from '../../../../src/shared/link-format.ts';
 import { fixturePath } from '../../../compatibility/fixture-files.ts';
 
@@ -58,6 +58,21 @@ test('work belongs to the name of its lesson, whatever the titles are', async ()
   expect([await recorded(open('first')), await recorded(open('second'))]).toEqual([2, 3]);
 });
 
+test.each([
+  ['an earlier text', `{say: Five nodes.}, {say: Look.}, ${QUESTION}`],
+  ['another option', `{say: Three nodes.}, {say: Look.}, ${QUESTION.replace('C', 'D')}`],
+])('after an edit of %s, a handout asks for the recorded answer again', async (_, steps) => {
+  const lessons = { week: lesson('Week', `{say: Three nodes.}, {say: Look.}, ${QUESTION}`) };
+  const { open, call } = await student(lessons);
+  const answering = async () => (await open('week', { step: 3 })).answering;
+  await answering();
+  await call('lesson:next', { choice: 1 });
+  lessons.week = lesson('Week', steps);
+  expect(await answering()).toMatchObject({ recorded: 1, isChanged: true });
+  await call('lesson:next', { choice: 1 });
+  expect(await answering()).toMatchObject({ recorded: 1, isChanged: false });
+});
+
 test('a page at another address only offers the work', async () => {
   const { open, answer, call } = await student({ week: lesson('Week') });
   await open('week', { page: '/a/' });
@@ -71,6 +86,14 @@ test('a page at another address only offers the work', async () => {
     answering: { recorded: null },
     offers: undefined,
   });
+});
+
+test("work that starts at a teacher's link without work does not continue it", async () => {
+  const { open, answer } = await student({ week: lesson('Week') });
+  await open('week', {
+    work: encodeWork({ version: 'v', lesson: 'week', id: 1, current: [], revisions: [] }),
+  });
+  expect(decodeWork(await answer(1)).continues).toBeUndefined();
 });
 
 test("a changed link stays beside the reader's work, and does not merge into its author's", async () => {

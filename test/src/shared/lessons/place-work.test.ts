@@ -1,7 +1,7 @@
 // An answer follows its question and its option through a teacher's edits, or is not placed at all.
 import { expect, test } from 'vitest';
 import { gradeAnswers } from '../../../../src/backend/lessons/grade-answers.ts';
-import { describeLesson } from '../../../../src/shared/lessons/describe-lesson.ts';
+import { describeLesson, revisionWith } from '../../../../src/shared/lessons/describe-lesson.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { placeWork } from '../../../../src/shared/lessons/place-work.ts';
 import { removeSolutions } from '../../../../src/shared/lessons/remove-solutions.ts';
@@ -131,6 +131,30 @@ test.each([
   const work = edit({ 3: 2 }, [{ say: 'Welcome.' }, leaders, votes], after);
   expect(gradeAnswers(lessonOf(after), work)[1]).toMatchObject({ chosen: 2, result });
 });
+
+test('a right answer has a note after an edit of an earlier text', () => {
+  const after = [{ say: 'Two nodes are learners.' }, leaders, votes];
+  const work = edit({ 3: 1 }, [{ say: 'Welcome.' }, leaders, votes], after);
+  expect(gradeAnswers(lessonOf(after), work)[1]).toMatchObject({
+    result: 'correct',
+    reason: expect.stringContaining('may have been edited'),
+  });
+});
+
+test.each([
+  ['later', 2000, { 1: 1 }],
+  ['earlier', 500, {}],
+])(
+  'if the latest answer on a handout is gone, a final answer counts only if it is later: %s',
+  (_, at, choices) => {
+    const edited = lessonOf([ask(VOTES, COUNTS.with(1, 'Four votes'))]);
+    const handout = revisionWith(lessonOf([votes]), () => ({
+      answer: { choice: 2, texts: [], at: 1000, isFinal: false },
+    }));
+    const { revisions } = workOn(edited, { 1: 1 }, {}, at);
+    expect(choicesOf(placeWork([handout, ...revisions], edited))).toEqual(choices);
+  },
+);
 
 test('the work on a lesson of the greatest length fits into a link', () => {
   const steps = Array.from({ length: 800 }, (_, index) => ask(`${'问'.repeat(50)}${index}`, ['是', '否']));
