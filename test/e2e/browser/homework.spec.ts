@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, type Page, type TestInfo, test } from '@playwright/test';
-import { encodeSandbox } from '../../../src/shared/link-format.ts';
+import { decodeSandbox, encodeSandbox } from '../../../src/shared/link-format.ts';
 import { fixturePath } from '../../compatibility/fixture-files.ts';
 
 const CLI = resolve(import.meta.dirname, '../../../out/main/cli.js');
@@ -103,7 +103,7 @@ test('answers survive each edit of a published lesson', async ({ page }, info) =
     await visit('lesson=week-4');
     await expect(column).toContainText('Your last answer counts.');
     await expect(column).not.toContainText('Recorded');
-    await handIn('Five votes', 'No');
+    await handIn('All votes', 'No');
   });
 
   await test.step('an inserted question, and a replaced one', async () => {
@@ -160,7 +160,11 @@ test("a classmate's link opens beside the student's work, and a reload keeps cha
   await expect(page.getByTestId('sandbox')).toBeVisible();
   await page.getByTestId('console-input').fill('kill n1');
   await page.keyboard.press('Enter');
-  await expect.poll(() => page.evaluate('history.state?.fragment')).toContain('sandbox=');
+  const keptMoves = async () => {
+    const fragment = await page.evaluate<string | undefined>('history.state?.fragment');
+    return fragment && decodeSandbox(fragment.replace('sandbox=', '')).moves;
+  };
+  await expect.poll(keptMoves).toHaveLength(2);
   await page.reload();
   await expect(page.getByTestId('node-1')).toHaveAttribute('data-state', 'crashed');
   await expect(page.getByTestId('node-2')).toHaveAttribute('data-role', 'candidate');
@@ -187,6 +191,18 @@ test('a solution that an edit has broken is reported, and the goal is asked agai
   await expect(column).toContainText('your earlier moves do not reach this goal');
   await column.getByRole('button', { name: 'Skip for now' }).click();
   await expect(page.getByTestId('lesson-summary')).toContainText('Needs review');
+});
+
+test('a reload opens a lesson that was not yet published at the first visit', async ({ page }, info) => {
+  const { column, visit, publish } = course(page, info);
+  const week = quiz('Week', ask('Is n1 up?', ['Yes', 'No'], 1));
+  publish({ 'week-1': week });
+  await visit('lesson=week-2');
+  await expect(page.getByRole('dialog')).toContainText('The link cannot be opened');
+  await expect(page.getByTestId('sandbox')).toBeAttached();
+  publish({ 'week-1': week, 'week-2': week });
+  await page.reload();
+  await expect(column).toContainText('Is n1 up?');
 });
 
 test('work that 0.10.12 stored is adopted, or offered if its lesson has changed', async ({ page }, info) => {
