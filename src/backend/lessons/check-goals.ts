@@ -65,7 +65,7 @@ async function gradeGoal(
     latest = { ...(await check(attempt)), attempt };
     if (latest.result === 'reached' || latest.result === 'assisted') return latest;
     if (!attempt.isSolved || attempt.isCurrent) continue;
-    const reason = `The link reports that these moves reached the goal in an earlier version of the lesson. In this one: ${latest.reason}`;
+    const reason = `These moves are recorded as a solution of an earlier version of the lesson. In this one: ${latest.reason}`;
     broken = { result: 'needsReview', reason, attempt };
   }
   if (broken !== undefined || !isChanged) return broken ?? latest;

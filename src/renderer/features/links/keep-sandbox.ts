@@ -30,8 +30,8 @@ export function keepSandbox({ cluster, actions }: Panel): () => void {
     if (count === undefined || count === before) return;
     const { saved, loaded } = useWhatIf.getState();
     if (before !== undefined) timer ??= setTimeout(keep, DELAY_MS);
-    // A counterexample that has replaced nothing leaves the reload to the address.
-    else if (loaded === null || saved.length > 0) keep();
+    // An empty sandbox, or a counterexample that has replaced nothing, leaves the reload to the address.
+    else if ((loaded === null && count > 0) || saved.length > 0) keep();
   });
   return () => {
     unsubscribe();
