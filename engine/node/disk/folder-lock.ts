@@ -1,9 +1,10 @@
 // Lets one process at a time use a directory. A file in it identifies the process that holds the lock. The lock is stale if
 // that process has exited, even if another process has reused its pid (process-identity.ts). On Linux, a socket reveals a
 // holder in another container, and a name in the kernel reveals one whose file was deleted. Disk faults are not injected here.
+// On a full disk, the lock is a symbolic link to that socket, because neither needs a block. [W12]
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { FileSystemError, type FolderLock } from '../../storage/files/file-system.ts';
 import { processExists } from '../process/process-exists.ts';
 import { listedPath } from './listed-path.ts';
@@ -14,12 +15,14 @@ import { retryWhileBusy, retryWhileBusySync } from './retry-busy.ts';
 
 const LOCK_NAME = 'lock';
 const CLAIM_NAME = 'lock.claim';
+const SOCKET_NAME = /^lock\.[0-9a-f]{12}$/;
 /** When several processes find the lock of a dead one, it may take a few rounds until one of them has it. */
 const ATTEMPTS_MAX = 5;
 /** The errors of `link` on a file system without hard links, such as FAT. Windows reports EISDIR. */
 const NO_HARD_LINKS = ['EPERM', 'ENOTSUP', 'ENOSYS', 'EISDIR'];
 
 interface Holder {
+  /** 0 if the lock is a link, which names only the socket. */
   pid: number;
   /** See `startTimeOf`; empty if unknown. */
   startedAt: string;
@@ -130,6 +133,7 @@ async function removeDead(realFolder: string, path: string): Promise<void> {
 
 function inUse(folder: string, holder: Holder): FileSystemError {
   const { pid, startedAt, hasPipe } = holder;
+  if (pid === 0) return locked(folder, 'in use by a running process; stop that process first');
   if (!isRunning(holder)) {
     return locked(
       folder,
@@ -168,16 +172,39 @@ function createExclusively(path: string, holder: Holder): boolean {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') return false;
+    if (code === 'ENOSPC' && fs.existsSync(join(dirname(path), holder.socket)))
+      return linkToSocket(path, holder);
     throw new FileSystemError({ operation: 'lock', code: code ?? 'UNKNOWN', path }, { cause: error });
   } finally {
     removeFile(temporary);
   }
 }
 
-/** Returns null if the file does not exist or, with `ignoreErrors`, cannot be read. */
+/** Returns false if `path` exists. */
+function linkToSocket(path: string, { socket }: Holder): boolean {
+  try {
+    fs.symlinkSync(socket, path);
+    return true;
+  } catch (error) {
+    const { code = 'UNKNOWN' } = error as NodeJS.ErrnoException;
+    if (code === 'EEXIST') return false;
+    throw new FileSystemError({ operation: 'lock', code, path }, { cause: error });
+  }
+}
+
+/** Returns the name of the socket that `path` links to, or null if it is no such link. */
+function linkedSocketOf(path: string): string | null {
+  try {
+    return SOCKET_NAME.exec(fs.readlinkSync(path))?.[0] ?? null;
+  } catch {
+    return null;
+  }
+}
+
+/** Returns the content, or the socket's name for a link. Null if the file does not exist or, with `ignoreErrors`, cannot be read. */
 function readText(path: string, { ignoreErrors = false } = {}): string | null {
   try {
-    return retryWhileBusySync(() => fs.readFileSync(path, 'utf8'));
+    return linkedSocketOf(path) ?? retryWhileBusySync(() => fs.readFileSync(path, 'utf8'));
   } catch (error) {
     const { code = 'UNKNOWN' } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || ignoreErrors) return null;
@@ -188,6 +215,7 @@ function readText(path: string, { ignoreErrors = false } = {}): string | null {
 /** A power cut leaves the beginning of a lock, or zeros; a flipped bit leaves most of it. */
 function mayBeLock(text: string): boolean {
   return (
+    SOCKET_NAME.test(text) ||
     text.includes('"startedAt":') ||
     '{"pid":'.startsWith(text.slice(0, '{"pid":'.length).replaceAll('\0', ''))
   );
@@ -195,6 +223,8 @@ function mayBeLock(text: string): boolean {
 
 /** Null when it names nobody. */
 function holderIn(text: string | null): Holder | null {
+  if (text !== null && SOCKET_NAME.test(text))
+    return { pid: 0, startedAt: '', socket: text, inode: '', hasPipe: false };
   try {
     const parsed: unknown = JSON.parse(text ?? '');
     if (typeof parsed !== 'object' || parsed === null) return null;
@@ -227,7 +257,7 @@ function inodeOf(folder: string): string {
 function isRunning(holder: Holder): boolean {
   const hasOnlyPid = holder.startedAt === '' && !holder.hasPipe;
   if (hasOnlyPid && holder.pid === process.pid) return ownSockets.has(holder.socket);
-  if (!processExists(holder.pid)) return false;
+  if (holder.pid === 0 || !processExists(holder.pid)) return false;
   const startedAt = startTimeOf(holder.pid);
   if (startedAt === ZOMBIE) return false;
   return startedAt === '' || holder.startedAt === '' || startedAt === holder.startedAt;

@@ -2,10 +2,11 @@
 // cannot be mounted the injected fault in log-faults.test.ts is all there is.
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { lockFolder, lockFolderForReading } from '../../../engine/node/disk/folder-lock.ts';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
@@ -73,5 +74,24 @@ it.runIf(mounted)(
     expect(described(again.recovered).split(' ')).toHaveLength(400);
     expect(again.recovered.verdicts).toEqual([]);
     await again.store.close();
+  },
+);
+
+it.runIf(mounted).each(['none', 'file', 'link'])(
+  '[W12] a directory can be locked without a free block; stale lock: %s',
+  async (stale) => {
+    const directory = join(folder, stale);
+    mkdirSync(directory);
+    if (stale === 'file')
+      writeFileSync(join(directory, 'lock'), JSON.stringify({ pid: process.pid, startedAt: 'earlier' }));
+    if (stale === 'link') symlinkSync('lock.0123456789ab', join(directory, 'lock'));
+    const ballast = join(folder, 'ballast');
+    onTestFinished(() => rmSync(ballast));
+    expect(() => writeFileSync(ballast, new Uint8Array(2048 * KIB))).toThrow('ENOSPC');
+
+    const lock = await lockFolder(directory);
+    await expect(lockFolderForReading(directory)).rejects.toMatchObject({ code: 'ELOCKED' });
+    await lock.release();
+    expect(readdirSync(directory)).toEqual([]);
   },
 );
