@@ -49,9 +49,7 @@ export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) 
   return (
     <>
       {answers.some(({ correct }) => correct !== null) ? (
-        <Prose className="lesson-lead">
-          {answers.filter(({ result }) => result === 'correct').length} of {answers.length} correct.
-        </Prose>
+        <Prose className="lesson-lead">{scoreText(answers)}</Prose>
       ) : null}
       <ol className="my-1 grid gap-3" data-testid="lesson-summary">
         {items.map((item) => (
@@ -72,6 +70,12 @@ export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) 
       </ol>
     </>
   );
+}
+
+function scoreText(answers: readonly AnswerResult[]): string {
+  if (answers.every(({ result }) => result === 'skipped'))
+    return answers.length === 1 ? '1 question skipped.' : `${answers.length} questions skipped.`;
+  return `${answers.filter(({ result }) => result === 'correct').length} of ${answers.length} correct.`;
 }
 
 function goalText({ result, solution }: GoalResult): string {

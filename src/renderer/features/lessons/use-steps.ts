@@ -76,6 +76,7 @@ export function useSteps(lesson: LessonView): Steps {
       const { prompt, ownMoves } = stop;
       if (isPast || isPlaying || ownMoves > 0 || steps.canContinue) steps.next();
       else if (lesson.stall !== undefined) void actions.resolveLessonStall('skip');
+      else if (canAnswer) void actions.nextInLesson('skip');
       else if (!isRunning && prompt.kind === 'challenge') void actions.playSolution();
     },
     toSummary: async () => {

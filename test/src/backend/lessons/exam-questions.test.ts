@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import { stepObstacles } from '../../../../src/renderer/features/step/node-requests.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
+import { removeSolutions } from '../../../../src/shared/lessons/remove-solutions.ts';
 import { decodeWork, encodeWork } from '../../../../src/shared/lessons/work-format.ts';
 import { modeOf } from '../../../../src/shared/mode.ts';
 import { runHere } from '../../../integration/cluster/run-here.ts';
@@ -63,6 +64,17 @@ test.each([
   expect((await grade(QUESTION, await work())).answers).toMatchObject([
     { chosen: choice, correct: [1, 3], result },
   ]);
+});
+
+test.each([
+  ['with', QUESTION, 'skipped'],
+  ['without', removeSolutions(parseLesson(QUESTION), () => {}), 'unanswered'],
+])('a question can be skipped in a lesson %s solutions', async (_, text, result) => {
+  const { host, view } = await start(text);
+  await host.call('lesson:next', { choice: 'skip' });
+  expect((await view()).lesson.stop.prompt.kind === 'answer').toBe(result === 'skipped');
+  while ((await view()).lesson.waitsFor === 'next') await host.call('lesson:next', {});
+  expect((await view()).lesson.summary.answers).toMatchObject([{ chosen: null, result }]);
 });
 
 test.each([

@@ -152,6 +152,16 @@ test('in presenter mode a question is answered with its number', async () => {
   expect(bridge.asked('lesson:next')).toEqual([{ choice: 2 }]);
 });
 
+test('Page Down skips a question only in Present', async () => {
+  const { bridge, ui, happen } = await openPanel(<App />);
+  happen(lesson({ stop: stop(2, QUESTION), waitsFor: 'answer' }));
+  fireEvent.keyDown(document.body, { key: 'PageDown' });
+  expect(bridge.asked('lesson:next')).toEqual([]);
+  act(() => ui.setState({ isPresenting: true }));
+  fireEvent.keyDown(screen.getByTestId('console-input'), { key: 'PageDown' });
+  expect(bridge.asked('lesson:next')).toEqual([{ choice: 'skip' }]);
+});
+
 test('presenter mode keeps the way back and forward when it begins in the past', async () => {
   const { ui, tape, cluster, happen } = await openPanel(<App />);
   const goTo = vi.spyOn(tape, 'goTo').mockResolvedValue();
