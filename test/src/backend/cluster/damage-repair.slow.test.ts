@@ -52,19 +52,20 @@ test('a discarding power cut loses every unsynced write, also on a paused node',
   expect(await present(...KEYS, 'e', 'f')).toEqual(KEYS);
 });
 
-/** Leaves n3 paused with the writes e and f, which n1 and n2 have lost and replaced with g and h. */
-async function forkHistory({ lostTerms = 0 } = {}) {
-  const cluster = await start();
+/** Leaves the last node paused with the writes e and f, which the others have lost and replaced with g and h. */
+async function forkHistory({ lostTerms = 0, nodes = 3 } = {}) {
+  const cluster = await start(nodes);
   const { supervisor, write } = cluster;
-  for (const id of [1, 2]) await supervisor.faults.applyDisk(id, namedDiskFault('sync-lies'));
+  const others = supervisor.nodeIds.slice(0, -1);
+  for (const id of others) await supervisor.faults.applyDisk(id, namedDiskFault('sync-lies'));
   for (let term = 0; term < lostTerms; term++) {
     await Promise.allSettled(supervisor.nodeIds.map((id) => supervisor.act(id, { kind: 'stepDown' })));
     await write('e');
   }
   await write('e', 'f');
-  await supervisor.pause(3);
-  await Promise.all([1, 2].map((id) => supervisor.powerCut(id, undefined, { discard: true })));
-  for (const id of [1, 2]) await supervisor.restart(id);
+  await supervisor.pause(nodes);
+  await Promise.all(others.map((id) => supervisor.powerCut(id, undefined, { discard: true })));
+  for (const id of others) await supervisor.restart(id);
   await write('g', 'h');
   return cluster;
 }
@@ -113,12 +114,13 @@ test('a fenced node and a shorter log with the same history need no Repair after
 });
 
 test('Heal all empties no node while no majority agrees, and Repair then keeps the newest log', async () => {
-  const { supervisor, causes, folder, present, killAll } = await forkHistory({ lostTerms: 4 });
+  const { supervisor, causes, folder, present, killAll } = await forkHistory({ lostTerms: 4, nodes: 4 });
   await killAll();
-  for (const id of [3, 1]) await supervisor.restart(id);
-  await waitUntil('n1 is fenced', () => causes().includes('diverged'));
-  await supervisor.kill(3);
-  folder.wipe(2);
+  for (const id of [4, 1, 2]) await supervisor.restart(id);
+  await waitUntil('a node is fenced', () => causes().includes('diverged'));
+  // The empty n3 can only follow n4, which leaves two nodes with each history.
+  await supervisor.kill(4);
+  folder.wipe(3);
   await expect(supervisor.heal({ repair: true })).rejects.toThrow('no majority has agreed');
   expect(supervisor.discardedLogs).toEqual([]);
   await supervisor.repair();
