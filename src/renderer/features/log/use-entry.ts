@@ -2,6 +2,7 @@
 import { useEffect, useState } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { entryLives } from '../../../analysis/timeline/entry-timings.ts';
+import type { OutlineSpan } from '../../../analysis/timeline/outline.ts';
 import { type Logs, termAt } from '../../../drawings/logs/node-logs.ts';
 import {
   type EntryHistory,
@@ -40,9 +41,10 @@ export function useEntryHistory(logs: Logs, index: number, term: number, keepsTi
   const entry = useEntry((at === null && !keepsTimes ? holders : logs.nodeIds).join(' '), index, term);
   const past = usePastHistory(holders, index);
   const live = entry ? withoutGuesses(at === null ? entry : historyAt(entry, at), keepers) : null;
-  const author = useTape(
-    ({ outline }) => outline?.spans.findLast((span) => span.role === 'leader' && span.term === term)?.nodeId,
-  );
+  // A term can be won again later, after a lying fsync.
+  const isAuthor = (span: OutlineSpan): boolean =>
+    span.role === 'leader' && span.term === term && span.at <= (at ?? span.at);
+  const author = useTape(({ outline }) => outline?.spans.findLast(isAuthor)?.nodeId);
   const history = past === null || past.firstAt === null ? (live ?? past) : past;
   return { entry, history, latest: past ?? live, holders, author };
 }

@@ -41,7 +41,10 @@ export function findEntry(entries: readonly EntryView[], index: number, term: nu
 async function completed(page: LogPage, logs: Logs, read: Actions['readEntries']): Promise<LogPage> {
   const { from, count } = page;
   const indexes = Array.from({ length: count }, (_, row) => from + row);
-  const entries = page.entries.filter(({ index }) => indexes.includes(index));
+  // An entry that all logs have lost is read again, because another write can take both its index and its term.
+  const isHeld = ({ index, term }: EntryView): boolean =>
+    logs.nodes.some((log) => index < log.firstIndex || [0, term].includes(termAt(log, index) ?? -1));
+  const entries = page.entries.filter((entry) => indexes.includes(entry.index) && isHeld(entry));
   for (const log of logs.nodes) {
     const first = indexes.find((index) => {
       const term = termAt(log, index);
