@@ -8,7 +8,9 @@ export interface SpaceTimeInput {
   /** In order of time. */
   messages: readonly TapeMessage[];
   /** Who was what, what happened, and when clients could not write. */
-  outline: Pick<Outline, 'spans' | 'marks'> & { gaps: readonly Pick<OutlineGap, 'from' | 'to'>[] };
+  outline: Pick<Outline, 'spans' | 'marks' | 'outages'> & {
+    gaps: readonly Pick<OutlineGap, 'from' | 'to'>[];
+  };
   operations: readonly ClientOperation[];
   nodes: readonly NodeId[];
   /** `n2`, or the node's name on the tape. */

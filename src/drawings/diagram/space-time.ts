@@ -153,7 +153,7 @@ function nodeShapes(input: SpaceTimeInput, scale: Scale, nodeId: NodeId, name: s
 
 /** The times in which clients could not write. */
 function gapShapes({ outline, from, to, end, height, measure }: SpaceTimeInput, scale: Scale): Shape[] {
-  return outline.gaps.flatMap((gap): Shape[] => {
+  return (outline.outages ?? outline.gaps).flatMap((gap): Shape[] => {
     if (gap.from > to || (gap.to ?? end) < from) return [];
     const left = scale.xOf(Math.max(from, gap.from));
     const width = scale.xOf(Math.min(to, gap.to ?? end)) - left;
