@@ -41,3 +41,16 @@ export function endsOf({ nodeId, fault }: LinkPart): [NodeId, NodeId] {
 export function isCutPart(part: FaultPart): part is LinkPart {
   return part.kind === 'link' && part.fault.effect.kind === 'cut';
 }
+
+/** The start of the ID of a fault that stands for a cut link of a third-party recording. */
+export const RECORDED_CUT_PREFIX = 'cut:';
+
+export function isRecordedCut({ id }: LinkFault): boolean {
+  return id.startsWith(RECORDED_CUT_PREFIX);
+}
+
+/** Returns the latest state of each fault that the items have changed, oldest first. */
+export function faultsIn(items: readonly { faults?: readonly Fault[] }[]): Fault[] {
+  const latest = new Map(items.flatMap(({ faults = [] }) => faults).map((fault) => [fault.id, fault]));
+  return [...latest.values()].sort((left, right) => left.id - right.id);
+}

@@ -3,8 +3,8 @@ import type { LinkFault, NodeFaults } from '../../../engine/protocol/control/fau
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterItem, ClusterView, RecordedCuts } from '../model/cluster-view.ts';
+import { RECORDED_CUT_PREFIX } from '../model/fault.ts';
 import type { TapeLine } from '../model/recording-line.ts';
-import { RECORDED_CUT_PREFIX } from '../timeline/link-faults.ts';
 
 /** A fault can take effect this long after its line. */
 const FAULT_DELAY_MS = 100;

@@ -3,8 +3,15 @@
 import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
-import { endsOf, type Fault, type FaultPart, isCutPart, isOpen, type LinkPart } from '../model/fault.ts';
-import { isRecordedCut } from '../timeline/link-faults.ts';
+import {
+  endsOf,
+  type Fault,
+  type FaultPart,
+  isCutPart,
+  isOpen,
+  isRecordedCut,
+  type LinkPart,
+} from '../model/fault.ts';
 
 /** One command reaches all of its nodes within this time, and the next node within a fifth of it. */
 const COMMAND_MS = 1500;

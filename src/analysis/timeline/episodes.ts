@@ -6,7 +6,7 @@ import type { NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
-import type { Fault, FaultPart } from '../model/fault.ts';
+import { type FaultPart, faultsIn } from '../model/fault.ts';
 import type { WonElection } from '../model/fault-result.ts';
 import {
   beginsTerm,
@@ -17,7 +17,7 @@ import {
   type Leadership,
 } from './episode-draft.ts';
 import { FeedReader } from './feed-reader.ts';
-import { type LinkTrouble, linkTroublesIn } from './link-faults.ts';
+import { type LinkTrouble, linkTroublesOf } from './link-faults.ts';
 
 export interface Episode {
   /** That of its first item, so that it stays the same while the episode grows. */
@@ -61,9 +61,10 @@ const REPLY_MS_MAX = 1500;
 export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
   const byTime = (left: FeedItem, right: FeedItem): number => left.at - right.at;
   const items = feed.filter(isLastReport).sort(byTime).map(withExitTime).sort(byTime);
-  const reader = new FeedReader(firstLeadership(items), faultsIn(feed));
+  const faults = faultsIn(feed);
+  const reader = new FeedReader(firstLeadership(items), faults);
   const loose = items.filter((item) => !reader.take(item));
-  const troubles = linkTroublesIn(items);
+  const troubles = linkTroublesOf(faults);
   const finished = new Map<Draft, Episode>();
   const finish = (of: Draft): Episode => {
     const known = finished.get(of) ?? episodeOf(of, of.cause === null ? null : finish(of.cause), troubles);
@@ -95,12 +96,6 @@ export function episodeOfWin(
   return episodes
     .filter(({ after, nodes }) => after?.term === term && nodes.includes(winner))
     .sort((left, right) => Math.abs((left.to ?? 0) - at) - Math.abs((right.to ?? 0) - at))[0];
-}
-
-/** Returns the latest state of each fault, oldest first. */
-function faultsIn(feed: readonly FeedItem[]): Fault[] {
-  const latest = new Map(feed.flatMap(({ faults = [] }) => faults).map((fault) => [fault.id, fault]));
-  return [...latest.values()].sort((left, right) => left.id - right.id);
 }
 
 /** A node reports a removed fault as it reports one that has struck, so only the listed command proves a removal. */

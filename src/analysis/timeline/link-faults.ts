@@ -1,7 +1,9 @@
 // When faults cut or slowed the links between nodes. Of a message on such a link often only one of its nodes tells.
-import type { LinkEffect, LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
+import { type Fault, faultsIn, type LinkPart } from '../model/fault.ts';
+import { withAccount } from '../reducer/fault-account.ts';
 import type { OutlineMark } from './outline.ts';
 
 /** What was done to messages from one node to another, from `since` until before `until`. Milliseconds since 1970. */
@@ -13,13 +15,6 @@ export interface LinkTrouble {
   effect: LinkEffect;
 }
 
-/** The start of the ID of a fault that stands for a cut link of a third-party recording. */
-export const RECORDED_CUT_PREFIX = 'cut:';
-
-export function isRecordedCut({ id }: LinkFault): boolean {
-  return id.startsWith(RECORDED_CUT_PREFIX);
-}
-
 /** One direction of a link, at one moment. */
 interface Way {
   from: NodeId;
@@ -27,20 +22,25 @@ interface Way {
   at: number;
 }
 
-/** `marks`: in order of time. */
-export function linkTroublesIn(marks: readonly (OutlineMark | FeedItem)[]): readonly LinkTrouble[] {
-  const troubles: LinkTrouble[] = [];
-  const inForce = new Map<NodeId, readonly LinkTrouble[]>();
-  for (const mark of marks) {
-    const faults = linkFaultsAfter(mark);
-    if (faults === null || mark.nodeId === null) continue;
-    const { nodeId, at } = mark;
-    for (const trouble of inForce.get(nodeId) ?? []) trouble.until = at;
-    const now = faults.flatMap((fault) => troublesOf(nodeId, fault, at));
-    inForce.set(nodeId, now);
-    troubles.push(...now);
-  }
-  return troubles;
+/** Returns the faults that the markers of a timeline summary report. The markers must be in order of time. */
+export function markedFaults(marks: readonly OutlineMark[]): Fault[] {
+  const items = marks.flatMap((mark, id): FeedItem[] => {
+    if (mark.source === 'process') return [{ ...mark, id }];
+    return mark.source === 'node' && mark.event.type === 'faultsChanged'
+      ? [{ ...mark, id, event: mark.event }]
+      : [];
+  });
+  return faultsIn(withAccount(items).feed);
+}
+
+export function linkTroublesIn(marks: readonly OutlineMark[]): readonly LinkTrouble[] {
+  return linkTroublesOf(markedFaults(marks));
+}
+
+export function linkTroublesOf(faults: readonly Fault[]): readonly LinkTrouble[] {
+  return faults.flatMap(({ parts }) =>
+    parts.flatMap((part) => (part.kind === 'link' ? troublesOf(part) : [])),
+  );
 }
 
 export function wasCut(troubles: readonly LinkTrouble[], way: Way): boolean {
@@ -81,15 +81,8 @@ function applies(trouble: LinkTrouble, { from, to, at }: Way): boolean {
   return trouble.from === from && trouble.to === to && trouble.since <= at && at < trouble.until;
 }
 
-/** Returns the node's link faults after the mark, or null if the mark does not affect them. */
-export function linkFaultsAfter(mark: OutlineMark | FeedItem): readonly LinkFault[] | null {
-  if (mark.source === 'process')
-    return ['paused', 'running'].includes(mark.process.state) ? null : (mark.process.links ?? []);
-  return mark.source === 'node' && mark.event.type === 'faultsChanged' ? mark.event.faults.links : null;
-}
-
-function troublesOf(nodeId: NodeId, { peer, direction, effect }: LinkFault, since: number): LinkTrouble[] {
-  const common = { since, until: Number.POSITIVE_INFINITY, effect };
+function troublesOf({ nodeId, fault: { peer, direction, effect }, from, to }: LinkPart): LinkTrouble[] {
+  const common = { since: from, until: to ?? Number.POSITIVE_INFINITY, effect };
   return [
     ...(direction === 'inbound' ? [] : [{ ...common, from: nodeId, to: peer }]),
     ...(direction === 'outbound' ? [] : [{ ...common, from: peer, to: nodeId }]),

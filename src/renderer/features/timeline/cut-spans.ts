@@ -1,7 +1,8 @@
 // The times at which the nodes of a third-party recording were partitioned.
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { isRecordedCut, linkFaultsAfter } from '../../../analysis/timeline/link-faults.ts';
+import { isCutPart, isRecordedCut } from '../../../analysis/model/fault.ts';
+import { markedFaults } from '../../../analysis/timeline/link-faults.ts';
 import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
 
 export interface CutSpan {
@@ -10,21 +11,17 @@ export interface CutSpan {
   to: number;
 }
 
+/** Joins the cuts of a node that overlap or follow each other without a break. */
 export function cutSpansIn(marks: readonly OutlineMark[]): CutSpan[] {
+  const cuts = markedFaults(marks)
+    .flatMap(({ parts }) => parts.filter(isCutPart))
+    .filter(({ fault }) => isRecordedCut(fault));
   const spans: CutSpan[] = [];
-  const open = new Map<NodeId, CutSpan>();
-  for (const mark of marks) {
-    const { nodeId, at } = mark;
-    const isCut = linkFaultsAfter(mark)?.some(isRecordedCut);
-    if (nodeId === null || isCut === undefined || isCut === open.has(nodeId)) continue;
-    const span = open.get(nodeId) ?? { nodeId, from: at, to: Number.POSITIVE_INFINITY };
-    if (isCut) {
-      open.set(nodeId, span);
-      spans.push(span);
-    } else {
-      span.to = at;
-      open.delete(nodeId);
-    }
+  for (const { nodeId, from, to } of cuts) {
+    const span = { nodeId, from, to: to ?? Number.POSITIVE_INFINITY };
+    const last = spans.findLast((other) => other.nodeId === nodeId);
+    if (last !== undefined && from <= last.to) last.to = Math.max(last.to, span.to);
+    else spans.push(span);
   }
   return spans;
 }

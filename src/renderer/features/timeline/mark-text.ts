@@ -1,7 +1,7 @@
 // The marks of the timeline in a few words, and in the colours and shapes that tell them apart.
 
 import type { NodeEvent } from '../../../../engine/protocol/control/node-status.ts';
-import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
+import { isRecordedCut } from '../../../analysis/model/fault.ts';
 import type { MarkKind, OutlineMark } from '../../../analysis/timeline/outline.ts';
 import { alarmWords } from '../../model/text/alarms.ts';
 import { isDown, nodeName, stateLabel } from '../../model/text/appearance.ts';

@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import { diskFaultName, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
-import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
+import { isRecordedCut } from '../../../analysis/model/fault.ts';
 import { useToldFaults } from '../../components/use-told-faults.ts';
 import { target } from '../../model/actions/action.ts';
 import { alarmWords } from '../../model/text/alarms.ts';

@@ -6,6 +6,7 @@ import { eventReasonText } from '../../../../engine/protocol/control/reason-text
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
 import { type FeedItem, outageMsOf } from '../../../analysis/model/cluster-view.ts';
 import type { ExitCause } from '../../../analysis/model/exit-cause.ts';
+import { isRecordedCut } from '../../../analysis/model/fault.ts';
 import { isResponsive, isSuspended, observedState } from '../../../analysis/model/process-state.ts';
 import {
   type ElectionFacts,
@@ -18,7 +19,6 @@ import {
 } from '../../../analysis/timeline/election-facts.ts';
 import { isUndoing } from '../../../analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
-import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
 import { alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
 import { hadWrites, lostContactText, type Sentence, sentenceOf } from './events.ts';

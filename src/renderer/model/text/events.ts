@@ -11,8 +11,8 @@ import {
   type FeedItem,
   outageMsOf,
 } from '../../../analysis/model/cluster-view.ts';
+import { isRecordedCut } from '../../../analysis/model/fault.ts';
 import { observedState } from '../../../analysis/model/process-state.ts';
-import { isRecordedCut } from '../../../analysis/timeline/link-faults.ts';
 import { ALARMS_OVER, alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
 import { linkFaultWords } from './faults.ts';

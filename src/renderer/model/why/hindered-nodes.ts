@@ -3,6 +3,7 @@
 import type { DiskFault } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
+import { faultsIn } from '../../../analysis/model/fault.ts';
 import { isSuspended } from '../../../analysis/model/process-state.ts';
 import type { ElectionFacts } from '../../../analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../analysis/timeline/episodes.ts';
@@ -47,7 +48,10 @@ export function hinderedDuring(election: Episode, facts: ElectionFacts, { episod
     return [...nodes];
   };
   // The alarm comes a second after a sync has begun to hang, and not at all while there is nothing to sync.
-  const hung = [...showing(alarmSign('diskHung')), ...showing(hangSign)];
+  const hangs = faultsIn(items.toSorted((left, right) => left.id - right.id))
+    .flatMap(({ parts }) => parts.filter((part) => part.kind === 'disk' && hangsEverySync(part.fault)))
+    .filter(({ nodeId, to }) => (nodeId !== old || wasAwaited) && (to ?? Infinity) >= beginOf(election));
+  const hung = [...showing(alarmSign('diskHung')), ...hangs.map(({ nodeId }) => nodeId)];
   const gone = items.flatMap((item) => (isGoneBy(item, facts) ? (item.nodeId ?? []) : []));
   return {
     full: byId(showing(alarmSign('noSpace'))),
@@ -108,13 +112,6 @@ function alarmSign(alarm: 'noSpace' | 'diskHung'): Sign {
     if (item.source !== 'node' || !('alarm' in item.event) || item.event.alarm !== alarm) return null;
     return item.event.type === 'alarmRaised';
   };
-}
-
-/** A fault ends with its process. */
-function hangSign(item: FeedItem): boolean | null {
-  if (hasEnded(item)) return false;
-  if (item.source !== 'node' || item.event.type !== 'faultsChanged') return null;
-  return item.event.faults.disk.some(hangsEverySync);
 }
 
 function hangsEverySync({ effect, operations, pathContains, probability = 1 }: DiskFault): boolean {
