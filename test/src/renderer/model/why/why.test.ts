@@ -237,14 +237,13 @@ test('a question that a slowed link holds back is not said to have had no answer
   const asked = { type: 'electionStarted', term: 3, preVote: true, ...words } as const;
   const effect = { kind: 'delay', delayMs: 5000, jitterMs: 0 } as const;
   const links = [{ id: 'slow', peer: 1, direction: 'both', effect } as const];
-  const episodes = episodesOf([
-    ...[happened(1, 1, elected), happened(5000, 2, { type: 'faultsChanged', faults: { disk: [], links } })],
+  const { told } = cardOf('election', [
+    happened(5000, 2, { type: 'faultsChanged', faults: { disk: [], links } }),
     died(5100, 1),
-    ...[happened(5200, 2, asked), happened(5700, 3, { ...elected, term: 4, leaderId: 3, votes: [2, 3] })],
+    happened(5200, 2, asked),
+    happened(5700, 3, { ...elected, term: 4, leaderId: 3, votes: [2, 3] }),
   ]);
-  const episode = episodes.findLast(({ kind }) => kind === 'election') as Episode;
-  const steps = explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text);
-  expect(steps?.join(' ')).toContain('for term 3. No response arrived in time. Its links were slow.');
+  expect(told).toContain('for term 3. No response arrived in time. Its links were slow.');
 });
 
 test('while a majority elects a leader, nobody says that it is gone', () => {
