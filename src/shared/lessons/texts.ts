@@ -71,7 +71,7 @@ export const NAMES: Readonly<Record<string, Name>> = {
     },
   },
   gap: {
-    means: 'how long writes were unavailable during the last failover',
+    means: 'how long writes were unavailable, as in the result of the last failover',
     value: ({ view }) => {
       const ms = lastOutageMs(view);
       if (ms === null) return UNKNOWN;
