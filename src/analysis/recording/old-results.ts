@@ -1,8 +1,10 @@
 // Completes the results that releases before 0.12.0 recorded without a phase, and after the reports that they cover. It is
 // part of upgrade.ts.
+import type { NodeId } from '../../../engine/raft/types.ts';
 import { conclude, type Measurements } from '../incident/conclusion.ts';
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
-import { electionsOf, type FaultResult } from '../model/fault-result.ts';
+import { electionsOf, type FaultResult, type WonElection } from '../model/fault-result.ts';
+import { leaderOf } from '../model/leader.ts';
 import { sameJson } from '../reducer/reduce.ts';
 
 type Nodes = () => ClusterView['nodes'];
@@ -11,6 +13,8 @@ export class OldResults {
   /** The last result as it was recorded. Null if it has a phase. */
   #measured: Measurements | null = null;
   #shown: FaultResult | undefined;
+  /** The last win that each node has reported. */
+  readonly #wins = new Map<NodeId, WonElection>();
 
   /** Returns the item or its replacement, followed by the result if the item has changed that. */
   take(item: ClusterItem, at: number, nodes: Nodes): ClusterItem[] {
@@ -19,18 +23,34 @@ export class OldResults {
       const { faultResult } = item;
       this.#measured = faultResult?.phase === undefined ? faultResult : null;
       if (this.#measured === null) return [item];
-      const known = this.#shown?.id === this.#measured.id ? this.#shown.observations : [];
-      const election = electionsOf(this.#measured).findLast(
-        (each) => !known.some(({ at }) => at === each.at),
-      );
-      this.#shown = conclude(this.#measured, { at, nodes: nodes() });
-      return [{ type: 'faultResult', faultResult: this.#shown, reportedAt: election?.at }];
+      this.#shown = this.#conclude(this.#measured, at, nodes());
+      return [{ type: 'faultResult', faultResult: this.#shown }];
     }
-    if (this.#measured?.endedAt !== null || (item.type !== 'status' && item.type !== 'process'))
-      return [item];
-    const faultResult = conclude(this.#measured, { at, nodes: nodes() });
+    const event = item.type === 'event' ? item.event.event : undefined;
+    if (item.type === 'event' && event?.type === 'roleChanged' && event.to === 'leader') {
+      const winner = item.event.nodeId;
+      this.#wins.set(winner, { winner, term: event.term, at: item.event.at });
+    }
+    const changesNode = item.type === 'status' || item.type === 'process' || event?.type === 'roleChanged';
+    if (this.#measured?.endedAt !== null || !changesNode) return [item];
+    const faultResult = this.#conclude(this.#measured, at, nodes());
     if (sameJson(faultResult, this.#shown)) return [item];
     this.#shown = faultResult;
     return [item, { type: 'faultResult', faultResult }];
+  }
+
+  /** Adds the election of the current leader, which the recorded result can lack until the next acknowledged write. */
+  #conclude(measured: Measurements, at: number, nodes: ClusterView['nodes']): FaultResult {
+    const leader = leaderOf({ nodes })?.status;
+    if (!leader || measured.endedAt !== null) return conclude(measured, { at, nodes });
+    const { nodeId } = leader;
+    const term = leader.raft.currentTerm;
+    const win = this.#wins.get(nodeId);
+    const wonAt = win?.term === term ? win.at : undefined;
+    // A leader's status can precede the report of its win.
+    const isNew = wonAt === undefined ? term > (measured.setup?.term ?? term) : wonAt >= measured.startedAt;
+    const isMissing = isNew && electionsOf(measured).every((election) => election.term < term);
+    const missing = isMissing ? [{ kind: 'leaderElected', nodeId, term, at: wonAt ?? at } as const] : [];
+    return conclude({ ...measured, observations: [...measured.observations, ...missing] }, { at, nodes });
   }
 }

@@ -141,7 +141,7 @@ export class TapeReader {
       const lateMs = typeof line.lateMs === 'number' ? line.lateMs : 0;
       const event: NodeEvent = { nodeId, sequence: line.sequence ?? 0, at: at - lateMs, event: line.event };
       if (lateMs > 0) event.isClockMeasured = true;
-      return [{ type: 'event', event }];
+      return this.#upgrade.take({ type: 'event', event }, at);
     }
     const known = this.#statuses.get(nodeId);
     const isOwn =

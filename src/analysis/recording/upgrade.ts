@@ -1,6 +1,6 @@
 // Converts what earlier releases recorded to the current form. No other module knows the earlier forms. A field that an
 // earlier release did not record, and that cannot be derived, stays optional in the model.
-import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterItem, ClusterView, FeedItem, NodeView, RateSample } from '../model/cluster-view.ts';
@@ -154,6 +154,7 @@ export class ItemUpgrade {
   #upgrade(item: ClusterItem): ClusterItem[] {
     if (item.type === 'cluster') this.#damage = [];
     if (item.type === 'nodeGone') this.#processes.delete(item.nodeId);
+    if (item.type === 'event') this.#followRole(item.event);
     if (item.type === 'process') {
       this.#processes.set(item.process.nodeId, item.process);
       return [this.#withDamage(item.process)];
@@ -168,6 +169,14 @@ export class ItemUpgrade {
     if (item.type !== 'faultResult') return [item];
     const faultResult = item.faultResult && upgradeResult(item.faultResult);
     return [{ ...item, faultResult }, ...this.#moveDamage(faultResult)];
+  }
+
+  /** The view shows a change of role before the node's next status. */
+  #followRole({ nodeId, event }: NodeEvent): void {
+    const status = this.#statuses.get(nodeId);
+    if (status === undefined || event.type !== 'roleChanged' || event.term < status.raft.currentTerm) return;
+    const { to: role, term: currentTerm, leaderId } = event;
+    this.#statuses.set(nodeId, { ...status, raft: { ...status.raft, role, currentTerm, leaderId } });
   }
 
   #moveDamage(result: OldResult | null | undefined): ClusterItem[] {

@@ -66,6 +66,21 @@ test.each(['frame', 'line'])(
   },
 );
 
+test('an old failover names the new leader from its win on, before a write is acknowledged', () => {
+  const open = { toLeader: null, toTerm: null, gapMs: null };
+  const failover = failoverOf({ ...open, lastAcknowledgedAt: START, firstAcknowledgedAt: null });
+  const won = { type: 'roleChanged', from: 'candidate', to: 'leader', term: 5, leaderId: 2, rule: 'E4' };
+  const playback = play(
+    {},
+    { t: 10, n: '1', nodeProcess: killed(1, START + 10) },
+    { t: 20, failover: { failover } },
+    { t: 30, n: '2', sequence: 99, event: won },
+  );
+  const headlineAt = (ms: number) => replayStripOf(playback.viewAt(START + ms), START + ms).headline;
+  expect(headlineAt(25)).toContain('There is no new leader yet');
+  expect(headlineAt(30)).toContain('n2 took over');
+});
+
 test.each(['frame', 'line'])('a finished lesson in a %s is graded from its transcript', (place) => {
   const summaryOf = (...choices: (number | null)[]) => {
     const lines = choices.map((chosen) => ({
