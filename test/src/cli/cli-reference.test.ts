@@ -91,6 +91,20 @@ These commands work [as in the console](console.md#keys), and have only shared o
 | Command | Options |
 |---|---|
 ${commands.flatMap((command) => (PLAIN_KEY_COMMANDS.includes(command.name()) ? rowOf(command, groups) : [])).join('\n')}
+
+## JSON results
+
+With \`--json\`, a command on one key prints \`key\`, a \`receipt\`, the \`revision\` of a key that exists, and the fields below. With several keys, it prints \`results\`, one for each key.
+
+| Command | Fields |
+|---|---|
+| \`get\`, \`getrange\`, \`incr\` | \`value\`. For a missing key, \`get\` prints null as the value and the revision. |
+| \`set\`, \`cas\` | \`success\`, and \`value\` with \`--return-previous\` or after a failed comparison |
+| \`delete\`, \`expire\`, \`persist\` | \`success\` |
+| \`append\`, \`strlen\` | \`length\` |
+| \`ttl\` | \`exists\`, \`ttlMs\`, \`expiresAt\`, \`time\` |
+
+\`bulk-set\` prints \`count\` and \`expired\`, \`scan\` prints \`items\` and \`cursor\`, and \`txn\` prints \`succeeded\` and \`results\`.
 `;
 }
 
