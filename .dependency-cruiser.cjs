@@ -83,6 +83,7 @@ const AREAS = {
     packages: [
       'cmdk',
       'lucide-react',
+      'modern-screenshot',
       'radix-ui',
       'react',
       'react-dom',

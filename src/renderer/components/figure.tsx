@@ -1,9 +1,10 @@
-// A part of the window that can be shown on its own: the nodes, a drawing or a chart.
-import { Maximize2, Minimize2 } from 'lucide-react';
-import type { ComponentProps } from 'react';
+// A part of the window that can be shown on its own or saved as an image: the nodes, a drawing or a chart.
+import { Copy, ImageDown, Maximize2, Minimize2 } from 'lucide-react';
+import { type ComponentProps, useRef } from 'react';
 import { closeInspector, type FigureId } from '../store/interface-store.ts';
-import { usePanel } from '../store/panel-context.tsx';
+import { useMode, usePanel } from '../store/panel-context.tsx';
 import { IconButton } from './button.tsx';
+import { copyImage, type ImageSource, saveImage } from './images.ts';
 import { useEnlarged, useIsPresented } from './use-presentation.ts';
 
 interface FigureProps extends Omit<ComponentProps<'figure'>, 'ref'> {
@@ -14,11 +15,30 @@ interface FigureProps extends Omit<ComponentProps<'figure'>, 'ref'> {
 
 export function Figure({ name, figureId, className = '', children, ...rest }: FigureProps) {
   const isPresented = useIsPresented();
+  const { isAutoplay } = useMode();
+  const figure = useRef<HTMLElement>(null);
+  const withImage = (act: (source: ImageSource) => Promise<void>) => (): void => {
+    if (figure.current !== null) void act({ name, element: figure.current });
+  };
   return (
-    <figure className={`figure ${className}`} aria-label={name} {...rest}>
+    <figure ref={figure} className={`figure ${className}`} aria-label={name} {...rest}>
       {children}
       {isPresented && figureId !== undefined ? (
         <div className="figure-tools">
+          {isAutoplay ? null : (
+            <>
+              <IconButton
+                name={`Copy image: ${name}`}
+                icon={<Copy size={14} />}
+                onClick={withImage(copyImage)}
+              />
+              <IconButton
+                name={`Save image: ${name}`}
+                icon={<ImageDown size={14} />}
+                onClick={withImage(saveImage)}
+              />
+            </>
+          )}
           <EnlargeButton name={name} figureId={figureId} />
         </div>
       ) : null}

@@ -1,5 +1,6 @@
 // A canvas that is painted anew with each render, in CSS pixels and in the colours of the theme.
 import { useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
+import { createStore, useStore } from 'zustand';
 import type { Size } from '../model/cluster/topology-layout.ts';
 import { useForcedColors } from './media-queries.ts';
 import { useTheme } from './theme.ts';
@@ -8,12 +9,16 @@ import { subscribeToResize } from './use-layout.ts';
 /** The font of all texts on canvases. */
 export const CANVAS_FONT = '"Inter Variable", "Segoe UI", system-ui, sans-serif';
 
+/** Multiplies the resolution of all canvases. It is above 1 while an image of the window is rendered. */
+export const canvasScale = createStore<number>(() => 1);
+
 /** `colour`: the value of a name of tokens.css. */
 type Paint = (brush: CanvasRenderingContext2D, colour: (token: string) => string) => void;
 
 export function useCanvas({ width, height }: Size, paint: Paint) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const theme = useTheme();
+  const scale = useStore(canvasScale);
   const isForced = useForcedColors();
   // In Present, resizing the window changes the zoom, and may leave the size in CSS pixels as it is.
   useSyncExternalStore(subscribeToResize, () => window.innerWidth * window.innerHeight);
@@ -31,7 +36,7 @@ export function useCanvas({ width, height }: Size, paint: Paint) {
     if (element === null || width <= 0 || height <= 0) return;
     const brush = element.getContext('2d');
     if (brush === null) return;
-    const ratio = (window.devicePixelRatio || 1) * (element.currentCSSZoom || 1);
+    const ratio = scale * (window.devicePixelRatio || 1) * (element.currentCSSZoom || 1);
     const [across, down] = [Math.round(width * ratio), Math.round(height * ratio)];
     if (element.width !== across) element.width = across;
     if (element.height !== down) element.height = down;

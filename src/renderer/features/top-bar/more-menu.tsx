@@ -1,6 +1,7 @@
 // The top bar's menu of less frequent actions.
 import { Ellipsis } from 'lucide-react';
 import { Button } from '../../components/button.tsx';
+import { copyImage, type ImageSource, imageSources, saveImage } from '../../components/images.ts';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import { RESET, setupActions } from '../../model/actions/cluster-actions.ts';
 import type { Overlay, Theme } from '../../store/interface-store.ts';
@@ -35,6 +36,8 @@ export function MoreMenu() {
       canOpenWhatIf && { kind: 'item', label: 'What if?', onSelect: () => void openWhatIf(panel) },
     ...setup,
     recordings,
+    imageMenu('Copy image', copyImage),
+    imageMenu('Save image…', saveImage),
     canAttach && { kind: 'item', label: 'Attach to a cluster…', onSelect: open('attach') },
     {
       kind: 'sub',
@@ -58,4 +61,19 @@ export function MoreMenu() {
       </Button>
     </MenuButton>
   );
+}
+
+function imageMenu(label: string, act: (source: ImageSource) => Promise<void>): MenuEntry {
+  return {
+    kind: 'sub',
+    label,
+    // The figures are read when the menu opens, because they change without a render of this component.
+    get entries(): MenuEntry[] {
+      return imageSources().map((source) => ({
+        kind: 'item',
+        label: source.name,
+        onSelect: () => void act(source),
+      }));
+    },
+  };
 }

@@ -25,6 +25,7 @@ export function TabPanel() {
   const tabs = useTabs();
   const shown = useInterface(({ tab }) => (tabs.some(({ id }) => id === tab) ? tab : 'overview'));
   const isChosen = useInterface(({ tabSource }) => tabSource === 'user');
+  const figureName = tabs.find(({ id }) => id === shown && id !== 'overview')?.label ?? 'Drawing';
   return (
     <Tabs.Root
       value={shown}
@@ -52,7 +53,7 @@ export function TabPanel() {
         <SandboxAction />
       </div>
       <Tabs.Content value={shown} className="relative min-h-0 flex-1" tabIndex={-1}>
-        <Figure name="Drawing" figureId="drawing" className="h-full">
+        <Figure name={figureName} figureId="drawing" className="h-full">
           <DrawingGuard key={shown}>{createElement(BODIES[shown])}</DrawingGuard>
         </Figure>
       </Tabs.Content>
