@@ -90,9 +90,11 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
         return new Blob(texts.flat());
       });
     },
-    /** Everything between two moments: as a recording to be opened here, or as a page that plays in any browser. */
+    /** Saves a range as a recording, or as a page that plays in any browser and opens at the moment that the window shows. */
     saveRecording: ({ from, to }: Edges, as: 'recording' | 'page' = 'recording'): Promise<void> =>
       shown('Saving the recording', 'Could not save the recording', async (goOn) => {
+        const shownAt = tape.store.getState().at;
+        const opensAt = shownAt !== null && shownAt >= from && shownAt <= to ? shownAt : undefined;
         let begin: number | null = null;
         // Piece by piece: the window goes on meanwhile, however much it is.
         const read = async (at: number) => {
@@ -114,7 +116,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
         const { unpacked } = await loadReader();
         const [suffix, content] =
           as === 'page'
-            ? ['html', await pageOf(name, packed)]
+            ? ['html', await pageOf(name, packed, opensAt)]
             : plainBytes > PLAIN_BYTES_MAX
               ? ['tape.jsonl.gz', packed]
               : ['tape.jsonl', await unpacked(packed)];
@@ -154,10 +156,10 @@ async function packedOf(texts: AsyncIterable<string>): Promise<{ packed: Blob; p
   return { packed: await packing, plainBytes };
 }
 
-async function pageOf(title: string, packed: Blob): Promise<string> {
+async function pageOf(title: string, packed: Blob, opensAt: number | undefined): Promise<string> {
   if (packed.size > PAGE_TAPE_BYTES_MAX)
     throw new Error(
       'The range is too long for a web page. Select a shorter range, or save it as a recording.',
     );
-  return tapePage(readBuiltFile, { title: `${title}.tape.jsonl`, href: await dataUrl(packed) });
+  return tapePage(readBuiltFile, { title: `${title}.tape.jsonl`, href: await dataUrl(packed), opensAt });
 }

@@ -92,6 +92,11 @@ test('seven nodes and a finding fit in the smallest window', async ({ page }, te
   await page.getByRole('button', { name: 'Table' }).click();
   await page.getByLabel('Filter by node').selectOption('n4');
   await expect(page.getByTestId('calls').getByRole('rowheader')).toHaveText([/n4 → n3/]);
+
+  await page.goto(`${pathToFileURL(output).href}#t=0.05`);
+  await expect(page.getByTestId('moment')).toContainText('0.050 s');
+  await page.reload();
+  await expect(page.getByTestId('moment')).toContainText('0.050 s');
 });
 
 test('the page of a checked history opens at what no order explains', async ({ page }) => {

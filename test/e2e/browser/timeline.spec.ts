@@ -117,7 +117,12 @@ test('a saved recording, a growing file and a saved page open in place of the li
     return file.path();
   };
   const saved = await save('Save as a recording');
+  await page.getByTestId('timeline').press('End');
+  await page.getByTestId('timeline').press('ArrowLeft');
+  const moment = page.getByTestId('moment');
+  const savedMoment = await moment.innerText();
   const savedPage = await save('Save as a standalone web page');
+  await page.getByTestId('past').getByRole('button', { name: 'Back to live' }).click();
   await panel.button(`Kill n${nodeId}`).click();
   await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'crashed');
   await open(saved);
@@ -141,6 +146,7 @@ test('a saved recording, a growing file and a saved page open in place of the li
   const copy = testInfo.outputPath('saved.html');
   await copyFile(savedPage, copy);
   await page.goto(pathToFileURL(copy).href);
+  await expect(moment).toContainText(/[\d:]{8}\.\d{3}/.exec(savedMoment)[0]);
   await page.getByTestId('timeline').press('End');
   await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'running');
 });
