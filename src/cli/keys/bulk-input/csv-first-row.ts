@@ -6,12 +6,15 @@ type Row = readonly string[];
 /** Years, dates and times name the columns of a report. */
 const YEAR = /^(19|20)\d\d$/;
 const DATE =
-  /^(\d{4}[-/.]\d\d?|\d\d?[-/.](\d\d?[-/.])?\d{4}|\d\d?[-/]\d\d?|\d\d?:\d\d)([-/. t:+z][-\d/. t:+z]*)?$/;
+  /^(\d{4}[-/.]\d\d?|\d\d?[-/.](\d\d?[-/.])?\d{4}|\d\d?[-/]\d\d?|\d\d\.\d\d\.\d\d|\d\d?:\d\d)([-/. t:+z][-\d/. t:+z]*)?$|^20\d\d[-/]20\d\d$/;
 /** A number, address or UUID, a JSON literal, object or array, a URL, an email address, and an absolute path. */
 const NEVER_A_NAME =
   /^[^\p{L}\d]*\d[^\p{L}]*$|^[\d.+-]+e[+-]?\d+$|^[\da-f]{8}(-[\da-f]{4}){3}-|^[\da-f]{0,4}(:[\da-f]{0,4}){2,7}$|^(true|false|null)$|^\{|^\[[^\p{L}]|:\/\/|\w@\w|^\/\S/u;
-/** A house number and a street. */
-const STREET_ADDRESS = /^\d{1,5}\p{L}?,? +\d*\p{L}/u;
+/** A house number before or after a street. */
+const STREET_ADDRESS = /^\d{1,5}\p{L}?,? +\d*\p{L}|^\p{L}[\p{L} .-]+ \d{1,3}\p{L}?(,|$)/u;
+/** A name of several parts, such as db.host or app/port. */
+const QUALIFIED_NAME = /^\p{L}[\p{L}\d_-]*([./])\p{L}[\p{L}\d_./-]*$/u;
+const MISSING = /^(#?n\/a|nan?|null|none|-)$/;
 const PREFIX = /^[^\s:/._-]+[:/._-](?=\S)/;
 /** The end of a name such as user_id, which shares its prefix with the keys below it. */
 const COLUMN_NOUN = /[:/._-](id|key|name|code|no|number|type)$/;
@@ -20,14 +23,24 @@ const COLUMN_NOUN = /[:/._-](id|key|name|code|no|number|type)$/;
 export function couldBeHeader([key = '', value = '']: Row, below: readonly Row[]): boolean {
   if (COMMENT.test(key) || areNumberedColumns(key, value)) return true;
   const [keys = [], values = []] = [0, 1].map((at) => below.flatMap((row) => row[at] || []));
-  if (isData(key) || hasPatternOf(key, keys) || sharesPrefix(key, keys)) return false;
-  if (STREET_ADDRESS.test(key) && keys.some((each) => STREET_ADDRESS.test(each))) return false;
+  if (isData(key) || hasPatternOf(key, keys) || sharesPrefix(key, keys) || hasKindOf(key, keys)) return false;
+  // A year among other numbers is an ID, unless it heads a report such as `2024,Revenue`.
+  if (YEAR.test(key) && isMostly(keys, isNumber) && !isMostly(values, isData)) return false;
   // The key differs from all others, as `id` does above 1, 2 and 3.
   if (keys.length > 1 && keys.every((each) => isData(each) || isPeriod(each))) return true;
   if (isData(value) || hasPatternOf(value, values)) return false;
   if (value !== '' && below.some((row) => row[0] !== key && row[1] === value)) return false;
   // A date heads a column of one kind of values, but not a list of settings.
-  return !DATE.test(value) || isUniform(values);
+  return !DATE.test(value) || isUniform(values.filter((each) => !MISSING.test(each)));
+}
+
+/** Returns whether at least half of the fields pass the test. */
+function isMostly(column: Row, test: (field: string) => boolean): boolean {
+  return column.length > 0 && 2 * column.filter(test).length >= column.length;
+}
+
+function isNumber(field: string): boolean {
+  return /^\d+$/.test(field);
 }
 
 function isPeriod(field: string): boolean {
@@ -53,8 +66,17 @@ function patternOf(field: string): string {
 function hasPatternOf(field: string, column: Row): boolean {
   if (!/\d/.test(field) || column.length === 0) return false;
   if (YEAR.test(field)) return column.every((each) => YEAR.test(each));
+  // The month 01.2024 has the pattern of the number 1.5.
+  if (DATE.test(field)) return isMostly(column, (each) => DATE.test(each));
   const pattern = patternOf(field);
-  return 2 * column.filter((each) => patternOf(each) === pattern).length >= column.length;
+  return isMostly(column, (each) => patternOf(each) === pattern);
+}
+
+/** Returns whether the key and most of the others are street addresses, or names of several parts. */
+function hasKindOf(key: string, keys: Row): boolean {
+  if (STREET_ADDRESS.test(key)) return isMostly(keys, (each) => STREET_ADDRESS.test(each));
+  const separator = QUALIFIED_NAME.exec(key)?.[1];
+  return separator !== undefined && isMostly(keys, (each) => QUALIFIED_NAME.exec(each)?.[1] === separator);
 }
 
 function sharesPrefix(key: string, keys: Row): boolean {
@@ -66,7 +88,7 @@ function sharesPrefix(key: string, keys: Row): boolean {
   // Column names have slashes and dots, as in Date/Time, but hardly ever a colon or an ID.
   return /\p{L}(:|\/\d)/u.test(key) && !/:(\s|$)/.test(key)
     ? true
-    : keys.some((each) => each.startsWith(prefix));
+    : keys.some((each) => each.startsWith(prefix) && !isData(each));
 }
 
 /** Returns whether at least two thirds of the values are data, such as numbers, or two thirds are not. */

@@ -92,16 +92,26 @@ export class CsvRecords {
 }
 
 /**
- * Throws a UsageError if the only two quotes of a record are on different lines, and each of its lines is also a row of at
- * most `columns` fields, as in `size,"5 inch` above `screen,27"`. In prose, a space follows a comma or semicolon.
+ * Throws a UsageError if the only two quotes of a record can belong to values in different rows, as in `size,"5 inch` above
+ * `screen,27"`. Each of its lines must then be a row of at most `columns` fields. In prose, a space follows a comma or
+ * semicolon.
  */
-export function rejectSwallowedRows({ source, line }: CsvRecord, delimiter: string, columns: number): void {
-  if (source.indexOf('\n') === source.length - 1 || source.split('"', 4).length !== 3) return;
+export function rejectSwallowedRows(
+  { fields, source, line }: CsvRecord,
+  delimiter: string,
+  columns: number,
+): void {
+  if (source.indexOf('\n') === source.length - 1) return;
+  const [, enclosed = '', ...rest] = source.split('"', 4);
+  const end = enclosed.slice(enclosed.lastIndexOf('\n') + 1);
+  // A stray closing quote follows the key of its row, and the start of a value.
+  if (rest.length !== 1 || !end.includes(delimiter) || end.endsWith(delimiter)) return;
   const lines = source.slice(0, -1).split('\n');
   const isRow = (text: string): boolean => {
     const [key = '', ...others] = text.split(delimiter, FIELDS_MAX);
     const isProse = delimiter !== '\t' && others.some((field) => field.startsWith(' '));
-    return key.trim() !== '' && others.length > 0 && others.slice(columns - 1).join('') === '' && !isProse;
+    const fits = others.length > 0 && others.length < Math.max(columns, fields.length);
+    return key.trim() !== '' && fits && !isProse;
   };
   if (lines.every((text) => isRow(text) || /^\s*(#[^"]*)?$/.test(text)))
     failAt(

@@ -11,11 +11,15 @@ const ESCAPES_MAX = 4_000_000;
 /** dotenv also accepts a colon and a space instead of the equals sign. */
 const COLON_ASSIGNMENT = /^\s*(?:export\s+)?([\w.-]+):\s/;
 /** A variable with a value. A line of base64 has nothing but padding after its first equals sign. */
-const VARIABLE = /^\s*(?:export\s+)?([A-Za-z_][\w.-]*)(?:\s*=\s*[^=\s]|:\s+\S)/;
+const VARIABLE = /^\s*(?:export\s+)?([A-Za-z_][\w.-]*)(\s*=(?=\s*[^=\s])|:(?=\s+\S))/;
+/** The first line of a file inside a value: a section of an INI file, a comment, or `#!`. */
+const FILE_START = /^(\[.*\]$|#[!\s])/;
 
 /** A quoted value whose closing quote has not been read yet. */
 interface OpenValue {
   key: string;
+  /** The first line up to the quote. */
+  head: string;
   line: number;
   quote: string;
   /** The lines of the value as they are written. */
@@ -52,7 +56,7 @@ export class EnvItems implements ItemReader {
     const rest = text.slice(head.length);
     const quote = rest.trimStart()[0];
     if (quote === '"' || quote === "'" || quote === '`') {
-      this.#open = { key, line, quote, lines: [], characters: 0 };
+      this.#open = { key, head, line, quote, lines: [], characters: 0 };
       this.#readQuoted(this.#open, rest.slice(rest.indexOf(quote) + 1));
       return;
     }
@@ -101,9 +105,8 @@ function readUnquoted(text: string, number: number, list: ItemList): string {
 
 /** Returns whether `next` continues a line that ends with a backslash. A directory such as `C:\temp\` ends that way too. */
 function continues(line: string, next: string): boolean {
-  const isIndented = next.search(/\S/) > line.search(/\S/);
   const isVariable = /^\s*(export\s+)?[\p{L}\d_][\p{L}\d_.:/-]*(\s*=|:\s)/u.test(next);
-  return isIndented || !isVariable || /[\s,;&|]\\$/.test(line.slice(-2));
+  return isIndented(next, line) || !isVariable || /([,;&|]|[^\s=:]\s+)\\$/.test(line.slice(-100));
 }
 
 function closingQuoteIn(text: string, quote: string): number {
@@ -115,18 +118,24 @@ function closingQuoteIn(text: string, quote: string): number {
   return -1;
 }
 
-/** Returns whether the later lines of a value are variables like its own, as `B=27"` is below `A="5 inch`. */
-function swallowsVariables({ key, lines }: OpenValue): boolean {
+/** Returns whether the later lines of a value are variables in the style of its own, as `B=27"` is below `A="5 inch`. */
+function swallowsVariables({ key, head, lines }: OpenValue): boolean {
   const [first = '', last = ''] = [lines[0], lines.at(-1)];
   // A list of settings starts with one, or has its quotes on lines of their own.
-  if (lines.length === 1 || first.trim() === '' || last.trim() === '' || VARIABLE.test(first)) return false;
-  const isUpperCase = (name: string): boolean => name === name.toUpperCase();
+  if (lines.length === 1 || first.trim() === '' || last.trim() === '') return false;
+  if (VARIABLE.test(first) || FILE_START.test(first)) return false;
+  const ownSeparator = head.slice(head.lastIndexOf(key) + key.length).trimEnd();
   const isVariable = (text: string): boolean => {
-    const name = VARIABLE.exec(text)?.[1];
-    return name !== undefined && (isUpperCase(name) || !isUpperCase(key));
+    const [, name, separator = ''] = VARIABLE.exec(text) ?? [];
+    if (name === undefined || isIndented(text, head)) return false;
+    return separator === ownSeparator || (separator !== ':' && name === name.toUpperCase());
   };
   const others = lines.slice(1).filter((text) => !BLANK_OR_COMMENT.test(text));
   return others.some(isVariable) && others.every((text) => isVariable(text) || ASSIGNMENT.test(text));
+}
+
+function isIndented(line: string, above: string): boolean {
+  return line.search(/\S/) > above.search(/\S/);
 }
 
 function readEscapes(written: string, line: number, list: ItemList): string {

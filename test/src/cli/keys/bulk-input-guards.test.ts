@@ -19,6 +19,9 @@ test.each([
   '1999,Sam|2004,Kim',
   '10.0.0.1,web|10.0.0.2,db',
   '12 Main St,Sam|7 Rue Victor Hugo,Kim|221B Baker Street,Lee',
+  'Hauptstraße 5,Sam|Bergweg 12a,Kim',
+  '2001,Sam|17,Kim|3,Lee',
+  'app.name,Shop|db.host,localhost',
   'fe80::1,web|::1,db',
   '2027-01-01,New Year|2027-05-01,May Day',
   '1/2/2027,rent|12/11/2027,food',
@@ -47,6 +50,13 @@ test.each([
   'Product,2024-01|apples,3|pears,5',
   'Product,31/01/2024|apples,3',
   'Product,2024|apples,3|pears,2000',
+  'Product,2024-01|apples,3|pears,n/a',
+  'Product,01.2024|apples,1.5|pears,2.5',
+  'Product,31.01.24|apples,3',
+  'Product,2023-2024|apples,3',
+  '2024,Revenue|1,100|2,200',
+  '2024 budget,Amount|rent,100|food,50|2 tickets,30',
+  'user_email,role|user_a@example.com,admin',
   'Task,2024-01|a,done|b,open',
   '2024,Revenue|Jan,100',
   '2024 budget,Amount|rent,100',
@@ -66,6 +76,7 @@ test.each([
   ['a.tsv', 'size\t"5 inch\n\nscreen\t27"', 'closed only on line 3'],
   ['a.csv', 'key,value,ttl_ms\nsize,"5 inch,\nscreen,27",', 'closed only on line 3'],
   ['.env', 'SIZE="5 inch\nWIDTH=3\n# a note\nSCREEN=27"', 'closed only on line 4'],
+  ['.env', 'SIZE="5 inch\nscreen=27"', 'closed only on line 2'],
   ['.env', "A='tis\nB=dogs'", 'closed only on line 2'],
   ['.env', 'OPTS=-Xmx1g \\\n  -Dlevel=debug', 'ends with a backslash'],
   ['.env', 'LIST=a=1,\\\nb=2', 'ends with a backslash'],
@@ -88,12 +99,38 @@ test.each([
   ['.env', 'a="MIIB\ndmFsdWU="', 'MIIB\ndmFsdWU='],
   ['.env', 'a="x=1\ny=2"', 'x=1\ny=2'],
   ['.env', 'A="[server]\nport=80"', '[server]\nport=80'],
+  ['.env', 'A="[db]\nHOST=x"', '[db]\nHOST=x'],
+  ['.env', 'A="#!/bin/sh\nexport X=1"', '#!/bin/sh\nexport X=1'],
+  ['.env', 'a="Hello\nNote: read this"', 'Hello\nNote: read this'],
+  ['.env', 'a="SELECT * FROM t WHERE\nid = 1"', 'SELECT * FROM t WHERE\nid = 1'],
+  ['.env', 'A="UPDATE t SET\n  X=1,\n  Y=2"', 'UPDATE t SET\n  X=1,\n  Y=2'],
+  ['.env', 'a = \\\nb = 2', '\\'],
   ['.env', 'a=C:\\temp\\\nb=2', 'C:\\temp\\'],
   ['.env', raw`a="C:\\temp\\new"`, raw`C:\temp\new`],
   ['.env', raw`a="C:\Program Files\Java"`, raw`C:\Program Files\Java`],
   ['a.json', '[{"key":"a","flags":0,"value":"plain text"}]', 'plain text'],
 ])('%s with %j loads', async (file, text, value) => {
   expect((await read(text, file))[0][1]).toBe(value);
+});
+
+test('a quoted value of several lines loads in every layout, unless its last line is also a row', async () => {
+  const line = fc.constantFrom('one', '', 'Dear Ann,', 'x,y', 'a;b', 'a\tb', 'Paris, France');
+  await asyncProperty(
+    fc.record({
+      delimiter: fc.constantFrom(',', ';', '\t'),
+      columns: fc.shuffledSubarray(['key', 'value', 'ttl_ms', 'note'], { minLength: 2 }),
+      lines: fc.array(line, { minLength: 1, maxLength: 3 }),
+      last: fc.constantFrom('two', '27', '', 'Regards,', 'FROM t;', 'Paris, France'),
+    }),
+    async ({ delimiter, columns, lines, last }) => {
+      const value = [...lines, last].join('\n');
+      const names = [...new Set([...columns, 'key', 'value'])];
+      const row = { key: 'k', value: `"${value}"`, ttl_ms: '5000', note: 'n' };
+      const text = [names, names.map((name) => row[name])].map((fields) => fields.join(delimiter)).join('\n');
+      expect(await read(text, 'a.csv')).toEqual([['k', value]]);
+    },
+    { runs: 500 },
+  );
 });
 
 test.each(['a.csv', '-'])('the empty input %s has no items, and no ambiguous format', async (file) => {
