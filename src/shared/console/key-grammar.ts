@@ -357,7 +357,7 @@ function conditionOf(help: CommandHelp, words: readonly Word[]): TransactionCond
 
 function conditionAdvice(words: readonly Word[]): string {
   const syntax = words.map(({ text, quoted }) => (quoted ? '_' : text)).join(' ');
-  const [operator] = /[<>]=|<>|[!=]?=|[<>]/.exec(syntax) ?? [];
+  const [operator] = /[<>]=|<>|[!=]?=|[<>]/.exec(syntax.replace(/=([<>])/, '$1=')) ?? [];
   if (operator === '<>') return 'there is no <>. Use !=';
   if (operator === '>=' || operator === '<=') {
     const [strict, opposite, bound] = operator === '>=' ? ['>', '<', 4] : ['<', '>', 6];

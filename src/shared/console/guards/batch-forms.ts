@@ -19,8 +19,13 @@ export type Item = readonly [key: string, value: string];
 type WriteItems = (items: readonly Item[]) => string;
 
 const SHOWN_ITEMS_MAX = 2;
-/** A comma or semicolon that is followed by a key. */
-const SEPARATOR = /[,;] ?(?=[^\s=,;]{1,255}=)/;
+/** A comma or semicolon that is followed by a pair. The padding of base64 is not one. */
+const SEPARATOR = /[,;] ?(?=[\p{L}\d_{/][\p{L}\d_{}.:/-]{0,255}=[^=])/u;
+/** A value that has a list of its own: JSON, pairs, or the parameters of a media type or URL. */
+const LIST_VALUE =
+  /^(["[{]|[^,;]*=[^,;]|(data:|(application|audio|image|multipart|text|video)\/|[\w:]+:\/\/)[^,;]*;)/;
+/** Random bytes in shorter base64 cannot be distinguished from a name. */
+const RANDOM_BASE64_CHARS_MIN = 12;
 const LIST_ITEMS_MAX = 1000;
 
 /** Returns the position of the first `=` after the brackets with which the text may start, or -1. */
@@ -69,17 +74,24 @@ function pairOf({ text, equals }: Pick<BatchWord, 'text' | 'equals'>): Item {
 }
 
 /** Returns whether the word's `=` is the padding of base64, or belongs to the query of a URL. */
-function isWholeKey(word: BatchWord): boolean {
+export function isWholeKey(word: BatchWord): boolean {
   if (word.quoted) return false;
   const [key, value] = pairOf(word);
-  const lastPart = word.text.slice(key.lastIndexOf(':') + 1).replace(/[-_]/g, '/');
-  return value === '=' || (value === '' && bytesOfBase64(lastPart) !== null) || /\?\w/.test(key);
+  const lastPart = word.text.slice(key.lastIndexOf(':') + 1);
+  return value === '=' || (value === '' && isEncoded(lastPart)) || /\?\w/.test(key);
+}
+
+/** Returns whether the text is the base64 of ASCII text or of an ID, unlike `foo=` and `API_KEY=`. */
+function isEncoded(text: string): boolean {
+  const bytes = bytesOfBase64(text.replaceAll('-', '+').replaceAll('_', '/'));
+  if (bytes === null || !/[A-Z]/.test(text)) return false;
+  return /^[ -~]+$/.test(bytes) || (text.length >= RANDOM_BASE64_CHARS_MIN && /[a-z]/.test(text));
 }
 
 /** Returns the pairs of a word such as `a=1,b=2`, or null. In `dn=cn=Ann,dc=org`, the list is the value. */
-function listedPairs({ text, quoted }: BatchWord): Item[] | null {
-  const parts = quoted ? [] : text.split(SEPARATOR, LIST_ITEMS_MAX);
-  const pairs = parts.map((part) => pairOf({ text: part, equals: part.indexOf('=') }));
-  const isList = pairs.length > 1 && !/^[[{]|=./.test(pairs[0]?.[1] ?? '') && !isOpeningBracket(text[0]);
-  return isList ? pairs : null;
+function listedPairs(word: BatchWord): Item[] | null {
+  const { text, quoted } = word;
+  if (quoted || isOpeningBracket(text[0]) || LIST_VALUE.test(pairOf(word)[1])) return null;
+  const parts = text.split(SEPARATOR, LIST_ITEMS_MAX);
+  return parts.length > 1 ? parts.map((part) => pairOf({ text: part, equals: part.indexOf('=') })) : null;
 }

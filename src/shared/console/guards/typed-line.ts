@@ -8,7 +8,7 @@ import { type ParsedLine, parseConsoleLine } from '../grammar.ts';
 import { isSetOption, missingValue } from '../key-grammar.ts';
 import { excerpt, splitWords, WORDS_MAX, type Word, withoutPrefixes } from '../line.ts';
 import { shownKey, shownValue } from '../quoting.ts';
-import { ambiguityOfBatch, type BatchWord, equalsIn, type Item } from './batch-forms.ts';
+import { ambiguityOfBatch, type BatchWord, equalsIn, type Item, isWholeKey } from './batch-forms.ts';
 import { rejectJsonPaths, rejectQuotedPaths } from './quoted-paths.ts';
 import { rejectStrayQuotes } from './stray-quotes.ts';
 
@@ -71,6 +71,7 @@ function guardSet(words: readonly Word[]): void {
 function guardPairsAsKeys(name: string, words: readonly Word[]): void {
   const [key] = words;
   if (key === undefined || key.quoted || !words.every(({ text }) => equalsIn(text) > 0)) return;
+  if (isWholeKey({ text: key.text, equals: equalsIn(key.text), quoted: false })) return;
   refuse(
     `${name} does not take key=value pairs, so ${excerpt(key.text)} would be a key. Use bulk-set for pairs, or put that key in quotes.`,
   );

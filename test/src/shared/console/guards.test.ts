@@ -31,6 +31,7 @@ test.each([
   ['mset {"a": 1} {"b": 2}', ['{"a": 1}', '{"b": 2}']],
   ['bulk-set a=1,b=2', ['a', '1', 'b', '2'], ['a', '1,b=2']],
   ['bulk-set a=1;b=2', ['a', '1', 'b', '2'], ['a', '1;b=2']],
+  ['bulk-set a=/tmp;b=2', ['a', '/tmp', 'b', '2'], ['a', '/tmp;b=2']],
   ['bulk-set a=1, b=2', ['a', '1', 'b', '2'], ['a', '1,', 'b', '2']],
   ['bulk-set a 1, b 2', ['a', '1', 'b', '2'], ['a', '1,', 'b', '2']],
   ['txn get x; bulk-set a=1,b=2', ['a', '1', 'b', '2'], ['a', '1,b=2']],
@@ -46,6 +47,12 @@ test.each([
   ['dn=cn=Ann,dc=org url=http://x/?a=1,b=2', ['dn', 'cn=Ann,dc=org', 'url', 'http://x/?a=1,b=2']],
   ['list=1,2,3 {user}:1=ann', ['list', '1,2,3', '{user}:1', 'ann']],
   ['k a=b', ['k', 'a=b']],
+  ['foo= bar=1', ['foo', '', 'bar', '1']],
+  ['API_KEY= DEBUG=1', ['API_KEY', '', 'DEBUG', '1']],
+  ['type=text/html;charset=utf-8', ['type', 'text/html;charset=utf-8']],
+  ['img=data:image/png;base64,iVBORw0KGgo=', ['img', 'data:image/png;base64,iVBORw0KGgo=']],
+  ['tokens=abc,dGVzdA==', ['tokens', 'abc,dGVzdA==']],
+  ['map=http://x/@1.2,3.4?hl=en', ['map', 'http://x/@1.2,3.4?hl=en']],
 ])('the console and the CLI accept bulk-set %s', (words, items) => {
   expect([itemsOf(`bulk-set ${words}`).flat(), cliItemsOf(words.split(' ')).flat()]).toEqual([items, items]);
 });
@@ -83,6 +90,8 @@ test.each([
   raw`set p "..\tests"`,
   raw`set p "%APPDATA%\npm"`,
   raw`set p "logs\today.txt"`,
+  raw`set p "\temp\report.txt"`,
+  raw`set p "[C:\temp]"`,
   raw`get "C:\temp"`,
   raw`bulk-set p="C:\temp"`,
   raw`bulk-set {"p":"C:\bin"}`,
@@ -96,6 +105,8 @@ test.each([
 test.each([
   [raw`"C:\\temp\\report.txt"`, raw`C:\temp\report.txt`],
   [raw`"\\\\nas\\temp"`, raw`\\nas\temp`],
+  [raw`"Saved to C:\\temp\nDone\n"`, 'Saved to C:\\temp\nDone\n'],
+  [raw`"a:\n\tb"`, 'a:\n\tb'],
   [raw`"line\nbreak"`, 'line\nbreak'],
   [raw`"Plan B:\nRun"`, 'Plan B:\nRun'],
   [raw`"a:\n  b: 1"`, 'a:\n  b: 1'],
@@ -130,10 +141,15 @@ test.each([
   ['set a=1 b=2', 'Use bulk-set for pairs'],
   ['txn if a = then get a', 'the value after = is missing'],
   ['txn if a >= 5 then get a', 'write k > 4 instead of k >= 5'],
+  ['txn if a => 5 then get a', 'write k > 4 instead of k >= 5'],
   ['txn if a<=5 then get a', 'write k < 6 instead of k <= 5'],
   ['txn if a=5 then get a', 'put spaces around ='],
 ])('the error for %s names its cause', (line, cause) => {
   expect(parseTypedLine(line).message).toContain(cause);
+});
+
+test.each(['set dGVzdA== dmFsdWU=', 'set /list?page=2 a=b'])('%s has no pairs', (line) => {
+  expect(parseTypedLine(line).command.operations[0].key).toBe(line.split(' ')[1]);
 });
 
 test('every printed duration can be typed', () => {
