@@ -1,5 +1,5 @@
 // Writes a file that was made from a tape.
-import { open, readFile, stat } from 'node:fs/promises';
+import { constants, open, readFile, stat } from 'node:fs/promises';
 import { UsageError } from '../../shared/usage-error.ts';
 
 /**
@@ -17,7 +17,8 @@ export async function writeOutput(tape: string, output: string, text: string, mo
 
 /** Writes a file. An existing file loses the permissions that `mode` lacks before it gets the text. */
 export async function writeWithMode(path: string, text: string, mode: number): Promise<void> {
-  const file = await open(path, 'a', mode);
+  // Not in append mode, in which Windows cannot truncate a file.
+  const file = await open(path, constants.O_WRONLY | constants.O_CREAT, mode);
   try {
     const stats = await file.stat();
     if (stats.isFile()) {
