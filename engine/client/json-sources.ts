@@ -14,6 +14,8 @@ import {
 
 const KEYS_MAX = 10_000;
 const CHARACTERS_MAX = 16 * 1024 * 1024;
+/** Prefixes a key for the text that was written after its last read. A lone surrogate starts no valid key. */
+const WRITTEN = '\udc00';
 const TOKEN = /\\.|["{}[\],:]|-?\d[\d.eE+-]*/g;
 
 export class JsonSources {
@@ -25,7 +27,11 @@ export class JsonSources {
   parse(key: ClientKey | undefined, value: ReplyValue): ReplyValue {
     if (!(value instanceof JsonText)) return value;
     const parsed = withBigIntegers(JSON.parse(value.text), () => value.text);
-    if (key !== undefined) this.#remember(key, encoded(parsed) === value.text ? null : value.text);
+    if (key === undefined) return parsed;
+    const name = nameOf(key);
+    this.#evict(WRITTEN + name);
+    if (encoded(parsed) === value.text) this.#evict(name);
+    else this.#remember(name, value.text);
     return parsed;
   }
 
@@ -54,31 +60,25 @@ export class JsonSources {
   }
 
   #compared(key: ClientKey, value: ClientValue): ClientValue {
-    const text = this.#texts.get(nameOf(key));
-    return text !== undefined && spells(text, value) ? new JsonText(text) : value;
+    const name = nameOf(key);
+    const texts = [this.#texts.get(name), this.#texts.get(WRITTEN + name)];
+    const text = texts.find((each) => each !== undefined && spells(each, value));
+    return text === undefined ? value : new JsonText(text);
   }
 
   #written({ key, value }: { key: ClientKey; value: ClientValue }): ClientValue {
-    const source = this.#texts.get(nameOf(key));
+    const name = nameOf(key);
+    const source = this.#texts.get(name);
     const text = source === undefined || typeof value !== 'object' ? null : encoded(value);
     if (source === undefined || text === null) return value;
-    const spellings = new Map(Array.from(numbersIn(source), ({ path, token }) => [path, token]));
-    let [result, end] = ['', 0];
-    for (const { path, token, index } of numbersIn(text)) {
-      const spelling = spellings.get(path);
-      if (spelling === undefined || JSON.stringify(Number(spelling)) !== token || isLongInteger(spelling))
-        continue;
-      result += text.slice(end, index) + spelling;
-      end = index + token.length;
-    }
-    return end === 0 ? value : new JsonText(result + text.slice(end));
+    const result = withSpellings(text, source);
+    if (result === text) return value;
+    this.#remember(WRITTEN + name, result);
+    return new JsonText(result);
   }
 
-  #remember(key: ClientKey, text: string | null): void {
-    if (text === null && this.#texts.size === 0) return;
-    const name = nameOf(key);
+  #remember(name: string, text: string): void {
     this.#evict(name);
-    if (text === null) return;
     // A copy, because a slice would retain the whole reply.
     this.#texts.set(name, JSON.parse(JSON.stringify(text)));
     this.#characters += name.length + text.length;
@@ -99,6 +99,20 @@ export class JsonSources {
 export function spells(text: string, value: ClientValue): boolean {
   const given = encoded(value);
   return given !== null && given === encoded(withBigIntegers(JSON.parse(text), () => text));
+}
+
+/** Returns the JSON `text` with each number spelled as in `source`, if that has the same number in the same place. */
+function withSpellings(text: string, source: string): string {
+  const spellings = new Map(Array.from(numbersIn(source), ({ path, token }) => [path, token]));
+  let [result, end] = ['', 0];
+  for (const { path, token, index } of numbersIn(text)) {
+    const spelling = spellings.get(path);
+    if (spelling === undefined || JSON.stringify(Number(spelling)) !== token || isLongInteger(spelling))
+      continue;
+    result += text.slice(end, index) + spelling;
+    end = index + token.length;
+  }
+  return result + text.slice(end);
 }
 
 function nameOf(key: ClientKey): string {

@@ -80,14 +80,17 @@ test.each([
   ['cas', (value, before) => client.cas('doc', before, value)],
   ['bulkSet', (value) => client.bulkSet([['doc', value]])],
   ['txn', (value) => client.txn({ success: [{ command: 'set', key: 'doc', value }] })],
-])('a read, a change and %s keep the other numbers', async (_, write) => {
+])('a read, a change and %s keep the other numbers, and the written value matches', async (_, write) => {
   await asyncProperty(
     fc.array(number, { minLength: 1 }),
     async (numbers) => {
       await exact.set('doc', new JsonText(`{"n":1.0,"list":[${numbers}],"deep":{"n":2.50}}`));
       const { value } = await client.get('doc');
-      await write({ ...value, n: 2.5 }, value);
+      const changed = { ...value, n: 2.5 };
+      await write(changed, value);
       expect(await stored('doc')).toBe(`{"n":2.5,"list":[${numbers}],"deep":{"n":2.50}}`);
+      const compare = [{ key: 'doc', value: changed }];
+      expect((await client.txn({ compare, success: [{ command: 'ttl', key: 'doc' }] })).succeeded).toBe(true);
     },
     { runs: 8 },
   );
