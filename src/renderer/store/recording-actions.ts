@@ -9,7 +9,7 @@ import { dataUrl, readBuiltFile, saveFile, timedName } from './files.ts';
 import { type InterfaceStore, openTab } from './interface-store.ts';
 import type { Notify } from './notify.ts';
 import type { Recording } from './recording.ts';
-import { fetchShipped, type Shipped } from './shipped-recordings.ts';
+import { fetchShipped, isShippedName, type Shipped } from './shipped-recordings.ts';
 import { showsOwnCluster, type TapeCursor } from './tape-cursor.ts';
 
 /** Of a broken promise, so much is shown before and after its witnesses. The host keeps a little more. */
@@ -56,13 +56,13 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
       if (isWanted()) ui.setState({ fileWork: null });
     }
   };
-  const open = (name: string, load: () => Promise<Blob>, hasLeadIn = false): Promise<void> =>
+  const open = (name: string, load: () => Promise<Blob>): Promise<void> =>
     shown(`Reading ${name}`, `${name} cannot be played`, async (goOn) => {
       const { openRecording, outOfPage } = await loadReader();
       const recording = await openRecording(await outOfPage(await load()), name, goOn);
       if (recording === null) return;
       arrangeFor(ui, recording);
-      await tape.open(recording, { hasLeadIn });
+      await tape.open(recording, { hasLeadIn: isShippedName(name) });
       const { doubt = null, notices = [] } = recording;
       const title = doubt === null ? `Notes on ${name}` : `${name} could not be checked completely`;
       const remarks = doubt === null ? notices : [doubt, ...notices];
@@ -73,7 +73,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
     /** Shows what is in the file in place of the live cluster, or says why it cannot be shown. */
     openRecording: (file: File) => open(file.name, async () => (await loadReader()).copyOf(file)),
     /** Opens a built-in recording just before its failover, ready to be played. */
-    openShipped: (shipped: Shipped) => open(shipped.title, () => fetchShipped(shipped), true),
+    openShipped: (shipped: Shipped) => open(shipped.title, () => fetchShipped(shipped)),
     /** Shows how a promise was broken as a recording, if the tape does not reach back to it any more. */
     openEvidence: async ({ from, to }: Edges): Promise<void> => {
       await tape.loadOutline();

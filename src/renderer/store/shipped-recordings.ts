@@ -12,6 +12,11 @@ export const SHIPPED: readonly Shipped[] = [
   { name: 'cut-off', title: 'A partitioned leader rejoins' },
 ];
 
+/** The menu opens a built-in recording under its title, and `recording html` and `recording open` under its name. */
+export function isShippedName(text: string): boolean {
+  return SHIPPED.some(({ name, title }) => text === name || text === title);
+}
+
 /** Rejects when it cannot be read. */
 export async function fetchShipped({ name }: Shipped): Promise<File> {
   const file = `${name}.tape.jsonl.gz`;
