@@ -201,7 +201,17 @@ const STORIES: Record<string, Step[]> = {
     writesAfter('fault all sync-delay 2000', 'kill leader'),
     click('heal'),
   ],
+  'a write that waits for its fsync after the failover': [
+    WRITE,
+    writesAfter('fault all sync-delay 600', 'kill leader'),
+    click('heal'),
+  ],
 };
+
+test('the story is true after two outages in one result', async () => {
+  const steps = [isolate('leader', 2000), isolate('leader', 2000), click('heal')];
+  await runPlan({ seed: 1, nodes: 3, setup: ['load 20'], steps });
+});
 
 for (const load of ['load stop', 'load 20'])
   test.each(Object.entries(STORIES))(`with ${load}, the story is true after %s`, async (_name, steps) => {
