@@ -14,6 +14,7 @@ import type { ClientKey, ClientValue, ReplyValue } from '../protocol/json-lines/
 import type { CallOptions, Receipt } from './call.ts';
 import type { Members } from './members.ts';
 import type { ReadOptions, ScanOptions, WriteOptions } from './options.ts';
+import type { LinesPage } from './reply-reader.ts';
 import type { Watch, WatchOptions } from './watch.ts';
 
 /** An item of `bulkSet`: a key, a value and an optional expiry. */
@@ -21,15 +22,6 @@ export type BulkItem = readonly [key: ClientKey, value: ClientValue, expiry?: Ex
 
 /** The fields of a node's reply to `status`, unchanged. */
 export type StatusFields = Readonly<Record<string, unknown>>;
-
-/** A page whose items are lines of a backup file. */
-export interface LinesPage {
-  /** UTF-8 text, in which each line ends with a line feed. */
-  lines: Uint8Array;
-  /** The number of lines. */
-  keys: number;
-  cursor: string | null;
-}
 
 /** One page of a backup. All pages of a backup have the same revision. */
 export interface BackupPage {

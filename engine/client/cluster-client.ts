@@ -17,7 +17,7 @@ import { operationResult } from '../protocol/json-lines/client-result.ts';
 import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../protocol/json-lines/client-value.ts';
 import { isRead, type Operation } from '../protocol/operations/command.ts';
 import type { CallOptions, Effect, Settled, Target, WriteTrace } from './call.ts';
-import type { BackupPage, BulkItem, Client, LinesPage } from './client-api.ts';
+import type { BackupPage, BulkItem, Client } from './client-api.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
 import type { Dial } from './dial.ts';
 import { Dispatcher } from './dispatcher.ts';
@@ -37,7 +37,7 @@ import {
   type WriteOptions,
   writeNumberingOf,
 } from './options.ts';
-import { linesPageOf } from './reply-reader.ts';
+import { type LinesPage, linesPageOf } from './reply-reader.ts';
 import { type Timer, unref } from './timer.ts';
 import { isTlsAddress, tlsOptionsOf, withoutTlsScheme } from './tls/tls-options.ts';
 import { type Watch, type WatchHost, type WatchOptions, WatchStream } from './watch.ts';

@@ -1,11 +1,19 @@
 // Splits the bytes that a node sends into replies. A reply is one line, and may announce further lines that belong to it.
 import { type OkReply, parseReply, type Reply } from '../protocol/json-lines/client.ts';
-import type { LinesPage } from './client-api.ts';
 import { refusedLocally } from './client-error.ts';
 
 const NEWLINE = 0x0a;
 const REPLY_BYTES_MAX = 256 * 1024 * 1024;
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
+/** A page whose items are lines of a backup file. */
+export interface LinesPage {
+  /** UTF-8 text, in which each line ends with a line feed. */
+  lines: Uint8Array;
+  /** The number of lines. */
+  keys: number;
+  cursor: string | null;
+}
 
 export class ReplyReader {
   readonly #onReply: (reply: Reply) => boolean;

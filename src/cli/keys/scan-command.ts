@@ -1,9 +1,9 @@
 // scan: lists keys in order.
 import { setImmediate } from 'node:timers/promises';
 import type { Command } from 'commander';
-import type { LinesPage } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { ScanOptions } from '../../../engine/client/options.ts';
+import type { LinesPage } from '../../../engine/client/reply-reader.ts';
 import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
 import { SCAN_LIMIT_DEFAULT, SCAN_OPTIONS, type ValuesOf } from '../../shared/console/options.ts';
 import { type ReadFlags, withClient, withReadOptions } from '../common/client-options.ts';

@@ -2,7 +2,7 @@
 import { create } from 'zustand';
 import type { AutoplayState } from '../../shared/autoplay.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
-import { isShortcut } from '../components/keyboard.ts';
+import { isShortcut } from '../model/keyboard.ts';
 import { disableStorage } from './remember.ts';
 
 const POLL_MS = 500;

@@ -4,7 +4,7 @@ import { useEffect } from 'react';
 import type { MovesView } from '../../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { Button } from '../../components/button.tsx';
-import { isShortcut } from '../../components/keyboard.ts';
+import { isShortcut } from '../../model/keyboard.ts';
 import { count } from '../../model/text/format.ts';
 import { SPEED_MAX, SPEED_MIN, setMotionSpeed, useMotionSpeed } from '../../store/motion-store.ts';
 import { useActions, useMode, usePanel, useView } from '../../store/panel-context.tsx';

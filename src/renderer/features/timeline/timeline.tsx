@@ -1,8 +1,8 @@
 // The timeline: the roles and terms of all nodes, and the cursor that all views follow.
 import type { KeyboardEvent } from 'react';
-import { shortcutKey } from '../../components/keyboard.ts';
 import { useLayout } from '../../components/use-layout.ts';
 import { usePast } from '../../components/use-past.ts';
+import { shortcutKey } from '../../model/keyboard.ts';
 import { useCluster, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 import { TIMELINE_ID } from './focus-timeline.ts';
 import { JudgementBadge } from './judgement-badge.tsx';
