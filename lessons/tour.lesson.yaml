@@ -18,7 +18,7 @@ steps:
   - do: heal
     expect: [all level within 60s, nothing lost within 60s]
   - show: lag
-    say: "The partition has healed. Scenario 3 of 6: every message to and from one follower takes 500 ms."
+    say: "The partition has healed. Scenario 3 of 6: the link from the leader to one follower is slowed by 500 ms."
     do: slow leader follower 500
     expect: [writes within 60s, no election for 2s]
     happened: The slow follower lags. Writes do not wait for it, because two of three nodes are a majority.
@@ -45,4 +45,4 @@ steps:
   - say: Power is about to return. Each node recovers from its own log.
     do: heal
     expect: [a leader within 60s, writes within 60s, all level within 60s, nothing lost within 60s]
-  - say: $leader leads again. Of $acknowledged acknowledged writes, $lost were lost.
+  - say: $leader is the leader. Of $acknowledged acknowledged writes, $lost were lost.

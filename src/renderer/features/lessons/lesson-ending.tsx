@@ -26,7 +26,13 @@ export function Ending({ lesson }: { lesson: LessonView }) {
     return () => window.removeEventListener('focus', actions.keepWork);
   }, [actions]);
   const { following, challenge, hasWork, isHomework } = useOffers(lesson);
-  if (ended === null) return null;
+  if (ended === null) {
+    return (
+      <Part label="In progress">
+        <Prose>Checking the result.</Prose>
+      </Part>
+    );
+  }
   if (!ended.held && !ended.hasSkips) {
     return (
       <Part label="The lesson failed" tone="bad">
