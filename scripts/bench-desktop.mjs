@@ -5,9 +5,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { alternate, printTable } from './lib/compare-builds.mjs';
-import { measureDesktop, measureLaunch, STARTUP } from './lib/desktop-cost.mjs';
+import { measureDesktop } from './lib/desktop-cost.mjs';
 import { positiveInteger, readFlags } from './lib/flags.mjs';
 import { measureKeys } from './lib/keys-cost.mjs';
+import { LAUNCH, measureLaunch } from './lib/launch-cost.mjs';
 import { measurePage } from './lib/page-cost.mjs';
 import { projectRoot } from './lib/paths.mjs';
 import { findProgram, runInForeground } from './lib/processes.mjs';
@@ -47,7 +48,7 @@ async function measureLaunches(builds, roundsCount) {
     await rm(profiles, { recursive: true, force: true });
   }
   for (const { name, rounds } of builds)
-    process.stdout.write(`${name}, ms: ${rounds.map((round) => round.get(STARTUP)?.toFixed(0)).join(' ')}\n`);
+    process.stdout.write(`${name}, ms: ${rounds.map((round) => round.get(LAUNCH)?.toFixed(0)).join(' ')}\n`);
 }
 
 runMain(async () => {

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { _electron as electron } from '@playwright/test';
 import { resolveElectronRuntime } from '../electron-runtime.mjs';
+import { cpuSecondsOf, KINDS, listProcesses } from './app-processes.mjs';
 import { PlainError } from './terminal.mjs';
 
 /** @typedef {import('@playwright/test').ElectronApplication} App */
 /** @typedef {import('@playwright/test').Page} Page */
 /** @typedef {import('../../src/analysis/model/cluster-view.ts').ClusterView} ClusterView */
-/** @typedef {Awaited<ReturnType<typeof processes>>} Processes */
 
 const LIMIT_MS = 60_000;
 const SIZE = { width: 1440, height: 900 };
@@ -25,7 +25,6 @@ export const STARTUP = 'Launch to a leader on screen, ms';
 const EVEN_LOAD = 'load 100 --clients 8 --bytes 32 --writes 100';
 const KILLS = 6;
 const KILL_LEADER_MS = 2000;
-const KINDS = ['nodes', 'renderer', 'main', 'GPU', 'total'];
 
 /** @param {number[]} values */
 export function median(values) {
@@ -63,27 +62,11 @@ export async function measureDesktop(root, seconds, subject) {
 }
 
 /**
- * Launches the app and returns the wall-clock time and the CPU time until it shows a leader.
- * @param {string} root a built checkout
- * @param {string} profile the directory of the app's data and caches, which is created if necessary
- * @param {number} openMs how long the app stays open afterwards
- */
-export function measureLaunch(root, profile, openMs) {
-  const env = { QUORUMLAB_DATA_DIR: join(profile, 'data'), XDG_CACHE_HOME: join(profile, 'cache') };
-  return withApp(root, env, ({ startupMs, atStartup }) => {
-    const metrics = new Map([[STARTUP, startupMs]]);
-    for (const kind of KINDS)
-      metrics.set(`Launch: CPU time of ${kind}, ms`, 1000 * cpuSecondsOf(atStartup, kind));
-    return sleep(openMs, metrics);
-  });
-}
-
-/**
  * Launches the app, calls `measure` when it shows a leader, and closes it.
  * @template T
  * @param {string} root
  * @param {Record<string, string>} env
- * @param {(launched: { app: App, page: Page, startupMs: number, atStartup: Processes }) => Promise<T>} measure
+ * @param {(launched: { app: App, page: Page, startupMs: number }) => Promise<T>} measure
  */
 export async function withApp(root, env, measure) {
   const runtime = await resolveElectronRuntime();
@@ -99,10 +82,9 @@ export async function withApp(root, env, measure) {
     const page = await app.firstWindow({ timeout: LIMIT_MS });
     await awaitLeader(page);
     const startupMs = performance.now() - launchedAt;
-    const atStartup = await processes(app);
     await page.waitForLoadState('load');
     await sleep(LOADED_MS);
-    return await measure({ app, page, startupMs, atStartup });
+    return await measure({ app, page, startupMs });
   } finally {
     await app.close();
   }
@@ -189,21 +171,8 @@ export async function execute(page, line) {
 
 /** @param {App} app */
 async function processes(app) {
-  const all = await app.evaluate((electronModule) => electronModule.app.getAppMetrics());
-  /** @type {Record<string, string>} */
-  const kinds = { Tab: 'renderer', Browser: 'main', GPU: 'GPU' };
-  return all.map(({ pid, type, name, cpu }) => ({
-    pid,
-    kind: name?.startsWith('quorumlab n') ? 'nodes' : kinds[type],
-    cpuSeconds: cpu.cumulativeCPUUsage ?? Number.NaN,
-  }));
-}
-
-/** @param {Processes} all @param {string} wanted one of KINDS */
-function cpuSecondsOf(all, wanted) {
-  return all
-    .filter(({ kind }) => wanted === 'total' || kind === wanted)
-    .reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
+  const metrics = await app.evaluate((electronModule) => electronModule.app.getAppMetrics());
+  return listProcesses(metrics, await view(await app.firstWindow()));
 }
 
 /** Measures CPU time, which depends less on other programs than wall-clock time does. @param {App} app @param {number} seconds */

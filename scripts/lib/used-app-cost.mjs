@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { cpuSecondsOf, processesOf } from './app-processes.mjs';
 import { median, SETTLE_MS } from './desktop-cost.mjs';
 import { launchPlainApp } from './plain-app.mjs';
 
@@ -56,16 +57,12 @@ export async function measureUsedApp(root, seconds, writes) {
   }
 }
 
-/** @param {Electron.ProcessMetric} process */
-const isNode = ({ name }) => name?.startsWith('quorumlab n') === true;
-
-/** @param {PlainApp} app @returns {Promise<Electron.ProcessMetric[]>} */
-const processesOf = (app) => app.inMain('electron.app.getAppMetrics()');
+/** @param {{ kind: string }} process */
+const isNode = ({ kind }) => kind === 'nodes';
 
 /** @param {PlainApp} app @param {number} seconds */
 async function cpuPercent(app, seconds) {
-  const total = async () =>
-    (await processesOf(app)).reduce((sum, { cpu }) => sum + (cpu.cumulativeCPUUsage ?? Number.NaN), 0);
+  const total = async () => cpuSecondsOf(await processesOf(app), 'total');
   await sleep(SETTLE_MS);
   const before = await total();
   await sleep(seconds * 1000);

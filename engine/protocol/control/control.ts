@@ -1,5 +1,4 @@
-// The messages between a node process and the process that started it (panel, `quorumlab cluster`, tests):
-// through `process.parentPort` in Electron, `process.send` elsewhere.
+// The messages between a node process and the process that started it (panel, `quorumlab cluster`, tests).
 import type { NodeId } from '../../raft/types.ts';
 import type { EntriesRead } from './entry-view.ts';
 import type { NodeFaults } from './faults.ts';
