@@ -172,7 +172,7 @@ export async function execute(page, line) {
 /** @param {App} app */
 async function processes(app) {
   const metrics = await app.evaluate((electronModule) => electronModule.app.getAppMetrics());
-  return listProcesses(metrics, await view(await app.firstWindow()));
+  return listProcesses(metrics);
 }
 
 /** Measures CPU time, which depends less on other programs than wall-clock time does. @param {App} app @param {number} seconds */

@@ -1,5 +1,6 @@
 // Which processes live, asked of the operating system and of nobody else.
 import { execFileSync } from 'node:child_process';
+import type { ElectronApplication } from '@playwright/test';
 
 interface LiveProcess {
   pid: number;
@@ -34,4 +35,10 @@ export function isAlive(pid: number): boolean {
   } catch {
     return false;
   }
+}
+
+/** Returns the IDs of the app's utility processes, as Electron reports them. */
+export async function utilityPids(app: ElectronApplication): Promise<number[]> {
+  const metrics = await app.evaluate((electron) => electron.app.getAppMetrics());
+  return metrics.filter(({ type }) => type === 'Utility').map(({ pid }) => pid);
 }

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { expect } from '@playwright/test';
 import { closeDesktop } from '../../src/testing/playwright/desktop.ts';
 import { test } from './fixtures.ts';
-import { isAlive } from './live-processes.ts';
+import { isAlive, utilityPids } from './live-processes.ts';
 import { PanelPage } from './panel-page.ts';
 
 test('a key survives a leader crash, a disk fault and a restart of the app', async ({ launch }) => {
@@ -14,8 +14,9 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
   await panel.ready();
   const nodes = await panel.processes();
 
-  await test.step('three nodes run as separate processes, each with its own ports and write-ahead log', async () => {
-    expect(new Set([app.process().pid, ...nodes.map(({ pid }) => pid).filter(isAlive)]).size).toBe(4);
+  await test.step('three nodes run as utility processes, each with its own ports and write-ahead log', async () => {
+    expect(new Set(nodes.map(({ pid }) => pid)).size).toBe(3);
+    expect(await utilityPids(app)).toEqual(expect.arrayContaining(nodes.map(({ pid }) => pid)));
     expect(new Set(nodes.flatMap((node) => [node.clientAddress, node.peerAddress])).size).toBe(6);
     expect(new Set(nodes.map(({ dataDir }) => dataDir)).size).toBe(3);
     for (const { dataDir } of nodes)

@@ -1,4 +1,5 @@
-// The IPC channel to the parent process, which has started this one. When it closes, the parent is gone.
+// The channel to the parent process, which has started this one: Electron's parent port or Node's IPC. When it closes, the
+// parent is gone.
 import type { NodeMessage, ParentMessage } from '../../protocol/control/control.ts';
 import { readClocks } from '../process/clock-reading.ts';
 import { PROCESS_CLOCK } from '../process/process-clock.ts';
@@ -10,8 +11,23 @@ export interface ControlChannel {
   onGone(listener: () => void): void;
 }
 
+/** Electron's `process.parentPort`, as far as it is used here. */
+interface ParentPort {
+  postMessage(message: unknown): void;
+  on(event: 'message', listener: (event: { data: unknown }) => void): void;
+}
+
 /** Null when the process was started without such a channel. */
 export function openControlChannel(): ControlChannel | null {
+  const { parentPort } = process as unknown as { parentPort?: ParentPort };
+  if (parentPort !== undefined) {
+    return {
+      send: (message) => parentPort.postMessage(withClock(message)),
+      onMessage: (listener) => parentPort.on('message', ({ data }) => isMessage(data) && listener(data)),
+      // The port has no event for this. Chromium ends a utility process when its parent is gone.
+      onGone: () => {},
+    };
+  }
   if (process.send === undefined) return null;
   return {
     send,
@@ -45,7 +61,7 @@ function withClock(message: NodeMessage): NodeMessage {
   return { ...message, clock: readClocks(PROCESS_CLOCK.wallTime) };
 }
 
-/** Only checks that there is a `type`: the parent is trusted with the rest. Node.js sends other messages too. */
+/** Only checks that there is a `type`: the parent is trusted with the rest. Electron and Node.js send other messages too. */
 function isMessage(data: unknown): data is ParentMessage {
   return typeof data === 'object' && data !== null && 'type' in data && typeof data.type === 'string';
 }

@@ -1,4 +1,5 @@
-// The messages between a node process and the process that started it (panel, `quorumlab cluster`, tests).
+// The messages between a node process and the process that started it (panel, `quorumlab cluster`, tests):
+// through `process.parentPort` in Electron, `process.send` elsewhere.
 import type { NodeId } from '../../raft/types.ts';
 import type { EntriesRead } from './entry-view.ts';
 import type { NodeFaults } from './faults.ts';

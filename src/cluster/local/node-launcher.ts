@@ -1,5 +1,5 @@
-// The interface for starting a node and controlling it. A node is a child process, or an object in memory
-// (src/sandbox/memory).
+// The interface for starting a node and controlling it. A node is a child process, an Electron utility process, or an
+// object in memory (src/sandbox/memory).
 
 import type { NodeMessage, ParentMessage } from '../../../engine/protocol/control/control.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
