@@ -124,6 +124,7 @@ const AREAS = {
       ...APPLICATION,
       'engine/node',
       'engine/storage',
+      'engine/raft/quorum.ts',
       'engine/server/json-lines/auth.ts',
       'engine/server/requests/client-protocol.ts',
       'src/drawings',

@@ -1,4 +1,4 @@
-// The account of disk and link faults, which `reducer/fault-account.ts` keeps. Times are Unix times in milliseconds.
+// The account of disk and link faults, which `timeline/fault-account.ts` keeps. Times are Unix times in milliseconds.
 import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 

@@ -21,9 +21,9 @@ import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
 import { isUnresponsive } from '../model/process-state.ts';
 import { withResult } from '../model/result-history.ts';
 import { withWrite } from '../model/typed-write.ts';
+import { accountFor, departureOf, withNewFault } from '../timeline/fault-account.ts';
 import { BoundedList, NodeList } from './draft-lists.ts';
 import { withOutageLengths } from './failover-outages.ts';
-import { accountFor, departureOf, withNewFault } from './fault-account.ts';
 import { isReplayedChange } from './replayed-change.ts';
 import { trimFeed } from './trim-feed.ts';
 

@@ -3,7 +3,7 @@ import type { LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
 import { type Fault, faultsIn, type LinkPart } from '../model/fault.ts';
-import { withAccount } from '../reducer/fault-account.ts';
+import { withAccount } from './fault-account.ts';
 import type { OutlineMark } from './outline.ts';
 
 /** What was done to messages from one node to another, from `since` until before `until`. Milliseconds since 1970. */

@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { TIMING_RESTART } from '../../../../../engine/protocol/control/process-view.ts';
 import type { FeedItem, RateSample } from '../../../../../src/analysis/model/cluster-view.ts';
-import { withAccount } from '../../../../../src/analysis/reducer/fault-account.ts';
+import { withAccount } from '../../../../../src/analysis/timeline/fault-account.ts';
 import {
   labelledTicks,
   timeLabels,

@@ -1,7 +1,7 @@
 // Events as a feed has them, and the card of "Why?" that they lead to.
 
 import type { FeedEvent, FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
-import { withAccount } from '../../../../../src/analysis/reducer/fault-account.ts';
+import { withAccount } from '../../../../../src/analysis/timeline/fault-account.ts';
 import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
 import { describeObstacle } from '../../../../../src/renderer/model/text/obstacle.ts';
