@@ -4,12 +4,13 @@ import { Lightbulb, Play, RotateCcw, SkipForward } from 'lucide-react';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import type { ChallengePrompt } from '../../../analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
-import { Confirm, type Confirmation } from '../../components/confirm.tsx';
+import { Confirm } from '../../components/confirm.tsx';
 import { scrollInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
 import { comparedStates, RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { useActions, useMode } from '../../store/panel-context.tsx';
 import { ChangedRule } from './changed-rule.tsx';
+import { goalForfeit } from './forfeit.tsx';
 import { Part } from './lesson-part.tsx';
 
 /** `description` is the lesson's text about the start of the challenge or, once it is solved, about the result. */
@@ -105,26 +106,23 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
 }
 
 /** Asks first if playing the solution would forfeit the goal. */
-function ShowMe({ prompt: { isAssisted, wasSolved } }: { prompt: ChallengePrompt }): ReactNode {
+function ShowMe({ prompt }: { prompt: ChallengePrompt }): ReactNode {
   const actions = useActions();
   const [isAsking, setAsking] = useState(false);
   const play = (): void => void actions.playSolution();
-  const confirmation: Confirmation = {
-    title: 'Show the solution?',
-    description:
-      'If you hand in your work, this goal will not count, even if you reach it yourself afterward.',
-    confirm: 'Show the solution',
-    onConfirm: play,
-  };
+  const forfeit = goalForfeit(prompt);
+  const confirmation = forfeit && { ...forfeit, confirm: 'Show the solution', onConfirm: play };
   return (
     <>
       <Button
         title="Play a solution from the start"
-        onClick={isAssisted || wasSolved ? play : () => setAsking(true)}
+        onClick={confirmation === null ? play : () => setAsking(true)}
       >
         <Play size={13} /> Show me
       </Button>
-      {isAsking ? <Confirm confirmation={confirmation} onClose={() => setAsking(false)} /> : null}
+      {isAsking && confirmation ? (
+        <Confirm confirmation={confirmation} onClose={() => setAsking(false)} />
+      ) : null}
     </>
   );
 }

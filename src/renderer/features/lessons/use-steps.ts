@@ -13,6 +13,8 @@ import { useActions, useInterface, useMode, usePanel, useTape } from '../../stor
 import { CONSOLE_INPUT_ID } from '../console/focus-console.ts';
 import { pause } from '../step/play.ts';
 import { isTaken } from '../top-bar/shortcuts.ts';
+import { type Forfeit, forfeitAt } from './forfeit.tsx';
+import { FORWARD_KEYS, useSecondPress } from './use-second-press.ts';
 
 export interface Steps {
   /** While `isRunning`, this is the stop that the reader has just left. */
@@ -29,6 +31,8 @@ export interface Steps {
   next: () => void;
   /** Like `next`, but also passes an unanswered question, an unsolved challenge and a stalled step. */
   pass: () => void;
+  /** Set while `pass` waits for a second press, because the reader would lose this. */
+  pendingForfeit: Forfeit | null;
   /** Submits the selected options, and returns to the summary. */
   toSummary: () => Promise<void>;
   answer: (choice: number) => void;
@@ -37,8 +41,9 @@ export interface Steps {
 export function useSteps(lesson: LessonView): Steps {
   const { tape } = usePanel();
   const actions = useActions();
-  const isSandbox = useMode().cluster === 'sandbox';
-  const isPast = useMode().time === 'past';
+  const mode = useMode();
+  const isSandbox = mode.cluster === 'sandbox';
+  const isPast = mode.time === 'past';
   const isPlaying = useIsMotionPlaying();
   const { stop, isRunning } = useShownStop(lesson.stop ?? BEFORE_FIRST_STOP, isPlaying);
   const replay = useReplay(lesson, isPast);
@@ -50,6 +55,9 @@ export function useSteps(lesson: LessonView): Steps {
   const canAnswer =
     lesson.waitsFor === 'answer' && !isPast && !isRunning && !isPlaying && stop.ownMoves === 0;
   const canSubmit = canAnswer && isMultiple && selected.length > 0;
+  const forfeit = forfeitAt(stop.prompt, lesson, mode);
+  const secondPress = useSecondPress(`${stop.number} ${isRunning}`);
+  const isConfirmed = (): boolean => forfeit === null || secondPress.press();
   const steps: Steps = {
     stop,
     isRunning,
@@ -76,9 +84,10 @@ export function useSteps(lesson: LessonView): Steps {
       const { prompt, ownMoves } = stop;
       if (isPast || isPlaying || ownMoves > 0 || steps.canContinue) steps.next();
       else if (lesson.stall !== undefined) void actions.resolveLessonStall('skip');
-      else if (canAnswer) void actions.nextInLesson('skip');
-      else if (!isRunning && prompt.kind === 'challenge') void actions.playSolution();
+      else if (canAnswer && isConfirmed()) void actions.nextInLesson('skip');
+      else if (!isRunning && prompt.kind === 'challenge' && isConfirmed()) void actions.playSolution();
     },
+    pendingForfeit: secondPress.isAsking ? forfeit : null,
     toSummary: async () => {
       if (!canSubmit || (await actions.nextInLesson(selected))) await actions.returnToSummary();
     },
@@ -158,8 +167,7 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, pass, answer }: Step
       isTaken(passesPrompt(event, isPresenting) ? null : event.target);
     const forward = isPresenting ? pass : next;
     const moves: Record<string, () => void> = {
-      ArrowRight: forward,
-      PageDown: forward,
+      ...Object.fromEntries(FORWARD_KEYS.map((key) => [key, forward])),
       ArrowLeft: back,
       PageUp: back,
     };

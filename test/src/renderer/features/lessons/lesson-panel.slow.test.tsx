@@ -1,7 +1,8 @@
 // A lesson as its reader takes it: what it waits for, what was foreseen, and what the end says.
 import { act, fireEvent, screen } from '@testing-library/react';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type {
+  ChallengePrompt,
   LessonLine,
   LessonPrompt,
   LessonStop,
@@ -9,9 +10,10 @@ import type {
 } from '../../../../../src/analysis/model/lesson-view.ts';
 import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { App } from '../../../../../src/renderer/app.tsx';
+import { SECOND_PRESS_MS_MIN } from '../../../../../src/renderer/features/lessons/use-second-press.ts';
 import { motionStore } from '../../../../../src/renderer/store/motion-store.ts';
 import { setElementHeight } from '../../element-height.ts';
-import { notices, openPanel } from '../../open-panel.tsx';
+import { closePanels, notices, openPanel } from '../../open-panel.tsx';
 import { START } from '../../sample-view.ts';
 
 const question: LessonLine = {
@@ -160,6 +162,72 @@ test('Page Down skips a question only in Present', async () => {
   act(() => ui.setState({ isPresenting: true }));
   fireEvent.keyDown(screen.getByTestId('console-input'), { key: 'PageDown' });
   expect(bridge.asked('lesson:next')).toEqual([{ choice: 'skip' }]);
+});
+
+const GOAL: ChallengePrompt = {
+  kind: 'challenge',
+  goal: 'Elect n2.',
+  rule: null,
+  hints: [],
+  hintsLeft: 0,
+  moves: [],
+  checks: [],
+  solvedBy: null,
+};
+const atGoal = (changes: Partial<ChallengePrompt>) => lesson({ stop: stop(2, { ...GOAL, ...changes }) });
+const atQuestion = (counts: 'first' | 'last' | 'none') =>
+  lesson({ stop: stop(2, QUESTION), waitsFor: 'answer', answering: { counts, recorded: null } });
+
+async function present(host: 'page' | 'desktop', item: ReturnType<typeof lesson>) {
+  vi.stubGlobal('matchMedia', () => Object.assign(new EventTarget(), { matches: false }));
+  const { bridge, ui, cluster, happen } = await openPanel(<App />);
+  happen(item);
+  act(() => {
+    cluster.store.setState(({ info }) => ({ info: info && { ...info, host } }));
+    ui.setState({ isPresenting: true });
+  });
+  let now = performance.now();
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
+  onTestFinished(() => {
+    closePanels();
+    clock.mockRestore();
+    vi.unstubAllGlobals();
+  });
+  return {
+    press: (key: string, afterMs = SECOND_PRESS_MS_MIN + 1) => {
+      now += afterMs;
+      fireEvent.keyDown(document.body, { key });
+    },
+    passCount: () => bridge.asked('lesson:next').length + bridge.asked('lesson:solve').length,
+  };
+}
+
+test.each([
+  ['a goal', 'desktop', atGoal({})],
+  ['a question', 'page', atQuestion('first')],
+] as const)('a key forfeits %s only with a deliberate second press', async (_, host, item) => {
+  const { press, passCount } = await present(host, item);
+  press('PageDown');
+  press('PageDown', SECOND_PRESS_MS_MIN / 2);
+  expect(screen.queryByText(/Press the key again/)).not.toBeNull();
+  press('Escape');
+  expect(screen.queryByText(/Press the key again/)).toBeNull();
+  press('ArrowRight');
+  expect(passCount()).toBe(0);
+  press('ArrowRight');
+  expect(passCount()).toBe(1);
+});
+
+test.each([
+  ['a goal whose solution was played', 'page', atGoal({ isAssisted: true })],
+  ['a goal without a solution', 'page', atGoal({ isSkippable: true })],
+  ['a question without a solution', 'page', atQuestion('last')],
+  ['a question that was skipped', 'page', atQuestion('none')],
+  ['a question that cannot be handed in', 'desktop', atQuestion('first')],
+] as const)('one press passes %s', async (_, host, item) => {
+  const { press, passCount } = await present(host, item);
+  press('PageDown');
+  expect(passCount()).toBe(1);
 });
 
 test('presenter mode keeps the way back and forward when it begins in the past', async () => {
