@@ -97,6 +97,17 @@ export function namedMessageLine(command: ConsoleCommand, held: readonly HeldMes
   return message === undefined ? null : words(command.type, choiceWords(nameMessage(held, message)));
 }
 
+/**
+ * Returns the move's line as the scheduler writes it, which names a message by its ID. A delivery without a type keeps its
+ * line, because it does not advance the time in stored lessons.
+ */
+export function scheduledLine(command: ConsoleCommand, line: string, before: ClusterView): string {
+  if (command.type !== 'deliver') return line;
+  const choice = command.messages;
+  if (choice === 'all' || 'id' in choice || choice.messageType === undefined) return line;
+  return words('deliver', findMessage(before.step?.held ?? [], choice)?.id);
+}
+
 function memberLine(command: MemberChange, view: ClusterView): string {
   const name = (target: NodeTarget): string => `n${nodeOf(view, target)}`;
   switch (command.type) {

@@ -19,7 +19,7 @@ import type { ConsoleReply } from '../../shared/contract.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import { errorReply, succeeded } from '../console/replies.ts';
 import { type JumpCommand, jumpTarget } from './jump-target.ts';
-import { moveLine, namedMessageLine } from './move-line.ts';
+import { moveLine, namedMessageLine, scheduledLine } from './move-line.ts';
 import { listMarkers, markersOf } from './move-markers.ts';
 import { MoveReplay, type MoveReplayOptions } from './move-replay.ts';
 import {
@@ -272,7 +272,11 @@ export class SandboxMoves {
     const schedule =
       command.type === 'sandboxReset' || command.type === 'logs'
         ? beginSchedule(PLAY_SEED, after)
-        : advanceSchedule(previous, { line, ...effectsOf(command, outcomes) }, after);
+        : advanceSchedule(
+            previous,
+            { line: scheduledLine(command, line, before), ...effectsOf(command, outcomes) },
+            after,
+          );
     this.#views[this.#position] = before;
     // A reset of a full sandbox replaces all moves of the user.
     if (isFull) this.#position = Math.min(this.#limits?.floor ?? 0, MOVES_MAX - 1);
