@@ -100,13 +100,16 @@ export class Player {
         shownStop = '';
       }
       const { number, prompt } = lesson.stop;
-      const stop = `${number} ${prompt.kind} ${lesson.waitsFor}`;
+      // At its last stop, a lesson reads its writes back before it has a result.
+      const isRunning = prompt.kind === 'running' || (prompt.kind === 'end' && lesson.ended === null);
+      const stop = `${number} ${prompt.kind} ${lesson.waitsFor} ${isRunning}`;
       if (stop !== shownStop) shownSince = performance.now();
       shownStop = stop;
       const shownMs = performance.now() - shownSince;
       const failure = failureOf(lesson, shownMs);
       if (failure !== null) throw new Error(`step ${lesson.step} failed: ${failure}`);
-      if (prompt.kind === 'running' || shownMs < readingTimeMs(lesson.stop, !!host.info.isSandbox)) continue;
+      if (isRunning || shownMs < readingTimeMs(lesson.stop, lesson.ended?.tally, !!host.info.isSandbox))
+        continue;
       if (prompt.kind === 'end') return;
       if (prompt.kind === 'challenge' && prompt.solvedBy === null) await host.call('lesson:solve', undefined);
       else await host.call('lesson:next', { choice: 'skip' });

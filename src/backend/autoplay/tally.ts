@@ -54,11 +54,15 @@ export function isUnverified(result: FaultResult | null | undefined): boolean {
 }
 
 function countFaults(result: FaultResult | null): Partial<AutoplayTally> {
-  const faults = result?.faults.filter(({ kind }) => kind !== 'failover') ?? [];
+  const faults = result?.faults.filter((fault) => fault.kind !== 'failover' && !isRepair(fault)) ?? [];
   const killed = faults.filter(
     ({ kind, wasLeader }) => wasLeader && (kind === 'kill' || kind === 'powerCut'),
   );
   return { faults: faults.length, leadersKilled: killed.length };
+}
+
+function isRepair(fault: FaultResult['faults'][number]): boolean {
+  return fault.kind === 'wipe' && fault.hadDiverged === true;
 }
 
 function sum(total: AutoplayTally, more: Partial<AutoplayTally>): AutoplayTally {
