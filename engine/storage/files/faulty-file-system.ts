@@ -346,7 +346,7 @@ class FaultyFileHandle implements FileHandle {
       this.#layer.places.bitFlip = placeOf(this.path, position + offset);
       this.#layer.hasFlippedBit = true;
     }
-    if (injected?.shortWrite === true) taken = taken.subarray(0, Math.floor(taken.length / 2));
+    if (injected?.shortWrite === true) taken = taken.subarray(0, tornLengthOf(taken, position));
     const before = await this.#readBefore(taken.length, position);
     this.#layer.ledger.wrote(this.path, { start: position, end: position + taken.length }, before);
     await this.#inner.write(taken, position);
@@ -388,6 +388,12 @@ function flipRangeOf(write: Uint8Array, position: number): ByteRange {
   if (head === null || trailerBytesOf(head) === 0 || isEmptyBatch(head))
     return { start: 0, end: write.length };
   return { start: headAt + BATCH_HEAD_BYTES, end: entriesEndOf(head, headAt) };
+}
+
+/** Returns half of the write without its trailer. Half of an empty batch would be a whole head, which is not torn. */
+function tornLengthOf(write: Uint8Array, position: number): number {
+  const head = readBatchHead(write, position === 0 ? SEGMENT_HEADER_BYTES : 0);
+  return Math.floor((write.length - (head === null ? 0 : trailerBytesOf(head))) / 2);
 }
 
 /** Returns the offset of the changed byte. */
