@@ -5,9 +5,11 @@ const PATH_STARTS = [
   /^[A-Za-z]:\\(?![nrt][\s-]|n\\t|r\\n)/,
   /[^\p{L}\d\\][A-Za-z]:\\(?![nrt][^a-z\d.])/u,
   // A network share, a relative path and an environment variable.
-  /(^|[\s=;])(\\\\[\w.$?-]{1,255}|\.\.?|~|%\w{1,255}%|\$env:\w{1,255}|\$\{\w{1,255}\})\\(?![nrt]$)/,
+  /(^|[\s=;])(\\\\[\w.$?-]{1,255}(?!\\\\)|\.\.?|~|%\w{1,255}%|\$env:\w{1,255}|\$\{\w{1,255}\})\\(?![nrt]$)/,
   // Directories above a file name.
   /^\\?[\w-]{1,255}(\\[\w-]{1,255}){1,32}\.[a-z]\w{1,3}$/,
+  // A name that starts with r. Text has no carriage return inside a word.
+  /\w\\r[a-z]/,
 ];
 /** The start of a path whose backslashes are doubled. A network share then starts with four. */
 const DOUBLED_START = /^[^\\]*([^\s=;\\]\\\\|\\\\\\\\)/;

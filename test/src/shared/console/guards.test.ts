@@ -91,6 +91,7 @@ test.each([
   raw`set p "%APPDATA%\npm"`,
   raw`set p "logs\today.txt"`,
   raw`set p "\temp\report.txt"`,
+  raw`set p "src\test\resources"`,
   raw`set p "[C:\temp]"`,
   raw`get "C:\temp"`,
   raw`bulk-set p="C:\temp"`,
