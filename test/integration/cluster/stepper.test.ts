@@ -170,7 +170,7 @@ test('requests wait without a timeout or a lease, and snapshots and forwarded wr
   expect(await read.reply).toMatchObject({ status: 'ok', value: 'forwarded' });
 
   await supervisor.act(1, { kind: 'snapshot' });
-  await supervisor.clearFaults(3);
+  await supervisor.faults.clear(3);
   await stepper.timeout(1);
   const texts = (await stepper.settle()).map(({ text }) => text);
   expect(texts.join('\n')).toContain('n3 installed the snapshot up to index 2.');

@@ -45,7 +45,7 @@ test('a partition is shown while its node is down, and the new process receives 
 test.each<[string, (supervisor: Supervisor) => Promise<unknown>, number[]]>([
   ['Heal', (supervisor) => supervisor.heal(), []],
   ['Timing', (supervisor) => supervisor.setTiming({ pace: 1, timeouts: {} }), []],
-  ['clearing all faults', (supervisor) => supervisor.clearFaults(1), []],
+  ['clearing all faults', (supervisor) => supervisor.faults.clear(1), []],
   ['removing one fault', (supervisor) => supervisor.faults.remove(1, 'cut-n2'), [3]],
 ])('%s applies to a node that is down', async (_, heal, remaining) => {
   const { supervisor, cutsOf } = await partitioned();
