@@ -16,6 +16,7 @@ test.each([
 ])('calls report a worker that %s', async (_, event, reason) => {
   vi.stubGlobal('URL', { createObjectURL: () => 'blob:worker' });
   vi.stubGlobal('document', new EventTarget());
+  vi.stubGlobal('location', { hash: '' });
   vi.stubGlobal(
     'Worker',
     class {
