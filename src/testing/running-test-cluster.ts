@@ -125,7 +125,8 @@ export class RunningTestCluster implements TestCluster {
   }
 
   #inTurn<T>(act: () => Promise<T>): Promise<T> {
-    const done = this.#lastCall.then(() => {
+    const done = this.#lastCall.then(async () => {
+      await this.#supervisor.killPoints.dyingNode()?.gone();
       this.#mustNotBeStopped();
       return act();
     });

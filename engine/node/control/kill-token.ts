@@ -15,7 +15,11 @@ export function createKillToken(directory: string): KillToken {
   const path = join(directory, `kill-${randomUUID()}`);
   mkdirSync(directory, { recursive: true });
   writeFileSync(path, '');
-  return { path, revoke: () => removeFile(path) };
+  return {
+    path,
+    revoke: () => removeFile(path),
+    isClaimedBy: (pid) => existsSync(claimPath(directory, pid)),
+  };
 }
 
 /** Claims the token for this process and stores the report. Returns false if it is revoked or another node has it. */

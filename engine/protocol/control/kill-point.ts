@@ -31,4 +31,6 @@ export interface KillToken {
   readonly path: string;
   /** Deletes the file, so that no node can claim it. */
   revoke(): void;
+  /** Returns whether the process has claimed the file. That is known before its exit is reported. */
+  isClaimedBy(pid: number): boolean;
 }

@@ -54,6 +54,7 @@ function mayWrite(command: Command, isSelected: (key: ByteString) => boolean): b
       return [...command.success, ...command.failure].some((operation) => mayWrite(operation, isSelected));
     case 'bulkSet':
     case 'bulkSetWith':
+    case 'bulkLoad':
       return command.items.some(({ key }) => isSelected(key));
     case 'deleteMany':
       return command.keys.some(isSelected);

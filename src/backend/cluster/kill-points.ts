@@ -46,6 +46,8 @@ export class KillPoints {
   /** Replaces an armed kill. Without a key, it selects any write but those of the app's loads. Resolves when it is armed. */
   async arm(point: KillPoint, key: string | null): Promise<ArmedKill> {
     this.disarm('another kill was armed');
+    const dying = this.dyingNode();
+    if (dying !== undefined) return dying.gone().then(() => this.arm(point, key));
     const token = this.#parts.createToken?.();
     const keys = key === null ? { exceptPrefix: APP_KEY_PREFIX } : { only: byteStringFromText(key) };
     const trigger: KillTrigger = { point, keys, tokenPath: token?.path };
@@ -64,8 +66,17 @@ export class KillPoints {
     return { text, killed };
   }
 
-  /** Does nothing unless a kill is armed. `reason` completes the error of `killed`. */
+  /** Returns the node that has reached the kill point and whose exit is pending. Its clients can notice the kill first. */
+  dyingNode(): ManagedNode | undefined {
+    const token = this.#armed?.token;
+    return token && this.#parts.nodes().find(({ alive, view }) => alive && token.isClaimedBy(view.pid));
+  }
+
+  /** Does nothing unless a kill is armed and no node has reached it. `reason` completes the error of `killed`. */
   disarm(reason: string): void {
+    // This comes first, so that no node can claim the token after the check.
+    this.#armed?.token?.revoke();
+    if (this.dyingNode() !== undefined) return;
     this.#take()?.reject(new Error(`The kill was disarmed before a write reached it, because ${reason}.`));
   }
 

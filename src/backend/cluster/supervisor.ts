@@ -438,7 +438,7 @@ export class Supervisor {
   async #healNode(node: ManagedNode): Promise<void> {
     // Whatever is being done with it ends first: only then can be seen what is left to heal.
     await this.#changes.settled(node.nodeId);
-    if (node.ending) await node.gone();
+    if (node.ending || node === this.killPoints.dyingNode()) await node.gone();
     if (!node.alive) {
       this.network.remove(node.nodeId);
       return this.restart(node.nodeId);

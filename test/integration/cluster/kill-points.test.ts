@@ -1,4 +1,5 @@
 // A real leader dies at an exact point of a write, whichever protocol and node the write uses.
+import { execFileSync } from 'node:child_process';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Client } from '../../../engine/client/client.ts';
 import { sendRedis } from '../../../engine/client/redis-request.ts';
@@ -72,6 +73,25 @@ test('the kill follows the leadership, also to a node that has restarted', async
     ],
   });
   expect(await killed).toBeTypeOf('number');
+});
+
+/** Blocks this process until the connection closes, so the exit of the node has not been reported on return. */
+function writeFromChildProcess(nodeId, key) {
+  const [host, port] = cluster.addressOf(nodeId).split(':');
+  const script = `net.connect(${port}, '${host}').on('error', () => {}).on('data', () => process.exit()).write('INCR ${key}\\r\\n')`;
+  execFileSync(process.execPath, ['-e', script], { timeout: 30_000 });
+}
+
+test.each([
+  ['heal', () => cluster.heal()],
+  ['killAt', () => cluster.killAt('after-commit', { key: 'other' })],
+  ['leader', async (dead) => expect(await cluster.leader()).not.toBe(dead)],
+])('%s() takes account of a kill that only the client has noticed', async (_, call) => {
+  const { killed } = await cluster.killAt('after-commit', { key: 'noticed' });
+  const leader = await cluster.leader();
+  writeFromChildProcess(leader, 'noticed');
+  await call(leader);
+  expect(await killed).toBe(leader);
 });
 
 test('heal and another kill disarm it, and a wrong argument arms nothing', async () => {
