@@ -26,7 +26,10 @@ const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
   serve: { page: 'operations/deploying.md', paragraphs: ['Give every', 'Once the cluster', 'Listening on'] },
   member: { page: 'operations/membership.md', paragraphs: ['A learner receives', 'To add a node'] },
   txn: { page: 'reference/json-protocol.md', paragraphs: ['The JSON form'] },
-  'bulk-set': { page: 'reference/bulk-input.md', paragraphs: ['Input formats', 'A JSON object'] },
+  'bulk-set': {
+    page: 'reference/bulk-input.md',
+    paragraphs: ['Input formats', 'A JSON object', 'Without arguments'],
+  },
   'member add': { page: 'operations/membership.md', paragraphs: ['Start the node'] },
   'member update': { page: 'operations/membership.md', paragraphs: ["A node's --peers"] },
   'wal verify': { page: 'internals/storage-format.md', paragraphs: ['This command runs'] },
@@ -219,7 +222,7 @@ function sectionsOf(command: Command, groups: OptionGroup[]): string[] {
   const whole = withoutParagraphs(helpOf(command, taken), summary?.paragraphs ?? []);
   const text = KEPT_EXAMPLES.includes(command.name())
     ? whole
-    : withoutSections(whole, /^(Examples?|Then, in another terminal):/);
+    : withoutSections(whole, /^(Examples?|Getting started|Then, in another terminal):/);
   const isDescribed = command.parent === null || DESCRIBED_COMMANDS.includes(command.name());
   const help = isDescribed ? text : withSynopsis(text, command);
   const heading = `${path.length > 2 ? '###' : '##'} ${path.join(' ')}`;
