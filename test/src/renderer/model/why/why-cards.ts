@@ -1,8 +1,8 @@
 // Events as a feed has them, and the card of "Why?" that they lead to.
 
 import type { FeedEvent, FeedItem } from '../../../../../src/analysis/model/cluster-view.ts';
-import { withAccount } from '../../../../../src/analysis/timeline/fault-account.ts';
 import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
+import { withAccount } from '../../../../../src/analysis/timeline/fault-account.ts';
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
 import { describeObstacle } from '../../../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
