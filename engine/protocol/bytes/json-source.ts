@@ -109,14 +109,21 @@ export function refusalToParse(json: string): string | null {
   return json.length <= VALUES_MAX / VALUES_A_NAME ? null : new ParseBudget().refusal(json);
 }
 
-/** Returns whether a number in the valid JSON text matches `pattern`. Strings are ignored. */
+/** Returns whether a number in the valid JSON text matches the global `pattern`. Strings are ignored. */
 export function hasNumberLike(json: string, pattern: RegExp): boolean {
-  for (let at = 0; at < json.length; ) {
-    const quote = json.indexOf('"', at);
-    if (pattern.test(json.slice(at, quote === -1 ? json.length : quote))) return true;
-    at = quote === -1 ? json.length : skipString(json, quote);
+  // `at` is always outside a string, and `quote` begins the next string.
+  let at = 0;
+  let quote = json.indexOf('"');
+  for (;;) {
+    pattern.lastIndex = at;
+    const match = pattern.exec(json);
+    if (match === null) return false;
+    while (quote !== -1 && quote < match.index) {
+      at = skipString(json, quote);
+      quote = json.indexOf('"', at);
+    }
+    if (at <= match.index) return true;
   }
-  return false;
 }
 
 /** Applies `change` to each part of the valid JSON text that is outside strings. */

@@ -7,13 +7,7 @@ import { U48_MAX } from '../bytes/little-endian.ts';
 import { parseJson } from '../bytes/parse-json.ts';
 import type { Expiry, StoredValue } from '../operations/command.ts';
 import { ValueKind } from '../operations/command.ts';
-import {
-  bytesOfBase64,
-  bytesOfText,
-  hasRiskyNumber,
-  mayHaveRiskyNumber,
-  storedFromJson,
-} from '../operations/json-value.ts';
+import { bytesOfBase64, bytesOfText, hasRiskyNumber, storedFromJson } from '../operations/json-value.ts';
 import type { ErrorCode, JsonLimits } from './line.ts';
 
 export type Body = Record<string, unknown>;
@@ -62,7 +56,7 @@ export class ParseContext {
   exactText(source: () => string | null): string | null {
     if (this.#line !== null) return this.#line.exactText(source);
     if (this.#keepsSources) return source();
-    this.#isSafe ??= !mayHaveRiskyNumber(this.#text());
+    this.#isSafe ??= !hasRiskyNumber(this.#text());
     const text = this.#isSafe ? null : source();
     return text !== null && hasRiskyNumber(text) ? text : null;
   }

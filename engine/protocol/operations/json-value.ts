@@ -5,7 +5,7 @@ import { hasNumberLike } from '../bytes/json-source.ts';
 import { type StoredValue, ValueKind } from './command.ts';
 
 /** Numbers with so many digits, or with an exponent, may not survive JSON.parse and JSON.stringify. */
-const RISKY_NUMBER = /[0-9.]{16}|[0-9][eE]/;
+const RISKY_NUMBER = /[0-9.]{16}|[0-9][eE]/g;
 
 /** Encodes a string as UTF-8. Returns null if it contains a lone surrogate. */
 export function bytesOfText(text: string): ByteString | null {
@@ -22,11 +22,6 @@ export function bytesOfBase64(text: string): ByteString | null {
   } catch {
     return null; // atob throws on exactly one thing: characters that are not base64.
   }
-}
-
-/** A fast, conservative check. False means that every number in the text survives JSON.parse and JSON.stringify. */
-export function mayHaveRiskyNumber(json: string): boolean {
-  return RISKY_NUMBER.test(json);
 }
 
 /** Returns whether JSON.parse and JSON.stringify may change a number in the valid JSON text. */
