@@ -52,14 +52,15 @@ export function copyText(
   start: number,
   end: number,
   lengths: Uint8Array,
-  { bytes: target, words }: TextTarget,
+  text: TextTarget,
   offset: number,
 ): number {
+  const target = text.bytes;
   let to = offset;
   if (end - start >= BLOCK_BYTES_MIN) {
-    // Most text needs no change, so it is copied first and then checked four bytes at a time.
+    // Most text needs no change, so it is copied first and then checked.
     target.set(source.subarray(start, end), offset);
-    to = endOfPlainWords(words, offset, offset + end - start, lengths === IN_STRING);
+    to = endOfUnchanged(text, offset, offset + end - start, lengths);
   }
   for (let from = start + to - offset; from < end; ) {
     const byte = source[from] as number;
@@ -84,6 +85,23 @@ export function copyText(
     }
   }
   return to;
+}
+
+/** Returns the offset of the first character that needs an escape or is malformed, or else `end`. */
+function endOfUnchanged(
+  { bytes, words }: TextTarget,
+  start: number,
+  end: number,
+  lengths: Uint8Array,
+): number {
+  let at = endOfPlainWords(words, start, end, lengths === IN_STRING);
+  while (at < end) {
+    const length = lengths[bytes[at] as number];
+    const next = length === PLAIN ? at + 1 : length === NOT_ASCII ? endOfCharacter(bytes, at, end) : -1;
+    if (next < 0) break;
+    at = next;
+  }
+  return at;
 }
 
 /** Returns the offset of the first incomplete word, or of the first with a byte that is not ASCII or needs an escape. */
