@@ -16,20 +16,23 @@ const STREET_ADDRESS = /^\d{1,5}\p{L}?,? +\d*\p{L}|^\p{L}[\p{L} .-]+ \d{1,3}\p{L
 const QUALIFIED_NAME = /^\p{L}[\p{L}\d_-]*([./])\p{L}[\p{L}\d_./-]*$/u;
 const MISSING = /^(#?n\/a|nan?|null|none|-)$/;
 const PREFIX = /^[^\s:/._-]+[:/._-](?=\S)/;
+/** A key such as user:1 or order/7. */
+const KEY_WITH_ID = /\p{L}[:/]\d/u;
+/** A key such as user:alice, or a column such as dc:title. */
+const NAMESPACED = /\p{L}:[^\s/]/u;
 /** The end of a name such as user_id, which shares its prefix with the keys below it. */
-const COLUMN_NOUN = /[:/._-](id|key|name|code|no|number|type)$/;
+const COLUMN_NOUN = /[:/._-](id|key|name|title|code|no|number|type)$/;
 
 /** Returns whether the row could name the columns, like `name,price` above `apples,3`. */
 export function couldBeHeader([key = '', value = '']: Row, below: readonly Row[]): boolean {
   if (COMMENT.test(key) || areNumberedColumns(key, value)) return true;
   const [keys = [], values = []] = [0, 1].map((at) => below.flatMap((row) => row[at] || []));
   if (isData(key) || hasPatternOf(key, keys) || sharesPrefix(key, keys) || hasKindOf(key, keys)) return false;
-  // A year among other numbers is an ID, unless it heads a report such as `2024,Revenue`.
-  if (YEAR.test(key) && isMostly(keys, isNumber) && !isMostly(values, isData)) return false;
+  // A year among numbers of its size is an ID, unless it heads a report such as `2024,Revenue`.
+  if (YEAR.test(key) && isMostly(keys, isLongNumber) && !isMostly(values, isData)) return false;
   // The key differs from all others, as `id` does above 1, 2 and 3.
   if (keys.length > 1 && keys.every((each) => isData(each) || isPeriod(each))) return true;
   if (isData(value) || hasPatternOf(value, values)) return false;
-  if (value !== '' && below.some((row) => row[0] !== key && row[1] === value)) return false;
   // A date heads a column of one kind of values, but not a list of settings.
   return !DATE.test(value) || isUniform(values.filter((each) => !MISSING.test(each)));
 }
@@ -39,8 +42,8 @@ function isMostly(column: Row, test: (field: string) => boolean): boolean {
   return column.length > 0 && 2 * column.filter(test).length >= column.length;
 }
 
-function isNumber(field: string): boolean {
-  return /^\d+$/.test(field);
+function isLongNumber(field: string): boolean {
+  return /^\d{4,}$/.test(field);
 }
 
 function isPeriod(field: string): boolean {
@@ -85,10 +88,9 @@ function sharesPrefix(key: string, keys: Row): boolean {
   const isWordBreak = /[_-]$/.test(prefix);
   if (COLUMN_NOUN.test(key) && (isWordBreak || (keys.length > 0 && keys.every((each) => /\d$/.test(each)))))
     return false;
-  // Column names have slashes and dots, as in Date/Time, but hardly ever a colon or an ID.
-  return /\p{L}(:|\/\d)/u.test(key) && !/:(\s|$)/.test(key)
-    ? true
-    : keys.some((each) => each.startsWith(prefix) && !isData(each));
+  if (KEY_WITH_ID.test(key)) return true;
+  if (keys.some((each) => each.startsWith(prefix) && !isData(each))) return true;
+  return NAMESPACED.test(key) && (keys.length === 0 || isMostly(keys, (each) => NAMESPACED.test(each)));
 }
 
 /** Returns whether at least two thirds of the values are data, such as numbers, or two thirds are not. */

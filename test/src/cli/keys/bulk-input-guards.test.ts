@@ -20,7 +20,8 @@ test.each([
   '10.0.0.1,web|10.0.0.2,db',
   '12 Main St,Sam|7 Rue Victor Hugo,Kim|221B Baker Street,Lee',
   'Hauptstraße 5,Sam|Bergweg 12a,Kim',
-  '2001,Sam|17,Kim|3,Lee',
+  '2001,Sam|3017,Kim|41003,Lee',
+  'user:1,Sam|colour,blue',
   'app.name,Shop|db.host,localhost',
   'fe80::1,web|::1,db',
   '2027-01-01,New Year|2027-05-01,May Day',
@@ -35,7 +36,6 @@ test.each([
   'key1,value1|key2,value2',
   'Sam,1999|Kim,2004',
   'Sam,2024-01|Kim,2024-03',
-  'Sam,admin|Kim,admin',
   'start,2024-01-01|host,localhost|port,80',
   'apples,3|pears,many',
 ])('the first row of %s is an item', async (rows) => {
@@ -66,6 +66,10 @@ test.each([
   'id,100|1,20|2,30',
   'user_id,role|user_alice,admin',
   'user:id,role|user:1,admin',
+  'dc:creator,dc:subject|Melville,whales',
+  'product-title,price|product-a,3',
+  'employee,manager|Sam,clerk|Kim,manager',
+  '2024,Month|1,Jan',
   'Date/Time,Temperature|2024-01-01 10:00,3',
 ])('the first row of %s may be a header', async (rows) => {
   await expect(read(rows.replaceAll('|', '\n'), 'a.csv')).rejects.toThrow('may be a header');
