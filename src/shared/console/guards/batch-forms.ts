@@ -19,8 +19,8 @@ export type Item = readonly [key: string, value: string];
 type WriteItems = (items: readonly Item[]) => string;
 
 const SHOWN_ITEMS_MAX = 2;
-/** A comma or semicolon that is followed by a pair. The padding of base64 is not one. */
-const SEPARATOR = /[,;] ?(?=[\p{L}\d_{/][\p{L}\d_{}.:/-]{0,255}=[^=])/u;
+/** A comma or semicolon that is followed by a pair. */
+const SEPARATOR = /[,;] ?(?=[\p{L}\d_{/][\p{L}\d_{}.:/-]{0,255}=(?!=))/u;
 /** A value that has a list of its own: JSON, pairs, or the parameters of a media type or URL. */
 const LIST_VALUE =
   /^(["[{]|[^,;]*=[^,;]|(data:|(application|audio|image|multipart|text|video)\/|[\w:]+:\/\/)[^,;]*;)/;
@@ -93,5 +93,7 @@ function listedPairs(word: BatchWord): Item[] | null {
   const { text, quoted } = word;
   if (quoted || isOpeningBracket(text[0]) || LIST_VALUE.test(pairOf(word)[1])) return null;
   const parts = text.split(SEPARATOR, LIST_ITEMS_MAX);
+  // The padding of base64 does not start a value.
+  if (parts.length === 2 && isEncoded(parts[1] ?? '')) return null;
   return parts.length > 1 ? parts.map((part) => pairOf({ text: part, equals: part.indexOf('=') })) : null;
 }
