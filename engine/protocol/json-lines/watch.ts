@@ -34,7 +34,7 @@ export function unwatchReply(id: RequestId, existed: boolean): string {
 
 /** For a watch that asks for changes that the node has forgotten. */
 export function compactedReply(id: RequestId, lowestRevision: number): string {
-  const message = `the history before revision ${lowestRevision} has been compacted on this node, by its size limit (setting watchHistoryBytesMax) or a restart; read the keys again and start a new watch`;
+  const message = `the history before revision ${lowestRevision} has been compacted on this node, by its size limit (setting watchHistoryBytesMax), a restart or an accepted loss; read the keys again and start a new watch`;
   return `${opening(id)}"status":"error","code":"COMPACTED","message":${JSON.stringify(message)},"lowest_revision":${lowestRevision}}\n`;
 }
 
