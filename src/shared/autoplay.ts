@@ -18,6 +18,8 @@ export interface AutoplayTally {
 export interface AutoplayState {
   /** The time until autoplay resumes, or null while it plays. */
   resumesInMs: number | null;
+  /** Whether a visitor has used the cluster, so that the lesson's texts may no longer hold. */
+  isChanged: boolean;
   /** The number of completed passes through the lessons. */
   loops: number;
   /** The number of steps that failed although no visitor had changed the cluster. */

@@ -19,6 +19,7 @@ test('autoplay resumes after a visitor has killed two nodes', async ({ launch, d
   for (const name of ['n1', 'n2']) await panel.button(`Kill ${name}`).click();
   await expect(count('Faults')).toHaveText('2');
   await expect(window.locator('[data-role="leader"]')).toHaveCount(0);
+  await expect(lesson).toContainText('The lesson has stopped');
 
   expect(await app.evaluate(({ powerSaveBlocker }) => powerSaveBlocker.isStarted(0))).toBe(true);
   await expect(bar).toHaveAttribute('data-paused', 'false', { timeout: 2 * IDLE_MS });

@@ -44,6 +44,7 @@ export class Player {
   get state(): AutoplayState {
     return {
       resumesInMs: this.#resumesAt === null ? null : Math.max(0, this.#resumesAt - performance.now()),
+      isChanged: this.#isChanged,
       loops: this.#loops,
       failedSteps: this.#failedSteps,
       tally: this.#tally.totals,
