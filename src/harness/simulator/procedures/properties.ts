@@ -16,10 +16,15 @@ const CHECKS_PER_TIMEOUT = 4;
 export async function checkElection(cluster: Cluster): Promise<boolean> {
   const { lastValue, histories } = cluster;
   let candidate: SimulatedNode | undefined;
+  const target = Math.max(...cluster.upNodes.map(({ raft }) => raft.lastApplied));
+  let backlog = Number.POSITIVE_INFINITY;
   for (let checks = 0; (histories.newestWrite?.value ?? 0) <= lastValue; checks++) {
     const found = cluster.upNodes.find((node) => canWin(cluster, node));
     if ((found === undefined) !== (candidate === undefined)) checks = 0;
     candidate = found;
+    // The leader commits only after a majority has caught up, which takes long with small windows.
+    const left = cluster.upNodes.reduce((sum, { raft }) => sum + Math.max(0, target - raft.lastApplied), 0);
+    if (left < backlog) [backlog, checks] = [left, 0];
     if (candidate === undefined && checks > TIMEOUTS_WITHOUT_MAJORITY * CHECKS_PER_TIMEOUT) return false;
     if (checks > TIMEOUTS_MAX * CHECKS_PER_TIMEOUT) {
       const message = `a majority shares the history of n${candidate?.id}, but no leader commits`;
