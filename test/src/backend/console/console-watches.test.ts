@@ -4,6 +4,8 @@ import type { Client } from '../../../../engine/client/client-api.ts';
 import type { ConsoleLine } from '../../../../src/analysis/model/console-line.ts';
 import { ConsoleWatches } from '../../../../src/backend/console/console-watches.ts';
 
+const DRAIN_MS = 10_000;
+
 afterEach(() => void vi.useRealTimers());
 
 /** Starts a watch that receives all its events in one burst. `sizes` has the number of events in each revision. */
@@ -38,14 +40,14 @@ const keysUpTo = (length: number) => Array.from({ length }, (_, at) => `k${at}`)
 
 test('a burst is shown completely and in order', async () => {
   const { shown, ends } = await burst([60, 900, 1]);
-  await vi.runAllTimersAsync();
+  await vi.advanceTimersByTimeAsync(DRAIN_MS);
   expect(keysOf(shown)).toEqual(keysUpTo(961));
   expect(ends).not.toContain(true);
 });
 
 test('a watch that falls too far behind shows whole revisions and names the next one', async () => {
   const { shown, ends } = await burst([9000, 2000, 5]);
-  await vi.runAllTimersAsync();
+  await vi.advanceTimersByTimeAsync(DRAIN_MS);
   expect(shown.pop()?.text).toContain('--from 3.');
   expect(keysOf(shown)).toEqual(keysUpTo(11_000));
   expect(ends.indexOf(true)).toBe(ends.length - 1);
