@@ -1,5 +1,5 @@
 // Formats the lines of a page of a scan for a reader. Most lines are copied without being decoded.
-import { isAscii } from 'node:buffer';
+import { isAscii, isUtf8 } from 'node:buffer';
 import { readItem } from '../../../engine/client/item-line.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
 import { shownInline } from '../common/values.ts';
@@ -43,6 +43,11 @@ function showDecoded(line: string, isKeysOnly: boolean): string {
   const item = readItem(line);
   if (typeof item === 'string') throw new Error(`the node sent an invalid item: ${item}`);
   const key = shownInline(item[0]);
-  const shown = isKeysOnly ? `${key}\n` : `${key}\t${shownInline(item[1] as ReplyValue)}\n`;
+  const shown = isKeysOnly ? `${key}\n` : `${key}\t${shownInline(asText(item[1] as ReplyValue))}\n`;
   return Buffer.byteLength(shown) === shown.length ? shown : Buffer.from(shown).toString('latin1');
+}
+
+/** A line holds long text as base64 if that is shorter than its escapes. */
+function asText(value: ReplyValue): ReplyValue {
+  return value instanceof Uint8Array && isUtf8(value) ? Buffer.from(value).toString() : value;
 }

@@ -54,3 +54,8 @@ test('no unprintable character of the Basic Multilingual Plane is copied', () =>
     false,
   );
 });
+
+test('text that the node sent as base64 is shown as text', () => {
+  const line = `{"key":"k",${fieldOf('value', 'encoding', Buffer.from('"é"\n'))}}\n`;
+  expect(showLines(Buffer.from(line), false).toString()).toBe('k\t"\\"é\\"\\n"\n');
+});
