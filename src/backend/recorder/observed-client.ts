@@ -14,6 +14,7 @@ import type { EndedOperation } from './slow-operations.ts';
 const IS_WRITE: Readonly<Record<string, boolean>> = {
   ...{ get: false, ttl: false, scanPage: false, txn: false },
   ...{ set: true, delete: true, bulkSet: true, incr: true, cas: true, expire: true, persist: true },
+  bulkLoad: true,
 };
 
 interface Answer {
@@ -24,6 +25,8 @@ interface Answer {
   success?: boolean | null;
   /** The branch that a transaction took. */
   succeeded?: boolean;
+  /** The number of items that were written. */
+  count?: number | null;
 }
 
 type Method = (...parameters: readonly unknown[]) => Promise<Answer>;
@@ -88,7 +91,7 @@ function observedMethod(method: Method, name: string, { attempted, answered, end
       answered(
         { ...of, startedAt, at: wallClockMs(), index, key: keyOf(of.what, key, answer) },
         receipt,
-        report ? writtenKeys(parameters[0], answer) : [],
+        report ? (name === 'bulkLoad' ? loadedKeys : writtenKeys)(parameters[0], answer) : [],
       );
     }
     return answer;
@@ -111,12 +114,23 @@ function writtenKeys(request: unknown, answer: Answer): string[] {
   return writtenKeys(part, answer);
 }
 
+/** Returns the text keys of a batch of a restore, or none if some of its items were skipped. */
+function loadedKeys(request: unknown, { count }: Answer): string[] {
+  const itemsJson = request as readonly string[];
+  if (count !== itemsJson.length) return [];
+  return itemsJson.flatMap((json) => {
+    const item = JSON.parse(json) as [string] | { key: string; key_encoding?: string };
+    if (Array.isArray(item)) return item[0];
+    return item.key_encoding === 'base64' ? [] : item.key;
+  });
+}
+
 /** Without values, which are nobody's business who is sent the recording. */
 function wordsOf(name: string, first: unknown): string {
   const { command, key } =
     name === 'run' ? (first as { command: string; key?: unknown }) : { command: name, key: first };
   // As the console names them.
-  const word = command.replace('scanPage', 'scan');
+  const word = command.replace('scanPage', 'scan').replace('bulkLoad', 'restore');
   return typeof key === 'string' ? `${word} ${key}` : word;
 }
 

@@ -29,3 +29,19 @@ test('an operation that is given as data is told like one that is called', async
   expect(told[3]).toMatchObject({ key: { name: 'x', revision: null } });
   expect(ended).toEqual(['set x', 'set x', 'get x', 'get x']);
 });
+
+test('a batch of a restore is reported as an acknowledged write, with its text keys', async () => {
+  const reports: unknown[] = [];
+  const bulkLoad = async () => ({ count: 3, receipt: { index: 7, term: 2 } });
+  const client = observedClient({ bulkLoad } as unknown as Client, {
+    attempted: ({ stage }) => reports.push(stage),
+    answered: ({ isWrite, index }, _receipt, keys) => reports.push({ isWrite, index, keys }),
+    ended: ({ words }) => reports.push(words()),
+  });
+  await client.bulkLoad([
+    '{"key":"a","value":"x"}',
+    '["b","y"]',
+    '{"key":"/w==","key_encoding":"base64","value":1}',
+  ]);
+  expect(reports).toEqual(['sent', 'restore', 'acknowledged', { isWrite: true, index: 7, keys: ['a', 'b'] }]);
+});
