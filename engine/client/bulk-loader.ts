@@ -2,10 +2,11 @@
 // JSON that it gets. Keys that are not in the file stay unchanged.
 
 import { U48_MAX } from '../protocol/bytes/little-endian.ts';
+import { shortened } from '../protocol/bytes/printable.ts';
 import type { ClientKey } from '../protocol/json-lines/client-value.ts';
 import { REPLACED_LISTED_MAX } from '../protocol/operations/bulk-load.ts';
 import type { BulkItem, Client } from './client-api.ts';
-import { ClientError } from './client-error.ts';
+import { ClientError, refusedLocally } from './client-error.ts';
 import { itemJson, readItem } from './item-line.ts';
 import type { RepeatedKeys } from './repeated-keys.ts';
 
@@ -13,7 +14,7 @@ import type { RepeatedKeys } from './repeated-keys.ts';
 export interface LoadPoint {
   /** The number of leading items whose batches were all acknowledged. */
   done: number;
-  /** The cluster's revision before the first batch. A key with a later revision does not count as replaced. */
+  /** The cluster's revision before the first batch. A key with a later revision may be the load's own. */
   began: number;
 }
 
@@ -44,8 +45,10 @@ export interface LoadOptions {
 }
 
 const BATCH_ITEMS_MAX = 1000;
-const BATCH_CHARACTERS_MAX = 1024 * 1024;
 const IN_FLIGHT_MAX = 4;
+/** A batch's deadline includes the transfer of the batches before it, so their total must suit a slow link. */
+const BATCH_CHARACTERS_MAX = (1024 * 1024) / IN_FLIGHT_MAX;
+const SHOWN_KEY_CHARACTERS_MAX = 80;
 /** A longer JSON value is sent as a string, so that the fields around it do not count toward a node's limit on values. */
 const INLINE_CHARACTERS_MAX = 100_000;
 /** Matches the errors of etcd, which by default accepts 128 operations and 1.5 MiB in a request. */
@@ -82,16 +85,18 @@ class BulkLoader {
   }
 
   async run(chunks: AsyncIterable<readonly string[]>): Promise<LoadProgress> {
-    const { repeats, signal, isSequential } = this.#options;
+    const { repeats, from, signal, isSequential } = this.#options;
     let start = this.#progress.reached.done;
     try {
       for await (const batch of this.#batchesOf(chunks)) {
         // Retries can reorder concurrent batches. The first write finds the revision at which the load began.
-        const mustWait = repeats.mayRepeat(start, start + batch.length) || this.#progress.keys === 0;
+        const mayRepeat = repeats.mayRepeat(start, start + batch.length);
+        const mustWait = mayRepeat || this.#progress.keys === 0;
         const isLarge = (batch[0]?.length ?? 0) > BATCH_CHARACTERS_MAX;
         await this.#settle(mustWait || isLarge ? 0 : IN_FLIGHT_MAX - 1);
         if (signal?.aborted) break;
-        this.#send(batch);
+        // Unless the batch can overwrite the load's own keys, a newer key is another client's, and counts as replaced.
+        this.#send(batch, mayRepeat || from ? this.#progress.reached.began : U48_MAX);
         start += batch.length;
         if (isSequential) await this.#settle(0);
       }
@@ -106,9 +111,10 @@ class BulkLoader {
     const { repeats, from } = this.#options;
     let batch: (string | null)[] = [];
     let [characters, position] = [0, -1];
-    for await (const chunk of chunks) {
+    for await (const chunk of reread(chunks)) {
       for (const json of chunk) {
-        if (++position < (from?.done ?? 0)) continue;
+        if (++position >= repeats.count) throw changedFile('it has more items');
+        if (position < (from?.done ?? 0)) continue;
         const isFull = batch.length >= this.#batchItemsMax || characters + json.length > BATCH_CHARACTERS_MAX;
         if (isFull && batch.length > 0) {
           yield batch;
@@ -119,14 +125,14 @@ class BulkLoader {
         characters += json.length;
       }
     }
-    if (position + 1 !== repeats.count) throw changedFile('it has another number of items');
+    if (position + 1 < repeats.count) throw changedFile('it has fewer items');
     if (batch.length > 0) yield batch;
   }
 
-  #send(batch: Batch): void {
+  #send(batch: Batch, baseRevision: number): void {
     const updates: Update[] = [];
     this.#inFlight.push(
-      this.#write(batch, updates).then(
+      this.#write(batch, baseRevision, updates).then(
         () => ({ updates }),
         (error: unknown) => ({ updates, failure: { error } }),
       ),
@@ -142,13 +148,23 @@ class BulkLoader {
         this.#options.onProgress?.(this.#progress);
       }
       if (failure === undefined) continue;
-      await Promise.all(this.#inFlight.splice(0));
+      await this.#countLaterReplacements();
       throw failure.error;
     }
   }
 
+  /** A resumed load repeats the batches after a failed one, but can no longer see which keys they have replaced. */
+  async #countLaterReplacements(): Promise<void> {
+    const later = await Promise.all(this.#inFlight.splice(0));
+    for (const update of later.flatMap(({ updates }) => updates)) {
+      const { replaced, replacedFirst } = update(this.#progress);
+      this.#progress = { ...this.#progress, replaced, replacedFirst };
+      this.#options.onProgress?.(this.#progress);
+    }
+  }
+
   /** Writes the batch, or else its halves in order. */
-  async #write(batch: Batch, updates: Update[]): Promise<void> {
+  async #write(batch: Batch, baseRevision: number, updates: Update[]): Promise<void> {
     const items = batch.filter((json) => json !== null);
     const advance = ({ done, began }: LoadPoint, revision = Infinity): LoadPoint => ({
       done: done + batch.length,
@@ -159,7 +175,7 @@ class BulkLoader {
       return;
     }
     try {
-      const result = await this.#client.bulkLoad(items, { baseRevision: this.#progress.reached.began });
+      const result = await this.#client.bulkLoad(items, { baseRevision });
       const replaced = result.replacedAt.map((at) => parsed(items[at] ?? '')[0]);
       updates.push((before) => ({
         ...before,
@@ -172,9 +188,11 @@ class BulkLoader {
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       const isOfEtcd = OF_ETCD.test(error.message) && ['INVALID_ARGUMENT', 'TOO_LARGE'].includes(error.code);
-      if (!isOfEtcd && !(items.length > 1 && error.code === 'TOO_LARGE')) throw error;
+      if (!isOfEtcd && error.code !== 'TOO_LARGE') throw error;
       if (items.length === 1) {
-        const first = { keys: 0, first: parsed(items[0] ?? '')[0], why: error.message };
+        const [key] = parsed(items[0] ?? '');
+        if (!isOfEtcd) throw new ClientError(`cannot write ${describeKey(key)}: ${error.message}`, error);
+        const first = { keys: 0, first: key, why: error.message };
         updates.push(({ leftOut = first, ...before }) => ({
           ...before,
           leftOut: { ...leftOut, keys: leftOut.keys + 1 },
@@ -185,8 +203,8 @@ class BulkLoader {
       const half = Math.ceil(batch.length / 2);
       if (/too many operations|bulkItemsMax/.test(error.message))
         this.#batchItemsMax = Math.min(this.#batchItemsMax, half);
-      await this.#write(batch.slice(0, half), updates);
-      await this.#write(batch.slice(half), updates);
+      await this.#write(batch.slice(0, half), baseRevision, updates);
+      await this.#write(batch.slice(half), baseRevision, updates);
     }
   }
 }
@@ -197,6 +215,20 @@ function parsed(json: string): BulkItem {
   return item;
 }
 
-function changedFile(reason: string): Error {
-  return new Error(`the file has changed since it was checked: ${reason}`);
+function describeKey(key: ClientKey): string {
+  if (typeof key !== 'string') return 'a binary key';
+  return `the key ${JSON.stringify(shortened(key, SHOWN_KEY_CHARACTERS_MAX))}`;
+}
+
+/** Turns a failure of the second pass into a ClientError, for which the callers report what was already written. */
+async function* reread<Chunk>(chunks: AsyncIterable<Chunk>): AsyncGenerator<Chunk, void, undefined> {
+  try {
+    yield* chunks;
+  } catch (error) {
+    throw refusedLocally('INVALID_ARGUMENT', `cannot read the file again: ${(error as Error).message}`);
+  }
+}
+
+function changedFile(reason: string): ClientError {
+  return refusedLocally('INVALID_ARGUMENT', `the file has changed since it was checked: ${reason}`);
 }

@@ -7,12 +7,13 @@ import { itemJson } from '../../../engine/client/item-line.ts';
 import type { RepeatedKeys } from '../../../engine/client/repeated-keys.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import { type CommonFlags, withClient } from '../common/client-options.ts';
-import { CliExitCode } from '../common/exit-code.ts';
+import { CliExitCode, WRONG_REQUESTS } from '../common/exit-code.ts';
 import { whenAskedToStop } from '../common/stop-signals.ts';
 import { printFatal, printJson, printLine, remark, showProgress } from '../common/terminal.ts';
 import { leftOutText, progressText } from './load-text.ts';
 
 const RUN_AGAIN = 'Run the same command again to write all items';
+const FIX_FIRST = 'Fix the cause, then run the command again to write all items';
 
 /** `repeats` is the result of a first pass over the same items. */
 export async function writeInBatches(
@@ -37,7 +38,8 @@ export async function writeInBatches(
   )
     .catch((error: unknown) => {
       if (!(error instanceof ClientError) || (done === 0 && error.outcome !== 'unknown')) throw error;
-      const message = `wrote ${writtenPart()}, and possibly more. The import then failed: ${withoutWayOut(error)}. ${RUN_AGAIN}`;
+      const advice = WRONG_REQUESTS.has(error.code) ? FIX_FIRST : RUN_AGAIN;
+      const message = `wrote ${writtenPart()}, and possibly more. The import then failed: ${withoutWayOut(error)}. ${advice}`;
       throw new ClientError(message, { ...error, outcome: 'unknown' });
     })
     .finally(() => bar.end());

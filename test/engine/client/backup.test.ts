@@ -265,6 +265,77 @@ test('batches are concurrent unless a key repeats, and a failed one stops the pr
   expect(node.keyspace.get('k4500').value).toBe('5500');
 });
 
+test('a key that another client writes during a restore counts as replaced, and a repeated key does not', async () => {
+  const node = new OneNode();
+  const items = Array.from({ length: 3000 }, (_, at) => ({ key: `k${at % 2999}`, value: 'v' }));
+  const onProgress = ({ reached }) => {
+    if (reached.done === 1000) node.write({ type: 'set', key: 'k1500', value: 'live', kind: 0 });
+  };
+  const restored = await restore(node.client, fileOf(items), { onProgress });
+  expect(restored).toMatchObject({ replaced: 1, replacedFirst: ['k1500'] });
+});
+
+test('the keys that batches after a failed one have replaced are reported once', async () => {
+  const node = new OneNode();
+  node.write({ type: 'set', key: 'k2500', value: 'old', kind: 0 });
+  const lines = fileOf(Array.from({ length: 3000 }, (_, at) => ({ key: `k${at}`, value: 'v' })));
+  let calls = 0;
+  let last: LoadProgress | undefined;
+  const bulkLoad = async (itemsJson, options) => {
+    if (++calls === 2) throw refusedLocally('UNAVAILABLE', 'no leader');
+    return node.client.bulkLoad(itemsJson, options);
+  };
+  await expect(restore({ bulkLoad }, lines, { onProgress: (now) => (last = now) })).rejects.toThrow('leader');
+  expect(last).toMatchObject({ keys: 1000, replaced: 1, replacedFirst: ['k2500'], reached: { done: 1000 } });
+  expect(await restore({ bulkLoad }, lines, { from: last?.reached })).toMatchObject({ replaced: 0 });
+});
+
+test.each([4096, 200_000, 600_000])('at most 1 MiB of values of %i bytes is in flight', async (length) => {
+  const items = Array.from({ length: 5e6 / length }, (_, at) => ({
+    key: `k${at}`,
+    value: 'v'.repeat(length),
+  }));
+  let [inFlight, inFlightMax] = [0, 0];
+  const bulkLoad = async (itemsJson) => {
+    inFlight += itemsJson.length * length;
+    inFlightMax = Math.max(inFlightMax, inFlight);
+    await setImmediate();
+    inFlight -= itemsJson.length * length;
+    return { count: itemsJson.length, replaced: 0, replacedAt: [], revision: 1 };
+  };
+  expect(await restore({ bulkLoad }, fileOf(items))).toMatchObject({ keys: items.length });
+  expect(inFlightMax).toBeLessThanOrEqual(2 ** 20);
+});
+
+test('an item that is over a limit of the node is named, and the progress ends before it', async () => {
+  const lines = fileOf(['a', 'k'.repeat(70_000), 'b'].map((key) => ({ key, value: 1 })));
+  let done = 0;
+  const restored = restore(new OneNode().client, lines, {
+    onProgress: ({ reached }) => (done = reached.done),
+  });
+  await expect(restored).rejects.toThrow(/^cannot write the key "k{80}…": .*keyBytesMax/);
+  expect(done).toBe(1);
+});
+
+test.each([
+  ['fewer items', (lines) => each(lines.slice(0, 1500))],
+  ['more items', (lines) => each([...lines, ...lines.slice(1)])],
+  [
+    'cannot read the file again: invalid item',
+    async function* (lines) {
+      yield lines.slice(0, 1500);
+      throw new Error('invalid item');
+    },
+  ],
+])('a file that changes after its validation fails like a request: %s', async (reason, change) => {
+  const lines = fileOf(Array.from({ length: 1800 }, (_, at) => ({ key: `k${at}`, value: 'v' })));
+  const { repeats } = await checkBackup(each(lines));
+  const node = new OneNode();
+  const failure = { name: 'ClientError', code: 'INVALID_ARGUMENT', message: expect.stringContaining(reason) };
+  await expect(loadItems(node.client, itemsOf(change(lines)), { repeats })).rejects.toMatchObject(failure);
+  expect(node.dump()).toHaveLength(1000);
+});
+
 test('a restore leaves out the keys that etcd does not take, and ends when it takes none', async () => {
   const from = new OneNode();
   for (const at of ['', ...Array(200).keys()]) {
