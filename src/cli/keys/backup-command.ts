@@ -167,12 +167,12 @@ export function addRestore(program: Command): void {
       `
 The file is validated before anything is written. Keys in the backup overwrite
 existing keys, and other keys are not changed. Values, types and expiry times are
-preserved. An entry whose expiry time has passed is skipped and counted. If the
-cluster rejects a key, as etcd does with a large value, the other keys are
-restored and the exit code is 1. The file may be compressed with gzip.
+preserved. An entry whose expiry time has passed is skipped and counted. If etcd
+rejects a key, such as one with a large value, the other keys are restored and
+the exit code is 1. The file may be compressed with gzip.
 
-Keys are written in batches of 1,000, so a restore is not atomic. After an error
-or Ctrl-C, the command prints its progress and the --from position to resume at.
+Keys are written in batches, so a restore is not atomic. After an error or
+Ctrl-C, the command prints its progress and the --from position to resume at.
 
 Examples:
   quorumlab restore monday.jsonl
@@ -238,7 +238,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
       const condition = WRONG_REQUESTS.has(error.code) ? 'Fix the cause, then resume' : 'Resume';
       const { leftOut } = reached;
       const without = leftOut === undefined ? '' : `. ${leftOutText('restored', leftOut)}`;
-      const message = `${partWords(reached, keysTotal)}. The restore then failed: ${why}. ${condition} ${wayOn(reached, revision)}${without}`;
+      const message = `${partWords(reached, keysTotal, ', and possibly more')}. The restore then failed: ${why}. ${condition} ${wayOn(reached, revision)}${without}`;
       throw new ClientError(message, { ...error, outcome: 'unknown' });
     })
     .finally(() => progress.end());
@@ -280,9 +280,9 @@ function wayOn({ reached }: LoadProgress, backup: number): string {
   return `with the same file and --from ${placeWords(reached, backup)}`;
 }
 
-function partWords(progress: LoadProgress, keysTotal: number): string {
+function partWords(progress: LoadProgress, keysTotal: number, doubt = ''): string {
   const of = `${counted(progress.reached.done, 'key')} of ${groupDigits(keysTotal)}`;
-  return `restored ${of}; ${replacedWords(progress)}`;
+  return `restored ${of}${doubt}; ${replacedWords(progress)}`;
 }
 
 function replacedWords({ replaced, replacedFirst }: LoadProgress): string {

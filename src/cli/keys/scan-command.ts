@@ -36,8 +36,8 @@ export function addScan(program: Command): void {
     .addHelpText(
       'after',
       `
-Keys are read in pages of up to ${PAGE_ITEMS}. Each page is consistent, but keys written
-between two pages may or may not appear. For a consistent copy of all keys, use
+Keys are read in pages. Each page is consistent, but keys written between two
+pages may or may not appear. For a consistent copy of all keys, use
 "quorumlab backup".
 
 Examples:
