@@ -7,6 +7,7 @@ import * as client from '../../engine/client/public.ts';
 import { nodeConfigSchema } from '../../engine/protocol/control/node-config.ts';
 import { RESP_COMMANDS } from '../../engine/protocol/redis/command-table.ts';
 import { createProgram } from '../../src/cli/command-loaders.ts';
+import * as playwright from '../../src/testing/playwright/playwright.ts';
 import * as testing from '../../src/testing/testing.ts';
 
 const CONNECTION = '--ca --cert --deadline --endpoints --json --key --key-file -d -e';
@@ -33,6 +34,7 @@ const current = new Map([
   ['settings', keysOf(z.toJSONSchema(nodeConfigSchema, { io: 'input', unrepresentable: 'any' }))],
   ['exports of quorumlab', Object.keys(client)],
   ['exports of quorumlab/testing', Object.keys(testing)],
+  ['exports of quorumlab/playwright', Object.keys(playwright)],
   ['Redis commands', [...RESP_COMMANDS.values()].map(({ name }) => name.toUpperCase())],
 ]);
 
