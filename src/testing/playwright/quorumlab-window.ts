@@ -33,15 +33,20 @@ export class QuorumlabWindow {
     const output = page.getByTestId('console-output');
     if (!(await output.isVisible())) await page.getByRole('tab', { name: 'Console', exact: true }).click();
     await output.waitFor();
-    const lastId = await output
-      .locator('[data-entry]')
-      .evaluateAll((entries) => entries.at(-1)?.getAttribute('data-entry') ?? '');
+    // An entry with a negative ID continues a watch, and can follow any reply.
+    const commands = output.locator('[data-entry]:not([data-entry^="-"])');
+    const lastId = await commands.evaluateAll((entries) => entries.at(-1)?.getAttribute('data-entry') ?? '');
     const prompt = page.getByTestId('console-input');
     await prompt.fill(line);
     await prompt.press('Enter');
-    const answered = output.locator(
-      `[data-entry]:last-child:not([data-entry="${lastId}"], [data-ok="pending"])`,
-    );
+    // This command removes all entries, and has no reply.
+    if (line.trim().toLowerCase() === 'clear') {
+      await expect(commands).toHaveCount(0, { timeout: REPLY_MS_MAX });
+      return '';
+    }
+    const answered = commands
+      .last()
+      .and(output.locator(`:not([data-entry="${lastId}"], [data-ok="pending"])`));
     const confirm = page.getByRole('alertdialog').getByRole('button').last();
     await expect(answered.or(confirm).first(), `the reply to "${line}"`).toBeAttached({
       timeout: REPLY_MS_MAX,
