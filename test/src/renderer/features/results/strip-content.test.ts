@@ -430,3 +430,12 @@ test('the count of lost writes names the writes that it covers', () => {
     note: 'this app’s writes since the fault, and up to 500 before it',
   });
 });
+
+test('the count of lost writes shows its scope while other clients are connected', () => {
+  const scopeWith = (outsideClients) => {
+    const item = { type: 'status', status: { ...statusItem(2).status, outsideClients } };
+    return stripOf(viewAfter(incident(), item)).figures.at(-1).scope;
+  };
+  expect(scopeWith([{ name: 'shop', connections: 1 }])).toBe('sent by this app');
+  expect(scopeWith([])).toBeUndefined();
+});
