@@ -14,12 +14,15 @@ export function lessonRequests(lesson: LessonView | null): ShownRequest[] | unde
     const { line, ok, reply, receipt } = each;
     // The first line of a transaction's reply names the branch that ran.
     const text = (reply.split('\n')[0] || 'OK').replace(/^then: .*/, 'true').replace(/^else: .*/, 'false');
+    const result = { kind: ok ? 'ok' : 'error', text } as const;
+    // Every Redis reply has a receipt, even an error.
+    if (receipt === undefined && commandOf(line)?.type === 'redis')
+      return [{ number, nodeId: 0, line, result, summary: 'no reply' }];
     const from = receipt === undefined ? '' : ` from ${nodeName(receipt.node)}`;
     const time =
       receipt !== undefined && receipt.elapsedMs >= SLOW_MS
         ? ` after ${milliseconds(receipt.elapsedMs)}`
         : '';
-    const result = { kind: ok ? 'ok' : 'error', text } as const;
     return [{ number, nodeId: receipt?.node ?? 0, line, result, summary: `${text}${from}${time}` }];
   });
   return requests.length === 0 ? undefined : requests;
@@ -28,5 +31,5 @@ export function lessonRequests(lesson: LessonView | null): ShownRequest[] | unde
 function isRequest(line: string): boolean {
   const outer = commandOf(line);
   const command = outer?.type === 'at' ? outer.command : outer;
-  return command?.type === 'operations' || command?.type === 'txn';
+  return command?.type === 'operations' || command?.type === 'txn' || command?.type === 'redis';
 }
