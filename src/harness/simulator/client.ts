@@ -266,9 +266,16 @@ export class SimulatedClient {
       case 'refused':
         // The node may not be a member any more, and know of no leader.
         if (this.#random.chance(0.3)) this.#leader = this.#random.pick(this.#world.nodeIds());
+        // Random choices can miss the leader until the run ends.
+        if (operation.lastAttempts > 2 * ATTEMPTS_MAX) this.#leader = this.#nodeAfter(operation.target);
         break;
     }
     if (operation.attempts === attempt) this.#retry(operation);
+  }
+
+  #nodeAfter(node: NodeId): NodeId {
+    const ids = this.#world.nodeIds();
+    return ids[(ids.indexOf(node) + 1) % ids.length] ?? node;
   }
 
   #retry(operation: Operation): void {
