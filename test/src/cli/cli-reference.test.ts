@@ -23,9 +23,10 @@ const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
   playground: { page: 'guides/playground.md', paragraphs: ['The page simulates'] },
   attach: { page: 'guides/attach.md', paragraphs: ['The panel opens'] },
   'recording check': { page: 'reference/recording-checks.md', paragraphs: ['A recording has', 'Rules'] },
+  'recording html': { page: 'guides/recordings.md', paragraphs: ['The page contains'] },
   serve: { page: 'operations/deploying.md', paragraphs: ['Give every', 'Once the cluster', 'Listening on'] },
   member: { page: 'operations/membership.md', paragraphs: ['A learner receives', 'To add a node'] },
-  txn: { page: 'reference/json-protocol.md', paragraphs: ['The JSON form'] },
+  txn: { page: 'reference/console.md', paragraphs: ['The text form', 'The JSON form'] },
   'bulk-set': {
     page: 'reference/bulk-input.md',
     paragraphs: ['Input formats', 'A JSON object', 'Without arguments'],
