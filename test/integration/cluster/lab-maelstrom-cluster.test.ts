@@ -36,7 +36,7 @@ test('message controls, a pause and a restart cause no finding in a correct node
   cluster.holdAll(true);
   await lab.trigger(1, 'campaign');
   expect(cluster.held).toMatchObject([2, 3].map((to) => ({ from: 1, to, type: 'RequestVote', term: 1 })));
-  expect(cluster.duplicate(1)).toMatchObject({ id: 3, to: 2 });
+  expect(cluster.duplicate({ id: 1 })[1]).toMatchObject({ id: 3, to: 2 });
   cluster.drop({ id: 2 });
   cluster.deliver('all');
   await lab.settle();
@@ -44,7 +44,7 @@ test('message controls, a pause and a restart cause no finding in a correct node
   expect(cluster.held).toMatchObject([vote, vote]);
   expect(() => cluster.drop({ id: 2 })).toThrow('No message with ID 2 is held');
   // Dropping the original of a duplicated reply must not hide the vote that its copy delivers.
-  cluster.duplicate(4);
+  cluster.duplicate({ id: 4 });
   cluster.drop({ id: 4 });
   cluster.drop({ id: 5 });
   cluster.holdAll(false);

@@ -168,7 +168,9 @@ describe('a sound folder', () => {
     const last = records[blankAt - 1];
     if (last === undefined) throw new Error('the log is empty');
     const file = await openFile(join(torn, last.file), 'r+');
-    await file.write(new Uint8Array(60), 0, 60, last.offsetBytes + last.lengthBytes - 60);
+    // The last record is a trailer. A batch that lacks only its trailer is valid.
+    const zeros = new Uint8Array(40 + last.lengthBytes);
+    await file.write(zeros, 0, zeros.length, last.offsetBytes - 40);
     await file.close();
 
     const verified = await runHere(['wal', 'verify', torn]);
