@@ -276,14 +276,14 @@ export class FeedReader {
   }
 
   #explain(election: ElectionDraft, loose: readonly FeedItem[]): void {
-    const { from, candidates, winner, isLost } = election;
+    const { from, before, candidates, winner, isLost } = election;
     if (election.cause !== null || isHandedOverFreely(election, loose)) return;
     if (winner !== null || isLost) {
       const known = { faults: this.#faults, outages: this.#outages, said: this.#said };
       const disabling = disablingFault(election, { ...known, votersAt: (at) => this.#votersAt(at) });
       // A fault can be older than the leadership that it ends.
-      const wonAt = this.#latestWinAt(from);
-      if (disabling !== undefined) election.causedAt = Math.max(disabling.at, wonAt);
+      const wonAt = this.#elections.all.find((each) => each.winner === before)?.to;
+      if (disabling !== undefined) election.causedAt = Math.max(disabling.at, wonAt ?? disabling.at);
       election.cause =
         disabling?.fault ??
         lateOutage(election, this.#outages, this.#said) ??
@@ -296,11 +296,6 @@ export class FeedReader {
         other.from <= from && isNear(other, from) && [...candidates.keys()].some((id) => other.nodes.has(id)),
     );
     if (fault !== undefined) fault.items.push(...election.items.splice(0));
-  }
-
-  #latestWinAt(until: number): number {
-    const wins = this.#all.flatMap((draft) => ('winner' in draft && draft.winner ? (draft.to ?? []) : []));
-    return Math.max(...wins.filter((at) => at <= until));
   }
 
   #votersAt(at: number): readonly NodeId[] {

@@ -74,6 +74,23 @@ it('an election knows what brought it about', () => {
   ]);
 });
 
+describe('the time from which a fault affected the old leader', () => {
+  const feed = recordedFeed('leader-cut-off');
+  const [fault, election] = episodesOf(feed);
+
+  it('precedes the election, also if the election takes no time', () => {
+    const instant = feed.map((item) => ({ ...item, at: Math.min(item.at, election.from) }));
+    expect(episodesOf(instant).at(-1)?.causedAt).toBeLessThan(election.from);
+  });
+
+  it('is the start of the leadership, if the fault is older', () => {
+    const at = fault.from + 100;
+    const event = { type: 'leaderElected', ...election.before, votes: [3, 1] };
+    const won = { id: 900, source: 'node', at, nodeId: 3, event } as FeedItem;
+    expect(episodesOf([...feed, won]).at(-1)?.causedAt).toBe(at);
+  });
+});
+
 it('who asks in vain after an election is told who answered', () => {
   const end = { index: 9, term: 3 };
   const said = (id: number, nodeId: number, event: object) =>
