@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { _electron as electron, expect } from '@playwright/test';
 import { resolveElectronRuntime } from '../../scripts/electron-runtime.mjs';
 import { closeDesktop } from '../../src/testing/playwright/desktop.ts';
-import { ignoreWindowBlur, test } from './fixtures.ts';
+import { ignoreOtherWindows, test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
 
 test('with acceptDownloads, a saved recording arrives as a download and no dialog opens', async () => {
@@ -19,7 +19,7 @@ test('with acceptDownloads, a saved recording arrives as a download and no dialo
     await expect(page.getByTestId('health')).toHaveText('Healthy');
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await page.setViewportSize({ width: 1440, height: 900 });
-    await page.evaluate(ignoreWindowBlur);
+    await ignoreOtherWindows({ app, window: page });
     await app.evaluate(({ dialog }) => {
       dialog.showSaveDialog = async () => ({ canceled: true, filePath: '' });
     });

@@ -48,14 +48,23 @@ async function launchOn(dataDir: string, options: LaunchOptions = {}): Promise<D
     env: { ...(await variablesOf(dataDir)), ...options.env },
   });
   await window.emulateMedia(DEFAULT_MEDIA);
-  await window.addInitScript(ignoreWindowBlur);
   await window.setViewportSize(DEFAULT_VIEWPORT);
-  await window.evaluate(ignoreWindowBlur);
+  await ignoreOtherWindows({ app, window });
   return { app, window };
 }
 
-/** The apps of parallel tests share a display. A new window takes the focus, which would close this window's menus. */
-export function ignoreWindowBlur(): void {
+/**
+ * The apps of parallel tests share a display. A new window takes the focus and the display's pointer, and either would
+ * close this window's menus. Playwright's mouse does not use that pointer.
+ */
+export async function ignoreOtherWindows({ app, window }: Desktop): Promise<void> {
+  await window.addInitScript(ignoreWindowBlur);
+  await window.evaluate(ignoreWindowBlur);
+  const native = await app.browserWindow(window);
+  await native.evaluate((browserWindow) => browserWindow.setIgnoreMouseEvents(true));
+}
+
+function ignoreWindowBlur(): void {
   addEventListener('blur', (event) => event.target === window && event.stopImmediatePropagation(), true);
 }
 
