@@ -50,6 +50,7 @@ import {
   type LinkScenario,
   PAPER_LINK_SCENARIOS,
   PARTITION_RESTART_LINK_SCENARIOS,
+  WRITE_LENGTH_LINK_SCENARIOS,
 } from './link-scenarios.ts';
 import { createLink, type ExpectedLink, openLink, transcribeLink } from './link-summary.ts';
 import { OUTSIDE_FAULTS_RECORDING, recordOutsideFaults, replayOutsideFaults } from './outside-faults.ts';
@@ -298,10 +299,15 @@ if (descendsFrom('c6bcb8ed')) {
     ...(descendsFrom('5dabc026') && EDIT_ONLY_LINK_SCENARIOS),
     ...(descendsFrom('1c445716') && PARTITION_RESTART_LINK_SCENARIOS),
     ...(release === '4bcf2b5b' && LAST_BATCH_LINK_SCENARIOS),
+    ...(descendsFrom('d94e277f') && WRITE_LENGTH_LINK_SCENARIOS),
   };
   for (const [name, scenario] of Object.entries(scenarios)) {
     await generate(`link-${name}`, () => writeLink(`link-${name}`, scenario));
   }
+}
+if (descendsFrom('d94e277f')) {
+  const lesson = join(FIXTURES, '../torn-vote.lesson.yaml');
+  await generate('sandbox-custom-torn-vote', () => writeLesson(lesson, 'sandbox-custom-torn-vote.yaml'));
 }
 if (descendsFrom('1c445716')) {
   const exam = join(FIXTURES, '../exam.lesson.yaml');

@@ -63,6 +63,7 @@ export interface BatchHead {
 
 export { SEGMENT_HEADER_BYTES };
 export const BATCH_HEAD_BYTES = FRAME_HEADER_BYTES + 48;
+/** @alias A trailer repeats the head of its batch. */
 export const TRAILER_BYTES = BATCH_HEAD_BYTES;
 
 export function emptyBatchBytes(format: LogFormat): number {
