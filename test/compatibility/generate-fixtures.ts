@@ -324,4 +324,7 @@ if (descendsFrom('a24712fa')) {
   await generateReplay(TYPED_WRITES_RECORDING, (directory) => recordLesson(lesson, directory));
 }
 if (descendsFrom('ba2382a1')) await generateReplay(OUTSIDE_FAULTS_RECORDING, recordSignals);
+if (descendsFrom('36484cd3')) {
+  await generateReplay('recording-kill-points', (directory) => recordLesson('blind-retry', directory));
+}
 storeOnce(release);

@@ -131,6 +131,41 @@ async function conditionalTransactions(load: Workload): Promise<void> {
   await compareAll('after snapshot');
 }
 
+/** Loads JSON with its own spelling, and records which comparisons matched it. n3 has none of the entries. */
+async function loadedJson(load: Workload): Promise<void> {
+  const spellings = [
+    '10',
+    '10.0',
+    '1e1',
+    '{"price":10}',
+    '{"price":10.0}',
+    '[0.1]',
+    '[0.10000000000000000001]',
+  ];
+  await load.set('loaded 0', 'replaced');
+  await load.leaveBehind(3);
+  const items = spellings.map((value, position) => ({ key: `loaded ${position}`, value, encoding: 'json' }));
+  await load.write({ command: 'bulk_load', items: [...items, { key: 'expired', value: 1, expires_at: 1 }] });
+  await load.snapshot(1);
+  for (const { key, value: stored } of items) {
+    for (const value of spellings) {
+      const name = `${stored} and ${value}`;
+      const record = (branch: string) => [{ command: 'set', key: `condition on ${name}`, value: branch }];
+      const compare = [{ key, value, encoding: 'json' }];
+      await load.write({ command: 'txn', compare, ...branches(record('then'), record('else')) });
+      await load.set(`cas of ${name}`, stored, { encoding: 'json' });
+      await load.write({
+        command: 'cas',
+        key: `cas of ${name}`,
+        expected: value,
+        expected_encoding: 'json',
+        value: '"swapped"',
+        encoding: 'json',
+      });
+    }
+  }
+}
+
 /** Writes that one release accepts and another rejects. n1 has a snapshot in the middle; n3 has none of the entries. */
 async function largeValues(load: Workload): Promise<void> {
   await load.set('large', 'a'.repeat(3 * MIB));
@@ -259,4 +294,5 @@ export const SCENARIOS: Record<string, Scenario> = {
     since: '46856717',
   },
   'vote-on-full-disk': { run: voteOnFullDisk, since: 'c6bcb8ed' },
+  'loaded-json': { run: loadedJson, since: '36484cd3' },
 };
