@@ -23,10 +23,10 @@ const kills = new WeakMap<TestCluster, Promise<number>>();
 
 function fault(
   inject: (cluster: TestCluster, target: AnyTarget, body: Body) => Promise<number | number[]>,
-  field = 'delay_ms',
+  ...fields: string[]
 ): Action {
   return {
-    fields: ['node', field],
+    fields: ['node', ...fields],
     async perform(cluster, body) {
       const { node = 'leader' } = body;
       const affected = await inject(cluster, node as AnyTarget, body);
@@ -45,12 +45,12 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   pause: fault((cluster, target) => cluster.pause(target)),
   restart: fault((cluster, target) => cluster.restart(target)),
   'cut-off': fault((cluster, target) => cluster.cutOff(target)),
-  'slow-links': fault((cluster, target, body) => cluster.slowLinks(delayOf(body), target)),
+  'slow-links': fault((cluster, target, body) => cluster.slowLinks(delayOf(body), target), 'delay_ms'),
   'drop-messages': fault(
     (cluster, target, { percent }) => cluster.dropMessages(percent as number, target),
     'percent',
   ),
-  'slow-disk': fault((cluster, target, body) => cluster.slowDisk(delayOf(body), target)),
+  'slow-disk': fault((cluster, target, body) => cluster.slowDisk(delayOf(body), target), 'delay_ms'),
   'fill-disk': fault((cluster, target) => cluster.fillDisk(target)),
   'disk-fault': fault(
     (cluster, target, { name }) => cluster.diskFault(name as DiskFaultName, target),
@@ -83,7 +83,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
     },
   },
   heal: {
-    fields: ['node'],
+    fields: [],
     async perform(cluster) {
       await cluster.heal();
       return { leader: await cluster.leader() };

@@ -185,6 +185,12 @@ describe('quorumlab testbed', () => {
     const lying = await ask('POST', '/clusters/1/disk-fault', { node: 'all', name: 'sync-lies' });
     expect(lying.body).toMatchObject({ nodes: { length: 2 } });
     expect(await ask('POST', '/clusters/1/kill', { node_id: 2 })).toMatchObject({ status: 400 });
+    expect((await ask('POST', '/clusters/1/kill', { delay_ms: 5 })).body).toEqual({
+      error: 'unknown field "delay_ms"; valid fields: "node"',
+    });
+    expect(await ask('POST', '/clusters/1/heal', { node: 1 })).toMatchObject({ status: 400 });
+    for (const action of ['slow-disk', 'slow-links'])
+      expect(await ask('POST', `/clusters/1/${action}`, { delay_ms: 1 })).toMatchObject({ status: 200 });
     expect(await ask('POST', '/clusters', { size: 5 })).toMatchObject({ status: 400 });
     expect(await ask('POST', '/clusters/1/kill/2', {})).toMatchObject({ status: 404 });
     expect(await ask('POST', '/clusters/1/kill', { node: 7 })).toMatchObject({ status: 400 });
