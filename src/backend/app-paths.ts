@@ -28,11 +28,24 @@ export function defaultDataDir(): string {
   return resolve(process.env.QUORUMLAB_DATA_DIR || usualDataDir());
 }
 
+/** Returns the value of `FLAG VALUE` or `FLAG=VALUE`, or undefined without the flag. Throws if it has different values. */
+function flagValue(args: readonly string[], flag: string): string | undefined {
+  const values = args.flatMap((arg, index) => {
+    if (arg === flag) return args[index + 1] ?? '';
+    return arg.startsWith(`${flag}=`) ? arg.slice(flag.length + 1) : [];
+  });
+  const [value, other] = new Set(values);
+  if (other !== undefined)
+    throw new UsageError(
+      `"${flag} ${value}" and "${flag} ${other}" cannot be used together. Remove one of them.`,
+    );
+  return value;
+}
+
 /** What `--engine NAME` or `--engine=NAME` asks for. Throws for a name that is none. */
 export function engineFlag(args: readonly string[]): ClusterEngine | undefined {
-  const position = args.findIndex((arg) => arg === '--engine' || arg.startsWith('--engine='));
-  if (position < 0) return undefined;
-  const name = args[position]?.split('=')[1] ?? args[position + 1];
+  const name = flagValue(args, '--engine');
+  if (name === undefined) return undefined;
   const engine = CLUSTER_ENGINES.find((each) => each === name);
   if (engine === undefined) throw new UsageError(`--engine must be one of ${CLUSTER_ENGINES.join(', ')}`);
   return engine;
@@ -40,9 +53,8 @@ export function engineFlag(args: readonly string[]): ClusterEngine | undefined {
 
 /** Returns the directory of `FLAG DIR` or `FLAG=DIR`, or null without the flag. Throws if the directory is missing. */
 export function dataDirFlag(args: readonly string[], flag = '--data-dir'): string | null {
-  const position = args.findIndex((arg) => arg === flag || arg.startsWith(`${flag}=`));
-  if (position < 0) return null;
-  const dataDir = args[position] === flag ? args[position + 1] : args[position]?.slice(flag.length + 1);
+  const dataDir = flagValue(args, flag);
+  if (dataDir === undefined) return null;
   if (!dataDir || dataDir.startsWith('--')) throw new UsageError(`${flag} requires a directory path`);
   return resolve(dataDir);
 }

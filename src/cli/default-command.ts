@@ -13,7 +13,7 @@ const ALONE = /^(--json$|--stale$|--(endpoints|deadline|ca|cert|key|key-file)=|-
 export function withCommand(args: readonly string[]): string[] {
   const at = behindClientOptions(args);
   if (at > 0 && args[at]?.startsWith('-') === false) {
-    // Before its own options, since the last one of a kind counts.
+    // Before its own options, because the last --deadline applies.
     const own = args.findIndex((word, place) => place > at && word.startsWith('-'));
     const end = own === -1 ? args.length : own;
     // In watch, --key has another meaning.

@@ -5,6 +5,7 @@ import { UsageError } from '../shared/usage-error.ts';
 import type { CommandLoader } from './client-loaders.ts';
 import { groupCommands } from './command-groups.ts';
 import { CliExitCode, EXIT_CODES_HELP, reportError } from './common/exit-code.ts';
+import { rejectRepeatedOptions } from './common/repeated-options.ts';
 import { printError, writeError } from './common/terminal.ts';
 
 /** Creates the program with the commands of `loaders`. */
@@ -43,7 +44,7 @@ ${EXIT_CODES_HELP}`,
   return program;
 }
 
-function withSubcommands(command: Command): Command[] {
+export function withSubcommands(command: Command): Command[] {
   return [command, ...command.commands.flatMap(withSubcommands)];
 }
 
@@ -58,6 +59,7 @@ function withDashAdvice(message: string, command: Command): string {
 export async function run(program: Command, argv: readonly string[]): Promise<void> {
   const json = argv.includes('--json');
   for (const command of withSubcommands(program)) {
+    rejectRepeatedOptions(command);
     command.configureOutput({
       writeErr: json ? () => {} : writeError,
       outputError: (text, write) => write(withDashAdvice(text, command)),

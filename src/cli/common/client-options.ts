@@ -10,6 +10,7 @@ import { parseSessionName } from '../../../engine/protocol/operations/session-na
 import { UsageError } from '../../shared/usage-error.ts';
 import { explainClientError, warnOfIgnoredSkipVerify, withSettingHints } from './etcd-errors.ts';
 import { UnavailableError } from './exit-code.ts';
+import { OverridableOption } from './repeated-options.ts';
 import { printsReplies } from './terminal.ts';
 import {
   type PemTexts,
@@ -88,11 +89,10 @@ export function withClientOptions(command: Command): Command {
         .default(parseEndpoints(ENDPOINTS_DEFAULT), ENDPOINTS_DEFAULT)
         .argParser(parseEndpoints),
     )
-    .option(
-      '-d, --deadline <ms>',
-      'time limit for a request, including retries',
-      integer(1, 3_600_000),
-      5_000,
+    .addOption(
+      new OverridableOption('-d, --deadline <ms>', 'time limit for a request, including retries')
+        .argParser(integer(1, 3_600_000))
+        .default(5_000),
     )
     .option('--json', 'print the result as one line of JSON');
   return withTlsOptions(command);

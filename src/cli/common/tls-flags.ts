@@ -24,7 +24,7 @@ export function withTlsOptions(command: Command): Command {
   command
     .option('--ca <file>', 'CA certificate that verifies the servers')
     .option('--cert <file>', 'client certificate, if the servers require one');
-  if (!isKeyTaken) command.option('--key <file>', aboutKey);
+  if (!isKeyTaken) command.addOption(new Option('--key <file>', aboutKey).conflicts('keyFile'));
   return command.addOption(new Option('--key-file <file>', aboutKey).hideHelp(!isKeyTaken));
 }
 

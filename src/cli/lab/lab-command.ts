@@ -8,6 +8,7 @@ import {
 } from '../../lab/inference/field-overrides.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
+import { ListOption } from '../common/repeated-options.ts';
 import type { GoLabFlags } from './go-lab.ts';
 import { addMaelstromOptions, type MaelstromFlags, rejectUnusedOptions } from './maelstrom-options.ts';
 
@@ -39,10 +40,10 @@ Exit codes:
 type LabFlags = GoLabFlags & MaelstromFlags & { call?: FieldOverride[] };
 
 /** Returns the parser of a repeatable option. */
-function repeated(parse: (text: string) => FieldOverride) {
-  return (text: string, earlier: readonly FieldOverride[] = []): FieldOverride[] => {
+function overrideParser(parse: (text: string) => FieldOverride) {
+  return (text: string): FieldOverride => {
     try {
-      return [...earlier, parse(text)];
+      return parse(text);
     } catch (error) {
       throw new InvalidArgumentError((error as Error).message);
     }
@@ -68,15 +69,19 @@ export function addLab(program: Command): void {
         .preset('all'),
     )
     .option('--timeout <seconds>', 'stop a run when no test starts or ends for this long', integer(1), 300)
-    .option(
-      '--field <meaning=name>',
-      'name a message field that was not recognized; repeatable',
-      repeated(parseFieldOverride),
+    .addOption(
+      new ListOption(
+        '--field <meaning=name>',
+        'name a message field that was not recognized',
+        overrideParser(parseFieldOverride),
+      ),
     )
-    .option(
-      '--call <kind=name>',
-      'name a call that was not recognized, or skip one with ignore=NAME; repeatable',
-      repeated(parseCallOverride),
+    .addOption(
+      new ListOption(
+        '--call <kind=name>',
+        'name a call that was not recognized, or skip one with ignore=NAME',
+        overrideParser(parseCallOverride),
+      ),
     )
     .option('--out <dir>', 'directory for the recordings', 'lab-recordings')
     .option('--json', "print the report as one line of JSON, and the command's output to standard error");

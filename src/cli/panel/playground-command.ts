@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { programFiles } from '../../backend/app-paths.ts';
 import { PLAYGROUND_DATA_TAG } from '../../shared/playground-page.ts';
+import { ListOption } from '../common/repeated-options.ts';
 import { requireOwnOutput } from '../recordings/write-output.ts';
 
 // The build puts files that are loaded later into another directory, so the paths are resolved here.
@@ -18,10 +19,7 @@ export function addPlayground(program: Command): void {
     .command('playground')
     .description('write one HTML file that runs the lessons in a browser')
     .option('-o, --out <file>', 'output file', 'playground.html')
-    .option('--lesson <file>', 'add a lesson file; can be repeated', (file: string, files: string[] = []) => [
-      ...files,
-      file,
-    ])
+    .addOption(new ListOption('--lesson <file>', 'add a lesson file'))
     .option('--no-solutions', "omit What if, and the added lessons' solutions, answers and explanations")
     .addHelpText(
       'after',

@@ -1,9 +1,10 @@
 // lesson: runs a lesson without a window. The code for it is loaded only when the command is used.
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { programFiles } from '../../backend/app-paths.ts';
 import { integer } from '../common/client-options.ts';
 import { engineOption } from '../common/engine-option.ts';
+import { ListOption } from '../common/repeated-options.ts';
 import type { RehearseFlags } from './rehearse.ts';
 
 // Found here and not in rehearse.ts, because the build puts files that are loaded later into another folder.
@@ -27,9 +28,10 @@ export function addRehearse(program: Command): void {
     )
     .option('--report <page>', 'save the same run as an HTML report with its steps and recording')
     .addOption(
-      new Option('--link <link>', "grade a student's playground link; - reads links from standard input")
-        .argParser((link: string, links: string[] = []) => [...links, link])
-        .conflicts(['all', 'repeat', 'pace', 'seed', 'engine', 'recording', 'report']),
+      new ListOption(
+        '--link <link>',
+        "grade a student's playground link; - reads links from standard input",
+      ).conflicts(['all', 'repeat', 'pace', 'seed', 'engine', 'recording', 'report']),
     )
     .option('--json', 'print one line of JSON per event')
     .addHelpText(

@@ -40,13 +40,13 @@ test('commands and attach reach a TLS cluster through a follower, and name each 
   ).toContain(target);
   expect((await runHere(['attach', target, '--print'], { env })).stdout).toContain(`tls://${client(leader)}`);
 
-  const withCertificate = (cert) => ['--ca', files.ca, '--cert', cert, '--key', files.key];
+  const withCertificate = (cert, key = files.key) => ['--ca', files.ca, '--cert', cert, '--key', key];
   const mistakes = [
     [follower, [], 3, 'the node requires TLS; start the address with tls://'],
     [target, [], 3, 'specify the CA certificate that signed it. Pass --ca, or set QUORUMLAB_CA'],
     [target, ['--ca', files.ca], 3, 'Pass --cert and --key, or set QUORUMLAB_CERT'],
     [target, withCertificate(files.expired), 3, 'rejected the client certificate (expired)'],
-    [target, [...identity, '--key', files.otherKey], 2, 'does not match the certificate'],
+    [target, withCertificate(files.valid, files.otherKey), 2, 'does not match the certificate'],
     [target, ['--cert', files.valid], 2, 'needs its key'],
     [`https://${follower}`, identity, 3, `not etcd; use ${target}`],
   ];

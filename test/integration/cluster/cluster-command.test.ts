@@ -262,8 +262,8 @@ describe('serve', () => {
     const ids = [1, 2, 3];
     const member = (id: number) => `${id}=127.0.0.1:${base + 99 + id}/127.0.0.1:${base + id - 1}`;
     const peers = ids.map(member).join(',');
-    const serve = (id: number) => [
-      ...['serve', '--json', '--id', String(id), '--peers', peers],
+    const serve = (id: number, members = peers) => [
+      ...['serve', '--json', '--id', String(id), '--peers', members],
       ...['--data-dir', join(folder, `n${id}`)],
     ];
     const commands = await Promise.all(ids.map((id) => startCli([...serve(id), '--new-cluster'])));
@@ -301,7 +301,7 @@ describe('serve', () => {
     const dataDir = join(folder, 'n3');
     const mark = join(dataDir, 'memory-lost');
     await rm(dataDir, { recursive: true });
-    const alone = await runHere([...serve(3), '--was-member', '--peers', peers.split(',')[2] ?? '']);
+    const alone = await runHere([...serve(3, member(3)), '--was-member']);
     expect(alone).toMatchObject({ code: 2, stdout: expect.stringContaining('list all current members') });
     expect(existsSync(dataDir)).toBe(false);
     const emptied = await startCli([...serve(3), '--was-member']);

@@ -36,7 +36,8 @@ afterEach(() => {
 });
 
 async function recover(source, ...flags) {
-  const { code, stdout } = await runHere(['recover', at(source), '--to', at('new'), '--json', ...flags]);
+  const target = flags.includes('--to') ? [] : ['--to', at('new')];
+  const { code, stdout } = await runHere(['recover', at(source), ...target, '--json', ...flags]);
   return { code, ...JSON.parse(stdout) };
 }
 

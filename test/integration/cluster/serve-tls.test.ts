@@ -206,15 +206,8 @@ test('serve exits with 2 and names the defect of its TLS settings', async () => 
       "does not list localhost, the host of this node's client address",
     ],
   ] as const) {
-    const args = [
-      'serve',
-      '--id',
-      '1',
-      '--data-dir',
-      join(cwd, 'n1'),
-      '--peers',
-      `1=${peer(1)}/${client(1)}`,
-    ];
+    const peers = flags.includes('--peers') ? [] : ['--peers', `1=${peer(1)}/${client(1)}`];
+    const args = ['serve', '--id', '1', '--data-dir', join(cwd, 'n1'), ...peers];
     expect(await runHere([...args, ...flags])).toMatchObject({
       code: 2,
       stderr: expect.stringContaining(message),

@@ -82,7 +82,7 @@ This page lists every command with its options and exit codes. \`-h\` and \`--he
 |---|---|
 ${index.join('\n')}
 
-\`quorumlab FILE\` opens a recording or runs a lesson. The options \`--endpoints\`, \`--deadline\`, \`--json\` and \`--stale\` can also precede the command, as in \`quorumlab -e 7001 get greeting\`. In \`watch\`, the client option \`--key\` is named \`--key-file\`. The exit codes under [quorumlab](#quorumlab) apply to every command that does not list its own.
+\`quorumlab FILE\` opens a recording or runs a lesson. The options \`--endpoints\`, \`--deadline\`, \`--json\` and \`--stale\` can also precede the command, as in \`quorumlab -e 7001 get greeting\`. Two different values for one option are an error, unless it is marked as repeatable or is \`--deadline\`, whose last value applies. In \`watch\`, the client option \`--key\` is named \`--key-file\`. The exit codes under [quorumlab](#quorumlab) apply to every command that does not list its own.
 
 ## Shared options
 

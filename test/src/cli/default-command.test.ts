@@ -9,7 +9,7 @@ test.each([
   ['-e 7001 del backup', 'del backup -e 7001'],
   ['--endpoints=7001 help delete', 'help delete --endpoints=7001'],
   ['--json --ephemeral', 'panel --json --ephemeral'],
-  ['-e 1 set k v -e 2', 'set k v -e 1 -e 2'],
+  ['-d 1 set k v -d 2', 'set k v -d 1 -d 2'],
   ['--ca a --key b watch k --key', 'watch k --ca a --key-file b --key'],
   ['--data-dir set', 'panel --data-dir set'],
   ['--help', '--help'],

@@ -10,6 +10,7 @@ import { excerpt, splitWords, WORDS_MAX, type Word, withoutPrefixes } from '../l
 import { shownKey, shownValue } from '../quoting.ts';
 import { ambiguityOfBatch, type BatchWord, equalsIn, type Item, isWholeKey } from './batch-forms.ts';
 import { rejectJsonPaths, rejectQuotedPaths } from './quoted-paths.ts';
+import { rejectRepeatedOptions } from './repeated-options.ts';
 import { rejectStrayQuotes } from './stray-quotes.ts';
 
 const QUOTED_VALUE = /^[^=]+=["']/;
@@ -38,6 +39,7 @@ function guard(line: string, [first, ...args]: readonly Word[]): void {
   if (first.isJson) rejectJsonPaths(first.text);
   else if (name === 'bulk-set' && args.length === 1 && args[0]?.equals === -1) rejectJsonPaths(args[0].text);
   rejectQuotedPaths(line, args);
+  guardOptions(first, args);
   if (name === 'bulk-set') guardBatch(args);
   else if (name === 'txn') guardTransaction(args);
   else if (name === 'set' || name === 'put') guardSet(args);
@@ -50,6 +52,7 @@ function guardTransaction(words: readonly Word[]): void {
   const guardOperation = (): void => {
     const [first, ...args] = operation;
     const name = findCommand(first?.text ?? '')?.name;
+    guardOptions(first, args);
     if (name === 'bulk-set') guardBatch(args);
     else if (name === 'set') guardSet(args);
     operation = [];
@@ -60,6 +63,11 @@ function guardTransaction(words: readonly Word[]): void {
     if (!isSeparator) operation.push(word);
   }
   guardOperation();
+}
+
+function guardOptions(name: Word | undefined, args: readonly Word[]): void {
+  const help = findAnyCommand(name?.text ?? '');
+  if (help !== null) rejectRepeatedOptions(help, args);
 }
 
 function guardSet(words: readonly Word[]): void {
