@@ -188,10 +188,13 @@ const ORDERS = {
     ['main.ts'],
   ],
   'src/renderer': [
-    ['model', 'transport'],
+    ['model', 'browser', 'transport'],
     ['store'],
+    ['actions'],
+    ['hooks'],
     ['components'],
     ['features'],
+    ['workspace'],
     ['app.tsx'],
     ['main.tsx'],
   ],
@@ -262,10 +265,10 @@ module.exports = {
       path: at('src/shared/console'),
     }),
     forbid('no cycles, even of types', '^(engine|src)/', { circular: true }),
-    {
-      ...forbid('no cycles between features', '^src/renderer/features/[^/]+$', { circular: true }),
-      scope: 'folder',
-    },
+    forbid('no feature imports another', '^src/renderer/features/([^/]+)/', {
+      path: '^src/renderer/features/',
+      pathNot: '^src/renderer/features/$1/',
+    }),
     forbid('only tests import tests', '^(engine|src|scripts)/', { path: '^test/' }),
     // The end-to-end tests import the built package by its name.
     forbid('every import resolves', '', { couldNotResolve: true, pathNot: '^quorumlab/' }),

@@ -1,6 +1,6 @@
 // A button that sends a command. It is absent if the mode never allows the command, and otherwise shows why it is disabled.
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { useActions, useRefusal } from '../store/panel-context.tsx';
+import { useActions, useRefusal } from '../hooks/panel-context.tsx';
 import { Button, type ButtonProps } from './button.tsx';
 
 export function ActionButton({

@@ -3,7 +3,7 @@
 import type { ComponentProps, ComponentType, ReactNode } from 'react';
 import { create } from 'zustand';
 
-// biome-ignore lint/suspicious/noEmptyInterface: features/workspace/deferred-parts.ts adds the fields, so that no feature imports it.
+// biome-ignore lint/suspicious/noEmptyInterface: workspace/deferred-parts.ts adds the fields, so that no feature imports it.
 export interface DeferredParts {}
 
 export const useParts = create<Partial<DeferredParts>>(() => ({}));

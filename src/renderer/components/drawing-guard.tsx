@@ -1,7 +1,7 @@
 // Error boundaries, which confine a rendering error to one panel or dialog.
 import { ImageOff } from 'lucide-react';
 import { Component, type ReactNode } from 'react';
-import { useInterface, usePanel, useTape } from '../store/panel-context.tsx';
+import { useInterface, usePanel, useTape } from '../hooks/panel-context.tsx';
 import { Button } from './button.tsx';
 import { EmptyState } from './empty-state.tsx';
 

@@ -1,11 +1,11 @@
 // A part of the window that can be shown on its own or saved as an image: the nodes, a drawing or a chart.
 import { Copy, ImageDown, Maximize2, Minimize2 } from 'lucide-react';
 import { type ComponentProps, useRef } from 'react';
+import { useMode, usePanel } from '../hooks/panel-context.tsx';
+import { useEnlarged, useIsPresented } from '../hooks/use-presentation.ts';
 import { closeInspector, type FigureId } from '../store/interface-store.ts';
-import { useMode, usePanel } from '../store/panel-context.tsx';
 import { IconButton } from './button.tsx';
 import { copyImage, type ImageSource, saveImage } from './images.ts';
-import { useEnlarged, useIsPresented } from './use-presentation.ts';
 
 interface FigureProps extends Omit<ComponentProps<'figure'>, 'ref'> {
   name: string;

@@ -1,8 +1,8 @@
 // Copies or saves a part of the window as a PNG image.
 import { flushSync } from 'react-dom';
 import { toast } from 'sonner';
-import { saveFile, timedName } from '../store/files.ts';
-import { canvasScale, resolvedColour } from './use-canvas.ts';
+import { saveFile, timedName } from '../actions/files.ts';
+import { canvasScale, resolvedColour } from '../hooks/use-canvas.ts';
 
 /** An image has this many pixels for each pixel of the screen, in both directions. */
 const IMAGE_SCALE = 2;

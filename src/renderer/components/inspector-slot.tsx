@@ -2,9 +2,9 @@
 import { X } from 'lucide-react';
 import { type ReactNode, useEffect, useId, useRef } from 'react';
 import { createPortal } from 'react-dom';
-import { useInterface, usePanel } from '../store/panel-context.tsx';
+import { scrollInPage } from '../browser/host-page.ts';
+import { useInterface, usePanel } from '../hooks/panel-context.tsx';
 import { IconButton } from './button.tsx';
-import { scrollInPage } from './host-page.ts';
 import { ScrollRegion } from './scroll-region.tsx';
 
 export const INSPECTOR_SLOT_ID = 'inspector-slot';

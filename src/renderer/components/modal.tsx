@@ -1,7 +1,7 @@
 // A modal dialog with a backdrop. It is open while it is mounted.
 import { Dialog } from 'radix-ui';
 import { type ReactNode, useState } from 'react';
-import { focusInPage, mayTakeFocus } from './host-page.ts';
+import { focusInPage, mayTakeFocus } from '../browser/host-page.ts';
 
 export function Modal({
   onClose,

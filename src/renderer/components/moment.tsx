@@ -1,6 +1,6 @@
 // A time of day that takes the whole window there.
+import { usePanel } from '../hooks/panel-context.tsx';
 import { clockTime } from '../model/text/format.ts';
-import { usePanel } from '../store/panel-context.tsx';
 
 /** `at`: milliseconds since 1970. */
 export function Moment({ at, format = clockTime }: { at: number; format?: (at: number) => string }) {

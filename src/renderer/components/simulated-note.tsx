@@ -1,5 +1,5 @@
 // Says that the nodes that are shown are simulated.
-import { useIsSimulated } from '../store/panel-context.tsx';
+import { useIsSimulated } from '../hooks/panel-context.tsx';
 
 export function SimulatedNote({ className = '' }: { className?: string }) {
   return useIsSimulated() ? (

@@ -2,8 +2,8 @@
 import { create } from 'zustand';
 import type { AutoplayState } from '../../shared/autoplay.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
+import { disableStorage } from '../browser/remember.ts';
 import { isShortcut } from '../model/keyboard.ts';
-import { disableStorage } from './remember.ts';
 
 const POLL_MS = 500;
 /** Ctrl or ⌘ with Shift and this letter ends autoplay. */

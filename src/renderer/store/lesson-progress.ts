@@ -2,8 +2,8 @@
 import { create } from 'zustand';
 import type { CallResult } from '../../shared/contract.ts';
 import { KEPT_WORK_MAX } from '../../shared/link-format.ts';
+import { recall, remember } from '../browser/remember.ts';
 import { playgroundData } from '../transport/playground-data.ts';
-import { recall, remember } from './remember.ts';
 
 const WORK = 'lesson-work';
 /** Holds `PAGE#NAME` for each completed lesson. */

@@ -1,7 +1,7 @@
 // The speed and the state of the motion with which the window plays the moves of step mode.
 import { createStore, useStore } from 'zustand';
-import { recall, remember } from './remember.ts';
-import { sleep } from './sleep.ts';
+import { recall, remember } from '../browser/remember.ts';
+import { sleep } from '../browser/sleep.ts';
 
 export const SPEED_MIN = 0.25;
 export const SPEED_MAX = 4;

@@ -17,9 +17,9 @@ import { mayNeedDiagnosis, viewDiagnosis } from '../../playback/diagnosis-view.t
 import { TapeIndex, type TapePlace } from '../../playback/recording-index.ts';
 import type { TapeChunk } from '../../playback/trim-recording.ts';
 import { tapeInPage } from '../../shared/tape-page.ts';
+import { readFileLines } from '../browser/read-file.ts';
 import { namesIn } from '../model/text/appearance.ts';
 import type { TapeSource } from './chunk-cache.ts';
-import { readFileLines } from './read-file.ts';
 
 /** A place and the rows from there to the next place. */
 interface FilePlace extends TapePlace {

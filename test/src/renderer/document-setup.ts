@@ -1,7 +1,7 @@
 // Each test with components begins with a clean document. Files share one, and the modules that were loaded into it.
 import { configure } from '@testing-library/react';
 import { afterEach, beforeEach } from 'vitest';
-import { loadDeferred } from '../../../src/renderer/features/workspace/deferred.tsx';
+import { loadDeferred } from '../../../src/renderer/workspace/deferred.tsx';
 import { closePanels } from './open-panel.tsx';
 
 // jsdom has no layout, and so neither of these.

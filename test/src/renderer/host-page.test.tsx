@@ -2,7 +2,7 @@
 import { render, screen } from '@testing-library/react';
 import { Dialog } from 'radix-ui';
 import { expect, test, vi } from 'vitest';
-import { focusInPage, scrollInPage } from '../../../src/renderer/components/host-page.ts';
+import { focusInPage, scrollInPage } from '../../../src/renderer/browser/host-page.ts';
 import { Modal } from '../../../src/renderer/components/modal.tsx';
 
 test('a frame moves the focus only while it has the focus', () => {

@@ -2,12 +2,12 @@
 import { act, cleanup, render } from '@testing-library/react';
 import type { ReactNode } from 'react';
 import type { ClusterItem } from '../../../src/analysis/model/cluster-view.ts';
+import { createActions } from '../../../src/renderer/actions/actions.ts';
+import { PanelProvider } from '../../../src/renderer/hooks/panel-context.tsx';
 import { nameNodes } from '../../../src/renderer/model/text/appearance.ts';
-import { createActions } from '../../../src/renderer/store/actions.ts';
 import { createActivityStore } from '../../../src/renderer/store/activity-store.ts';
 import { ClusterFeed } from '../../../src/renderer/store/cluster-store.ts';
 import { createInterfaceStore } from '../../../src/renderer/store/interface-store.ts';
-import { PanelProvider } from '../../../src/renderer/store/panel-context.tsx';
 import { hostTape, TapeCursor } from '../../../src/renderer/store/tape-cursor.ts';
 import { HandTurnedHost, settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';

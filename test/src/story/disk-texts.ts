@@ -7,10 +7,10 @@ import { chartMarkers, currentMarkers } from '../../../src/renderer/features/cha
 import { readDisks } from '../../../src/renderer/features/disk/read-disks.ts';
 import { replayStripOf, stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import { cardContent } from '../../../src/renderer/features/topology/card-content.ts';
-import { diskRequestOf } from '../../../src/renderer/features/workspace/use-automatic-tab.ts';
 import { diskActions } from '../../../src/renderer/model/actions/disk-actions.ts';
 import { healthOf } from '../../../src/renderer/model/cluster/health.ts';
 import { episodesIn } from '../../../src/renderer/model/playback/feed-episodes.ts';
+import { diskRequestOf } from '../../../src/renderer/workspace/use-automatic-tab.ts';
 import type { Bridge } from '../../../src/shared/contract.ts';
 import type { HeadlessWindow } from '../window/headless-window.ts';
 

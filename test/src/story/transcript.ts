@@ -8,8 +8,8 @@ import { currentElection, electionContext } from '../../../src/drawings/election
 import { electionContent } from '../../../src/drawings/election/election-content.ts';
 import { compareLogs } from '../../../src/drawings/logs/log-differences.ts';
 import { logsSentences } from '../../../src/renderer/features/log/logs-text.ts';
-import { electionCaptions, electionTitle } from '../../../src/renderer/features/results/election-text.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
+import { electionCaptions, electionTitle } from '../../../src/renderer/features/sequences/election-text.ts';
 import { episodesIn } from '../../../src/renderer/model/playback/feed-episodes.ts';
 import { headlineOf } from '../../../src/renderer/model/text/episodes.ts';
 import { explain } from '../../../src/renderer/model/why/explain.ts';

@@ -1,10 +1,10 @@
 // Asks which cluster to attach to. What was written is remembered, but for the password.
 import { type FormEvent, useEffect, useState } from 'react';
 import type { AttachRequest } from '../../../shared/contract.ts';
+import { recall, remember } from '../../browser/remember.ts';
 import { Button } from '../../components/button.tsx';
 import { Modal, ModalHeading } from '../../components/modal.tsx';
-import { useActions, useInterface, usePanel } from '../../store/panel-context.tsx';
-import { recall, remember } from '../../store/remember.ts';
+import { useActions, useInterface, usePanel } from '../../hooks/panel-context.tsx';
 
 const FIELDS = ['target', 'ca', 'certificate', 'key', 'user', 'password'] as const;
 type Draft = Record<(typeof FIELDS)[number], string>;

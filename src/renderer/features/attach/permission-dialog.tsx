@@ -1,7 +1,7 @@
 // Before something changes a cluster that somebody else has started: what will be carried out, and where.
+import { CommandLine } from '../../components/command-line.tsx';
 import { Confirm } from '../../components/confirm.tsx';
-import { useAttached, useInterface, usePanel } from '../../store/panel-context.tsx';
-import { CommandLine } from './command-line.tsx';
+import { useAttached, useInterface, usePanel } from '../../hooks/panel-context.tsx';
 
 export function PermissionDialog() {
   const { ui } = usePanel();

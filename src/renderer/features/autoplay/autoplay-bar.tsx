@@ -1,13 +1,14 @@
 // Replaces the top bar during autoplay. It shows the product's name and the tally, and the fault controls for a visitor.
+import type { ReactNode } from 'react';
 import { useEffect } from 'react';
 import type { AutoplayTally } from '../../../shared/autoplay.ts';
+import { useInterface, useIsSimulated, usePanel } from '../../hooks/panel-context.tsx';
 import { count } from '../../model/text/format.ts';
 import { useAutoplay } from '../../store/autoplay.ts';
-import { useInterface, useIsSimulated, usePanel } from '../../store/panel-context.tsx';
-import { FaultControls } from '../actions/fault-controls.tsx';
 import './autoplay.css';
 
-export function AutoplayBar() {
+/** `controls` appear while a visitor has paused autoplay. */
+export function AutoplayBar({ controls }: { controls: ReactNode }) {
   const { ui } = usePanel();
   const state = useAutoplay();
   const isSimulated = useIsSimulated();
@@ -29,7 +30,7 @@ export function AutoplayBar() {
       <h1 translate="no">Quorumlab</h1>
       <div className="flex-1">
         {isPaused ? (
-          <FaultControls />
+          controls
         ) : (
           <p>{isSimulated ? 'A simulated Raft cluster' : 'A Raft cluster of real processes'}</p>
         )}

@@ -3,9 +3,9 @@
 import { Fragment, type MouseEvent, useState } from 'react';
 import { Curve, Surface } from 'recharts';
 import { PointerLine } from '../../components/pointer-line.tsx';
-import { useSize } from '../../components/use-size.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
+import { useSize } from '../../hooks/use-size.ts';
 import { clockSeconds, clockTime, milliseconds, UNKNOWN } from '../../model/text/format.ts';
-import { usePanel } from '../../store/panel-context.tsx';
 import { labelledTicks, timeLabels, valueAxis } from './axes.ts';
 import { type ChartRow, withWriteGaps } from './chart-data.ts';
 import {

@@ -3,12 +3,11 @@
 import { memo } from 'react';
 import { assess } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, paceOf } from '../../../analysis/model/cluster-view.ts';
-import { useEnlarged } from '../../components/use-presentation.ts';
+import { useIsSimulated, useView } from '../../hooks/panel-context.tsx';
+import { useEnlarged } from '../../hooks/use-presentation.ts';
+import { useStageView } from '../../hooks/use-stage-view.ts';
 import { fittingName } from '../../model/text/appearance.ts';
-import { axisCount, count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
-import { useIsSimulated, useView } from '../../store/panel-context.tsx';
-import { useStageView } from '../../store/use-stage-view.ts';
-import { fitted } from '../topology/card-content.ts';
+import { axisCount, count, fitted, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { Chart } from './chart.tsx';
 import { nodeSeries, READS, WRITES } from './series.ts';
 import { type ChartData, noLagReason, useChartData } from './use-chart-data.ts';

@@ -8,7 +8,7 @@ import type { Outage } from '../../../analysis/model/fault-result.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
 import { followedLeader } from '../../../analysis/model/membership.ts';
 import { SAMPLE_INTERVAL_MS } from '../../../analysis/reducer/rate-sampler.ts';
-import { useCluster, useInterface, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import { useCluster, useInterface, usePanel, useTape, useView } from '../../hooks/panel-context.tsx';
 import { type ChartRow, chartRows, chartSpanMs, currentRow, ROWS_MAX, thinned } from './chart-data.ts';
 import { type ChartMarker, chartMarkers, currentMarkers } from './chart-markers.ts';
 import { type IncidentRows, incidentRows, incidentStart } from './incident-rows.ts';

@@ -1,7 +1,7 @@
 // Stops the charts while the cluster is idle, so that an idle window does not redraw.
 import { useRef } from 'react';
 import type { ClusterView, RateSample } from '../../../analysis/model/cluster-view.ts';
-import { useCluster } from '../../store/panel-context.tsx';
+import { useCluster } from '../../hooks/panel-context.tsx';
 
 /** The charts stop after this long without an operation, an event or a change of lag or fsync time. */
 const QUIET_MS = 3000;

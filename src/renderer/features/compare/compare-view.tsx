@@ -2,8 +2,8 @@
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { ROUNDS_DEFAULT, seriesOf } from '../../../shared/failover-experiment.ts';
 import { ActionButton } from '../../components/action-button.tsx';
+import { useIsSimulated, useView } from '../../hooks/panel-context.tsx';
 import { milliseconds } from '../../model/text/format.ts';
-import { useIsSimulated, useView } from '../../store/panel-context.tsx';
 import { type CompareRow, compareRows, type Kill, logAxis } from './compare-rows.ts';
 import './compare.css';
 import { counted } from '../../../analysis/model/counted.ts';

@@ -4,7 +4,7 @@ import { findCommand } from '../../../shared/console/commands.ts';
 import { parseConsoleLine } from '../../../shared/console/grammar.ts';
 import { modeRefusalOf } from '../../../shared/console/refusal.ts';
 import { modeOf } from '../../../shared/mode.ts';
-import { useActions, useCluster, useInterface } from '../../store/panel-context.tsx';
+import { useActions, useCluster, useInterface } from '../../hooks/panel-context.tsx';
 import { isCommand } from '../../store/watch-lines.ts';
 import { ConsoleEntryView } from './console-entry.tsx';
 

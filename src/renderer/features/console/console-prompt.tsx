@@ -1,15 +1,15 @@
 // The prompt: the line being written, what could complete it, the signature of its command and the latest reply.
 import { useId } from 'react';
 import { hintConsoleLine } from '../../../shared/console/completion.ts';
+import { CONSOLE_INPUT_ID } from '../../browser/focus-console.ts';
+import { useActions, useInterface, useMode, usePanel } from '../../hooks/panel-context.tsx';
 import { pastedCommands } from '../../model/console/pasted-commands.ts';
 import { count } from '../../model/text/format.ts';
 import { openTab } from '../../store/interface-store.ts';
-import { useActions, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
-import { WriteLink } from '../write/write-link.tsx';
-import { CONSOLE_INPUT_ID } from './focus-console.ts';
 import { ReplyLine } from './reply-line.tsx';
 import { TemporaryWriteNote } from './temporary-write-note.tsx';
 import { type Prompt, usePrompt } from './use-prompt.ts';
+import { WriteLink } from './write-link.tsx';
 
 const CANDIDATES_SHOWN = 12;
 const ECHO_CHARS_MAX = 40;

@@ -1,29 +1,27 @@
-// The Disk tab: each node's write-ahead log as it is in the files, or its entries where there are no files.
+// The Disk tab: each node's write-ahead log as it is in the files.
 import { useCallback, useEffect, useState } from 'react';
 import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { hasDiskFiles } from '../../../shared/mode.ts';
 import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
-import { useLayout } from '../../components/use-layout.ts';
-import { useOpenLesson } from '../../components/use-open-lesson.ts';
-import { useSize } from '../../components/use-size.ts';
-import { nodeName } from '../../model/text/appearance.ts';
-import { count } from '../../model/text/format.ts';
 import {
   useCluster,
   useInterface,
   useIsSandbox,
   useIsSimulated,
-  useMode,
   usePanel,
-} from '../../store/panel-context.tsx';
-import { LogPanel } from '../log/log-panel.tsx';
+} from '../../hooks/panel-context.tsx';
+import { useLayout } from '../../hooks/use-layout.ts';
+import { useOpenLesson } from '../../hooks/use-open-lesson.ts';
+import { useSize } from '../../hooks/use-size.ts';
+import { indexOf } from '../../model/cluster/disk-records.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { count } from '../../model/text/format.ts';
 import { DiskRow } from './disk-row.tsx';
 import { KeyField } from './key-field.tsx';
 import { NodeFiles } from './node-files.tsx';
-import { type DiskSelection, type Disks, indexOf, NEWEST, readDisks, selectRecord } from './read-disks.ts';
+import { type DiskSelection, type Disks, NEWEST, readDisks, selectRecord } from './read-disks.ts';
 import { RecordBytes } from './record-bytes.tsx';
 import { usePolled } from './use-polled.ts';
 
@@ -37,10 +35,9 @@ const TOOLBAR_AND_BYTES_PX = 160;
 
 export function DiskPanel() {
   const { cluster } = usePanel();
-  const mode = useMode();
   // A place in one cluster's files has no meaning in another's.
   const clusterId = useCluster(() => cluster.clusterId);
-  return hasDiskFiles(mode) && mode.time !== 'past' ? <ClusterDisks key={clusterId} /> : <LogPanel />;
+  return <ClusterDisks key={clusterId} />;
 }
 
 function ClusterDisks() {

@@ -2,12 +2,13 @@
 import { type KeyboardEvent, useId } from 'react';
 import type { DiskAnchor, DiskBatch, DiskRecord } from '../../../../engine/protocol/control/disk-page.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
+import { indexOf, isAt } from '../../model/cluster/disk-records.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { count } from '../../model/text/format.ts';
 import { commandOf, pageNote, recordText, recordTitle, removalOf } from './disk-text.ts';
 import { foldBatches } from './fold-batches.ts';
-import { damagePlaceOf, indexOf, isAt, type NodeDisk, recordsOf } from './read-disks.ts';
+import { damagePlaceOf, type NodeDisk, recordsOf } from './read-disks.ts';
 
 interface DiskRowProps {
   disk: NodeDisk;

@@ -1,7 +1,7 @@
 // Folds each run of empty batches into its last batch.
 import type { DiskBatch, DiskPlace } from '../../../../engine/protocol/control/disk-page.ts';
 import type { DiskView } from '../../../shared/disk-view.ts';
-import { isAt } from './read-disks.ts';
+import { isAt } from '../../model/cluster/disk-records.ts';
 
 interface BatchRun {
   batch: DiskBatch;

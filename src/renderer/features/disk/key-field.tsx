@@ -1,9 +1,9 @@
 // The Disk tab's field that jumps to the record of a key.
 import { type FormEvent, useState } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { showKeyOnDisk } from '../../actions/find-key.ts';
 import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
-import { usePanel } from '../../store/panel-context.tsx';
-import { showKeyOnDisk } from './find-key.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 
 export function KeyField({ selectedId }: { selectedId: NodeId | undefined }) {
   const panel = usePanel();

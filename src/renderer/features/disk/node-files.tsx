@@ -2,11 +2,11 @@
 import { useCallback } from 'react';
 import type { DiskAnchor, DiskFile } from '../../../../engine/protocol/control/disk-page.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
+import { copyText } from '../../browser/clipboard.ts';
 import { Button } from '../../components/button.tsx';
-import { useHasOpenQuestion } from '../../components/use-open-lesson.ts';
+import { useActions } from '../../hooks/panel-context.tsx';
+import { useHasOpenQuestion } from '../../hooks/use-open-lesson.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
-import { copyText } from '../../store/clipboard.ts';
-import { useActions } from '../../store/panel-context.tsx';
 import { describeFile } from './disk-text.ts';
 import type { NodeDisk } from './read-disks.ts';
 import { RecoverySteps } from './recovery-steps.tsx';

@@ -11,8 +11,9 @@ import type { ProcessView } from '../../../../engine/protocol/control/process-vi
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import type { DiskView } from '../../../shared/disk-view.ts';
+import type { Actions } from '../../actions/actions.ts';
+import { indexOf, isAt } from '../../model/cluster/disk-records.ts';
 import { isDown } from '../../model/text/appearance.ts';
-import type { Actions } from '../../store/actions.ts';
 import type { DiskRequest } from '../../store/interface-store.ts';
 
 export const NEWEST: DiskAnchor = { kind: 'newest' };
@@ -141,12 +142,4 @@ export function selectRecord(rows: readonly NodeDisk[], nodeId: NodeId, record: 
 
 export function recordsOf({ view }: NodeDisk): DiskRecord[] {
   return view?.page.batches.flatMap(({ records }) => records) ?? [];
-}
-
-export function indexOf(record: DiskRecord): number | null {
-  return 'index' in record ? record.index : null;
-}
-
-export function isAt(a: DiskPlace, b: DiskPlace | null | undefined): boolean {
-  return a.file === b?.file && a.offsetBytes === b.offsetBytes;
 }

@@ -1,8 +1,8 @@
 // The bytes of one record, field by field, with the result of its checksum.
 import type { DiskAnchor, RecordDetail, RecordField } from '../../../../engine/protocol/control/disk-page.ts';
+import { indexOf } from '../../model/cluster/disk-records.ts';
 import { count } from '../../model/text/format.ts';
 import { DAMAGE_LABELS, recordTitle, removalOf } from './disk-text.ts';
-import { indexOf } from './read-disks.ts';
 
 const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');
 

@@ -2,9 +2,9 @@
 import { type ReactNode, useEffect, useId, useState } from 'react';
 import type { RecoveryReport, RecoveryStatus } from '../../../../engine/protocol/control/recovery-report.ts';
 import { sameJson } from '../../../analysis/reducer/reduce.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { describePrediction, describeRecovery, type RecoveryLine } from '../../model/text/recovery-steps.ts';
-import { usePanel } from '../../store/panel-context.tsx';
 
 const TONES = { bad: 'text-bad', warn: 'text-warn', good: 'text-good' } as const;
 

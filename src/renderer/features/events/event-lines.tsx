@@ -1,12 +1,12 @@
 // Renders one row of the event log: the time, the sentence and "Why?".
 import { ChevronRight } from 'lucide-react';
+import { showFinding } from '../../actions/show-finding.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { withoutFileOffsets } from '../../model/text/events.ts';
 import { clockSeconds, clockTime, count } from '../../model/text/format.ts';
 import { explainEvent } from '../../model/why/event-explanation.ts';
 import type { Question } from '../../model/why/explanation.ts';
-import { usePanel } from '../../store/panel-context.tsx';
-import { showFinding } from '../../store/show-finding.ts';
 import { type EpisodeRow, type EventRow, timeOf, type ViolationRow } from './event-rows.ts';
 
 interface IncidentLineProps {

@@ -2,13 +2,13 @@
 import { ChevronRight, Lightbulb, ListChecks, ShieldAlert } from 'lucide-react';
 import { brokenLinkOf, type DiagnosisView, type FindingView } from '../../../analysis/model/finding-view.ts';
 import type { TestOutcome } from '../../../analysis/model/recording-line.ts';
+import { showFinding } from '../../actions/show-finding.ts';
 import { Moment } from '../../components/moment.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { usePanel, useTape } from '../../hooks/panel-context.tsx';
+import { useDiagnosis, useFindings, useSelectedFinding } from '../../hooks/use-findings.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { clockTime, count } from '../../model/text/format.ts';
-import { useDiagnosis, useFindings, useSelectedFinding } from '../../store/findings.ts';
-import { usePanel, useTape } from '../../store/panel-context.tsx';
-import { showFinding } from '../../store/show-finding.ts';
 import { LinkChain } from './link-chain.tsx';
 import { WitnessList } from './witness-list.tsx';
 

@@ -1,8 +1,8 @@
 // What a node did with the index of a failure. A click on an event shows its moment.
 import type { HistoryView, LinkView } from '../../../analysis/model/finding-view.ts';
+import { showFinding } from '../../actions/show-finding.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 import { clockTime } from '../../model/text/format.ts';
-import { usePanel } from '../../store/panel-context.tsx';
-import { showFinding } from '../../store/show-finding.ts';
 
 export function IndexHistory({ history, link }: { history: HistoryView; link: LinkView }) {
   const panel = usePanel();

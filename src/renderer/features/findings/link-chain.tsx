@@ -2,9 +2,9 @@
 
 import { Check, CircleHelp, Minus, X } from 'lucide-react';
 import type { DiagnosisView, FindingView, LinkView } from '../../../analysis/model/finding-view.ts';
-import { scrollInPage } from '../../components/host-page.ts';
-import { usePanel } from '../../store/panel-context.tsx';
-import { showFinding } from '../../store/show-finding.ts';
+import { showFinding } from '../../actions/show-finding.ts';
+import { scrollInPage } from '../../browser/host-page.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 import { IndexHistory } from './index-history.tsx';
 import { WitnessList } from './witness-list.tsx';
 

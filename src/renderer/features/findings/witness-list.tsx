@@ -1,11 +1,11 @@
 // The messages and states that prove a finding. A click on a row shows its moment.
 import type { Call } from '../../../analysis/model/call.ts';
 import type { FindingView, Witness } from '../../../analysis/model/finding-view.ts';
+import { showFinding } from '../../actions/show-finding.ts';
 import { Fields, ReceiverState, Reply, routeOf } from '../../components/call-parts.tsx';
+import { usePanel, useTape } from '../../hooks/panel-context.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { clockTime } from '../../model/text/format.ts';
-import { usePanel, useTape } from '../../store/panel-context.tsx';
-import { showFinding } from '../../store/show-finding.ts';
 
 const STATE_TITLES = {
   saved: 'saved its state',

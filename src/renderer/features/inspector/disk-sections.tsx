@@ -3,13 +3,13 @@
 import type { DiskStatus, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { NodeView, RecoveryNote } from '../../../analysis/model/cluster-view.ts';
 import { TableHead } from '../../components/table-head.tsx';
+import { useIsSimulated, useRefusal, useView } from '../../hooks/panel-context.tsx';
 import { target } from '../../model/actions/action.ts';
 import { alarmAdvice, alarmSentence } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, clockTime, count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { recoveryWords, refetchWords } from '../../model/text/recovery.ts';
 import { ruleLabel } from '../../model/why/rule-texts.ts';
-import { useIsSimulated, useRefusal, useView } from '../../store/panel-context.tsx';
 import { Facts, Section } from './section.tsx';
 
 export function AlarmsSection({ node }: { node: NodeView }) {

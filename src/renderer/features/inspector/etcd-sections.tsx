@@ -11,9 +11,9 @@ import { NodeTag } from '../../components/node-tag.tsx';
 import { TableHead } from '../../components/table-head.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
-import { WhyLeader } from '../why/why-leader.tsx';
 import { LATE_MS } from './raft-sections.tsx';
 import { Facts, Section } from './section.tsx';
+import { WhyLeader } from './why-leader.tsx';
 
 export function EtcdSections({
   status,

@@ -1,6 +1,7 @@
 // The right column: everything the selected node said about itself.
 
 import { Radio, X } from 'lucide-react';
+import type { ComponentType } from 'react';
 import { useRef } from 'react';
 import { profileOf, reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
@@ -9,6 +10,8 @@ import { IconButton } from '../../components/button.tsx';
 import { EmptyState } from '../../components/empty-state.tsx';
 import { RoleGlyph } from '../../components/role-glyph.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { WhyCard } from '../../components/why-card.tsx';
+import { useCluster, useInterface, usePanel, useView } from '../../hooks/panel-context.tsx';
 import {
   APPEARANCE_STYLES,
   appearanceOf,
@@ -18,11 +21,8 @@ import {
   nodeName,
 } from '../../model/text/appearance.ts';
 import { closeInspector } from '../../store/interface-store.ts';
-import { useCluster, useInterface, usePanel, useView } from '../../store/panel-context.tsx';
-import { WhyCard } from '../why/why-card.tsx';
 import { AlarmsSection, LogSection, RecoverySection, SnapshotsSection } from './disk-sections.tsx';
 import { EtcdSections } from './etcd-sections.tsx';
-import { NodeMetrics } from './node-metrics.tsx';
 import { DownNote, FaultsSection, LinksSection, ProcessSection } from './node-sections.tsx';
 import {
   MembershipSection,
@@ -49,7 +49,12 @@ function useNode(selected: NodeId | null): NodeView | undefined {
   });
 }
 
-export function Inspector() {
+interface InspectorProps {
+  /** Draws the charts of a node. */
+  Metrics: ComponentType<{ nodeId: NodeId; isLeader: boolean }>;
+}
+
+export function Inspector({ Metrics }: InspectorProps) {
   const selected = useInterface((state) => state.selectedNode);
   const { ui } = usePanel();
   const why = useInterface((state) => state.why);
@@ -71,7 +76,7 @@ export function Inspector() {
         ) : node === undefined ? (
           <EmptyState icon={<Radio size={20} />} title="No nodes yet" />
         ) : (
-          <NodeDetails key={node.process.nodeId} node={node} />
+          <NodeDetails Metrics={Metrics} key={node.process.nodeId} node={node} />
         )}
       </ScrollRegion>
     </aside>
@@ -114,7 +119,7 @@ function NodePicker({ selected }: { selected: NodeId }) {
   );
 }
 
-function NodeDetails({ node }: { node: NodeView }) {
+function NodeDetails({ node, Metrics }: InspectorProps & { node: NodeView }) {
   const status = isDown(node) ? (node.status ?? node.lastWords) : node.status;
   if (status === null) {
     return (
@@ -155,7 +160,7 @@ function NodeDetails({ node }: { node: NodeView }) {
         <EtcdSections status={status} etcd={status.etcd} process={node.process} />
       )}
       {node.process.isSimulated ? null : (
-        <NodeMetrics nodeId={node.process.nodeId} isLeader={node.status?.raft.role === 'leader'} />
+        <Metrics nodeId={node.process.nodeId} isLeader={node.status?.raft.role === 'leader'} />
       )}
       {isPartial ? <FaultsSection node={node} /> : null}
       <ProcessSection process={node.process} status={node.status} />

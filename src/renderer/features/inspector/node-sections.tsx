@@ -6,11 +6,11 @@ import type { ProcessView } from '../../../../engine/protocol/control/process-vi
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { TableHead } from '../../components/table-head.tsx';
+import { useActions, useIsSimulated, useRefusal } from '../../hooks/panel-context.tsx';
 import { target } from '../../model/actions/action.ts';
 import { nodeName, stateLabel } from '../../model/text/appearance.ts';
 import { linkFaultWords } from '../../model/text/faults.ts';
 import { bytes, count, duration, milliseconds, shortCount, UNKNOWN } from '../../model/text/format.ts';
-import { useActions, useIsSimulated, useRefusal } from '../../store/panel-context.tsx';
 import { Facts, Section } from './section.tsx';
 
 export function FaultsSection({ node }: { node: NodeView }) {

@@ -12,6 +12,7 @@ import { entriesBehind } from '../../../analysis/model/lag.ts';
 import { reportedFigures } from '../../../analysis/model/reported.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { TableHead } from '../../components/table-head.tsx';
+import { useView } from '../../hooks/panel-context.tsx';
 import { briefName, nodeName } from '../../model/text/appearance.ts';
 import {
   bytes,
@@ -22,10 +23,9 @@ import {
   toldCount,
   UNKNOWN,
 } from '../../model/text/format.ts';
-import { useView } from '../../store/panel-context.tsx';
-import { WhyLeader } from '../why/why-leader.tsx';
 import { Progress } from './disk-sections.tsx';
 import { Facts, Section } from './section.tsx';
+import { WhyLeader } from './why-leader.tsx';
 
 /** Under load a follower is always some entries behind; only staying behind is worth a colour. */
 export const LATE_MS = 250;

@@ -2,9 +2,9 @@
 import { useEffect, useState } from 'react';
 import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { Confirm } from '../../components/confirm.tsx';
+import { useActions } from '../../hooks/panel-context.tsx';
 import { count } from '../../model/text/format.ts';
 import { keyWords } from '../../model/text/keys.ts';
-import { useActions } from '../../store/panel-context.tsx';
 import type { KeyList } from './key-list.ts';
 
 const NAMED_KEYS = 6;

@@ -2,9 +2,9 @@
 import { type ByteString, byteStringFromText } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { parseDuration } from '../../../shared/console/durations.ts';
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
+import { useInterface, usePanel, useView } from '../../hooks/panel-context.tsx';
 import { storedFrom, usualForm, type ValueForm, valueText } from '../../model/text/keys.ts';
 import type { KeyDraft } from '../../store/interface-store.ts';
-import { useInterface, usePanel, useView } from '../../store/panel-context.tsx';
 
 /** `name`: null for a new key. */
 export function useKeyDraft(name: ByteString | null) {

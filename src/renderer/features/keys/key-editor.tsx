@@ -4,9 +4,9 @@ import { type ByteString, byteStringFromText } from '../../../../engine/protocol
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
+import { useActions } from '../../hooks/panel-context.tsx';
 import { keyWords, usualForm, type ValueForm } from '../../model/text/keys.ts';
 import type { KeyDraft } from '../../store/interface-store.ts';
-import { useActions } from '../../store/panel-context.tsx';
 import { FormChoice } from './form-choice.tsx';
 import { KeyConflict } from './key-conflict.tsx';
 import { changesOnlyTtl, inForm, ttlOfDraft, useKeyDraft, valueOfDraft } from './key-draft.ts';

@@ -3,7 +3,7 @@ import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.t
 import { firstWhere } from '../../../analysis/model/first-where.ts';
 import type { CallArgument } from '../../../shared/contract.ts';
 import type { KeyPage } from '../../../shared/key-view.ts';
-import { sleep } from '../../store/sleep.ts';
+import { sleep } from '../../browser/sleep.ts';
 import { foldGroups, GROUP_KEYS_MIN, type ListRow } from './key-groups.ts';
 
 const PAGE_ROWS = 500;

@@ -2,12 +2,12 @@
 import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { observedState } from '../../../analysis/model/process-state.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
+import { useView } from '../../hooks/panel-context.tsx';
+import { useKeyCopies } from '../../hooks/use-key-copies.ts';
 import type { ComparedCopy } from '../../model/cluster/key-copies.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
 import { copyText } from '../../model/text/keys.ts';
-import { useView } from '../../store/panel-context.tsx';
-import { useKeyCopies } from './use-key-copies.ts';
 
 export function KeyOnNodes({ name }: { name: ByteString }) {
   const nodes = useView((view) => view.nodes);

@@ -4,17 +4,15 @@ import { Download, Ellipsis, KeyRound, Plus, RotateCw, Trash2, Upload, X } from 
 import { type Ref, useMemo, useRef, useState } from 'react';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { PATTERN_CHARACTERS } from '../../../shared/key-view.ts';
+import { restoredWords } from '../../actions/backup-actions.ts';
+import { pickFile } from '../../actions/files.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, IconButton } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
 import { EmptyState } from '../../components/empty-state.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
-import { useSize } from '../../components/use-size.ts';
-import { count } from '../../model/text/format.ts';
-import { restoredWords } from '../../store/backup-actions.ts';
-import { pickFile } from '../../store/files.ts';
-import { type KeyWork, lookForKeysAgain } from '../../store/interface-store.ts';
+import { TemporaryClusterNote } from '../../components/temporary-cluster-note.tsx';
 import {
   useActions,
   useAttached,
@@ -22,8 +20,10 @@ import {
   useMode,
   usePanel,
   useView,
-} from '../../store/panel-context.tsx';
-import { TemporaryClusterNote } from '../console/temporary-write-note.tsx';
+} from '../../hooks/panel-context.tsx';
+import { useSize } from '../../hooks/use-size.ts';
+import { count } from '../../model/text/format.ts';
+import { type KeyWork, lookForKeysAgain } from '../../store/interface-store.ts';
 import { DeleteKeys } from './delete-keys.tsx';
 import { KeyDetails } from './key-details.tsx';
 import { useKeyDraft } from './key-draft.ts';

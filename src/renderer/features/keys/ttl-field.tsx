@@ -1,6 +1,6 @@
 // The editor's field for a key's TTL. While it is empty, the key keeps its TTL.
 import { Button } from '../../components/button.tsx';
-import { useWallTime } from '../../components/use-now.ts';
+import { useWallTime } from '../../hooks/use-now.ts';
 import { endWords } from '../../model/text/keys.ts';
 import type { KeyDraft } from '../../store/interface-store.ts';
 import { NO_TTL } from './key-draft.ts';

@@ -1,6 +1,6 @@
 // When to read keys again, and a value that is read again then.
 import { useEffect, useRef, useState } from 'react';
-import { useInterface, useView } from '../../store/panel-context.tsx';
+import { useInterface, useView } from '../../hooks/panel-context.tsx';
 
 const READ_AGAIN_MS = 400;
 

@@ -3,7 +3,7 @@ import { LoaderCircle } from 'lucide-react';
 import { useStore } from 'zustand';
 import { Button } from '../../components/button.tsx';
 import { Modal, ModalHeading } from '../../components/modal.tsx';
-import { useActions } from '../../store/panel-context.tsx';
+import { useActions } from '../../hooks/panel-context.tsx';
 
 export function DraftDialog() {
   const { draft, closeDraft, saveDraft } = useActions();

@@ -2,7 +2,7 @@
 import type { LessonView } from '../../../analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
 import { Prose } from '../../components/prose.tsx';
-import { useActions } from '../../store/panel-context.tsx';
+import { useActions } from '../../hooks/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
 
 const ORIGIN_TEXT = {

@@ -3,12 +3,12 @@
 import { Lightbulb, Play, RotateCcw, SkipForward } from 'lucide-react';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import type { ChallengePrompt } from '../../../analysis/model/lesson-view.ts';
+import { scrollInPage } from '../../browser/host-page.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
-import { scrollInPage } from '../../components/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
+import { useActions, useMode } from '../../hooks/panel-context.tsx';
 import { comparedStates, RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
-import { useActions, useMode } from '../../store/panel-context.tsx';
 import { ChangedRule } from './changed-rule.tsx';
 import { goalForfeit } from './forfeit.tsx';
 import { Part } from './lesson-part.tsx';

@@ -2,7 +2,7 @@
 import { Check, ChevronDown, ChevronUp, Puzzle } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import type { LessonBrief } from '../../../shared/contract.ts';
-import { focusInPage, scrollInPage } from '../../components/host-page.ts';
+import { focusInPage, scrollInPage } from '../../browser/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
 import { isCompleted } from '../../store/lesson-progress.ts';
 import './lesson-course.css';

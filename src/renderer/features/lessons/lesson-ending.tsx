@@ -9,7 +9,7 @@ import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { Prose } from '../../components/prose.tsx';
-import { useMode, usePanel } from '../../store/panel-context.tsx';
+import { useMode, usePanel } from '../../hooks/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
 import { Summary } from './lesson-summary.tsx';
 import { useLessons } from './use-lessons.ts';

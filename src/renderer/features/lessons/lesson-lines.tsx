@@ -5,8 +5,8 @@ import { type Choice, choiceText, isCorrectChoice, optionsOf } from '../../../an
 import type { LessonLine } from '../../../analysis/model/cluster-view.ts';
 import { parseExpectation } from '../../../shared/lessons/expectation.ts';
 import { Prose } from '../../components/prose.tsx';
+import { useInterface } from '../../hooks/panel-context.tsx';
 import { milliseconds } from '../../model/text/format.ts';
-import { useInterface } from '../../store/panel-context.tsx';
 
 /** What was true when it was first looked at took no time. */
 const AT_ONCE_MS = 10;

@@ -2,13 +2,13 @@
 
 import { Download, Eraser, FolderOpen } from 'lucide-react';
 import { useState } from 'react';
+import { pickFile } from '../../actions/files.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { Modal, ModalHeading } from '../../components/modal.tsx';
 import { Prose } from '../../components/prose.tsx';
-import { pickFile } from '../../store/files.ts';
+import { useActions, useCluster, useInterface, useMode, usePanel } from '../../hooks/panel-context.tsx';
 import { eraseProgress } from '../../store/lesson-progress.ts';
-import { useActions, useCluster, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { DraftDialog } from './draft-dialog.tsx';
 import { Course } from './lesson-course.tsx';
 import { useEndLesson } from './use-end-lesson.ts';

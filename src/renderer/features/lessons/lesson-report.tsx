@@ -5,8 +5,8 @@ import { tallyWords } from '../../../analysis/model/lesson-text.ts';
 import { successText } from '../../../shared/lessons/success-text.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { usePanel, useTape } from '../../hooks/panel-context.tsx';
 import { milliseconds } from '../../model/text/format.ts';
-import { usePanel, useTape } from '../../store/panel-context.tsx';
 import { Explanations, Line } from './lesson-lines.tsx';
 
 const STOPS_SHOWN_MAX = 5;

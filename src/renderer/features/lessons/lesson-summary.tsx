@@ -12,7 +12,7 @@ import {
 } from '../../../analysis/model/work-summary.ts';
 import { Button } from '../../components/button.tsx';
 import { Prose } from '../../components/prose.tsx';
-import { useMode, usePanel } from '../../store/panel-context.tsx';
+import { useMode, usePanel } from '../../hooks/panel-context.tsx';
 
 export function Summary({ lesson: { summary, lines } }: { lesson: LessonView }) {
   const { tape, actions } = usePanel();

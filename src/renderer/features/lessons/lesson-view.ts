@@ -3,13 +3,13 @@ import { useEffect } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { LessonView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
+import { usePanel, useView } from '../../hooks/panel-context.tsx';
 import {
   closeInspector,
   DEFAULT_TAB,
   type FigureId,
   type InterfaceStore,
 } from '../../store/interface-store.ts';
-import { usePanel, useView } from '../../store/panel-context.tsx';
 
 /** Outlives the panel, which is mounted again when Present mode changes, so that a closed view stays closed. */
 const lastShownAt = new WeakMap<InterfaceStore, number>();

@@ -1,11 +1,11 @@
 // The banner on the playground's first screen, which introduces Raft and offers the opening lesson.
 import { X } from 'lucide-react';
 import { useState } from 'react';
+import { recall, remember } from '../../browser/remember.ts';
 import { Button, IconButton } from '../../components/button.tsx';
-import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { useInterface, useMode, usePanel } from '../../hooks/panel-context.tsx';
+import { useOpenLesson } from '../../hooks/use-open-lesson.ts';
 import { isCompleted } from '../../store/lesson-progress.ts';
-import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
-import { recall, remember } from '../../store/remember.ts';
 
 /** The lesson for a reader who has never heard of Raft. */
 const OPENING_LESSON = 'why-raft';

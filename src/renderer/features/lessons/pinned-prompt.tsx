@@ -2,8 +2,8 @@
 import { ChevronDown } from 'lucide-react';
 import { type RefObject, useEffect, useState } from 'react';
 import type { LessonPrompt } from '../../../analysis/model/lesson-view.ts';
-import { focusInPage, scrollInPage } from '../../components/host-page.ts';
-import { useLayout } from '../../components/use-layout.ts';
+import { focusInPage, scrollInPage } from '../../browser/host-page.ts';
+import { useLayout } from '../../hooks/use-layout.ts';
 
 /** The height of the lesson's buttons, which cover the bottom of the screen. */
 const FOOT_HEIGHT = 57;

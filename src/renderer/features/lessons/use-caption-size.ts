@@ -1,6 +1,6 @@
 // Fits the text of a presented lesson into its caption, so that the stage keeps its size from step to step.
 import { type RefObject, useLayoutEffect } from 'react';
-import { subscribeToResize } from '../../components/use-layout.ts';
+import { subscribeToResize } from '../../hooks/use-layout.ts';
 
 const FONT_SIZES_PX = [22, 20, 18, 17, 16, 15, 14];
 

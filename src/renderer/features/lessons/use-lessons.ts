@@ -1,7 +1,7 @@
 // Loads the built-in lessons, in the order of the course.
 import { useEffect, useState } from 'react';
 import type { LessonBrief } from '../../../shared/contract.ts';
-import { useActions } from '../../store/panel-context.tsx';
+import { useActions } from '../../hooks/panel-context.tsx';
 
 interface LessonsState {
   lessons: readonly LessonBrief[];

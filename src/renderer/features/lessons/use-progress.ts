@@ -1,8 +1,8 @@
 // Stores the reader's work on the open lesson, and marks the lesson once the reader has completed it.
 import { useEffect, useRef } from 'react';
 import type { LessonView } from '../../../analysis/model/lesson-view.ts';
+import { useActions } from '../../hooks/panel-context.tsx';
 import { markCompleted } from '../../store/lesson-progress.ts';
-import { useActions } from '../../store/panel-context.tsx';
 import { rememberInTab } from '../../store/tab-state.ts';
 
 export function useProgress(lesson: LessonView): void {

@@ -8,11 +8,10 @@ import {
   type LessonStop,
   type LessonView,
 } from '../../../analysis/model/lesson-view.ts';
+import { CONSOLE_INPUT_ID, isTaken } from '../../browser/focus-console.ts';
+import { useActions, useInterface, useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-store.ts';
-import { useActions, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
-import { CONSOLE_INPUT_ID } from '../console/focus-console.ts';
-import { pause } from '../step/play.ts';
-import { isTaken } from '../top-bar/shortcuts.ts';
+import { pause } from '../../store/play-store.ts';
 import { type Forfeit, forfeitAt } from './forfeit.tsx';
 import { FORWARD_KEYS, useSecondPress } from './use-second-press.ts';
 

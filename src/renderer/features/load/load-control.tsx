@@ -2,8 +2,8 @@
 import { Switch } from 'radix-ui';
 import { useShallow } from 'zustand/react/shallow';
 import { Hint } from '../../components/hint.tsx';
+import { useActions, useInterface, useMode, useRefusal, useView } from '../../hooks/panel-context.tsx';
 import { startLoadCommand } from '../../model/actions/cluster-actions.ts';
-import { useActions, useInterface, useMode, useRefusal, useView } from '../../store/panel-context.tsx';
 import { LoadPopover } from './load-popover.tsx';
 
 export function LoadControl() {

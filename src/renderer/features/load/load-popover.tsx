@@ -8,7 +8,6 @@ import type { WorkloadRequest } from '../../../shared/contract.ts';
 import { LAB_RATE_MAX } from '../../../shared/lab.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button } from '../../components/button.tsx';
-import { count, shortCount } from '../../model/text/format.ts';
 import {
   useActions,
   useCluster,
@@ -17,7 +16,8 @@ import {
   usePanel,
   useRefusal,
   useView,
-} from '../../store/panel-context.tsx';
+} from '../../hooks/panel-context.tsx';
+import { count, shortCount } from '../../model/text/format.ts';
 import { shortfallText } from './shortfall-text.ts';
 
 /** No rate limit, and enough clients to fill the leader's batches. */

@@ -11,10 +11,6 @@ import {
 import { commitMs } from '../../../drawings/write/entry-life.ts';
 import { hasEntry } from '../../../drawings/write/write-progress.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
-import { nodeName } from '../../model/text/appearance.ts';
-import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';
-import { useIsThirdParty } from '../../store/findings.ts';
-import { showOnDisk, showWrite } from '../../store/interface-store.ts';
 import {
   useAttached,
   useIsSandbox,
@@ -22,11 +18,15 @@ import {
   usePanel,
   useTape,
   useView,
-} from '../../store/panel-context.tsx';
+} from '../../hooks/panel-context.tsx';
+import { useEntryHistory } from '../../hooks/use-entry.ts';
+import { useIsThirdParty } from '../../hooks/use-findings.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';
+import { showOnDisk, showWrite } from '../../store/interface-store.ts';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { committedWords, riskText } from './entry-text.ts';
 import { useCommands } from './use-commands.ts';
-import { useEntryHistory } from './use-entry.ts';
 
 export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; chosen: Chosen }) {
   const log = logs.nodes.find((other) => other.nodeId === nodeId);

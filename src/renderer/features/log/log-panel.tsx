@@ -5,18 +5,18 @@ import { useMemo, useState } from 'react';
 import { ENTRIES_READ_MAX } from '../../../../engine/protocol/control/entry-view.ts';
 import { type Chosen, endsOf, type Logs } from '../../../drawings/logs/node-logs.ts';
 import { Button } from '../../components/button.tsx';
-import { useSize } from '../../components/use-size.ts';
-import { useWheel } from '../../components/use-wheel.ts';
+import { useTape, useView } from '../../hooks/panel-context.tsx';
+import { useLogs } from '../../hooks/use-logs.ts';
+import { useSize } from '../../hooks/use-size.ts';
+import { useWheel } from '../../hooks/use-wheel.ts';
 import { briefName, nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
-import { useTape, useView } from '../../store/panel-context.tsx';
 import { EntryDetails } from './entry-details.tsx';
 import { IndexField } from './index-field.tsx';
 import { LogRow } from './log-row.tsx';
 import { termColour, termColours } from './term-colours.ts';
 import { useLogFocus } from './use-log-focus.ts';
 import { useLogPage } from './use-log-page.ts';
-import { useLogs } from './use-logs.ts';
 
 /** As in log.css. */
 const [HEAD_PX, ROW_PX] = [28, 22];

@@ -8,9 +8,9 @@ import {
   type NodeLog,
   termAt,
 } from '../../../drawings/logs/node-logs.ts';
+import { useTape } from '../../hooks/panel-context.tsx';
+import { useIsThirdParty } from '../../hooks/use-findings.ts';
 import { count } from '../../model/text/format.ts';
-import { useIsThirdParty } from '../../store/findings.ts';
-import { useTape } from '../../store/panel-context.tsx';
 import { useSilence } from './entry-card.tsx';
 import { entryWords } from './entry-text.ts';
 import { termColour } from './term-colours.ts';

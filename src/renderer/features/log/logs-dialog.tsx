@@ -3,8 +3,8 @@ import { type FormEvent, useState } from 'react';
 import { SANDBOX_NODES } from '../../../shared/console/step-commands.ts';
 import { Button } from '../../components/button.tsx';
 import { Modal, ModalHeading } from '../../components/modal.tsx';
+import { useActions } from '../../hooks/panel-context.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
-import { useActions } from '../../store/panel-context.tsx';
 import type { LargeRow } from './large-log-rows.ts';
 
 const EXAMPLES: Readonly<Record<string, readonly string[]>> = {

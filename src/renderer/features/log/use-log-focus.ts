@@ -2,8 +2,8 @@
 
 import type { Logs } from '../../../drawings/logs/node-logs.ts';
 import { firstConflict } from '../../../drawings/logs/node-logs.ts';
-import { useIsThirdParty, useSelectedFinding } from '../../store/findings.ts';
-import { useTape } from '../../store/panel-context.tsx';
+import { useTape } from '../../hooks/panel-context.tsx';
+import { useIsThirdParty, useSelectedFinding } from '../../hooks/use-findings.ts';
 
 /** Returns the index of the finding while its evidence is shown, or else that of a conflict. Null follows the end. */
 export function useLogFocus(logs: Logs): number | null {

@@ -2,8 +2,8 @@
 import { useEffect, useRef, useState } from 'react';
 import type { EntryView } from '../../../../engine/protocol/control/entry-view.ts';
 import { type Logs, termAt } from '../../../drawings/logs/node-logs.ts';
-import type { Actions } from '../../store/actions.ts';
-import { useActions } from '../../store/panel-context.tsx';
+import type { Actions } from '../../actions/actions.ts';
+import { useActions } from '../../hooks/panel-context.tsx';
 
 export interface LogPage {
   from: number;

@@ -1,14 +1,14 @@
 // The calls between third-party nodes as rows: the request, the reply, and the receiver's state before and after.
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { Call } from '../../../analysis/model/call.ts';
+import { scrollInPage } from '../../browser/host-page.ts';
 import { Button } from '../../components/button.tsx';
 import { Fields, ReceiverState, Reply, routeOf } from '../../components/call-parts.tsx';
-import { scrollInPage } from '../../components/host-page.ts';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { usePanel, useTape, useView } from '../../hooks/panel-context.tsx';
+import { useSelectedFinding } from '../../hooks/use-findings.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { clockTime, count } from '../../model/text/format.ts';
-import { useSelectedFinding } from '../../store/findings.ts';
-import { usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { type CallFilter, matches, NO_FILTER } from './call-filter.ts';
 import { useCalls } from './use-calls.ts';
 

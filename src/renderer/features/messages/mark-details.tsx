@@ -1,6 +1,6 @@
 // Shows the selected message or client operation in the inspector.
 import { InInspector } from '../../components/inspector-slot.tsx';
-import type { Mark, MarkWords } from './mark-words.ts';
+import type { Mark, MarkWords } from '../../model/text/mark-words.ts';
 
 export function MarkDetails({ mark, words, onClose }: { mark: Mark; words: MarkWords; onClose: () => void }) {
   const { title, fate, fields } = words;

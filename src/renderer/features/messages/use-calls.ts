@@ -2,7 +2,7 @@
 import { useEffect, useMemo, useState } from 'react';
 import { type Call, updateCall } from '../../../analysis/model/call.ts';
 import type { TimedItem } from '../../../analysis/model/recording-line.ts';
-import { usePanel, useTape } from '../../store/panel-context.tsx';
+import { usePanel, useTape } from '../../hooks/panel-context.tsx';
 
 /** The calls of at least this time before and after a past moment are read. Most tests are shorter. */
 const RECORDING_AROUND_MS = 120_000;

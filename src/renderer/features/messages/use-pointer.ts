@@ -3,7 +3,7 @@
 import { type KeyboardEvent, type PointerEvent, useRef, useState } from 'react';
 import { nearestOf } from '../../../drawings/diagram/message-arrows.ts';
 import { shareAt } from '../../../drawings/diagram/space-time-scale.ts';
-import type { Mark } from './mark-words.ts';
+import type { Mark } from '../../model/text/mark-words.ts';
 import type { ShownRange } from './shown-range.ts';
 import type { RangeView } from './use-range.ts';
 

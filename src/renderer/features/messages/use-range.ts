@@ -1,8 +1,8 @@
 // What the diagram shows, and the ways to look elsewhere.
 import { useMemo, useState } from 'react';
 import { wonElections } from '../../../analysis/timeline/outline.ts';
-import { useSelectedFinding } from '../../store/findings.ts';
-import { useCluster, usePanel, useTape } from '../../store/panel-context.tsx';
+import { useCluster, usePanel, useTape } from '../../hooks/panel-context.tsx';
+import { useSelectedFinding } from '../../hooks/use-findings.ts';
 import { automaticRange, evidenceRange, movedRange, type ShownRange, zoomedRange } from './shown-range.ts';
 
 export type RangeView = ReturnType<typeof useRange>;

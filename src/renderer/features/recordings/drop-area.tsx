@@ -2,7 +2,7 @@
 import { Clapperboard } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { Button } from '../../components/button.tsx';
-import { useActions, useInterface, usePanel, useTape } from '../../store/panel-context.tsx';
+import { useActions, useInterface, usePanel, useTape } from '../../hooks/panel-context.tsx';
 
 /** What is done faster shows no progress. */
 const PROGRESS_AFTER_MS = 300;

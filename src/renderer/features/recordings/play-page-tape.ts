@@ -1,8 +1,8 @@
 // A page that carries a recording opens with it.
 
 import { toast } from 'sonner';
+import type { Panel } from '../../actions/panel.ts';
 import { clockOrigin } from '../../model/text/format.ts';
-import type { Panel } from '../../store/panel-context.tsx';
 import type { PageTape } from '../../transport/page-tape.ts';
 
 export async function playPageTape(pageTape: PageTape, { tape, actions }: Panel): Promise<void> {

@@ -1,9 +1,9 @@
 // The submenu that opens and saves recordings.
+import { pickFile } from '../../actions/files.ts';
 import type { MenuEntry } from '../../components/menu.tsx';
+import { useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
 import { edgesOf } from '../../model/playback/time-range.ts';
-import { pickFile } from '../../store/files.ts';
-import { useMode, usePanel, useTape } from '../../store/panel-context.tsx';
-import { SHIPPED } from '../../store/shipped-recordings.ts';
+import { SHIPPED } from '../../transport/shipped-recordings.ts';
 
 const RANGES: readonly (readonly [label: string, lastMs: number | null])[] = [
   ['Visible range', null],

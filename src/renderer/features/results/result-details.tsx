@@ -3,13 +3,13 @@ import type { FeedItem } from '../../../analysis/model/cluster-view.ts';
 import { episodeOfWin } from '../../../analysis/timeline/episodes.ts';
 import { shownKey } from '../../../shared/console/quoting.ts';
 import { hasDiskFiles } from '../../../shared/mode.ts';
+import { showKeyOnDisk } from '../../actions/find-key.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button } from '../../components/button.tsx';
+import { WhyCard } from '../../components/why-card.tsx';
+import { useMode, usePanel } from '../../hooks/panel-context.tsx';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { showOnDisk } from '../../store/interface-store.ts';
-import { useMode, usePanel } from '../../store/panel-context.tsx';
-import { showKeyOnDisk } from '../disk/find-key.ts';
-import { WhyCard } from '../why/why-card.tsx';
 import type { StripContent } from './strip-content.ts';
 
 interface ResultDetailsProps {

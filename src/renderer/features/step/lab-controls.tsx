@@ -1,7 +1,7 @@
 // The strips and the top bar's switch for the programs of `quorumlab lab`, whose timers cannot be stopped.
 import type { StepView } from '../../../../engine/protocol/control/stepping.ts';
 import { Hint } from '../../components/hint.tsx';
-import { useActions, useMode, useView } from '../../store/panel-context.tsx';
+import { useActions, useMode, useView } from '../../hooks/panel-context.tsx';
 
 export function LabStrip({ command }: { command: string }) {
   return (

@@ -3,16 +3,17 @@ import { Pause, Play, Redo2, Undo2 } from 'lucide-react';
 import { useEffect } from 'react';
 import type { MovesView } from '../../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
+import { play, playUndone } from '../../actions/play.ts';
+import { CONSOLE_INPUT_ID } from '../../browser/focus-console.ts';
 import { Button } from '../../components/button.tsx';
+import { useActions, useMode, usePanel, useView } from '../../hooks/panel-context.tsx';
+import { useIsInChallenge } from '../../hooks/use-step.ts';
 import { isShortcut } from '../../model/keyboard.ts';
 import { count } from '../../model/text/format.ts';
 import { SPEED_MAX, SPEED_MIN, setMotionSpeed, useMotionSpeed } from '../../store/motion-store.ts';
-import { useActions, useMode, usePanel, useView } from '../../store/panel-context.tsx';
+import { pause, useIsPlaying } from '../../store/play-store.ts';
 import { useWhatIf } from '../../store/what-if-store.ts';
-import { CONSOLE_INPUT_ID } from '../console/focus-console.ts';
 import { MoveSlider } from './move-slider.tsx';
-import { pause, play, playUndone, useIsPlaying } from './play.ts';
-import { useIsInChallenge } from './use-step.ts';
 
 export function MoveControls({ moves }: { moves: MovesView }) {
   const panel = usePanel();

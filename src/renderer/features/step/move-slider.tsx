@@ -1,12 +1,12 @@
 // The slider over the moves of a sandbox, with markers for elections, commits and violations.
 import { type KeyboardEvent, useEffect, useRef, useState } from 'react';
+import { useActions, useMode, usePanel } from '../../hooks/panel-context.tsx';
+import { useReplayProgress } from '../../hooks/use-replay-progress.ts';
 import { count } from '../../model/text/format.ts';
 import { motionEnded } from '../../store/motion-store.ts';
-import { useActions, useMode, usePanel } from '../../store/panel-context.tsx';
+import { pause } from '../../store/play-store.ts';
 import { adjacentMarker, type History, MARKER_NAMES, shareOf, visibleMarkers } from './move-markers.ts';
-import { pause } from './play.ts';
-import { useReplayProgress } from './use-replay-progress.ts';
-import '../../styles/move-slider.css';
+import './move-slider.css';
 
 /** A pointer within this distance of a marker selects the marker's move. */
 const SNAP_PX = 5;

@@ -12,15 +12,15 @@ import {
   type SandboxRule,
   type SandboxRules,
 } from '../../../../engine/protocol/control/stepping.ts';
+import { openWhatIf } from '../../actions/what-if-actions.ts';
 import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
-import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { useActions, useMode, usePanel, useView } from '../../hooks/panel-context.tsx';
+import { useOpenLesson } from '../../hooks/use-open-lesson.ts';
+import { useIsInChallenge } from '../../hooks/use-step.ts';
 import { isEditable } from '../../model/rule-draft.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
-import { useActions, useMode, usePanel, useView } from '../../store/panel-context.tsx';
-import { openWhatIf } from '../../store/what-if-store.ts';
 import { RuleSource } from './rule-source.tsx';
-import { useIsInChallenge } from './use-step.ts';
 
 const OTHER_EXTENSIONS = EXTENSIONS.filter((rule) => !OPTIMIZATIONS.some((other) => other === rule));
 

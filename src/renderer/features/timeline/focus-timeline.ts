@@ -1,6 +1,6 @@
 export const TIMELINE_ID = 'timeline';
 
-import { focusInPage } from '../../components/host-page.ts';
+import { focusInPage } from '../../browser/host-page.ts';
 
 /** Its keys work while it has the focus: Space holds what plays, the arrows step. */
 export function focusTimeline(): void {

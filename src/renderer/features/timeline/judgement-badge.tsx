@@ -1,12 +1,12 @@
 // Shows whether the cluster has broken a promise of Raft so far. A click on a broken one shows the moment.
 import { Shield, ShieldAlert, ShieldCheck } from 'lucide-react';
 import type { Judgement } from '../../../analysis/model/cluster-view.ts';
+import { showFinding } from '../../actions/show-finding.ts';
 import { Button } from '../../components/button.tsx';
 import { Hint } from '../../components/hint.tsx';
+import { useActions, useCluster, usePanel, useTape, useView } from '../../hooks/panel-context.tsx';
+import { useFindings, useIsThirdParty } from '../../hooks/use-findings.ts';
 import { count, shortCount } from '../../model/text/format.ts';
-import { useFindings, useIsThirdParty } from '../../store/findings.ts';
-import { useActions, useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
-import { showFinding } from '../../store/show-finding.ts';
 
 type Broken = NonNullable<Judgement['broken']>;
 

@@ -1,5 +1,5 @@
 // Explains the colors and textures of the timeline while it has the pointer or the focus.
-import { useCanvas } from '../../components/use-canvas.ts';
+import { useCanvas } from '../../hooks/use-canvas.ts';
 import { paintSwatch, type Swatch } from './paint-strips.ts';
 
 const SWATCH_SIZE = { width: 21, height: 10 };

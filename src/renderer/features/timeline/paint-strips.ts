@@ -5,7 +5,7 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { Outage } from '../../../analysis/model/fault-result.ts';
 import type { OutlineSpan } from '../../../analysis/timeline/outline.ts';
 import { ROLE_COLOURS } from '../../../drawings/diagram/space-time-scale.ts';
-import { CANVAS_FONT } from '../../components/use-canvas.ts';
+import { CANVAS_FONT } from '../../hooks/use-canvas.ts';
 import { type Edges, ticksOf } from '../../model/playback/time-range.ts';
 import { briefName } from '../../model/text/appearance.ts';
 import { clockOrigin, clockTime, milliseconds } from '../../model/text/format.ts';

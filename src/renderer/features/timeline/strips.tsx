@@ -3,12 +3,13 @@
 import { type PointerEvent, useMemo, useRef, useState } from 'react';
 import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
 import { PointerLine } from '../../components/pointer-line.tsx';
-import { useCanvas } from '../../components/use-canvas.ts';
-import { useSize } from '../../components/use-size.ts';
-import { useWheel } from '../../components/use-wheel.ts';
+import { usePanel, useTape, useView } from '../../hooks/panel-context.tsx';
+import { useCanvas } from '../../hooks/use-canvas.ts';
+import { useSize } from '../../hooks/use-size.ts';
+import { useWheel } from '../../hooks/use-wheel.ts';
+import { nodesWithin, spansByNode } from '../../model/playback/node-spans.ts';
 import { type Edges, edgesOf, moved, type TimeRange, zoomed } from '../../model/playback/time-range.ts';
 import { clockTime } from '../../model/text/format.ts';
-import { usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import type { TapeCursor } from '../../store/tape-cursor.ts';
 import { cutSpansIn } from './cut-spans.ts';
 import { markWords } from './mark-text.ts';
@@ -17,13 +18,11 @@ import {
   GUTTER_PX,
   MARGIN_PX,
   nearestMark,
-  nodesWithin,
   type PlacedMark,
   type Places,
   placeMarks,
   placesFor,
   shareAt,
-  spansByNode,
   type TimelineForm,
   xOf,
 } from './strip-places.ts';

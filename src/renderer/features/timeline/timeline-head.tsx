@@ -2,15 +2,15 @@
 import { ChevronLeft, ChevronRight, ListFilter, Pause, Play, ZoomIn, ZoomOut } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { MARK_KINDS } from '../../../analysis/timeline/outline.ts';
+import { togglePlay } from '../../actions/toggle-play.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { Hint } from '../../components/hint.tsx';
 import { KindSwitches } from '../../components/kind-switches.tsx';
 import { MenuButton } from '../../components/menu.tsx';
-import { usePast } from '../../components/use-past.ts';
+import { useCluster, usePanel, useTape } from '../../hooks/panel-context.tsx';
+import { usePast } from '../../hooks/use-past.ts';
 import { edgesOf, zoomed } from '../../model/playback/time-range.ts';
-import { useCluster, usePanel, useTape } from '../../store/panel-context.tsx';
 import { SPEEDS } from '../../store/tape-cursor.ts';
-import { togglePlay } from './timeline-keys.ts';
 import { useMarks } from './use-marks.ts';
 
 /** A safety violation cannot be hidden. */

@@ -1,19 +1,9 @@
 // The keys of the timeline. They work while it has the focus; anywhere else letters are for the console.
 import type { KeyboardEvent } from 'react';
 import type { OutlineMark } from '../../../analysis/timeline/outline.ts';
+import { togglePlay } from '../../actions/toggle-play.ts';
 import { zoomed } from '../../model/playback/time-range.ts';
 import type { TapeCursor } from '../../store/tape-cursor.ts';
-
-/** Stops the past, lets it go on, or stops the present. */
-export function togglePlay(tape: TapeCursor): void {
-  const { at, plays, speed, recording } = tape.store.getState();
-  const { from, to } = tape.edges();
-  if (at === null) void tape.goTo(to);
-  else if (plays) tape.pause();
-  // A recording that is over begins again.
-  else if (recording !== null && at >= to) void tape.goTo(from).then(() => tape.play(speed));
-  else tape.play(speed);
-}
 
 /** True when the key meant something. `isSlider`: the strips themselves have the focus, and no button. */
 export function onTimelineKey(

@@ -1,9 +1,9 @@
 // The timeline: the roles and terms of all nodes, and the cursor that all views follow.
 import type { KeyboardEvent } from 'react';
-import { useLayout } from '../../components/use-layout.ts';
-import { usePast } from '../../components/use-past.ts';
+import { useCluster, useInterface, useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
+import { useLayout } from '../../hooks/use-layout.ts';
+import { usePast } from '../../hooks/use-past.ts';
 import { shortcutKey } from '../../model/keyboard.ts';
-import { useCluster, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 import { TIMELINE_ID } from './focus-timeline.ts';
 import { JudgementBadge } from './judgement-badge.tsx';
 import { Legend } from './legend.tsx';

@@ -1,7 +1,7 @@
 // The right edge of the timeline. It advances only while something happens, so that an idle window is not repainted.
 import { useEffect, useLayoutEffect, useState } from 'react';
+import { useTape, useView } from '../../hooks/panel-context.tsx';
 import type { TimeRange } from '../../model/playback/time-range.ts';
-import { useTape, useView } from '../../store/panel-context.tsx';
 import type { TapeCursor } from '../../store/tape-cursor.ts';
 
 const TICK_MS = 1000;

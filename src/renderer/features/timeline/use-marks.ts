@@ -2,7 +2,7 @@
 import { useMemo } from 'react';
 import { create } from 'zustand';
 import type { MarkKind, OutlineMark } from '../../../analysis/timeline/outline.ts';
-import { useTape } from '../../store/panel-context.tsx';
+import { useTape } from '../../hooks/panel-context.tsx';
 
 export interface Marks {
   hidden: readonly MarkKind[];

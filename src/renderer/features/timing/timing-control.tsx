@@ -6,7 +6,7 @@ import { describeTiming, presetOf } from '../../../../engine/protocol/control/el
 import { paceOf, timingOf } from '../../../analysis/model/cluster-view.ts';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
-import { useView } from '../../store/panel-context.tsx';
+import { useView } from '../../hooks/panel-context.tsx';
 
 const TimingForm = deferred('TimingForm');
 

@@ -12,7 +12,7 @@ import {
 import { paceOf, timingOf } from '../../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { Button } from '../../components/button.tsx';
-import { useActions, useRefusal, useView } from '../../store/panel-context.tsx';
+import { useActions, useRefusal, useView } from '../../hooks/panel-context.tsx';
 import { ElectionFields } from './election-fields.tsx';
 
 const SLOW_FACTOR = 20;

@@ -16,7 +16,7 @@ import { membersOf } from '../../../analysis/model/membership.ts';
 import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { reportedFigures } from '../../../analysis/model/reported.ts';
 import { briefName, isDown } from '../../model/text/appearance.ts';
-import { count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
+import { fitted, latency, UNKNOWN } from '../../model/text/format.ts';
 import { stateText } from '../../model/text/state-text.ts';
 import { badgeOf, catchUpOf, STAGE_WORDS } from './member-text.ts';
 
@@ -156,10 +156,6 @@ function stateMetricsOf(status: NodeStatus, hasApplies: boolean): [Metric, Metri
   const last = { label: 'Last', value: indexText(lastIndex) };
   if (hasApplies) return [{ label: 'Applied', value: fitted(status.raft.lastApplied) }, commit, last];
   return [commit, last, { label: 'Vote', value: votedFor === undefined ? UNKNOWN : briefName(votedFor) }];
-}
-
-export function fitted(value: number): string {
-  return value < 1_000_000 ? count(value) : shortCount(value);
 }
 
 function lagMetric(lag: number | null): Metric {

@@ -1,11 +1,11 @@
 // The election countdown around a node's sign. Drawn frame by frame past React, from the node's own timer.
 import { useEffect, useRef } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { useReducedMotion } from '../../components/media-queries.ts';
+import { useReducedMotion } from '../../hooks/media-queries.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 import { countdownAt } from '../../model/cluster/countdown.ts';
 import { APPEARANCE_STYLES, type Appearance } from '../../model/text/appearance.ts';
-import { usePanel } from '../../store/panel-context.tsx';
-import { useSandboxTimer } from '../step/play.ts';
+import { useSandboxTimer } from './use-sandbox-timer.ts';
 
 const RADIUS = 20;
 const LENGTH = 2 * Math.PI * RADIUS;

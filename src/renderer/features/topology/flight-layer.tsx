@@ -3,11 +3,11 @@
 // cards have moved past its phase of the election.
 import { useEffect, useRef } from 'react';
 import type { ClusterItem } from '../../../analysis/model/cluster-view.ts';
-import { useReducedMotion } from '../../components/media-queries.ts';
+import { useReducedMotion } from '../../hooks/media-queries.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 import { linkStates } from '../../model/cluster/links.ts';
 import { messagePath } from '../../model/cluster/message-path.ts';
 import { type Box, overlaps, pointAt, type TopologyLayout } from '../../model/cluster/topology-layout.ts';
-import { usePanel } from '../../store/panel-context.tsx';
 import { EMPTY_PLAN, type Flight, isOutdated, planFlights } from './flights.ts';
 import { signSize, signWords } from './sign.ts';
 

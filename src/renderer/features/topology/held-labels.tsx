@@ -3,8 +3,9 @@ import { ArrowRight, Mail } from 'lucide-react';
 import { useLayoutEffect, useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
 import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
-import { useReducedMotion } from '../../components/media-queries.ts';
-import { useHiddenParts } from '../../components/use-open-lesson.ts';
+import { useReducedMotion } from '../../hooks/media-queries.ts';
+import { useActions, useRefusal } from '../../hooks/panel-context.tsx';
+import { useHiddenParts } from '../../hooks/use-open-lesson.ts';
 import {
   type Box,
   type Point,
@@ -14,11 +15,10 @@ import {
 } from '../../model/cluster/topology-layout.ts';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
 import { type Fate, motionStore } from '../../store/motion-store.ts';
-import { useActions, useRefusal } from '../../store/panel-context.tsx';
-import { useSkipOnInput } from '../motion/use-skip-on-input.ts';
 import { angleOf, type Lane, labelParts, placeHeld, plainParts } from './held-places.ts';
 import { signColour } from './sign.ts';
-import '../../styles/motion.css';
+import { useSkipOnInput } from './use-skip-on-input.ts';
+import './motion.css';
 
 const TERM_COLORS = 8;
 /** The messages of one lane start one after the other, within this part of a phase. */

@@ -1,12 +1,12 @@
 // A card's figure for the node's copy of the last key that the user wrote. It opens that key in the Keys tab.
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { isResponsive } from '../../../analysis/model/process-state.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { UNKNOWN } from '../../model/text/format.ts';
 import { copyText, inlineText, keyWords } from '../../model/text/keys.ts';
 import { openTab } from '../../store/interface-store.ts';
-import { usePanel } from '../../store/panel-context.tsx';
 
 /** In Present, a longer value takes the room of its key on the smallest card. */
 const SHORT_CHARACTERS_MAX = 12;

@@ -2,13 +2,13 @@ import { linkEffectWords } from '../../../../engine/protocol/control/faults.ts';
 import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import type { MenuEntry } from '../../components/menu.tsx';
+import { useActionMenu } from '../../components/use-action-menu.tsx';
+import { useMode, usePanel } from '../../hooks/panel-context.tsx';
 import { linkActions } from '../../model/actions/link-actions.ts';
 import { type LinkState, linkCondition } from '../../model/cluster/links.ts';
 import { type LaneTraffic, SILENT } from '../../model/cluster/traffic.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, milliseconds } from '../../model/text/format.ts';
-import { useMode, usePanel } from '../../store/panel-context.tsx';
-import { useActionMenu } from '../actions/use-action-menu.tsx';
 
 const RATES: readonly (readonly [string, keyof LaneTraffic])[] = [
   ['AppendEntries/s', 'appendsPerSecond'],

@@ -2,6 +2,7 @@
 import { ArrowRight, Scissors } from 'lucide-react';
 import { memo, useState } from 'react';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { usePanel } from '../../hooks/panel-context.tsx';
 import { type LinkCondition, type LinkState, linkCondition } from '../../model/cluster/links.ts';
 import {
   type Box,
@@ -11,7 +12,6 @@ import {
   type TopologyLayout,
 } from '../../model/cluster/topology-layout.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { usePanel } from '../../store/panel-context.tsx';
 import { LinkDetails } from './link-details.tsx';
 import { type LinkSummary, summarizeLink } from './link-summary.ts';
 import { signSize } from './sign.ts';

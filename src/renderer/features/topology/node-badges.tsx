@@ -6,13 +6,13 @@ import { diskFaultName, diskFaultWords } from '../../../../engine/protocol/contr
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { isRecordedCut } from '../../../analysis/model/fault.ts';
-import { useToldFaults } from '../../components/use-told-faults.ts';
+import { useActions, useRefusal } from '../../hooks/panel-context.tsx';
+import { useToldFaults } from '../../hooks/use-told-faults.ts';
 import { target } from '../../model/actions/action.ts';
 import { alarmWords } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { linkFaultName, linkFaultWords } from '../../model/text/faults.ts';
-import { useActions, useRefusal } from '../../store/panel-context.tsx';
 import type { CardContent, Tally } from './card-content.ts';
 
 export interface NodeBadgesProps {

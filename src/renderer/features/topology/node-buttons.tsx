@@ -5,10 +5,10 @@ import type { ProcessView } from '../../../../engine/protocol/control/process-vi
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, dropSecondClick } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
+import { useMode } from '../../hooks/panel-context.tsx';
 import { mainAction } from '../../model/actions/node-actions.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { useMode } from '../../store/panel-context.tsx';
-import { LeadHere } from '../attach/lead-here.tsx';
+import { LeadHere } from './lead-here.tsx';
 import { type StepAction, StepButton } from './node-step-buttons.tsx';
 
 export interface NodeButtonsProps {

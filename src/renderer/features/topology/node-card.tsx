@@ -3,6 +3,7 @@ import type { MouseEvent } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { MenuArea } from '../../components/menu.tsx';
+import { useInterface, useMode, usePanel } from '../../hooks/panel-context.tsx';
 import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
 import {
   type CardSize,
@@ -18,14 +19,13 @@ import {
   nodeName,
 } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
-import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
-import { useNodeRequest } from '../step/use-node-request.ts';
 import type { CardContent } from './card-content.ts';
 import { CountdownRing } from './countdown-ring.tsx';
 import { KeyFigure } from './key-figure.tsx';
 import { NodeBadges } from './node-badges.tsx';
 import { NodeButtons, processTitle } from './node-buttons.tsx';
 import { useNodeMenu } from './node-menu.tsx';
+import { useNodeRequest } from './use-node-request.ts';
 
 export interface NodeCardProps {
   node: NodeView;

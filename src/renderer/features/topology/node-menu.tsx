@@ -4,13 +4,13 @@ import { useMemo } from 'react';
 import { useShallow } from 'zustand/react/shallow';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import type { MenuEntry } from '../../components/menu.tsx';
+import { useActionMenu } from '../../components/use-action-menu.tsx';
+import { useActions, useCluster, useMode, useRefusal, useView } from '../../hooks/panel-context.tsx';
 import { type ActionList, target } from '../../model/actions/action.ts';
 import { diskActions } from '../../model/actions/disk-actions.ts';
 import { nodeActions } from '../../model/actions/node-actions.ts';
+import { type RequestKind, stepObstacles } from '../../model/cluster/node-requests.ts';
 import { isDown } from '../../model/text/appearance.ts';
-import { useActions, useCluster, useMode, useRefusal, useView } from '../../store/panel-context.tsx';
-import { useActionMenu } from '../actions/use-action-menu.tsx';
-import { type RequestKind, stepObstacles } from '../step/node-requests.ts';
 import { type StepAction, stepActionsOf } from './node-step-buttons.tsx';
 
 interface NodeMenu {

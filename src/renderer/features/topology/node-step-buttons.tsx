@@ -3,8 +3,8 @@ import { Eye, Pencil, Timer } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { Button } from '../../components/button.tsx';
+import type { RequestKind } from '../../model/cluster/node-requests.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import type { RequestKind } from '../step/node-requests.ts';
 
 export interface StepAction {
   label: string;

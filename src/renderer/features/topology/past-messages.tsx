@@ -1,8 +1,8 @@
 // The messages between the nodes as they were at the moment that is shown. Live ones are flight-layer.tsx's.
 import type { TapeMessage } from '../../../analysis/timeline/messages.ts';
+import { useCluster, useTape, useView } from '../../hooks/panel-context.tsx';
+import { useMessages } from '../../hooks/use-messages.ts';
 import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
-import { useCluster, useTape, useView } from '../../store/panel-context.tsx';
-import { useMessages } from '../messages/use-messages.ts';
 import { consistentWithCards, messagesUnderWay } from './messages-in-flight.ts';
 import { placeSigns, signColour } from './sign.ts';
 

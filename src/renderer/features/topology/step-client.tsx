@@ -1,7 +1,7 @@
 // The client of step mode or of a lesson, with its latest requests and their replies.
+import { requestLabel, resultText, type ShownRequest } from '../../model/cluster/node-requests.ts';
 import { pathToNode, requestRowsIn } from '../../model/cluster/step-layout.ts';
 import type { Box, CardKind, TopologyLayout } from '../../model/cluster/topology-layout.ts';
-import { requestLabel, resultText, type ShownRequest } from '../step/node-requests.ts';
 import { ClientArrow } from './clients.tsx';
 
 interface StepClientProps {

@@ -1,31 +1,27 @@
-// The stage: the result strip, the nodes with their links and messages, the clients and the quorum.
-import { useMemo } from 'react';
+// The nodes with their links and messages, the clients and the quorum.
+import { type ReactNode, useMemo } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { partitionSides } from '../../../analysis/model/partition.ts';
 import { deferred } from '../../components/deferred.tsx';
-import { useHiddenParts, useOpenLesson } from '../../components/use-open-lesson.ts';
-import { useIsPresented } from '../../components/use-presentation.ts';
-import { useSize } from '../../components/use-size.ts';
-import { useStable } from '../../components/use-stable.ts';
+import { useMode, useTape } from '../../hooks/panel-context.tsx';
+import { useIsThirdParty } from '../../hooks/use-findings.ts';
+import { useKeyCopies } from '../../hooks/use-key-copies.ts';
+import { useHiddenParts, useOpenLesson } from '../../hooks/use-open-lesson.ts';
+import { useIsPresented } from '../../hooks/use-presentation.ts';
+import { useSize } from '../../hooks/use-size.ts';
+import { useStable } from '../../hooks/use-stable.ts';
+import { useStageView } from '../../hooks/use-stage-view.ts';
+import { useIsInChallenge } from '../../hooks/use-step.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
 import { withIsolatedTogether } from '../../model/cluster/partition-sides.ts';
 import { layoutWithClient } from '../../model/cluster/step-layout.ts';
 import { type CardKind, layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
-import { useIsThirdParty } from '../../store/findings.ts';
-import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
-import { useStageView } from '../../store/use-stage-view.ts';
-import { useKeyCopies } from '../keys/use-key-copies.ts';
-import { lessonRequests } from '../lessons/lesson-requests.ts';
-import { ReplayStrip, ResultStrip } from '../results/result-strip.tsx';
-import { LabStrip } from '../step/lab-controls.tsx';
-import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
-import { useIsInChallenge } from '../step/use-step.ts';
-import { AttachedHead } from './attached-head.tsx';
 import { cardContent } from './card-content.ts';
 import { Clients, OutsideClientsBox } from './clients.tsx';
 import { ClusterFigures } from './cluster-figures.tsx';
 import { FlightLayer } from './flight-layer.tsx';
+import { lessonRequests } from './lesson-requests.ts';
 import { Links } from './links.tsx';
 import { NodeCard } from './node-card.tsx';
 import { PartitionWalls } from './partition-walls.tsx';
@@ -37,14 +33,12 @@ const HeldLabels = deferred('HeldLabels');
 
 const FAULT_LABEL = { width: 72, height: 24 };
 
-/** `hasHead` is false if the caller shows the strip above the nodes. */
-export function Topology({ hasHead = true }: { hasHead?: boolean }) {
+/** `renderHead` draws the strip above the nodes from the same view as the nodes. */
+export function Topology({ renderHead }: { renderHead: (view: ClusterView) => ReactNode }) {
   const view = useStageView();
   const hasApplies = useTape(({ recording }) => recording?.hasApplies);
   const { step } = view;
-  const { cluster, time } = useMode();
-  const isPast = time === 'past';
-  const lab = useCluster(({ info }) => info?.lab ?? null);
+  const isPast = useMode().time === 'past';
   const { ref, size } = useSize<HTMLDivElement>();
   const links = linkStates(view.nodes);
   const shownNodes = useHiddenParts().includes('nodes') ? view.nodes.slice(0, 1) : view.nodes;
@@ -83,27 +77,11 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const stepClient = requests && (
     <StepClient requests={requests} layout={layout} box={client} kind={isStepping ? kind : 'live'} />
   );
-  const hasHeadline = hasHead && !isPast && isStepping && step.holds === undefined;
   const walledPeers = (id: NodeId) =>
     (isThirdParty && layout.columns.length === 0 ? [] : allSides).filter((side) => !side.includes(id)).flat();
   return (
     <section className="topology" aria-label="Topology" data-past={isPast}>
-      {hasHead ? (
-        <div className="topology-head" data-stepping={hasHeadline}>
-          {isPast ? (
-            <ReplayStrip />
-          ) : step ? (
-            <StepStrip step={step} nodes={view.nodes} />
-          ) : lab !== null ? (
-            <LabStrip command={lab.command} />
-          ) : cluster === 'own' ? (
-            <ResultStrip view={view} />
-          ) : (
-            <AttachedHead />
-          )}
-        </div>
-      ) : null}
-      {step && !hasHeadline ? <ViolationStrip violations={step.violations} /> : null}
+      {renderHead(view)}
       <div ref={ref} className="topology-stage" data-cards={kind}>
         <PartitionWalls
           view={view}

@@ -1,7 +1,7 @@
 // Places the app's clients and the user's own on the stage.
 import { useMemo } from 'react';
 import type { ClientRoute, ClusterView } from '../../../analysis/model/cluster-view.ts';
-import { useStable } from '../../components/use-stable.ts';
+import { useStable } from '../../hooks/use-stable.ts';
 import { type ClientsPlace, clientRouteOf, placeClients } from '../../model/cluster/clients-place.ts';
 import {
   type OutsideClients,

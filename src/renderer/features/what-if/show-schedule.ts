@@ -1,10 +1,11 @@
 // Shows the schedule of a report in place of the user's sandbox, and restores that sandbox.
 import { parseFragment } from '../../../shared/link-format.ts';
+import type { Panel } from '../../actions/panel.ts';
+import { playUndone } from '../../actions/play.ts';
 import type { RuleSettings } from '../../model/rule-draft.ts';
 import { motionEnded } from '../../store/motion-store.ts';
-import type { Panel } from '../../store/panel-context.tsx';
+import { pause } from '../../store/play-store.ts';
 import { type SavedSandbox, useWhatIf, type WhatIfState } from '../../store/what-if-store.ts';
-import { pause, playUndone } from '../step/play.ts';
 
 export async function showSchedule(
   panel: Panel,

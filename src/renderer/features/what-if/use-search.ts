@@ -1,8 +1,8 @@
 // Runs the search of the What if panel, and polls its progress.
 import { useCallback, useEffect, useRef, useState } from 'react';
 import type { WhatIfProgress, WhatIfReport } from '../../../shared/what-if/report.ts';
+import { useActions } from '../../hooks/panel-context.tsx';
 import { type RuleSettings, settingsKey } from '../../model/rule-draft.ts';
-import { useActions } from '../../store/panel-context.tsx';
 
 const POLL_MS = 250;
 

@@ -1,8 +1,8 @@
 // The result of a search. The steps of a counterexample follow the sandbox's position, and jump to their moves.
 import type { Counterexample, Divergence, WhatIfReport } from '../../../shared/what-if/report.ts';
 import { Button } from '../../components/button.tsx';
+import { usePanel, useView } from '../../hooks/panel-context.tsx';
 import type { RuleSettings } from '../../model/rule-draft.ts';
-import { usePanel, useView } from '../../store/panel-context.tsx';
 import { useWhatIf } from '../../store/what-if-store.ts';
 import { showSchedule } from './show-schedule.ts';
 

@@ -1,10 +1,12 @@
 // The top bar's button for the What if panel.
 
+import type { Panel } from '../../actions/panel.ts';
+import { openWhatIf, switchCluster } from '../../actions/what-if-actions.ts';
+import { focusInPage } from '../../browser/host-page.ts';
 import { Button } from '../../components/button.tsx';
-import { focusInPage } from '../../components/host-page.ts';
+import { useMode, usePanel, useView } from '../../hooks/panel-context.tsx';
 import { motionEnded } from '../../store/motion-store.ts';
-import { type Panel, useMode, usePanel, useView } from '../../store/panel-context.tsx';
-import { openWhatIf, switchCluster, useWhatIf } from '../../store/what-if-store.ts';
+import { useWhatIf } from '../../store/what-if-store.ts';
 
 const BUTTON_ID = 'what-if-button';
 

@@ -12,10 +12,12 @@ import {
 } from '../../../../engine/protocol/control/stepping.ts';
 import { findRuleError } from '../../../sandbox/rule-language/compile-rule.ts';
 import type { WhatIfProgress } from '../../../shared/what-if/report.ts';
+import { playUndone } from '../../actions/play.ts';
+import { focusInPage, scrollInPage } from '../../browser/host-page.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, dropSecondClick, IconButton } from '../../components/button.tsx';
-import { focusInPage, scrollInPage } from '../../components/host-page.ts';
 import { MenuButton } from '../../components/menu.tsx';
+import { usePanel, useView } from '../../hooks/panel-context.tsx';
 import {
   changedRules,
   initialDraft,
@@ -27,9 +29,8 @@ import {
 } from '../../model/rule-draft.ts';
 import { count, listed } from '../../model/text/format.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
-import { usePanel, useView } from '../../store/panel-context.tsx';
+import { pause } from '../../store/play-store.ts';
 import { useWhatIf } from '../../store/what-if-store.ts';
-import { pause, playUndone } from '../step/play.ts';
 import { RuleEditor } from './rule-editor.tsx';
 import { restoreSandbox, showSchedule, watchForNewMoves } from './show-schedule.ts';
 import { useSearch } from './use-search.ts';

@@ -106,3 +106,7 @@ export function atPace({ pace }: { pace?: number }): string {
   if (pace === undefined) return '';
   return pace === 1 ? ' (in real time)' : ` (slowed ${pace}×)`;
 }
+
+export function fitted(value: number): string {
+  return value < 1_000_000 ? count(value) : shortCount(value);
+}

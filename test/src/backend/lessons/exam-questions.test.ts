@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
-import { stepObstacles } from '../../../../src/renderer/features/step/node-requests.ts';
+import { stepObstacles } from '../../../../src/renderer/model/cluster/node-requests.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { removeSolutions } from '../../../../src/shared/lessons/remove-solutions.ts';
 import { decodeWork, encodeWork } from '../../../../src/shared/lessons/work-format.ts';

@@ -1,6 +1,6 @@
 // Checks the election's drawing after every report of seeded runs. `npm run explore -- election` tries new seeds.
 import { expect, test } from 'vitest';
-import { messageLabel } from '../../../../src/renderer/features/results/election-text.ts';
+import { messageLabel } from '../../../../src/renderer/features/sequences/election-text.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
 import { type Frame, framesOf } from './frames.ts';
 import { PROPERTIES } from './properties.ts';

@@ -12,7 +12,7 @@ import {
   electionCaptions,
   electionTitle,
   messageLabel,
-} from '../../../../src/renderer/features/results/election-text.ts';
+} from '../../../../src/renderer/features/sequences/election-text.ts';
 import { headlineOf } from '../../../../src/renderer/model/text/episodes.ts';
 import { recordedFeed } from '../../analysis/recorded-feed.ts';
 import { splitVote } from '../../analysis/split-vote.ts';

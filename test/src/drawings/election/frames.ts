@@ -8,8 +8,11 @@ import { drawElection } from '../../../../src/drawings/diagram/election-diagram.
 import { currentElection, electionContext } from '../../../../src/drawings/election/current-election.ts';
 import type { Election, ElectionContent } from '../../../../src/drawings/election/election.ts';
 import { electionContent } from '../../../../src/drawings/election/election-content.ts';
-import { electionCaptions, electionTitle } from '../../../../src/renderer/features/results/election-text.ts';
-import { electionTimers } from '../../../../src/renderer/features/results/election-timers.ts';
+import {
+  electionCaptions,
+  electionTitle,
+} from '../../../../src/renderer/features/sequences/election-text.ts';
+import { electionTimers } from '../../../../src/renderer/features/sequences/election-timers.ts';
 import { episodesIn } from '../../../../src/renderer/model/playback/feed-episodes.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { Reports } from './reports.ts';

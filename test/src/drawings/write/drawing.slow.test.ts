@@ -8,7 +8,11 @@ import type { TypedWrite } from '../../../../src/analysis/model/typed-write.ts';
 import { reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { drawWrite } from '../../../../src/drawings/diagram/write-diagram.ts';
 import { typedProgress, type WriteProgress } from '../../../../src/drawings/write/write-progress.ts';
-import { writeLabels, writeNotes, writeTitle } from '../../../../src/renderer/features/write/write-text.ts';
+import {
+  writeLabels,
+  writeNotes,
+  writeTitle,
+} from '../../../../src/renderer/features/sequences/write-text.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
 import { type Plan, recordRun } from '../election/recorded-run.ts';
 

@@ -3,7 +3,11 @@ import { expect, it, onTestFinished } from 'vitest';
 import { compareLogs } from '../../../../src/drawings/logs/log-differences.ts';
 import { typedProgress } from '../../../../src/drawings/write/write-progress.ts';
 import { logsSentences } from '../../../../src/renderer/features/log/logs-text.ts';
-import { writeLabels, writeNotes, writeTitle } from '../../../../src/renderer/features/write/write-text.ts';
+import {
+  writeLabels,
+  writeNotes,
+  writeTitle,
+} from '../../../../src/renderer/features/sequences/write-text.ts';
 import { openMemoryBackend } from '../../backend/memory-launches.ts';
 import { allUp, host, leaderId, run, view, watch } from '../../backend/watch-backend.ts';
 

@@ -6,11 +6,11 @@ import { historyOf } from '../../../../src/drawings/write/entry-life.ts';
 import { typedProgress } from '../../../../src/drawings/write/write-progress.ts';
 import { type TimedEntry, writeStages } from '../../../../src/drawings/write/write-stages.ts';
 import {
-  lateResultLine,
   writeLabels,
   writeNotes,
   writeTitle,
-} from '../../../../src/renderer/features/write/write-text.ts';
+} from '../../../../src/renderer/features/sequences/write-text.ts';
+import { lateResultLine } from '../../../../src/renderer/model/console/late-result.ts';
 import { viewAfter } from '../../renderer/sample-view.ts';
 
 function followers(second: number, third?: number): EntryLife['followers'] {

@@ -5,7 +5,7 @@ import { expect, test, vi } from 'vitest';
 import { App } from '../../../../src/renderer/app.tsx';
 import { DrawingGuard } from '../../../../src/renderer/components/drawing-guard.tsx';
 import * as topology from '../../../../src/renderer/features/topology/topology.tsx';
-import { useCluster } from '../../../../src/renderer/store/panel-context.tsx';
+import { useCluster } from '../../../../src/renderer/hooks/panel-context.tsx';
 import { settled } from '../hand-turned-host.ts';
 import { openPanel } from '../open-panel.tsx';
 import { START } from '../sample-view.ts';

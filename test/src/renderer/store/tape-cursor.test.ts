@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { ClusterItem, ClusterView, NodeView } from '../../../../src/analysis/model/cluster-view.ts';
 import { TapeWriter } from '../../../../src/analysis/recording/writer.ts';
 import { OutlineBuilder } from '../../../../src/analysis/timeline/outline.ts';
-import { togglePlay } from '../../../../src/renderer/features/timeline/timeline-keys.ts';
+import { togglePlay } from '../../../../src/renderer/actions/toggle-play.ts';
 import { ClusterFeed } from '../../../../src/renderer/store/cluster-store.ts';
 import { TapeCursor } from '../../../../src/renderer/store/tape-cursor.ts';
 import { HandTurnedHost, settled } from '../hand-turned-host.ts';

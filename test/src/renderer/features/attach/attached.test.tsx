@@ -3,7 +3,7 @@
 import { act, fireEvent, screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { App } from '../../../../../src/renderer/app.tsx';
-import { moveCommand } from '../../../../../src/renderer/features/attach/move-command.ts';
+import { moveCommand } from '../../../../../src/renderer/features/topology/move-command.ts';
 import { setElementHeight } from '../../element-height.ts';
 import { settled } from '../../hand-turned-host.ts';
 import { INFO, MemoryBridge } from '../../memory-bridge.ts';

@@ -8,7 +8,7 @@ import type { ClusterView } from '../../../../../src/analysis/model/cluster-view
 import { episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { App } from '../../../../../src/renderer/app.tsx';
 import { EventsPanel } from '../../../../../src/renderer/features/events/events-panel.tsx';
-import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
+import { useCluster } from '../../../../../src/renderer/hooks/panel-context.tsx';
 import { openRecording } from '../../../../../src/renderer/store/recording.ts';
 import { recordedFeed } from '../../../analysis/recorded-feed.ts';
 import { MemoryBridge } from '../../memory-bridge.ts';

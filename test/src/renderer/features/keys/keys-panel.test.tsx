@@ -4,11 +4,11 @@ import { Tooltip } from 'radix-ui';
 import { expect, test, vi } from 'vitest';
 import { TapeWriter } from '../../../../../src/analysis/recording/writer.ts';
 import { KeysPanel } from '../../../../../src/renderer/features/keys/keys-panel.tsx';
+import { useCluster } from '../../../../../src/renderer/hooks/panel-context.tsx';
 import {
   createInterfaceStore,
   type InterfaceStore,
 } from '../../../../../src/renderer/store/interface-store.ts';
-import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import type { KeyRecord } from '../../../../../src/shared/key-view.ts';
 import { INFO, MemoryBridge } from '../../memory-bridge.ts';
 import { openPanel } from '../../open-panel.tsx';

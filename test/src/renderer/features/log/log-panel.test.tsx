@@ -3,7 +3,7 @@ import { fireEvent, screen } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import { LogPanel } from '../../../../../src/renderer/features/log/log-panel.tsx';
-import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
+import { useCluster } from '../../../../../src/renderer/hooks/panel-context.tsx';
 import { openPanel } from '../../open-panel.tsx';
 import { statusItem } from '../../sample-view.ts';
 

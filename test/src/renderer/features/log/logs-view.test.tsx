@@ -5,7 +5,7 @@ import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import { OutlineBuilder } from '../../../../../src/analysis/timeline/outline.ts';
 import { LogsView } from '../../../../../src/renderer/features/log/logs-view.tsx';
-import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
+import { useCluster } from '../../../../../src/renderer/hooks/panel-context.tsx';
 import { openPanel } from '../../open-panel.tsx';
 import { killed, processOf, progressOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 import { openEntry } from './open-entry.ts';

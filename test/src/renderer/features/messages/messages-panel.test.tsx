@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { RecordedMessage } from '../../../../../engine/protocol/control/recorded-message.ts';
 import type { ClusterItem } from '../../../../../src/analysis/model/cluster-view.ts';
 import { MessagesPanel } from '../../../../../src/renderer/features/messages/messages-panel.tsx';
-import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
+import { useCluster } from '../../../../../src/renderer/hooks/panel-context.tsx';
 import { openRecording } from '../../../../../src/renderer/store/recording.ts';
 import { openPanel } from '../../open-panel.tsx';
 import { START } from '../../sample-view.ts';

@@ -3,11 +3,8 @@
 import { expect, test } from 'vitest';
 import type { OutlineSpan } from '../../../../../src/analysis/timeline/outline.ts';
 import { shortName, shortNames } from '../../../../../src/drawings/diagram/short-names.ts';
-import {
-  nodesWithin,
-  placesFor,
-  spansByNode,
-} from '../../../../../src/renderer/features/timeline/strip-places.ts';
+import { placesFor } from '../../../../../src/renderer/features/timeline/strip-places.ts';
+import { nodesWithin, spansByNode } from '../../../../../src/renderer/model/playback/node-spans.ts';
 
 test('fifty nodes take hardly more room than seven', () => {
   expect(placesFor(50, 1000).height).toBeLessThan(placesFor(7, 1000).height * 1.5);

@@ -1,0 +1,111 @@
+// The Overview tab: an election, a write or the logs, the comparison of results, or a sandbox's large logs.
+import type { Subject } from '../../drawings/overview/subject.ts';
+import { hasDiskFiles } from '../../shared/mode.ts';
+import { Button } from '../components/button.tsx';
+import { deferred } from '../components/deferred.tsx';
+import { DrawingGuard } from '../components/drawing-guard.tsx';
+import { compactLogsHeight, LogsView } from '../features/log/logs-view.tsx';
+import { useInterface, useIsSandbox, useMode, usePanel, useView } from '../hooks/panel-context.tsx';
+import { useHasLogs } from '../hooks/use-logs.ts';
+import { useSize } from '../hooks/use-size.ts';
+import { showComparison } from '../store/interface-store.ts';
+
+const CompareView = deferred('CompareView');
+const ElectionActions = deferred('ElectionActions');
+const ElectionView = deferred('ElectionView');
+const LargeLogs = deferred('LargeLogs');
+const WriteView = deferred('WriteView');
+
+const LABELS: Record<Subject, string> = { election: 'Election', write: 'Write', logs: 'Logs' };
+/** The height that a readable drawing needs for its title and captions, and for each lane. */
+const [TEXT_PX, LANE_PX] = [62, 26];
+
+/** Returns the subjects that this mode can show. */
+function useSubjects(): Subject[] {
+  const mode = useMode();
+  const hasWrites = useView(({ writes = [] }) => writes.length > 0);
+  const hasEntry = useInterface(({ shownWrite }) => shownWrite !== null);
+  if (!useHasLogs()) return ['election'];
+  return hasDiskFiles(mode) || hasWrites || hasEntry ? ['election', 'write', 'logs'] : ['election', 'logs'];
+}
+
+function useContent(): Subject | 'sandbox' | 'comparison' {
+  const isComparing = useInterface((state) => state.isComparing);
+  const subject = useInterface((state) => state.chosenSubject ?? state.automaticSubject);
+  const subjects = useSubjects();
+  const { cluster } = useMode();
+  if (useIsSandbox()) return 'sandbox';
+  if (isComparing && cluster === 'own') return 'comparison';
+  return subjects.includes(subject) ? subject : 'election';
+}
+
+export function Overview() {
+  const content = useContent();
+  if (content === 'comparison') return <CompareView />;
+  if (content !== 'sandbox') return <SubjectView subject={content} />;
+  return (
+    <div className="overview">
+      <LargeLogs />
+    </div>
+  );
+}
+
+/** Outside Present, compact logs appear below an election or a write if they fit. */
+function SubjectView({ subject }: { subject: Subject }) {
+  const { ref, size } = useSize<HTMLDivElement>();
+  const nodeCount = useView(({ nodes }) => nodes.length);
+  const isPresenting = useInterface((state) => state.isPresenting);
+  // The client's lane counts for both subjects, so that a write does not move the boundary.
+  const spareHeight = size.height - TEXT_PX - (nodeCount + 1) * LANE_PX;
+  const hasRoom = !isPresenting && spareHeight >= compactLogsHeight(nodeCount);
+  const Drawing = subject === 'write' ? WriteView : ElectionView;
+  return (
+    <div ref={ref} className="overview" data-testid="overview" data-subject={subject}>
+      {subject === 'logs' ? null : (
+        <div className="overview-drawing">
+          <DrawingGuard key={subject}>
+            <Drawing />
+          </DrawingGuard>
+        </div>
+      )}
+      <DrawingGuard isBar>
+        {subject === 'logs' || hasRoom ? <LogsView isCompact={subject !== 'logs'} /> : null}
+      </DrawingGuard>
+    </div>
+  );
+}
+
+export function OverviewActions() {
+  const { ui } = usePanel();
+  const { cluster } = useMode();
+  const content = useContent();
+  const subjects = useSubjects();
+  const choose = (chosenSubject: Subject): void =>
+    ui.setState({ chosenSubject, isComparing: false, shownWrite: null });
+  const toggle = (): void => (content === 'comparison' ? choose('election') : showComparison(ui));
+  if (content === 'sandbox') return null;
+  return (
+    <>
+      {content === 'election' ? <ElectionActions /> : null}
+      {cluster === 'own' && (content === 'election' || content === 'comparison') ? (
+        <Button kind="quiet" size="small" onClick={toggle}>
+          {content === 'comparison' ? 'Back to the election' : 'Compare'}
+        </Button>
+      ) : null}
+      {subjects.length > 1 ? (
+        <fieldset className="segments" aria-label="Subject">
+          {subjects.map((subject) => (
+            <button
+              key={subject}
+              type="button"
+              aria-pressed={subject === content}
+              onClick={() => choose(subject)}
+            >
+              {LABELS[subject]}
+            </button>
+          ))}
+        </fieldset>
+      ) : null}
+    </>
+  );
+}

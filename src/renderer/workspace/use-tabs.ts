@@ -1,0 +1,31 @@
+// The tabs that the mode has. The tab panel and the palette list them.
+import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import { hasDiskFiles } from '../../shared/mode.ts';
+import { useIsSandbox, useMode, useTape } from '../hooks/panel-context.tsx';
+import { useHasLogs } from '../hooks/use-logs.ts';
+import type { Tab } from '../store/interface-store.ts';
+
+const TABS: readonly { id: Tab; label: string; paletteLabel: string }[] = [
+  { id: 'overview', label: 'Overview', paletteLabel: 'Show the overview' },
+  { id: 'disk', label: 'Disk', paletteLabel: 'Show the write-ahead logs on disk' },
+  { id: 'keys', label: 'Keys', paletteLabel: 'Show keys' },
+  { id: 'console', label: 'Console', paletteLabel: 'Show the console' },
+  { id: 'messages', label: 'Messages', paletteLabel: 'Show messages' },
+];
+
+export function useTabs(): typeof TABS {
+  const mode = useMode();
+  const { cluster, engine } = mode;
+  const hasLive = useTape((state) => state.hasLive);
+  // Time in a sandbox does not pass by itself, so the time axis of messages means nothing there.
+  const isSandbox = useIsSandbox();
+  const reportsMessages = cluster !== 'attached' && !('messages' in PROFILES[engine].unsupported);
+  const isAvailable: Record<Tab, boolean> = {
+    overview: true,
+    console: hasLive,
+    keys: hasLive && cluster !== 'lab' && !isSandbox,
+    disk: (useHasLogs() && !isSandbox) || hasDiskFiles(mode),
+    messages: (reportsMessages && !isSandbox) || cluster === 'recording',
+  };
+  return TABS.filter(({ id }) => isAvailable[id]);
+}
