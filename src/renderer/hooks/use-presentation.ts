@@ -1,4 +1,5 @@
 // Returns the state of Present that decides what the window shows.
+import { isChartId } from '../../shared/charts.ts';
 import type { FigureId } from '../store/interface-store.ts';
 import { useInterface, useIsSandbox, useView } from './panel-context.tsx';
 import { useLayout } from './use-layout.ts';
@@ -17,6 +18,6 @@ export function useEnlarged(): FigureId | null {
   const enlarged = useInterface(({ enlarged, selectedNode, why, detailsId }) =>
     (selectedNode ?? why ?? detailsId) === null ? enlarged : null,
   );
-  const lacksChart = (isSandbox || isStepping) && (enlarged === 'lag' || enlarged === 'throughput');
+  const lacksChart = (isSandbox || isStepping) && isChartId(enlarged);
   return isPresented && !lacksChart ? enlarged : null;
 }

@@ -1,4 +1,5 @@
 // The layout of Present: the nodes, one drawing and the charts, above the prompt and the caption of a lesson.
+import { isChartId } from '../../shared/charts.ts';
 import { deferred } from '../components/deferred.tsx';
 import { DrawingGuard } from '../components/drawing-guard.tsx';
 import { useIsSandbox, useMode } from '../hooks/panel-context.tsx';
@@ -23,7 +24,7 @@ export function Presentation() {
     <div
       className="presentation"
       data-testid="presentation"
-      data-enlarged={enlarged ?? undefined}
+      data-chart-enlarged={isChartId(enlarged)}
       data-captioned={lesson !== null}
       data-sandbox={isSandbox}
     >

@@ -1,5 +1,6 @@
 // The right column, with the panels that `layoutOf` chooses.
 
+import { isChartId } from '../../shared/charts.ts';
 import { deferred } from '../components/deferred.tsx';
 import { DrawingGuard } from '../components/drawing-guard.tsx';
 import { INSPECTOR_SLOT_ID } from '../components/inspector-slot.tsx';
@@ -20,14 +21,6 @@ const NodeMetrics = deferred('NodeMetrics');
 const SandboxPanel = deferred('SandboxPanel');
 const StepPanel = deferred('StepPanel');
 const WhatIfPanel = deferred('WhatIfPanel');
-
-const PRESENTED = {
-  none: 'all',
-  nodes: 'board',
-  drawing: 'board',
-  throughput: 'charts',
-  lag: 'charts',
-} as const;
 
 export function RightColumn() {
   const inspected = useInterface(({ detailsId, why, selectedNode }) => {
@@ -52,12 +45,13 @@ export function RightColumn() {
   const isTest = useTape(({ recording }) => recording?.isTest === true);
   const step = useView((view) => view.step);
   const hasWhatIf = useWhatIf(({ isOpen }) => isOpen) && mode.hasSearch;
+  const presented = enlarged === null ? 'all' : isChartId(enlarged) ? 'charts' : 'board';
   const { upper, lower } = layoutOf(mode, {
     inspected,
     isSandbox,
     hasWhatIf,
     hasLesson: (isRecording ? report : liveLesson) !== null,
-    presented: isPresented ? PRESENTED[enlarged ?? 'none'] : undefined,
+    presented: isPresented ? presented : undefined,
     hasReport: hasFindings || isTest,
     hasSteps: step !== undefined,
   });

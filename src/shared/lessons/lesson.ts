@@ -5,6 +5,7 @@ import type { SandboxKind, SandboxRule } from '../../../engine/protocol/control/
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Choice } from '../../analysis/model/choice.ts';
 import type { LessonPart } from '../../analysis/model/lesson-view.ts';
+import { CHART_IDS } from '../charts.ts';
 
 /** The values of `show`, besides the name of a node. */
 export const VIEWS = [
@@ -19,8 +20,7 @@ export const VIEWS = [
   'write',
   'nodes',
   'election',
-  'throughput',
-  'lag',
+  ...CHART_IDS,
 ] as const;
 
 /** The value of `format` in a new lesson. */

@@ -1,24 +1,24 @@
 // One chart: its title, its current values and its plot.
 import type { ReactNode } from 'react';
+import type { ChartId } from '../../../shared/charts.ts';
 import { Figure } from '../../components/figure.tsx';
-import type { FigureId } from '../../store/interface-store.ts';
 import { Plot, type PlotProps } from './plot.tsx';
 
 interface ChartProps extends PlotProps {
   title: string;
   unit: string;
-  testId?: string;
-  figureId?: FigureId;
+  /** Set for a chart of the right column, which can fill the window in Present. */
+  id?: ChartId;
   /** The current values, shown at the right of the title. */
   children: ReactNode;
   /** The text to show instead of the plot when this metric has no values. */
   empty?: string | null;
 }
 
-export function Chart({ title, unit, testId, figureId, children, empty, ...plot }: ChartProps) {
+export function Chart({ title, unit, id, children, empty, ...plot }: ChartProps) {
   const emptyText = plot.data.empty ?? empty;
   return (
-    <Figure name={title} figureId={figureId} className="chart" data-testid={testId}>
+    <Figure name={title} figureId={id} className="chart" data-testid={id && `chart-${id}`}>
       <figcaption>
         <span className="chart-title">{title}</span>
         <span className="truncate text-small text-faint">{unit}</span>

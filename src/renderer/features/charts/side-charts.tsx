@@ -1,8 +1,9 @@
-// The charts of the right column: throughput and replication lag over the last seconds, or since the latest incident.
+// The charts of the right column, over the last seconds, or since the latest incident.
 
-import { memo } from 'react';
+import { type ComponentType, createElement, memo } from 'react';
 import { assess } from '../../../analysis/model/assessment.ts';
 import { type ClusterView, paceOf } from '../../../analysis/model/cluster-view.ts';
+import { CHART_IDS, CHARTS, type ChartId, isChartId } from '../../../shared/charts.ts';
 import { useIsSimulated, useView } from '../../hooks/panel-context.tsx';
 import { useEnlarged } from '../../hooks/use-presentation.ts';
 import { useStageView } from '../../hooks/use-stage-view.ts';
@@ -22,18 +23,32 @@ const NORMAL_LAG_ENTRIES = 10;
 /** Occasional reads, such as those that verify a failover, get no line: they stay below this share of the writes. */
 const READS_SHARE_MIN = 0.5;
 
+interface SideChartProps {
+  id: ChartId;
+  title: string;
+  unit: string;
+  data: ChartData;
+  hasMarkerLabels: boolean;
+}
+
+const COMPONENTS: Record<ChartId, ComponentType<SideChartProps>> = {
+  throughput: ThroughputChart,
+  lag: LagChart,
+};
+
 export const SideCharts = memo(function SideCharts() {
   const data = useChartData(useView(paceOf) === undefined ? SPAN_MS : SLOW_SPAN_MS, { keepsIncident: true });
   const enlarged = useEnlarged();
   return (
     <div className="side-charts">
-      {enlarged === 'lag' ? null : <ThroughputChart data={data} />}
-      {enlarged === 'throughput' ? null : <LagChart data={data} hasMarkerLabels={enlarged === 'lag'} />}
+      {(isChartId(enlarged) ? [enlarged] : CHART_IDS).map((id, row) =>
+        createElement(COMPONENTS[id], { key: id, id, ...CHARTS[id], data, hasMarkerLabels: row === 0 }),
+      )}
     </div>
   );
 });
 
-function ThroughputChart({ data }: { data: ChartData }) {
+function ThroughputChart({ data, title, ...chart }: SideChartProps) {
   const fallback = useView(rateWithoutSample);
   const isSimulated = useIsSimulated();
   const loadHasReads = useView(({ workload }) => workload.running && workload.writeRatio < 1);
@@ -44,16 +59,13 @@ function ThroughputChart({ data }: { data: ChartData }) {
   const hasLatency = !isSimulated && data.rows.some((row) => row.p99 !== null);
   return (
     <Chart
-      title={isSimulated ? 'Simulated throughput' : 'Throughput'}
-      unit="ops/s"
-      testId="chart-throughput"
-      figureId="throughput"
+      {...chart}
+      title={isSimulated ? 'Simulated throughput' : title}
       data={data}
       series={series}
       format={shortCount}
       axisFormat={axisCount}
       axisMin={10}
-      hasMarkerLabels
     >
       <b className="chart-value" data-testid="operations">
         {fallback ?? shortCount(Math.round(writes + (hasReads ? reads : 0)))}
@@ -80,22 +92,18 @@ function rateWithoutSample({ samples, at }: ClusterView): string | null {
   return at - sample.at > STALE_MS ? '0' : null;
 }
 
-function LagChart({ data, hasMarkerLabels }: { data: ChartData; hasMarkerLabels: boolean }) {
+function LagChart({ data, ...chart }: SideChartProps) {
   const series = nodeSeries(data, 'lag');
   const reason = useView(noLagReason);
   return (
     <Chart
-      title="Replication lag"
-      unit="entries"
-      testId="chart-lag"
-      figureId="lag"
+      {...chart}
       data={data}
       series={series}
       format={count}
       axisFormat={axisCount}
       axisMin={2 * NORMAL_LAG_ENTRIES}
       hasWideRange
-      hasMarkerLabels={hasMarkerLabels}
       empty={series.length === 0 ? reason : null}
     >
       <WorstLag data={data} />

@@ -3,6 +3,7 @@ import { useEffect } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { LessonView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
+import { isChartId } from '../../../shared/charts.ts';
 import { usePanel, useView } from '../../hooks/panel-context.tsx';
 import {
   closeInspector,
@@ -14,13 +15,8 @@ import {
 /** Outlives the panel, which is mounted again when Present mode changes, so that a closed view stays closed. */
 const lastShownAt = new WeakMap<InterfaceStore, number>();
 
-/** The views that fill the window in Present. */
-const ENLARGED: Partial<Record<string, FigureId>> = {
-  nodes: 'nodes',
-  election: 'drawing',
-  throughput: 'throughput',
-  lag: 'lag',
-};
+/** The views that fill the window in Present, besides the charts. */
+const ENLARGED: Partial<Record<string, FigureId>> = { nodes: 'nodes', election: 'drawing' };
 
 export function useStepView({ show, lines }: LessonView): void {
   const { ui } = usePanel();
@@ -44,7 +40,7 @@ export function useStepView({ show, lines }: LessonView): void {
 /** A view that is neither a node nor a tab shows the Overview. `members` adds the detail of `memberId`. */
 function openView(ui: InterfaceStore, name: string, memberId: NodeId | null): void {
   closeInspector(ui);
-  ui.setState({ enlarged: ENLARGED[name] ?? null });
+  ui.setState({ enlarged: isChartId(name) ? name : (ENLARGED[name] ?? null) });
   if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });
   else if (name === 'disk')
     ui.setState({ tab: name, diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });

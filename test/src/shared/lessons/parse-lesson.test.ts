@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { EXPECTATIONS, parseExpectation } from '../../../../src/shared/lessons/expectation.ts';
+import { VIEWS } from '../../../../src/shared/lessons/lesson.ts';
 import { LESSON_FIELDS, STEP_FIELDS } from '../../../../src/shared/lessons/lesson-fields.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { NAMES } from '../../../../src/shared/lessons/texts.ts';
@@ -44,6 +45,7 @@ describe('the documentation', () => {
     const schema = JSON.parse(read('lessons/lesson.schema.json'));
     expect(Object.keys(schema.properties)).toEqual(LESSON_FIELDS);
     expect(Object.keys(schema.definitions.step.properties)).toEqual(STEP_FIELDS);
+    expect(schema.definitions.step.properties.show.anyOf[0].enum).toEqual(VIEWS);
   });
 });
 
