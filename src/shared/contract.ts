@@ -11,7 +11,7 @@ import type { NodeId } from '../../engine/raft/types.ts';
 import type { AttachRequest } from '../analysis/model/attach-request.ts';
 import type { Choice } from '../analysis/model/choice.ts';
 import type { ClusterBatch, ClusterView } from '../analysis/model/cluster-view.ts';
-import type { ConsoleLine, ConsoleReceipt } from '../analysis/model/console-line.ts';
+import type { ConsoleLine, ConsoleReceipt, ShownKey } from '../analysis/model/console-line.ts';
 import type { Outline } from '../analysis/timeline/outline.ts';
 import type { TapeChunk } from '../playback/trim-recording.ts';
 import type { AutoplayState } from './autoplay.ts';
@@ -34,6 +34,8 @@ export interface ConsoleReply {
   isPending?: true;
   /** Set if a write's outcome is unknown. It identifies the write in `ClusterView.writes`, which may show a later result. */
   unknownWrite?: { id: number; sentAt: number };
+  /** What `lines` show of the cluster's data, for up to 100 keys. It omits very long values. */
+  shownKeys?: readonly ShownKey[];
   /** Null unless the command is on keys. */
   receipt: ConsoleReceipt | null;
 }

@@ -181,3 +181,9 @@ export function keyPositions(spec: RespCommandSpec, argc: number): number[] {
   for (let at = spec.firstKey; at <= last && at < argc; at += spec.keyStep) positions.push(at);
   return positions;
 }
+
+/** Returns the keys among a command's arguments. `argv` starts with the command's name in lower case. */
+export function redisKeys(argv: readonly string[]): string[] {
+  const spec = RESP_COMMANDS.get(argv[0] ?? '');
+  return spec === undefined ? [] : keyPositions(spec, argv.length).flatMap((at) => argv[at] ?? []);
+}

@@ -9,6 +9,13 @@ export interface ConsoleLine {
   revision?: number;
 }
 
+/** A key that a reply names. */
+export interface ShownKey {
+  key: string;
+  /** The `plainValue` that the command found, if the reply shows it. */
+  value?: string;
+}
+
 /** Which node has answered a command on keys, and how. */
 export interface ConsoleReceipt {
   node: NodeId;

@@ -9,13 +9,14 @@ import type {
 } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
-import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { ConsoleLine, ShownKey } from '../../analysis/model/console-line.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { shownKey, shownValue } from '../../shared/console/quoting.ts';
 import { type Formatted, formatTtlResults } from '../../shared/console/reply-format.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
 import { withoutSessionAdvice } from '../cluster/error-text.ts';
+import { shownByCondition, shownByResult, shownItem } from './shown-keys.ts';
 import type { AcknowledgedWrite } from './write-tracker.ts';
 
 const KEY_TYPES = ['operations', 'txn', 'scan', 'ping'] as const;
@@ -44,6 +45,7 @@ export interface Answer {
   /** The error code of a failed part. */
   code?: string | undefined;
   write?: AcknowledgedWrite | undefined;
+  shownKeys?: ShownKey[];
 }
 
 /** The methods that key commands use. */
@@ -79,8 +81,10 @@ async function answerOperations(client: KeyClient, command: Operations): Promise
   if (failure === undefined && format !== undefined)
     return { lines: [{ tone: 'value', text: formatTtlResults(values, format) }, ...notes], receipt };
   const ok = failure === undefined && values.every(({ success }) => success !== false);
-  if (operations.length === 1)
-    return { ok, lines: values.map((result) => resultLine(result, shownValue, operations[0])), receipt };
+  if (operations.length === 1) {
+    const lines = values.map((result) => resultLine(result, shownValue, operations[0]));
+    return { ok, lines, receipt, shownKeys: shownByResults(operations, values) };
+  }
   const lines: ConsoleLine[] = [];
   let chars = 0;
   for (const [at, result] of results.entries()) {
@@ -88,10 +92,20 @@ async function answerOperations(client: KeyClient, command: Operations): Promise
     lines.push(lineOf(operations[at], result));
     chars += lines[at]?.text.length ?? 0;
   }
+  const shownKeys = shownByResults(operations, results.slice(0, lines.length));
   const reason = chars >= ANSWER_CHARS_MAX ? ALL_THAT_FIT : 'the others were not read';
   if (lines.length < operations.length)
     lines.push({ tone: 'note', text: `${lines.length} of ${operations.length} keys: ${reason}` });
-  return { ok, code: failure?.code, lines: [...lines, ...notes], receipt };
+  return { ok, code: failure?.code, lines: [...lines, ...notes], receipt, shownKeys };
+}
+
+function shownByResults(
+  operations: readonly TransactionOperation[],
+  results: Outcomes['results'],
+): ShownKey[] {
+  return results.flatMap((result, at) =>
+    result instanceof ClientError ? [] : shownByResult(operations[at], result),
+  );
 }
 
 async function runAtomically(client: KeyClient, command: Operations): Promise<Outcomes> {
@@ -141,7 +155,12 @@ async function answerTransaction(client: KeyClient, request: TransactionRequest)
         text: request.compare?.length ? 'then: the conditions hold' : 'Committed as one log entry',
       }
     : { tone: 'note', text: 'else: a condition does not hold' };
-  return { lines: [head, ...results.map((result, at) => lineOf(done[at], result))], receipt };
+  const confirmed = succeeded ? (request.compare ?? []).flatMap(shownByCondition) : [];
+  return {
+    lines: [head, ...results.map((result, at) => lineOf(done[at], result))],
+    receipt,
+    shownKeys: [...confirmed, ...shownByResults(done, results)],
+  };
 }
 
 /** The result of one of several operations. */
@@ -172,6 +191,7 @@ async function scanKeys(
 ): Promise<Answer> {
   const { prefix, limit } = range;
   const lines: ConsoleLine[] = [];
+  const shownKeys: ShownKey[] = [];
   let chars = 0;
   for (let cursor: string | undefined; ; ) {
     const page = await client.scanPage({
@@ -182,6 +202,7 @@ async function scanKeys(
     for (const { key, value } of page.items) {
       const text = `${shownKey(key)}  ${shownValue(value)}`;
       lines.push({ tone: 'table', text: format === undefined ? text : shownKey(key) });
+      shownKeys.push(...shownItem(key, format === undefined ? value : undefined));
       // Values count even if they are not shown, because a scan downloads them.
       chars += text.length;
     }
@@ -203,6 +224,6 @@ async function scanKeys(
       tone: 'note',
       text: `${counted(lines.length, 'key')}${more}${prefixHint(prefix, lines.length)}`,
     });
-    return { lines, receipt: page.receipt };
+    return { lines, receipt: page.receipt, shownKeys };
   }
 }

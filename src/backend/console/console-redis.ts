@@ -7,9 +7,16 @@ import {
   bytesFromByteString,
   textFromByteString,
 } from '../../../engine/protocol/bytes/byte-string.ts';
-import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import { redisKeys } from '../../../engine/protocol/redis/command-table.ts';
+import type { ShownKey } from '../../analysis/model/console-line.ts';
 import { shownValue } from '../../shared/console/quoting.ts';
 import type { Answer } from './console-keys.ts';
+import { shownByIncrement, shownItem } from './shown-keys.ts';
+
+/** A parsed reply. `literal` is an integer or a status, and null is a missing key. */
+type RedisValue = { literal: string } | string | Uint8Array | null | RedisValue[];
+
+const INCREMENTS = ['incr', 'incrby', 'incrbyfloat', 'decr', 'decrby'];
 
 export async function answerRedisCommand(
   client: Client,
@@ -22,28 +29,50 @@ export async function answerRedisCommand(
   const reply = await send(receipt.node, argv);
   return {
     ok: !reply.startsWith('-'),
-    lines: replyLines(reply),
+    ...formatReply(argv, reply),
     receipt: { ...receipt, index: null, attempts: 1, elapsedMs: performance.now() - startedAt },
   };
 }
 
-function replyLines(reply: ByteString): ConsoleLine[] {
+function formatReply(argv: readonly string[], reply: ByteString): Pick<Answer, 'lines' | 'shownKeys'> {
   if (/^[-+]/.test(reply)) {
     const text = new TextDecoder().decode(bytesFromByteString(reply.slice(1)));
-    return [{ tone: reply.startsWith('-') ? 'error' : 'ok', text }];
+    return { lines: [{ tone: reply.startsWith('-') ? 'error' : 'ok', text }] };
   }
   // Only a top-level string holds user data, which may contain line breaks.
   const parts = /^(\$\d+)\r\n(.*)$/s.exec(reply)?.slice(1) ?? reply.split('\r\n');
-  return [{ tone: 'value', text: nextValue(parts.values()) }];
+  const value = nextValue(parts.values());
+  return { lines: [{ tone: 'value', text: valueText(value) }], shownKeys: shownKeysOf(argv, value) };
 }
 
-function nextValue(parts: Iterator<ByteString, undefined>): string {
+function nextValue(parts: Iterator<ByteString, undefined>): RedisValue {
   const header = parts.next().value ?? '';
-  if (header === '$-1') return '(nil)';
+  if (header === '$-1') return null;
   if (header.startsWith('$')) {
     const bytes = parts.next().value ?? '';
-    return shownValue(textFromByteString(bytes) ?? bytesFromByteString(bytes));
+    return textFromByteString(bytes) ?? bytesFromByteString(bytes);
   }
-  if (!header.startsWith('*')) return header.slice(1);
-  return `[${Array.from({ length: Number(header.slice(1)) }, () => nextValue(parts)).join(', ')}]`;
+  if (!header.startsWith('*')) return { literal: header.slice(1) };
+  return Array.from({ length: Number(header.slice(1)) }, () => nextValue(parts));
+}
+
+function valueText(value: RedisValue): string {
+  if (value === null) return '(nil)';
+  if (Array.isArray(value)) return `[${value.map(valueText).join(', ')}]`;
+  return isString(value) ? shownValue(value) : value.literal;
+}
+
+/** Pairs the strings of the reply with the command's keys, in their order. */
+function shownKeysOf(argv: readonly string[], reply: RedisValue): ShownKey[] {
+  const [command = '', key = '', amount = '1'] = argv;
+  if (INCREMENTS.includes(command)) {
+    const sum = typeof reply === 'string' ? reply : valueText(reply);
+    return shownByIncrement(key, sum, command.startsWith('decr') ? -BigInt(amount) : amount);
+  }
+  const values = Array.isArray(reply) ? reply : [reply];
+  return redisKeys(argv).flatMap((each, at) => (isString(values[at]) ? shownItem(each, values[at]) : []));
+}
+
+function isString(value: RedisValue | undefined): value is string | Uint8Array {
+  return typeof value === 'string' || value instanceof Uint8Array;
 }

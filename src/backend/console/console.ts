@@ -28,6 +28,7 @@ import { answerRedisCommand } from './console-redis.ts';
 import { memberLines, statusLines } from './console-status.ts';
 import { type ConsoleWatches, subjectOf } from './console-watches.ts';
 import { needlessStart, performLine, replyTo, succeeded } from './replies.ts';
+import { boundedShownKeys } from './shown-keys.ts';
 import { trackKeyCommand, trackRedisCommand } from './tracked-commands.ts';
 import type { WriteTracker } from './write-tracker.ts';
 
@@ -68,7 +69,10 @@ export class PanelConsole {
       const needless = needlessStart(command, this.#options.view());
       if (needless !== null) return needless;
       const isLinkFault = command.type === 'partition' || command.type === 'link';
-      return this.perform(isLinkFault ? { ...command, isStored: true } : command, line);
+      const stored = isLinkFault ? { ...command, isStored: true as const } : command;
+      // Only drafts read `shownKeys`, and "quorumlab lesson --json" prints the whole reply.
+      const { shownKeys: _shownKeys, ...reply } = await this.perform(stored, line);
+      return reply;
     });
   }
 
@@ -162,7 +166,7 @@ async function replyOf(
 ): Promise<ConsoleReply> {
   const calledAt = wallClockMs();
   try {
-    const { lines, receipt, ok = true, code = 'FAILED', write } = await answer();
+    const { lines, receipt, ok = true, code = 'FAILED', write, shownKeys = [] } = await answer();
     // The receipt and the drawing of a write show the same duration.
     const startedAt = write?.sentAt ?? calledAt;
     const at = write?.repliedAt ?? wallClockMs();
@@ -177,6 +181,7 @@ async function replyOf(
       ok,
       ...(!ok && { code }),
       lines,
+      ...(shownKeys.length > 0 && { shownKeys: boundedShownKeys(shownKeys) }),
       receipt: shown,
     };
   } catch (error) {

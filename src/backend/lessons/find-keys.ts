@@ -25,7 +25,7 @@ export function findKeys(
   { view, clientAt }: KeySource,
 ): Promise<ReplyItem[]> | null {
   const { uses, range } = keyUsesOf(command);
-  const keys = [...new Set(uses.flatMap(({ key, needs }) => (needs === 'nothing' ? [] : key)))];
+  const keys = [...new Set(uses.flatMap(({ key, isNeeded }) => (isNeeded ? key : [])))];
   if (keys.length === 0 && range === undefined) return null;
   const nodeId = freshestNode(view());
   if (nodeId === undefined) return null;

@@ -1,15 +1,21 @@
 // Describes how a console command depends on keys and changes them.
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { ClientKey } from '../../../engine/protocol/json-lines/client-value.ts';
-import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
+import { redisKeys } from '../../../engine/protocol/redis/command-table.ts';
 import type { ConsoleCommand } from '../console/command.ts';
+
+const COPYING = ['rename', 'renamenx', 'copy'];
 
 export interface KeyUse {
   key: string;
-  /** What the command's result depends on. */
-  needs: 'nothing' | 'existence' | 'value';
+  /** Whether the command's result depends on the key's existence or value. */
+  isNeeded: boolean;
   /** If the command succeeds, the earlier value is gone. */
   replaces?: boolean;
+  /** The key whose value the command copies to this one. */
+  source?: string;
+  /** The text that the command appends to the value. */
+  suffix?: string | undefined;
   /** The TTL that the command gives the key, or null if it removes any. */
   ttlMs?: number | null | undefined;
 }
@@ -17,7 +23,7 @@ export interface KeyUse {
 export interface KeyUses {
   uses: KeyUse[];
   /** The keys that a scan reads. */
-  range?: Omit<Extract<ConsoleCommand, { type: 'scan' }>, 'type'> & Pick<KeyUse, 'needs'>;
+  range?: Omit<Extract<ConsoleCommand, { type: 'scan' }>, 'type'>;
 }
 
 /** Omits binary keys. */
@@ -29,26 +35,19 @@ export function keyUsesOf(command: ConsoleCommand): KeyUses {
       return { uses: command.operations.flatMap(operationUses) };
     case 'txn': {
       const { compare = [], success = [], failure = [] } = command.request;
-      const conditions = compare.flatMap((each) =>
-        use(each.key, { needs: 'value' in each ? 'value' : 'existence' }),
-      );
+      const conditions = compare.flatMap(({ key }) => use(key, { isNeeded: true }));
       const operations = [...success, ...failure].flatMap(operationUses);
       if (compare.length === 0) return { uses: operations };
       // Either branch may have run, so the earlier value of each key may remain.
       const kept = operations.map(
-        ({ key, needs, ttlMs }): KeyUse => ({
-          key,
-          needs: needs === 'nothing' ? 'existence' : needs,
-          ttlMs: ttlMs ?? undefined,
-        }),
+        ({ key, ttlMs }): KeyUse => ({ key, isNeeded: true, ttlMs: ttlMs ?? undefined }),
       );
       return { uses: [...conditions, ...kept] };
     }
     case 'scan':
-      // A scan with a format prints only the keys or their number.
-      return { uses: [], range: { ...command, needs: 'format' in command ? 'existence' : 'value' } };
+      return { uses: [], range: command };
     case 'redis':
-      return { uses: redisKeys(command.argv).map((key) => ({ key, needs: 'value' })) };
+      return { uses: redisUses(command.argv) };
     default:
       return { uses: [] };
   }
@@ -58,21 +57,25 @@ function operationUses(operation: TransactionOperation): KeyUse[] {
   switch (operation.command) {
     case 'set': {
       const { key, onlyIf, keepTtl, returnPrevious, ttlMs = null } = operation;
-      const needs = returnPrevious ? 'value' : onlyIf || keepTtl ? 'existence' : 'nothing';
-      return use(key, { needs, replaces: true, ttlMs: keepTtl ? undefined : ttlMs });
+      const isNeeded = Boolean(returnPrevious || onlyIf || keepTtl);
+      return use(key, { isNeeded, replaces: true, ttlMs: keepTtl ? undefined : ttlMs });
     }
     case 'bulk_set':
       return operation.items.flatMap(({ key, ttlMs = null }) =>
-        use(key, { needs: operation.onlyIf ? 'existence' : 'nothing', replaces: true, ttlMs }),
+        use(key, { isNeeded: operation.onlyIf !== undefined, replaces: true, ttlMs }),
       );
     case 'delete':
-      return use(operation.key, { needs: 'existence', replaces: true, ttlMs: null });
+      return use(operation.key, { isNeeded: true, replaces: true, ttlMs: null });
     case 'expire':
-      return use(operation.key, { needs: 'existence', ttlMs: operation.ttlMs });
+      return use(operation.key, { isNeeded: true, ttlMs: operation.ttlMs });
     case 'persist':
-      return use(operation.key, { needs: 'existence', ttlMs: null });
+      return use(operation.key, { isNeeded: true, ttlMs: null });
+    case 'append': {
+      const { key, value } = operation;
+      return use(key, { isNeeded: true, suffix: typeof value === 'string' ? value : undefined });
+    }
     default:
-      return use(operation.key, { needs: operation.command === 'ttl' ? 'existence' : 'value' });
+      return use(operation.key, { isNeeded: true });
   }
 }
 
@@ -80,9 +83,11 @@ function use(key: ClientKey, how: Omit<KeyUse, 'key'>): KeyUse[] {
   return typeof key === 'string' ? [{ key, ...how }] : [];
 }
 
-function redisKeys(argv: readonly [string, ...string[]]): string[] {
-  const { firstKey = 0, lastKey = 0, keyStep = 1 } = RESP_COMMANDS.get(argv[0]) ?? {};
-  if (firstKey === 0) return [];
-  const last = lastKey < 0 ? argv.length + lastKey : lastKey;
-  return argv.slice(firstKey, last + 1).filter((_, index) => index % keyStep === 0);
+function redisUses(argv: readonly [string, ...string[]]): KeyUse[] {
+  const keys = redisKeys(argv);
+  const uses = keys.map((key): KeyUse => ({ key, isNeeded: true }));
+  const [source, destination] = uses;
+  return source && destination && COPYING.includes(argv[0])
+    ? [source, { ...destination, source: source.key }]
+    : uses;
 }

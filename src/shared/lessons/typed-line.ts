@@ -1,6 +1,6 @@
 // The record of a demonstration, from which a lesson is drafted.
 import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
-import type { ConsoleLine } from '../../analysis/model/console-line.ts';
+import type { ConsoleLine, ShownKey } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../console/command.ts';
 
 export interface TypedLine {
@@ -15,7 +15,9 @@ export interface TypedLine {
   pace: number;
   /** The reply to a key command, unless it is too long to keep. */
   reply?: readonly ConsoleLine[] | undefined;
-  /** The keys on which the command depended, as they were before it. Keys that did not exist are missing. */
+  /** What the reply showed of the cluster's data. */
+  shownKeys?: readonly ShownKey[] | undefined;
+  /** The keys on which the command depended, as they were before it. Missing keys are omitted. The user may not have seen them. */
   found?: readonly ReplyItem[] | undefined;
 }
 

@@ -113,6 +113,76 @@ it('creates the keys that the commands found, and names those whose values it co
   expect(text).not.toMatch(/hunter|unused/);
 });
 
+/** Each command, with whether it shows the whole value of its key. */
+const USES = [
+  ['get KEY', true],
+  ['get KEY missing', true],
+  ['getset KEY new', true],
+  ['cas KEY guess new', true],
+  ['scan KEY', true],
+  ['redis get KEY', true],
+  ['redis mget missing KEY', true],
+  ['redis getdel KEY', true],
+  ['rename KEY KEY:old; get KEY:old', true],
+  ['copy KEY KEY:copy; get KEY:copy', true],
+  ['append KEY !; get KEY', true],
+  ['txn if KEY exists then get KEY', true],
+  ['txn if KEY exists then strlen KEY else get KEY', false],
+  ['txn if KEY != guess then set other 1', false],
+  ['rename KEY KEY:old', false],
+  ['copy KEY KEY:copy', false],
+  ['append KEY !', false],
+  ['strlen KEY', false],
+  ['getrange KEY 0 2', false],
+  ['setrange KEY 0 x', false],
+  ['redis del KEY', false],
+  ['redis set KEY new', false],
+  ['redis expire KEY 600', false],
+  ['exists KEY', false],
+  ['keys KEY*', false],
+];
+
+async function writeFromOutside(values) {
+  const addresses = view.nodes.map(({ process }) => process.clientAddress);
+  const other = new ClusterClient({ addresses }, cluster.dial);
+  for (const [key, value] of Object.entries(values)) await other.set(key, value);
+  other.close();
+}
+
+it('copies a value if and only if a reply has shown it', async () => {
+  const cases = USES.map(([lines, isShown], at) => ({
+    lines,
+    isShown,
+    key: `k${at}.`,
+    value: `secret-${at}.`,
+  }));
+  await writeFromOutside(Object.fromEntries(cases.map(({ key, value }) => [key, value])));
+  let printed = '';
+  for (const { lines, key } of cases)
+    for (const line of lines.replaceAll('KEY', key).split('; '))
+      printed += await run(line).catch(({ message }) => message);
+  const text = await host.call('lesson:draft', undefined);
+  const setup = parse(text).steps[1].do;
+  for (const { lines, isShown, key, value } of cases) {
+    expect([printed.includes(value), text.includes(value)], lines).toEqual([isShown, isShown]);
+    expect(setup, lines).toContain(`set ${key} "${isShown ? value : 'value'}"`);
+  }
+});
+
+it('derives a counter from its shown sum, and hides other numbers and the names that were only counted', async () => {
+  await writeFromOutside({ a: '41', b: '50', pin: '4711', 'token:9f3a': 'x' });
+  for (const line of ['redis incr a', 'redis decrby b 8', 'txn if pin > -1 then set c 1', 'dbsize'])
+    await run(line);
+  const text = await host.call('lesson:draft', undefined);
+  expect(parse(text).steps[1].do).toEqual([
+    'set a "41"',
+    'set b "50"',
+    'set pin "0"',
+    'set placeholder:1 "value"',
+  ]);
+  expect(text).not.toMatch(/4711|9f3a|# - step.*(redis|txn)/);
+});
+
 it('closes the connections on which it has read the keys', async () => {
   const connections = () => view.nodes.reduce((sum, { status }) => sum + status.clients.connections, 0);
   const before = connections();
@@ -135,11 +205,7 @@ it('waits where a TTL expired', async () => {
 
 it('lists each reply that a run of the draft does not repeat', async () => {
   await run('set a 1');
-  const other = new ClusterClient(
-    { addresses: view.nodes.map(({ process }) => process.clientAddress) },
-    cluster.dial,
-  );
-  await other.set('a', '2').finally(() => other.close());
+  await writeFromOutside({ a: '2' });
   for (const line of ['cas a 2 3', 'get a']) await run(line);
   expect((await host.call('lesson:draft', undefined)).match(/^# - .*/gm)).toEqual([
     '# - step 2: "cas a 2 3" failed: Not applied: the current value is "1"',
