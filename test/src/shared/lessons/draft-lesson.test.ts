@@ -196,10 +196,11 @@ it('takes times as they would be at full speed, and a new pace for no new leader
   const lines = [
     typed('pace 20', 900, true, 20),
     typed('kill n1', 60_000, true, 20),
-    typed('set a b', 100_000, true, 20),
-    typed('set c d', 141_000, true, 20),
+    typed('pause n3', 100_000, true, 20),
+    typed('set a b', 141_000, true, 20),
+    typed('set c d', 200_000, true, 20),
   ];
-  const { steps } = parseLesson(draftLesson(lines, { viewAt: view, now: 150_000, canSetTimeouts: true }));
+  const { steps } = parseLesson(draftLesson(lines, { viewAt: view, now: 250_000, canSetTimeouts: true }));
   expect(steps.slice(1).map(({ expect: expected }) => expected)).toEqual([
     ['a leader within 2s'],
     ['new leader within 2s'],
