@@ -6,10 +6,12 @@
 //   {"key":"/w==","key_encoding":"base64","value":{"n":9007199254740993},"expires_at":1769860800000}
 //   {"end":true,"keys":2}
 import { printable } from '../protocol/bytes/printable.ts';
+import type { CheckedItems } from './bulk-loader.ts';
 import type { Client } from './client-api.ts';
 import { ClientError } from './client-error.ts';
-import { readItem } from './item-line.ts';
-import { RepeatedKeys } from './repeated-keys.ts';
+import { readItem, requestJson } from './item-line.ts';
+import { ItemSizes, refusalOfItem } from './item-sizes.ts';
+import { type PositionStore, RepeatedKeys } from './repeated-keys.ts';
 
 const FORMAT = 'quorumlab-backup';
 const VERSION = 1;
@@ -91,21 +93,20 @@ export async function writeBackup(
   }
 }
 
-export interface BackupSummary {
+export interface BackupSummary extends CheckedItems {
   keys: number;
   revision: number;
   takenAt: string;
-  repeats: RepeatedKeys;
 }
 
 type BackupHead = Pick<BackupSummary, 'revision' | 'takenAt'>;
 
 /** Checks a file before it is restored. Throws a BackupFileError for the first line that a restore could not use. */
-export async function checkBackup(lines: Lines): Promise<BackupSummary> {
+export async function checkBackup(lines: Lines, overflow: PositionStore): Promise<BackupSummary> {
   let number = 0;
   let last = 0;
   let head: BackupHead | null = null;
-  const repeats = new RepeatedKeys();
+  const checked = { repeats: new RepeatedKeys(overflow), sizes: new ItemSizes() };
   let hasEnded = false;
   for await (const batch of lines) {
     for (const line of batch) {
@@ -114,20 +115,27 @@ export async function checkBackup(lines: Lines): Promise<BackupSummary> {
       last = number;
       if (hasEnded) throw new BackupFileError(number, 'unexpected data after the end of the backup');
       if (head === null) head = headOf(line, number);
-      else hasEnded = checkLine(line, number, repeats);
+      else hasEnded = checkLine(line, number, checked);
     }
   }
   if (head === null) throw new BackupFileError(1, 'the file is empty');
   if (!hasEnded) throw new BackupFileError(last, 'the backup is truncated: its end marker is missing');
-  return { keys: repeats.count, ...head, repeats };
+  return { keys: checked.repeats.count, ...head, ...checked };
 }
 
-/** Checks a line after the header, and adds its item to `repeats`. Returns whether it is the end marker. */
-function checkLine(line: string, number: number, repeats: RepeatedKeys): boolean {
+/** Checks a line after the header, and records its item. Returns whether it is the end marker. */
+function checkLine(line: string, number: number, { repeats, sizes }: CheckedItems): boolean {
   const end = endOf(line);
   if (end === null) {
     const item = readItem(line);
     if (typeof item === 'string') throw new BackupFileError(number, item);
+    const refusal = refusalOfItem(item);
+    if (refusal !== null) throw new BackupFileError(number, refusal);
+    sizes.add(
+      item,
+      number,
+      requestJson(line, () => item),
+    );
     repeats.add(item);
     return false;
   }

@@ -2,12 +2,13 @@
 // JSON that it gets. Keys that are not in the file stay unchanged.
 
 import { U48_MAX } from '../protocol/bytes/little-endian.ts';
-import { shortened } from '../protocol/bytes/printable.ts';
 import type { ClientKey } from '../protocol/json-lines/client-value.ts';
 import { REPLACED_LISTED_MAX } from '../protocol/operations/bulk-load.ts';
 import type { BulkItem, Client } from './client-api.ts';
 import { ClientError, refusedLocally } from './client-error.ts';
-import { itemJson, readItem } from './item-line.ts';
+import { describeKey, readItem, requestJson } from './item-line.ts';
+import type { ItemSizes } from './item-sizes.ts';
+import { describeTarget } from './load-target.ts';
 import type { RepeatedKeys } from './repeated-keys.ts';
 
 /** The position at which an interrupted load of the same file resumes. */
@@ -33,9 +34,13 @@ export interface LoadProgress {
   reached: LoadPoint;
 }
 
-export interface LoadOptions {
-  /** The result of validating the file. */
+/** The result of validating a file. */
+export interface CheckedItems {
   repeats: RepeatedKeys;
+  sizes: ItemSizes;
+}
+
+export interface LoadOptions extends CheckedItems {
   from?: LoadPoint | null | undefined;
   /** Ends the load after the batches that are in flight. */
   signal?: AbortSignal | undefined;
@@ -48,11 +53,6 @@ const BATCH_ITEMS_MAX = 1000;
 const IN_FLIGHT_MAX = 4;
 /** A batch's deadline includes the transfer of the batches before it, so their total must suit a slow link. */
 const BATCH_CHARACTERS_MAX = (1024 * 1024) / IN_FLIGHT_MAX;
-const SHOWN_KEY_CHARACTERS_MAX = 80;
-/** A longer JSON value is sent as a string, so that the fields around it do not count toward a node's limit on values. */
-const INLINE_CHARACTERS_MAX = 100_000;
-/** Matches the errors of etcd, which by default accepts 128 operations and 1.5 MiB in a request. */
-const OF_ETCD = /^(etcdserver|grpc): /;
 
 /** Consecutive items of the file. Null stands for an item that a later one supersedes. */
 type Batch = readonly (string | null)[];
@@ -60,25 +60,34 @@ type Batch = readonly (string | null)[];
 /** Adds an acknowledged part of a batch to the progress. */
 type Update = (progress: LoadProgress) => LoadProgress;
 
-/** Resolves when all items are written or the signal has aborted. After an error, no batch remains in flight. */
-export function loadItems(
-  client: Pick<Client, 'bulkLoad'>,
+/**
+ * Resolves when all items are written or the signal has aborted. If an item exceeds the node's limits, it rejects before
+ * the first write. After an error, no batch remains in flight.
+ */
+export async function loadItems(
+  client: Pick<Client, 'bulkLoad' | 'status'>,
   chunks: AsyncIterable<readonly string[]>,
   options: LoadOptions,
 ): Promise<LoadProgress> {
-  return new BulkLoader(client, options).run(chunks);
+  const { isEtcd, limits } = await describeTarget(client);
+  const refusal = limits && options.sizes.refusal(limits);
+  if (refusal !== null) throw refusedLocally('TOO_LARGE', `${refusal}. Nothing was written`);
+  return new BulkLoader(client, options, isEtcd).run(chunks);
 }
 
 class BulkLoader {
   readonly #client: Pick<Client, 'bulkLoad'>;
   readonly #options: LoadOptions;
+  /** etcd does not report its limits, so the items that it rejects are left out. */
+  readonly #isEtcd: boolean;
   /** In the order of the file. A batch that was split has an update for each part that was acknowledged. */
   readonly #inFlight: Promise<{ updates: Update[]; failure?: { error: unknown } }>[] = [];
   #progress: LoadProgress;
   #batchItemsMax = BATCH_ITEMS_MAX;
 
-  constructor(client: Pick<Client, 'bulkLoad'>, options: LoadOptions) {
+  constructor(client: Pick<Client, 'bulkLoad'>, options: LoadOptions, isEtcd: boolean) {
     this.#client = client;
+    this.#isEtcd = isEtcd;
     this.#options = options;
     const reached = options.from ?? { done: 0, began: U48_MAX };
     this.#progress = { keys: 0, replaced: 0, replacedFirst: [], expired: 0, reached };
@@ -121,7 +130,7 @@ class BulkLoader {
           [batch, characters] = [[], 0];
         }
         if (repeats.isSuperseded(position, () => parsed(json)[0])) batch.push(null);
-        else batch.push(json.length > INLINE_CHARACTERS_MAX ? itemJson(parsed(json)) : json);
+        else batch.push(requestJson(json, () => parsed(json)));
         characters += json.length;
       }
     }
@@ -187,11 +196,11 @@ class BulkLoader {
       }));
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
-      const isOfEtcd = OF_ETCD.test(error.message) && ['INVALID_ARGUMENT', 'TOO_LARGE'].includes(error.code);
-      if (!isOfEtcd && error.code !== 'TOO_LARGE') throw error;
+      const isTooLarge = error.code === 'TOO_LARGE';
+      if (!isTooLarge && !(this.#isEtcd && error.code === 'INVALID_ARGUMENT')) throw error;
       if (items.length === 1) {
         const [key] = parsed(items[0] ?? '');
-        if (!isOfEtcd) throw new ClientError(`cannot write ${describeKey(key)}: ${error.message}`, error);
+        if (!this.#isEtcd) throw new ClientError(`cannot write ${describeKey(key)}: ${error.message}`, error);
         const first = { keys: 0, first: key, why: error.message };
         updates.push(({ leftOut = first, ...before }) => ({
           ...before,
@@ -201,8 +210,7 @@ class BulkLoader {
         return;
       }
       const half = Math.ceil(batch.length / 2);
-      if (/too many operations|bulkItemsMax/.test(error.message))
-        this.#batchItemsMax = Math.min(this.#batchItemsMax, half);
+      if (isTooLarge) this.#batchItemsMax = Math.min(this.#batchItemsMax, half);
       await this.#write(batch.slice(0, half), baseRevision, updates);
       await this.#write(batch.slice(half), baseRevision, updates);
     }
@@ -213,11 +221,6 @@ function parsed(json: string): BulkItem {
   const item = readItem(json);
   if (typeof item === 'string') throw changedFile(item);
   return item;
-}
-
-function describeKey(key: ClientKey): string {
-  if (typeof key !== 'string') return 'a binary key';
-  return `the key ${JSON.stringify(shortened(key, SHOWN_KEY_CHARACTERS_MAX))}`;
 }
 
 /** Turns a failure of the second pass into a ClientError, for which the callers report what was already written. */

@@ -3,9 +3,10 @@ import { bytesFromByteString, textFromByteString } from '../protocol/bytes/byte-
 import { compact, ParseBudget } from '../protocol/bytes/json-source.ts';
 import { JsonText } from '../protocol/bytes/json-text.ts';
 import { parseJson } from '../protocol/bytes/parse-json.ts';
-import { printable } from '../protocol/bytes/printable.ts';
+import { printable, shortened } from '../protocol/bytes/printable.ts';
 import { ParseContext, Refusal } from '../protocol/json-lines/body.ts';
 import { lineMembers } from '../protocol/json-lines/client-operation.ts';
+import type { ClientKey } from '../protocol/json-lines/client-value.ts';
 import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
 import { itemOf } from '../protocol/json-lines/operation.ts';
 import { ValueKind } from '../protocol/operations/command.ts';
@@ -27,6 +28,31 @@ const USUAL_LINE = new RegExp(
 );
 /** Bounds the stack that matching takes. */
 const USUAL_CHARS_MAX = 65_536;
+
+/** A longer JSON value is sent as a string, so that the fields around it do not count toward a node's limit on values. */
+const INLINE_CHARACTERS_MAX = 100_000;
+const STRING_VALUE = /^\{"key":"[^"\\]*",(?:"key_encoding":"base64",)?"value":"/;
+const SHOWN_KEY_CHARACTERS_MAX = 80;
+/** Captures the source text of a short key at the start of an item. */
+const LEADING_KEY = /^\s*(?:\{\s*"key"\s*:|\[)\s*("(?:[^"\\]|\\.){0,1000}")/;
+
+export function describeKey(key: ClientKey): string {
+  if (typeof key !== 'string') return 'a binary key';
+  return `the key ${printable(JSON.stringify(shortened(key, SHOWN_KEY_CHARACTERS_MAX)))}`;
+}
+
+/** Returns the error message for a value that exceeds a fixed limit of parsing. */
+export function describeComplexValue(owner: string, limit: string): string {
+  return `the value of ${owner} is over the limit of ${limit}; store it as a string`;
+}
+
+/** Returns the JSON in which a valid line is sent. `read` returns the line's item. */
+export function requestJson(line: string, read: () => BulkItem): string {
+  // Text with many control characters is shorter in base64.
+  const isInline =
+    line.length <= INLINE_CHARACTERS_MAX || (STRING_VALUE.test(line) && !line.includes('\\u00'));
+  return isInline ? line : itemJson(read());
+}
 
 /** Encodes an item for a request. */
 export function itemJson([key, value, expiry]: BulkItem): string {
@@ -56,8 +82,12 @@ function readValue(json: string): string | JsonText | undefined {
 }
 
 function parseItem(line: string): BulkItem | string {
-  const refusal = line.length > UNCHECKED_CHARS_MAX ? new ParseBudget(ITEM_FIELDS_MAX).refusal(line) : null;
-  if (refusal !== null) return refusal;
+  const limit =
+    line.length > UNCHECKED_CHARS_MAX ? new ParseBudget(ITEM_FIELDS_MAX).exceededLimit(line) : null;
+  if (limit !== null) {
+    const key = parseJson(LEADING_KEY.exec(line)?.[1] ?? '');
+    return describeComplexValue(typeof key === 'string' ? describeKey(key) : 'the item', limit);
+  }
   try {
     const parsed: unknown = JSON.parse(line);
     const { key, value, kind, expiry } = itemOf(

@@ -8,12 +8,34 @@ const FILTER_INDEX_BITS = 22;
 /** Repetitions are recorded for blocks of this many items. */
 const BLOCK_ITEMS = 1000;
 
+/** The repeated keys that are held in memory are limited in number and in total length. */
+const HELD_KEYS_MAX = 50_000;
+const HELD_CHARACTERS_MAX = 4 * 1024 * 1024;
+/** Recorded for a key whose last item has no absolute expiry. It supersedes no item. */
+const NO_POSITION = 0;
+
+/** A map from names to positions that is not held in memory. */
+export interface PositionStore {
+  setAll(positions: ReadonlyMap<string, number>): void;
+  get(name: string): number | undefined;
+}
+
 export class RepeatedKeys {
   readonly #filter = new Int32Array(2 ** FILTER_INDEX_BITS);
   readonly #blocks = new Set<number>();
-  /** The position of the last item of each repeated key, if that item has an absolute expiry. */
+  /** The position of the last item of each repeated key, if that item has an absolute expiry. It overrides `#overflow`. */
   readonly #expiring = new Map<string, number>();
+  #expiringCharacters = 0;
+  readonly #overflow: PositionStore;
+  #hasOverflowed = false;
+  /** The greatest name so far. A greater one is new, so a sorted file has no false positives. */
+  #greatest = '';
   #count = 0;
+
+  /** `overflow` receives the repeated keys that do not fit in memory. */
+  constructor(overflow: PositionStore) {
+    this.#overflow = overflow;
+  }
 
   /** The number of items that were added. */
   get count(): number {
@@ -24,10 +46,9 @@ export class RepeatedKeys {
   add([key, , expiry]: BulkItem): void {
     const position = this.#count++;
     const name = nameOf(key);
-    if (!this.#insert(name)) return;
-    this.#blocks.add(Math.floor(position / BLOCK_ITEMS));
-    if (expiry?.expiresAt === undefined) this.#expiring.delete(name);
-    else this.#expiring.set(name, position);
+    const isInFilter = this.#insert(name);
+    if (name > this.#greatest) this.#greatest = name;
+    else if (isInFilter) this.#addRepetition(name, position, expiry?.expiresAt !== undefined);
   }
 
   /** Returns whether an item at the positions `[start, end)` may have the key of an earlier item. */
@@ -39,7 +60,22 @@ export class RepeatedKeys {
 
   /** Returns whether a later item for the same key may have expired. The item at `position` must then not be written. */
   isSuperseded(position: number, readKey: () => BulkItem[0]): boolean {
-    return this.#expiring.size > 0 && position < (this.#expiring.get(nameOf(readKey())) ?? 0);
+    if (this.#expiring.size === 0 && !this.#hasOverflowed) return false;
+    const name = nameOf(readKey());
+    return position < (this.#expiring.get(name) ?? this.#overflow.get(name) ?? NO_POSITION);
+  }
+
+  #addRepetition(name: string, position: number, isExpiring: boolean): void {
+    this.#blocks.add(Math.floor(position / BLOCK_ITEMS));
+    const isHeld = this.#expiring.has(name);
+    if (!isExpiring && !isHeld && !this.#hasOverflowed) return;
+    // The name is a slice that retains a whole piece of the file. Concatenating copies it.
+    this.#expiring.set(isHeld ? name : ` ${name}`.slice(1), isExpiring ? position : NO_POSITION);
+    if (!isHeld) this.#expiringCharacters += name.length;
+    if (this.#expiring.size <= HELD_KEYS_MAX && this.#expiringCharacters <= HELD_CHARACTERS_MAX) return;
+    this.#overflow.setAll(this.#expiring);
+    this.#expiring.clear();
+    [this.#expiringCharacters, this.#hasOverflowed] = [0, true];
   }
 
   /** Sets three bits in each of two words. Returns whether all were already set. */

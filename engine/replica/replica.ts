@@ -219,7 +219,7 @@ export class Replica {
       looksMax: turnLimits?.looksMax,
       clientAddressOf: (id) => this.members.addresses.clientAddressOf(id),
       statusReply: (id) =>
-        statusReplyOf(id, this.status(), {
+        statusReplyOf(id, this.status(), config.limits, {
           ...this.#parts.origin?.status,
           ...(raft.isRemoved && { removed: true }),
         }),

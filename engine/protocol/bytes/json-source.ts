@@ -81,6 +81,11 @@ export class ParseBudget {
 
   /** Returns an error message if `json` exceeds the remaining budget, or null. `json` may be invalid JSON. */
   refusal(json: string): string | null {
+    return describeExcess(this.exceededLimit(json));
+  }
+
+  /** Like `refusal`, but returns only the limit, such as "500000 JSON values". */
+  exceededLimit(json: string): string | null {
     const { valuesMax, containerValues, longNamesMax } = this.#limits;
     for (let at = 0; at < json.length; at++) {
       const unit = json.charCodeAt(at);
@@ -88,25 +93,31 @@ export class ParseBudget {
         const end = skipString(json, at);
         const isLongName = end - at > HASHED_CHARS_MAX && json[skipSpace(json, end)] === ':';
         if (isLongName && ++this.#longNames > longNamesMax)
-          return over(`${longNamesMax} field names longer than ${HASHED_CHARS_MAX} characters`);
+          return `${longNamesMax} field names longer than ${HASHED_CHARS_MAX} characters`;
         at = end - 1;
       } else if (unit === 0x3a) this.#values += VALUES_A_NAME;
       else if (unit === 0x2c) this.#values += 1;
       else if (unit === 0x5b || unit === 0x7b) this.#values += containerValues;
       if (this.#values > valuesMax)
-        return over(`${valuesMax} JSON values (each object field counts as ${VALUES_A_NAME + 1})`);
+        return `${valuesMax} JSON values (each object field counts as ${VALUES_A_NAME + 1})`;
     }
     return null;
   }
 }
 
-function over(limit: string): string {
+function describeExcess(limit: string | null): string | null {
+  if (limit === null) return null;
   return `the request is over the limit of ${limit}; split the request, or send the value as a string`;
 }
 
 /** Returns an error message if `json` is too expensive to parse, or null. */
 export function refusalToParse(json: string): string | null {
-  return json.length <= VALUES_MAX / VALUES_A_NAME ? null : new ParseBudget().refusal(json);
+  return describeExcess(exceededParseLimit(json));
+}
+
+/** Like `refusalToParse`, but returns only the limit. */
+export function exceededParseLimit(json: string): string | null {
+  return json.length <= VALUES_MAX / VALUES_A_NAME ? null : new ParseBudget().exceededLimit(json);
 }
 
 /** Returns whether a number in the valid JSON text matches the global `pattern`. Strings are ignored. */

@@ -42,6 +42,9 @@ export interface JsonLimits {
   scanItemsMax: number;
 }
 
+/** The limits that decide whether a node accepts the items of a write. */
+export type ItemLimits = Omit<JsonLimits, 'scanItemsMax'>;
+
 export const DEFAULT_JSON_LIMITS: JsonLimits = {
   keyBytesMax: 64 * 1024,
   valueBytesMax: 8 * 1024 * 1024,

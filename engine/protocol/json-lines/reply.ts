@@ -6,7 +6,7 @@ import { LINE_TOO_LONG, type LineFault } from '../bytes/json-line-splitter.ts';
 import type { MemberStatus } from '../control/node-status.ts';
 import type { CommandResult, OperationResult, StoredValue } from '../operations/command.ts';
 import { valueMembers } from '../operations/json-value.ts';
-import type { ErrorCode, RequestId } from './line.ts';
+import type { ErrorCode, ItemLimits, RequestId } from './line.ts';
 import { isTooLong, resultMembers, revisionMember, transactionMembers } from './result.ts';
 
 /** Returns the start of a reply: the opening brace and the request's ID, if any. */
@@ -93,6 +93,10 @@ export function pingReply(id: RequestId): string {
 /** The reply to `status`, which any node serves. */
 export interface StatusReply {
   version: string;
+  /** Absent for a Quorumlab node. */
+  engine?: 'etcd';
+  /** Absent for an etcd member. */
+  limits?: ItemLimits;
   node_id: NodeId;
   cluster_id: string;
   /** The cluster UID, which distinguishes clusters with the same ID. Absent until the node knows it. */

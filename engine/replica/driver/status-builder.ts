@@ -14,7 +14,7 @@ import {
   type RaftStatus,
 } from '../../protocol/control/node-status.ts';
 import { VERSION } from '../../protocol/control/version.ts';
-import type { RequestId } from '../../protocol/json-lines/line.ts';
+import type { ItemLimits, RequestId } from '../../protocol/json-lines/line.ts';
 import { type StatusReply, statusReply } from '../../protocol/json-lines/reply.ts';
 import type { CoreStatus } from '../../raft/status.ts';
 import type { ClientCounters } from '../../server/requests/client-counters.ts';
@@ -122,7 +122,13 @@ function buildRaftStatus(sources: StatusSources, now: number): RaftStatus {
 export type OriginStatus = Pick<StatusReply, 'origin' | 'founding'>;
 
 /** The reply to the `status` command of the JSON line protocol. */
-export function statusReplyOf(id: RequestId, status: NodeStatus, origin?: OriginStatus): string {
+export function statusReplyOf(
+  id: RequestId,
+  status: NodeStatus,
+  limits: ItemLimits,
+  origin?: OriginStatus,
+): string {
+  const { keyBytesMax, valueBytesMax, bulkItemsMax, lineBytesMax } = limits;
   const { raft, links, keyspace, members } = status;
   return statusReply(id, {
     version: VERSION,
@@ -138,6 +144,7 @@ export function statusReplyOf(id: RequestId, status: NodeStatus, origin?: Origin
     lastIndex: raft.lastIndex,
     keys: keyspace.keys,
     alarms: status.alarms,
+    limits: { keyBytesMax, valueBytesMax, bulkItemsMax, lineBytesMax },
     members,
     peers: links.map((link) => ({
       id: link.peer,

@@ -2,6 +2,7 @@
 // is, and ends it by not going on.
 
 import type { Client } from '../../../engine/client/client-api.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
 import type { ScanOptions } from '../../../engine/client/options.ts';
 import {
   type ByteString,
@@ -139,7 +140,7 @@ export class KeyBrowser {
       const { succeeded } = await this.#options.client().txn({ compare, success });
       if (succeeded) return items.length;
     } catch (error) {
-      if (!(error instanceof Error) || !/too many operations/.test(error.message)) throw error;
+      if (!(error instanceof ClientError) || error.code !== 'TOO_LARGE' || items.length === 1) throw error;
     }
     if (items.length === 1) return 0;
     const half = Math.ceil(items.length / 2);

@@ -10,6 +10,7 @@ import {
 } from '../../../engine/client/backup-file.ts';
 import { type LoadProgress, loadItems } from '../../../engine/client/bulk-loader.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
+import type { PositionStore } from '../../../engine/client/repeated-keys.ts';
 import { byteStringFromText, readByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import type { CallArgument, CallResult } from '../../shared/contract.ts';
 import { lineBatchesOf } from '../../shared/text/formats.ts';
@@ -19,6 +20,16 @@ import type { LineBatches } from '../../shared/text/read-text.ts';
 const TRANSFERS_MAX = 32;
 /** The result of a check holds a filter of 16 MiB. */
 const CHECKS_MAX = 4;
+
+/** The backend may have no disk. A backup that a cluster wrote repeats no key. */
+const NO_OVERFLOW: PositionStore = {
+  setAll: () => {
+    throw new Error(
+      'The file repeats too many keys that have "expires_at". Load it with "quorumlab restore".',
+    );
+  },
+  get: () => undefined,
+};
 
 export class KeyTransfers {
   readonly #client: () => Client;
@@ -51,7 +62,9 @@ export class KeyTransfers {
   }
 
   async #check({ id, text }: CallArgument<'restore:check'>): Promise<CallResult<'restore:check'>> {
-    const summary = await this.#checks.of(id, () => new SentFile(checkBackup)).send(text);
+    const summary = await this.#checks
+      .of(id, () => new SentFile<BackupSummary>((lines) => checkBackup(lines, NO_OVERFLOW)))
+      .send(text);
     return summary && { keys: summary.keys, revision: summary.revision, takenAt: summary.takenAt };
   }
 
@@ -63,8 +76,13 @@ export class KeyTransfers {
   }: CallArgument<'restore:write'>): Promise<CallResult<'restore:write'>> {
     const begin = () =>
       new SentFile<LoadProgress>(async (lines, onProgress) => {
-        const { repeats } = await this.#checks.of(checkId, requireCheck).result;
-        return loadItems(this.#client(), itemsOf(lines), { repeats, from, onProgress, isSequential: true });
+        const checked = await this.#checks.of(checkId, requireCheck).result;
+        return loadItems(this.#client(), itemsOf(lines), {
+          ...checked,
+          from,
+          onProgress,
+          isSequential: true,
+        });
       });
     const restore = this.#restores.of(id, begin);
     // What was written before an error is told with it: the restore goes on from there.

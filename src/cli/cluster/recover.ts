@@ -1,6 +1,5 @@
 // Runs `quorumlab recover`: reads the source, reports the plan, asks for confirmation and writes the new directory.
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
 import { type RecoveredNode, writeRecoveredNode } from '../../../engine/node/disk/recovered-node.ts';
 import { replaySurvivor } from '../../../engine/node/disk/survivor.ts';
@@ -9,6 +8,7 @@ import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import type { FileSystem } from '../../../engine/storage/files/file-system.ts';
 import { openClusterFolder } from '../../cluster/local/cluster-folder.ts';
 import { UsageError } from '../../shared/usage-error.ts';
+import { askLine } from '../common/ask-line.ts';
 import { CliExitCode } from '../common/exit-code.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';
 import { nextSteps } from './recover-next-steps.ts';
@@ -89,14 +89,9 @@ async function confirm(target: string, { json }: RecoverFlags): Promise<boolean>
       `confirmation is required, but cannot be requested ${json ? 'with --json' : 'without a terminal'}. Pass --yes, or preview with --dry-run. Nothing was written`,
     );
   }
-  const lines = createInterface({ input: process.stdin, terminal: false });
-  process.stderr.write(`\nCreate a new cluster in ${printable(target)}? Type "yes" to continue: `);
-  try {
-    for await (const line of lines) return line.trim().toLowerCase() === 'yes';
-    return false;
-  } finally {
-    lines.close();
-  }
+  return (
+    (await askLine(`\nCreate a new cluster in ${printable(target)}? Type "yes" to continue: `)) === 'yes'
+  );
 }
 
 function print(lines: readonly string[]): void {

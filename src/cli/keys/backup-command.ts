@@ -31,6 +31,7 @@ import { whenAskedToStop } from '../common/stop-signals.ts';
 import { printFatal, printJson, printLine, remark, showProgress, writeOut } from '../common/terminal.ts';
 import { shownInline } from '../common/values.ts';
 import { leftOutText, progressText } from './load-text.ts';
+import { PositionFile } from './position-file.ts';
 import { rereadableInput } from './rereadable-input.ts';
 
 export function addBackup(program: Command): void {
@@ -203,14 +204,10 @@ function placeOf(text: string): LoadPoint & { backup: number | null } {
 
 async function restore(file: string, flags: RestoreFlags): Promise<void> {
   const lines = () => readLineBatches(createReadStream(file, { highWaterMark: READ_BYTES }), 'backup');
-  const {
-    keys: keysTotal,
-    revision,
-    takenAt,
-    repeats,
-  } = await checkBackup(lines()).catch((error: Error) => {
+  const checked = await checkBackup(lines(), new PositionFile()).catch((error: Error) => {
     throw new UsageError(`${error.message}. Nothing was restored`);
   });
+  const { keys: keysTotal, revision, takenAt } = checked;
   const { backup = null, done: before = 0 } = flags.from ?? {};
   if ((backup !== null && backup !== revision) || before > keysTotal) {
     throw new UsageError('the --from position belongs to a different backup file. Nothing was restored');
@@ -221,7 +218,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   let reached: LoadProgress | null = null;
   const done = await withClient(flags, (client) =>
     loadItems(client, itemsOf(lines()), {
-      repeats,
+      ...checked,
       from: flags.from,
       signal: stop.signal,
       onProgress(now) {

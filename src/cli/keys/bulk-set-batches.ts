@@ -1,10 +1,9 @@
 // bulk-set --batches: validates an input of any size, and then writes it in batches.
 
-import { type LoadProgress, loadItems } from '../../../engine/client/bulk-loader.ts';
+import { type CheckedItems, type LoadProgress, loadItems } from '../../../engine/client/bulk-loader.ts';
 import type { BulkItem } from '../../../engine/client/client.ts';
 import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
 import { itemJson } from '../../../engine/client/item-line.ts';
-import type { RepeatedKeys } from '../../../engine/client/repeated-keys.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import { type CommonFlags, withClient } from '../common/client-options.ts';
 import { CliExitCode, WRONG_REQUESTS } from '../common/exit-code.ts';
@@ -15,12 +14,13 @@ import { leftOutText, progressText } from './load-text.ts';
 const RUN_AGAIN = 'Run the same command again to write all items';
 const FIX_FIRST = 'Fix the cause, then run the command again to write all items';
 
-/** `repeats` is the result of a first pass over the same items. */
+/** `checked` is the result of a first pass over the same items. */
 export async function writeInBatches(
   chunks: AsyncIterable<readonly BulkItem[]>,
-  repeats: RepeatedKeys,
+  checked: CheckedItems,
   flags: CommonFlags,
 ): Promise<void> {
+  const { repeats } = checked;
   async function* encoded(): AsyncGenerator<string[], void, undefined> {
     for await (const chunk of chunks) yield chunk.map(itemJson);
   }
@@ -34,7 +34,7 @@ export async function writeInBatches(
   };
   const writtenPart = (): string => `the first ${counted(done, 'item')} of ${counted(repeats.count, 'item')}`;
   const { keys, expired, leftOut } = await withClient(flags, (client) =>
-    loadItems(client, encoded(), { repeats, signal: stop.signal, onProgress }),
+    loadItems(client, encoded(), { ...checked, signal: stop.signal, onProgress }),
   )
     .catch((error: unknown) => {
       if (!(error instanceof ClientError) || (done === 0 && error.outcome !== 'unknown')) throw error;

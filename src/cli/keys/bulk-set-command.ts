@@ -1,27 +1,25 @@
 // bulk-set: many keys in one log entry, all or nothing, or with --batches in several entries.
-import { createReadStream } from 'node:fs';
 import { type Command, Option } from 'commander';
-import type { BulkItem } from '../../../engine/client/client.ts';
+import type { BulkItem, Client } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { itemJson } from '../../../engine/client/item-line.ts';
+import type { ItemSizes } from '../../../engine/client/item-sizes.ts';
+import { describeTarget } from '../../../engine/client/load-target.ts';
 import { RepeatedKeys } from '../../../engine/client/repeated-keys.ts';
-import { DEFAULT_JSON_LIMITS } from '../../../engine/protocol/json-lines/line.ts';
+import { refusalOfItems } from '../../../engine/protocol/operations/write-limits.ts';
 import { counted } from '../../analysis/model/counted.ts';
-import { UsageError } from '../../shared/usage-error.ts';
 import { type WriteFlags, withClient, withWriteOptions, writeOptions } from '../common/client-options.ts';
 import { EXIT_CODES_HELP } from '../common/exit-code.ts';
+import { ListOption } from '../common/repeated-options.ts';
 import { describeReceipt, printJson, printLine, remark } from '../common/terminal.ts';
 import { withValueOption } from '../common/values.ts';
-import { itemsFromArguments } from './bulk-input/argument-items.ts';
+import { BulkSources, type SourceFlags } from './bulk-input/bulk-sources.ts';
 import { collectItems, PASS_BATCHES } from './bulk-input/collect-items.ts';
-import { ItemList } from './bulk-input/item-list.ts';
-import { type InputFlags, ITEM_FORMATS, readItems } from './bulk-input/read-items.ts';
+import { ITEM_FORMATS } from './bulk-input/read-items.ts';
 import { writeInBatches } from './bulk-set-batches.ts';
-import { rereadableInput } from './rereadable-input.ts';
+import { PositionFile } from './position-file.ts';
 
-interface BulkFlags extends WriteFlags, InputFlags {
-  file?: string;
-}
+type BulkFlags = WriteFlags & SourceFlags;
 
 export function addBulkSet(program: Command): void {
   withValueOption(
@@ -33,7 +31,9 @@ export function addBulkSet(program: Command): void {
         .argument('[items...]', 'key=value pairs, alternating keys and values, or one JSON object or array'),
     ),
   )
-    .option('-f, --file <file>', 'read items from a JSON, CSV or .env file; - for standard input')
+    .addOption(
+      new ListOption('-f, --file <file>', 'read items from a JSON, CSV or .env file; - for standard input'),
+    )
     .addOption(new Option('--format <format>', 'the input format (default: detected)').choices(ITEM_FORMATS))
     .option('--header', 'treat the first CSV row as a header')
     .option('--no-header', 'treat the first CSV row as an item')
@@ -74,45 +74,28 @@ ${EXIT_CODES_HELP}`,
 }
 
 async function bulkSet(args: string[], flags: BulkFlags): Promise<void> {
-  const given = itemsFromArguments(args, flags);
-  const file = flags.file ?? (args.length === 0 ? '-' : null);
-  if (file === '-' && process.stdin.isTTY)
-    throw new UsageError('the list of items is missing: pass it as an argument or on standard input');
-  const path = file !== null && flags.batches ? await rereadableInput(file) : file;
-  async function* chunks(list: ItemList): AsyncGenerator<BulkItem[], void, undefined> {
-    yield given;
-    if (file === null || path === null) return;
-    try {
-      yield* readItems(path === '-' ? process.stdin : createReadStream(path), file, flags, list);
-    } catch (error) {
-      throw error instanceof Error && 'syscall' in error ? new UsageError(`--file: ${error.message}`) : error;
-    }
-  }
-  const list = new ItemList(flags);
-  const finishReading = (): void => {
-    for (const notice of list.notices()) remark(notice);
-    if (given.length + list.count === 0)
-      throw new UsageError('no items to set: pass key=value arguments, --file, or items on standard input');
-  };
-  if (flags.batches) {
-    const repeats = new RepeatedKeys();
-    for await (const chunk of chunks(list)) for (const item of chunk) repeats.add(item);
-    finishReading();
-    return writeInBatches(chunks(new ItemList(flags)), repeats, flags);
-  }
-  const items = await collectItems(chunks(list));
-  finishReading();
-  await writeAtomically(items, flags);
+  const sources = await BulkSources.open(args, flags);
+  const { sizes } = sources;
+  if (!flags.batches) return writeAtomically(await collectItems(sources.validate()), sizes, flags);
+  const repeats = new RepeatedKeys(new PositionFile());
+  for await (const chunk of sources.validate()) for (const item of chunk) repeats.add(item);
+  await writeInBatches(sources.reread(), { repeats, sizes }, flags);
 }
 
-async function writeAtomically(items: readonly BulkItem[], flags: BulkFlags): Promise<void> {
+async function writeAtomically(
+  items: readonly BulkItem[],
+  sizes: ItemSizes,
+  flags: BulkFlags,
+): Promise<void> {
   // In a bulk_set request, an item that has expired would delete its key.
   const mayExpire = items.some(([, , expiry]) => expiry?.expiresAt !== undefined);
-  const { count, receipt } = await withClient(flags, (client) =>
-    mayExpire
-      ? client.bulkLoad(items.map(itemJson), writeOptions(flags))
-      : client.bulkSet(items, writeOptions(flags)),
-  ).catch((error: unknown) => explainTooLarge(error, items.length));
+  const { count, receipt } = await withClient(flags, (client) => {
+    const options = writeOptions(flags);
+    const written = mayExpire
+      ? client.bulkLoad(items.map(itemJson), options)
+      : client.bulkSet(items, options);
+    return written.catch((error: unknown) => explainTooLarge(error, client, items.length, sizes));
+  });
   const expired = items.length - count;
   if (flags.json) return printJson({ count, expired, receipt });
   printLine(`OK ${count}`);
@@ -120,19 +103,20 @@ async function writeAtomically(items: readonly BulkItem[], flags: BulkFlags): Pr
   remark(describeReceipt(receipt));
 }
 
-/** Adds the way out to an error about the size of the whole request. */
-function explainTooLarge(error: unknown, items: number): never {
-  if (!(error instanceof ClientError) || items === 1 || /(key|value)BytesMax/.test(error.message))
+/** Replaces an error about a limit with one that names the item, or else the way out for a request that is too large. */
+async function explainTooLarge(
+  error: unknown,
+  client: Client,
+  items: number,
+  sizes: ItemSizes,
+): Promise<never> {
+  if (!(error instanceof ClientError) || error.code !== 'TOO_LARGE' || error.outcome !== 'definite')
     throw error;
-  if (error.code !== 'TOO_LARGE' && !error.message.includes('too many operations')) throw error;
-  const { bulkItemsMax } = DEFAULT_JSON_LIMITS;
-  const reason = error.message.replace(/; split the request.*/, '');
+  const { limits } = await describeTarget(client).catch(() => ({ limits: null }));
+  const refusal = limits && sizes.refusal(limits);
+  if (refusal !== null) throw new ClientError(refusal, error);
+  if (items === 1) throw error;
   // A node checks the size of a request before it counts the items, so its message may not name the lower limit.
-  const hasOtherLimit =
-    error.code === 'TOO_LARGE' && items > bulkItemsMax && !reason.includes('bulkItemsMax');
-  const cause = hasOtherLimit
-    ? `a write of ${counted(items, 'item')} is over the default limit of ${counted(bulkItemsMax, 'item')} (setting bulkItemsMax), and ${reason}`
-    : reason;
-  error.message = `${cause}. ${PASS_BATCHES}`;
-  throw error;
+  const cause = (limits && refusalOfItems(items, limits)) ?? error.message;
+  throw new ClientError(`${cause}. ${PASS_BATCHES}`, error);
 }

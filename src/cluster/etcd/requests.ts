@@ -53,6 +53,8 @@ const OUT_OF_RANGE = 11;
 const UNAUTHENTICATED = 16;
 /** etcd counts these among the invalid arguments. */
 const NO_LOGIN = /user name is empty|authentication failed|revision of auth store is old/;
+/** etcd counts a transaction beyond its --max-txn-ops among the invalid arguments too. */
+const TOO_MANY_OPERATIONS = 'too many operations';
 /** A write that raft did not take, because nobody led. */
 const DROPPED = 'proposal dropped';
 
@@ -239,6 +241,7 @@ export class EtcdRequests {
     return statusReply(id, {
       ...{ version: `etcd ${etcd?.version}`, node_id: status.nodeId, cluster_id: status.clusterId },
       ...{ role: raft.role, currentTerm: raft.currentTerm },
+      engine: 'etcd',
       leader_id: raft.leaderId === 0 ? null : raft.leaderId,
       leader: memberOf(raft.leaderId)?.client ?? null,
       ...{ commitIndex: raft.commitIndex, lastApplied: raft.lastApplied, lastIndex: null },
@@ -301,6 +304,7 @@ function refusal(id: RequestId, error: EtcdError, isWrite: boolean): string {
   const { code, message, wasSent } = error;
   // Without a code it is etcd's answer that was too large here, and a write may have been done.
   if (isTooLarge(error) && (code !== null || !isWrite)) return errorReply(id, 'TOO_LARGE', message);
+  if (message.includes(TOO_MANY_OPERATIONS)) return errorReply(id, 'TOO_LARGE', message);
   if (code === PERMISSION_DENIED || code === UNAUTHENTICATED || NO_LOGIN.test(message)) {
     return errorReply(id, 'REFUSED', message);
   }

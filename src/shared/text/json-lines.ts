@@ -17,7 +17,7 @@ export async function* asJsonLines(batches: LineBatches, elementCharactersMax: n
   let [start, blankLines] = ['', 0];
   let array: ArraySplitter | null = null;
   for await (const lines of batches) {
-    if (held === null && array === null) {
+    if (lines.length === 0 || (held === null && array === null)) {
       yield lines;
       continue;
     }

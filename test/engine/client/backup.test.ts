@@ -3,7 +3,12 @@
 import { setImmediate } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { checkBackup, itemsOf, takeBackup, writeBackup } from '../../../engine/client/backup-file.ts';
+import {
+  checkBackup as checkLines,
+  itemsOf,
+  takeBackup,
+  writeBackup,
+} from '../../../engine/client/backup-file.ts';
 import { type LoadProgress, loadItems } from '../../../engine/client/bulk-loader.ts';
 import type { Client } from '../../../engine/client/client.ts';
 import { refusedLocally } from '../../../engine/client/client-error.ts';
@@ -20,8 +25,12 @@ import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
 import type { Expiry, Operation, StoredValue } from '../../../engine/protocol/operations/command.ts';
 import { encodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
 import { Backups } from '../../../engine/server/json-lines/backups.ts';
+import { PositionFile } from '../../../src/cli/keys/position-file.ts';
 import { byteString } from '../protocol/operations/arbitraries.ts';
 import { checkProperty } from '../storage/check-property.ts';
+
+const checkBackup = (lines) => checkLines(lines, new PositionFile());
+const status = async () => ({ status: { role: 'leader', limits: DEFAULT_JSON_LIMITS } });
 
 const OPEN = { closed: false };
 /** Pages are read ahead in a test that awaits them, and otherwise on request. */
@@ -45,7 +54,8 @@ class OneNode {
     this.keyspace.apply(this.keyspace.lastApplied + 1, 1, data);
   }
 
-  readonly client: Pick<Client, 'backupLines' | 'bulkLoad'> = {
+  readonly client: Pick<Client, 'backupLines' | 'bulkLoad' | 'status'> = {
+    status,
     backupLines: () => this.#backup(),
     bulkLoad: async (itemsJson, { baseRevision }) => {
       const request = encodeRequest({ command: 'bulk_load', itemsJson, base_revision: baseRevision });
@@ -101,8 +111,8 @@ async function* each(lines: readonly string[]): AsyncGenerator<string[]> {
 }
 
 async function restore(client, lines: readonly string[], options = {}) {
-  const { repeats } = await checkBackup(each(lines));
-  return loadItems(client, itemsOf(each(lines)), { repeats, ...options });
+  const checked = await checkBackup(each(lines));
+  return loadItems({ status, ...client }, itemsOf(each(lines)), { ...checked, ...options });
 }
 
 function fileOf(items: readonly (object | string)[]): string[] {
@@ -307,10 +317,61 @@ test.each([4096, 200_000, 600_000])('at most 1 MiB of values of %i bytes is in f
   expect(inFlightMax).toBeLessThanOrEqual(2 ** 20);
 });
 
-test('an item that is over a limit of the node is named, and the progress ends before it', async () => {
+test('an item over a limit is reported before the first write, and only then', async () => {
+  const text = fc.array(fc.constantFrom('a', 'é', '€', '😀', '"', '\u0001'), { maxLength: 300, size: 'max' });
+  const string = text.map((parts) => parts.join(''));
+  const value = fc.oneof(
+    string,
+    string.map((each) => [each, 1]),
+  );
+  const items = fc.array(fc.record({ key: string, value }), { minLength: 1, maxLength: 5 });
+  const limit = fc.integer({ min: 300, max: 900 });
+  await checkProperty(
+    fc.asyncProperty(items, limit, limit, async (given, keyBytesMax, valueBytesMax) => {
+      const limits = { ...DEFAULT_JSON_LIMITS, keyBytesMax, valueBytesMax };
+      const isRejected = (item) =>
+        parseRequest(JSON.stringify({ command: 'bulk_load', items: [item] }), limits).type === 'refused';
+      const node = new OneNode();
+      const client = { ...node.client, status: async () => ({ status: { role: 'leader', limits } }) };
+      const error = await restore(client, fileOf(given)).then(
+        () => null,
+        (thrown) => thrown,
+      );
+      expect(error !== null).toBe(given.some(isRejected));
+      if (error === null) return;
+      expect(isRejected(given[Number(/^line (\d+): /.exec(error.message)[1]) - 2])).toBe(true);
+      expect(node.dump()).toEqual([]);
+    }),
+  );
+});
+
+test("the leader's limit on a request is checked before the first write", async () => {
+  const limits = { ...DEFAULT_JSON_LIMITS, lineBytesMax: 2000 };
+  const ask = async ({ address } = {}) => ({
+    status: address === 'n2' ? { limits } : { role: 'follower', leader: 'n2', limits: DEFAULT_JSON_LIMITS },
+  });
+  const lines = fileOf([
+    { key: 'a', value: 'x'.repeat(1500) },
+    { key: 'b', value: '"'.repeat(1000) },
+  ]);
+  await expect(restore({ status: ask }, lines)).rejects.toThrow(/^line 3: .* key "b" .*lineBytesMax/);
+});
+
+test.each([600_000, 3_000_000])(
+  'a value of %i JSON values is rejected with its line and key',
+  async (count) => {
+    const lines = fileOf([{ key: 'samples', value: Array(count).fill(1) }]);
+    await expect(checkBackup(each(lines))).rejects.toThrow(
+      'line 2: the value of the key "samples" is over the limit of 500000 JSON values',
+    );
+  },
+);
+
+test('an item that the node rejects although its limits allowed it is named, and the progress ends before it', async () => {
   const lines = fileOf(['a', 'k'.repeat(70_000), 'b'].map((key) => ({ key, value: 1 })));
   let done = 0;
-  const restored = restore(new OneNode().client, lines, {
+  const client = { ...new OneNode().client, status: async () => ({ status: {} }) };
+  const restored = restore(client, lines, {
     onProgress: ({ reached }) => (done = reached.done),
   });
   await expect(restored).rejects.toThrow(/^cannot write the key "k{80}…": .*keyBytesMax/);
@@ -329,10 +390,10 @@ test.each([
   ],
 ])('a file that changes after its validation fails like a request: %s', async (reason, change) => {
   const lines = fileOf(Array.from({ length: 1800 }, (_, at) => ({ key: `k${at}`, value: 'v' })));
-  const { repeats } = await checkBackup(each(lines));
+  const checked = await checkBackup(each(lines));
   const node = new OneNode();
   const failure = { name: 'ClientError', code: 'INVALID_ARGUMENT', message: expect.stringContaining(reason) };
-  await expect(loadItems(node.client, itemsOf(change(lines)), { repeats })).rejects.toMatchObject(failure);
+  await expect(loadItems(node.client, itemsOf(change(lines)), checked)).rejects.toMatchObject(failure);
   expect(node.dump()).toHaveLength(1000);
 });
 
@@ -344,12 +405,13 @@ test('a restore leaves out the keys that etcd does not take, and ends when it ta
   const lines = await linesOf(from);
   const to = new OneNode();
   let isFull = true;
-  const client: Pick<Client, 'bulkLoad'> = {
+  const client = {
+    status: async () => ({ status: { engine: 'etcd' } }),
     bulkLoad: async (itemsJson, options) => {
       if (to.dump().length > 100 && isFull)
         throw refusedLocally('NO_SPACE', 'etcdserver: mvcc: database space exceeded');
       if (itemsJson.length > 64)
-        throw refusedLocally('INVALID_ARGUMENT', 'etcdserver: too many operations in txn request');
+        throw refusedLocally('TOO_LARGE', 'etcdserver: too many operations in txn request');
       if (itemsJson.some((json) => JSON.parse(json).key === ''))
         throw refusedLocally('INVALID_ARGUMENT', 'etcdserver: key is not provided');
       return to.client.bulkLoad(itemsJson, options);

@@ -1,6 +1,6 @@
 // A copy that the CLI makes is exact and complete, or its exit code reports that it is not.
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
@@ -70,9 +70,33 @@ test.each([
   expect((await run(['get', 'unexpired'])).stdout).toBe('old\n');
 });
 
+test.each([[[]], [['--batches']]])(
+  'bulk-set %j stores every file, or none if one has an item over a limit',
+  async (flags) => {
+    const prefix = `files${flags.length}:`;
+    const [a, b, large] = ['a.csv', 'b.env', 'large.csv'].map((name) => join(directory, name));
+    writeFileSync(a, `key,value\n${prefix}1,a\n${prefix}2,a\n`);
+    writeFileSync(b, `${prefix}2=b\n`);
+    writeFileSync(large, `key,value\nsmall,1\n${'k'.repeat(70_000)},1\n`);
+    const rejected = await run(['bulk-set', '-f', a, '-f', large, '-f', b, ...flags]);
+    expect(rejected.code).toBe(2);
+    expect(rejected.stderr).toMatch(
+      /large\.csv: line 3: the name of the key "k+…" takes 70000 bytes.*keyBytesMax/,
+    );
+    expect((await run(['scan', prefix])).stdout).toBe('');
+    const { stderr } = await run(['bulk-set', '-f', a, '-f', b, ...flags]);
+    expect(stderr).toContain('a.csv: line 1: the first row was skipped as a header');
+    expect((await run(['scan', prefix])).stdout).toBe(`${prefix}1\ta\n${prefix}2\tb\n`);
+  },
+);
+
 test('restore exits with 1 if the cluster rejects a key', async () => {
   const rejection = { status: 'error', code: 'TOO_LARGE', message: 'etcdserver: request is too large' };
-  const etcd = new ScriptedNode(leads(1, () => rejection));
+  const script = leads(1, () => rejection);
+  const etcd = new ScriptedNode((request, connection) => ({
+    ...script(request, connection),
+    engine: 'etcd',
+  }));
   await etcd.start();
   onTestFinished(() => etcd.kill());
   const input = '{"format":"quorumlab-backup","version":1}\n["picture","p"]\n{"end":true,"keys":1}\n';

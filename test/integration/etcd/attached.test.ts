@@ -9,6 +9,7 @@ import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import { reduceBatch } from '../../../src/analysis/reducer/reduce.ts';
 import { createAttachedHost } from '../../../src/backend/attached-backend.ts';
 import type { WindowHost } from '../../../src/backend/backend.ts';
+import { PositionFile } from '../../../src/cli/keys/position-file.ts';
 import { membersTable } from '../../../src/cli/panel/members-table.ts';
 import { openAttached } from '../../../src/cluster/attach/open-attached.ts';
 import { startCluster } from '../../engine/node/in-process-cluster.ts';
@@ -165,8 +166,8 @@ describe('attached to etcd', () => {
 });
 
 async function copyKeys(from, to) {
-  const { repeats } = await checkBackup(linesOf(takeBackup(from)));
-  return loadItems(to, itemsOf(linesOf(takeBackup(from))), { repeats });
+  const checked = await checkBackup(linesOf(takeBackup(from)), new PositionFile());
+  return loadItems(to, itemsOf(linesOf(takeBackup(from))), checked);
 }
 
 async function* linesOf(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string[]> {

@@ -13,6 +13,7 @@ import { readConfigFile } from '../../../src/cli/cluster/config-file.ts';
 import { collectItems } from '../../../src/cli/keys/bulk-input/collect-items.ts';
 import { ItemList } from '../../../src/cli/keys/bulk-input/item-list.ts';
 import { readItems } from '../../../src/cli/keys/bulk-input/read-items.ts';
+import { PositionFile } from '../../../src/cli/keys/position-file.ts';
 import { parseConsoleLine } from '../../../src/shared/console/grammar.ts';
 import { parseLesson } from '../../../src/shared/lessons/parse-lesson.ts';
 import { runHere } from '../../integration/cluster/run-here.ts';
@@ -112,7 +113,11 @@ const source = (bytes: Bytes) => Readable.from([Buffer.from(bytes)]);
 const items = (bytes: Bytes) => collectItems(readItems(source(bytes), '-', {}, new ItemList({})));
 
 test.each([
-  ['a backup', BACKUP, (bytes: Bytes) => checkBackup(readLineBatches(source(bytes), 'backup'))],
+  [
+    'a backup',
+    BACKUP,
+    (bytes: Bytes) => checkBackup(readLineBatches(source(bytes), 'backup'), new PositionFile()),
+  ],
   ['JSON items', ITEMS, items],
   ['CSV items', 'key,value\na,1\n"b,c","x ""y"""\n', items],
   ['.env items', '# comment\nA=1\nexport B="x\\ny"\nC=\'z\'\n', items],

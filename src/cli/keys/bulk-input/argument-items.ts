@@ -13,7 +13,7 @@ import { parseValue, type ValueFlags } from '../../common/values.ts';
 /** Reads one JSON batch, `a=1 b=2`, or `a 1 b 2` if there is no --file and no key contains `=`. */
 export function itemsFromArguments(
   args: readonly string[],
-  flags: ValueFlags & { file?: string },
+  flags: ValueFlags & { file?: readonly string[] },
 ): BulkItem[] {
   const [first = ''] = args;
   if (args.length === 1 && isOpeningBracket(first[0]) && equalsIn(first) < 0) return itemsFromJson(first);

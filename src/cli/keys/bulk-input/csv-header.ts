@@ -1,5 +1,5 @@
 // Decides whether a CSV row is a header, and which columns it names. A row that could be either is rejected.
-import { couldBeHeader } from './csv-first-row.ts';
+import { AmbiguousFirstRow, couldBeHeader } from './csv-first-row.ts';
 import { isHeader, namesOf } from './csv-layout.ts';
 import { failAt, type ItemList, quoted } from './item-list.ts';
 
@@ -16,6 +16,8 @@ export function columnNames(row: readonly string[]): string[] {
 export interface HeaderContext {
   /** The value of --header or --no-header. */
   header: boolean | undefined;
+  /** The user's answer to whether this row is a header. */
+  isFirstRowHeader: boolean | undefined;
   /** Whether one comment or title precedes the row, which may be the line that --header refers to. */
   followsTitle: boolean;
   /** The first rows below the row. */
@@ -26,7 +28,7 @@ export interface HeaderContext {
 export function readHeader(
   row: readonly string[],
   line: number,
-  { header, followsTitle, below }: HeaderContext,
+  { header, isFirstRowHeader, followsTitle, below }: HeaderContext,
   list: ItemList,
 ): readonly string[] | null {
   if (header === false) return null;
@@ -40,11 +42,12 @@ export function readHeader(
   const namesKeyOrValue = /^keys?$/.test(names[0] ?? '') || /^val(ues?)?$/.test(names[1] ?? '');
   if (header && (!followsTitle || namesKeyOrValue || !list.acceptsText(row[1] ?? ''))) return PLAIN_COLUMNS;
   if (row.length < 2 || !couldBeHeader(names, below.map(columnNames))) return null;
-  const text = quoted(row.slice(0, 2).join(','));
-  const advice = header ? 'Remove the line above it, and pass' : 'Pass';
+  if (isFirstRowHeader !== undefined) return isFirstRowHeader ? PLAIN_COLUMNS : null;
+  const finding = `the row ${quoted(row.slice(0, 2).join(','))} may be a header`;
+  if (!header) throw new AmbiguousFirstRow(`line ${line}: ${finding}`);
   return failAt(
     line,
-    `the row ${text} may be a header. ${advice} --header to skip it, or --no-header to store it`,
+    `${finding}. Remove the line above it, and pass --header to skip it, or --no-header to store it`,
   );
 }
 

@@ -11,7 +11,7 @@ import { failAt, HELD_CHARACTERS_MAX, type ItemList, type ItemReader, quoted } f
 const BEFORE_COMMA = /^[-+(\s\p{Sc}]*([A-Z]{3} )?\d+(\.\d{3})*$/u;
 const AFTER_COMMA = /^\d{1,3}(?![\d/:-])/;
 const PADDED_FIELD = /^ *"(.*)" *$/;
-/** The first row is compared with this many rows below it. */
+/** The keys of this many rows below the first one are examined. */
 const COMPARED_ROWS = 50;
 const DELIMITER_ADVICE = 'Quote a value that contains the delimiter';
 
@@ -19,6 +19,8 @@ export interface CsvOptions extends CsvLayout {
   delimiter: string;
   /** Whether the first row is a header. By default, it is one if it names the columns `key` and `value`. */
   header: boolean | undefined;
+  /** The user's answer to whether an ambiguous first row is a header. */
+  isFirstRowHeader: boolean | undefined;
   /** Whether the values are JSON. */
   parse: boolean | undefined;
 }
@@ -72,9 +74,11 @@ export class CsvItems implements ItemReader {
     if (first === undefined) return;
     const row = withoutPadding(first, [], this.#options);
     const below = others.map((record) => withoutPadding(record, [], this.#options));
-    const context = { header: this.#options.header, followsTitle: this.#titles === 1, below };
+    const context = { ...this.#options, followsTitle: this.#titles === 1, below };
     rejectSwallowedRows(first, this.#options.delimiter, row.length);
     const named = readHeader(row, first.line, context, this.#list);
+    const use = named === null ? 'read as an item' : 'skipped as a header';
+    this.#list.notice(first.line, `the first row was ${use}`);
     if (named === null) this.#readRow(first);
     else [this.#columns, this.#headerText] = [named, columnNames(row).join()];
     for (const record of others) this.#readLaterRow(record);

@@ -1,6 +1,8 @@
 // Collects the items of a bulk-set file, and applies the checks that are common to all formats.
 import type { BulkItem } from '../../../../engine/client/client.ts';
+import { type ItemSizes, refusalOfItem } from '../../../../engine/client/item-sizes.ts';
 import { refusalToParse } from '../../../../engine/protocol/bytes/json-source.ts';
+import { JsonText } from '../../../../engine/protocol/bytes/json-text.ts';
 import { printable } from '../../../../engine/protocol/bytes/printable.ts';
 import { counted } from '../../../analysis/model/counted.ts';
 import { UsageError } from '../../../shared/usage-error.ts';
@@ -42,9 +44,12 @@ export class ItemList {
   /** The number of all items that were added. */
   count = 0;
   readonly #flags: ValueFlags;
+  readonly #sizes: ItemSizes | undefined;
   readonly #notices = new Map<string, { line: number; more: number }>();
 
-  constructor(flags: ValueFlags) {
+  /** `sizes` receives each item. */
+  constructor(flags: ValueFlags, sizes?: ItemSizes) {
+    this.#sizes = sizes;
     this.#flags = flags;
   }
 
@@ -62,7 +67,7 @@ export class ItemList {
   /** Adds a value that is text, or JSON with `--parse`. */
   addText(line: number, key: string, text: string, expiry?: BulkItem[2]): void {
     const refusal = this.#flags.parse ? refusalOfJson(text) : null;
-    if (refusal !== null) failAt(line, refusal);
+    if (refusal !== null) failAt(line, refusalOfItem([key, new JsonText(text)]) ?? refusal);
     let value: BulkItem[1];
     try {
       value = parseValue(text, this.#flags);
@@ -97,6 +102,9 @@ export class ItemList {
         `"expires_at" is ${expiresAt}, which is in 1970: it is probably in seconds, not milliseconds. Multiply it by 1000, or use "ttl_ms" for a duration`,
       );
     }
+    const refusal = refusalOfItem(item);
+    if (refusal !== null) failAt(line, refusal);
+    this.#sizes?.add(item, line);
     this.items.push(item);
     this.count++;
   }

@@ -14,6 +14,7 @@ import { DELIMITERS, findLayout } from './csv-layout.ts';
 import { ASSIGNMENT, BLANK_OR_COMMENT, EnvItems } from './env-items.ts';
 import { failAt, HELD_CHARACTERS_MAX, type ItemList, type ItemReader, quoted } from './item-list.ts';
 import { JsonItems } from './json-items.ts';
+import { withoutLargeObject } from './object-of-keys.ts';
 
 const CSV_FORMATS = ['csv', 'csv-semicolon', 'tsv'] as const;
 export const ITEM_FORMATS = ['json', ...CSV_FORMATS, 'env'] as const;
@@ -29,12 +30,15 @@ const SAMPLE_LINES = 1000;
 const SAMPLE_LINE_CHARACTERS = 65_536;
 const SAMPLE_CHARACTERS = 16 * SAMPLE_LINE_CHARACTERS;
 
+const CSV_NAME = /\.(csv|tsv)$/;
 /** A JSON item that starts in what would be the key of a CSV row. Its comma must not be taken for a delimiter. */
 const JSON_ITEM = /^[^,;\t="]*(\{\s*"(key|value)"\s*:|\[\s*"[^"]*"\s*,)/;
 
 export interface InputFlags extends ValueFlags {
   format?: ItemFormat;
   header?: boolean;
+  /** The user's answer to whether an ambiguous first CSV row is a header. */
+  isFirstRowHeader?: boolean | undefined;
   batches?: true;
 }
 
@@ -61,7 +65,9 @@ export async function* readItems(
     }
   }
   const mayBeJson = (flags.format ?? 'json') === 'json';
-  const input = mayBeJson ? asJsonLines(sourceLines(), TEXT_FORMATS.rows.lineCharactersMax) : sourceLines();
+  const mayBeObject = flags.format === 'json' || (mayBeJson && !CSV_NAME.test(name));
+  const rows = mayBeObject ? withoutLargeObject(sourceLines(), list) : sourceLines();
+  const input = mayBeJson ? asJsonLines(rows, TEXT_FORMATS.rows.lineCharactersMax) : rows;
   const reader = new HeldLines((head) => {
     const first = head.find((line) => line.trim() !== '') ?? '';
     const isJson = flags.format === 'json' || (mayBeJson && startsJson(first, name));
@@ -69,6 +75,7 @@ export async function* readItems(
   });
   let [number, lastItemLine, count, characters] = [0, 0, 0, 0];
   for await (const lines of input) {
+    if (lines.length === 0) yield list.items.splice(0);
     for (const line of lines) {
       reader.push(line, ++number);
       characters += line.length;
@@ -125,10 +132,10 @@ class HeldLines implements ItemReader {
 function rowReader(
   head: readonly string[],
   name: string,
-  { format, header, parse }: InputFlags,
+  { format, header, isFirstRowHeader, parse }: InputFlags,
   list: ItemList,
 ): ItemReader {
-  const isCsv = format === undefined ? /\.(csv|tsv)$/.test(name) : format !== 'env';
+  const isCsv = format === undefined ? CSV_NAME.test(name) : format !== 'env';
   if (!isCsv && (format === 'env' || /^\.env\.|\.env$/.test(name))) return new EnvItems(list);
   const layout = findLayout(head, { isCsv, header });
   // "--format csv" does not contradict a file that declares another delimiter.
@@ -136,12 +143,12 @@ function rowReader(
   const chosen = isDeclared ? 'csv' : (format ?? detectFormat(head, layout.start, name));
   if (chosen === 'env' || chosen === 'json') return new EnvItems(list);
   const delimiter = (isDeclared ? layout.delimiter : undefined) ?? DELIMITERS[chosen];
-  return new CsvItems(list, { ...layout, delimiter, header, parse });
+  return new CsvItems(list, { ...layout, delimiter, header, isFirstRowHeader, parse });
 }
 
 function startsJson(line: string, name: string): boolean {
   if (!/^\s*[[{]/.test(line)) return false;
-  return !/\.(csv|tsv)$/.test(name) || typeof readItem(line) !== 'string';
+  return !CSV_NAME.test(name) || typeof readItem(line) !== 'string';
 }
 
 function detectFormat(lines: readonly string[], from: number, name: string): ItemFormat {

@@ -16,27 +16,13 @@ async function read(text: string, file: string) {
 
 test.each([
   '1,Sam|2,Kim',
-  '1999,Sam|2004,Kim',
   '10.0.0.1,web|10.0.0.2,db',
-  '12 Main St,Sam|7 Rue Victor Hugo,Kim|221B Baker Street,Lee',
-  'Hauptstraße 5,Sam|Bergweg 12a,Kim',
-  '2001,Sam|3017,Kim|41003,Lee',
   'user:1,Sam|colour,blue',
-  'app.name,Shop|db.host,localhost',
   'fe80::1,web|::1,db',
-  '2027-01-01,New Year|2027-05-01,May Day',
-  '1/2/2027,rent|12/11/2027,food',
   'sam@example.com,admin|kim@example.com,editor',
   '7c9e6679-7425-40de-944b-e07fc1f90ae7,Sam|16fd2706-8baf-433b-82eb-8c7fada847da,Kim',
-  'user:alice,admin|group:staff,editor',
   '用户:1,张三|用户:2,李四',
   '/config/db/host,localhost|/config/db/name,shop',
-  'db.host,localhost|db.name,shop',
-  'DB_HOST,localhost|DB_USER,shop',
-  'key1,value1|key2,value2',
-  'Sam,1999|Kim,2004',
-  'Sam,2024-01|Kim,2024-03',
-  'start,2024-01-01|host,localhost|port,80',
   'apples,3|pears,many',
 ])('the first row of %s is an item', async (rows) => {
   expect(await read(rows.replaceAll('|', '\n'), 'a.csv')).toEqual(
@@ -71,6 +57,25 @@ test.each([
   'employee,manager|Sam,clerk|Kim,manager',
   '2024,Month|1,Jan',
   'Date/Time,Temperature|2024-01-01 10:00,3',
+  '1999,Sam|2004,Kim',
+  '12 Main St,Sam|7 Rue Victor Hugo,Kim|221B Baker Street,Lee',
+  'Hauptstraße 5,Sam|Bergweg 12a,Kim',
+  '2001,Sam|3017,Kim|41003,Lee',
+  'app.name,Shop|db.host,localhost',
+  '2027-01-01,New Year|2027-05-01,May Day',
+  '1/2/2027,rent|12/11/2027,food',
+  'user:alice,admin|group:staff,editor',
+  'db.host,localhost|db.name,shop',
+  'DB_HOST,localhost|DB_USER,shop',
+  'key1,value1|key2,value2',
+  'Sam,1999|Kim,2004',
+  'Sam,2024-01|Kim,2024-03',
+  'start,2024-01-01|host,localhost|port,80',
+  'product_sku,price|product_1001,9.99|product_1002,5',
+  'feature_flag,enabled|feature_search,false',
+  'user.name,user.email|john.doe,john@example.com',
+  'product,price:2024|apples,3',
+  '_1,_2|a,b',
 ])('the first row of %s may be a header', async (rows) => {
   await expect(read(rows.replaceAll('|', '\n'), 'a.csv')).rejects.toThrow('may be a header');
 });
@@ -155,4 +160,68 @@ test('records that span the chunks of a long CSV file are read whole, with their
     },
     { runs: 2 },
   );
+});
+
+test('a row of names is never stored, whatever the rows below it look like', async () => {
+  const word = fc.constantFrom('user', 'product', 'Größe', 'q1', 'id');
+  const name = fc
+    .tuple(word, fc.constantFrom('', '_', '.', '-', '/', ':', ' '), word)
+    .map((parts) => parts.join(''));
+  const period = fc.constantFrom('2024', '2024-01', '31.01.2024', '10:30');
+  const cell = fc.oneof(
+    name,
+    period,
+    fc.nat().map(String),
+    name.map((each) => `${each}:1`),
+  );
+  await asyncProperty(
+    fc.tuple(fc.tuple(fc.oneof(name, period), fc.oneof(name, period)), fc.array(fc.tuple(cell, cell))),
+    async ([header, rows]) => {
+      await expect(read([header, ...rows].join('\n'), 'a.csv')).rejects.toThrow('may be a header');
+    },
+    { runs: 300 },
+  );
+});
+
+test('an object of keys gives the same items at any size and in any layout', async () => {
+  await asyncProperty(
+    fc.record({
+      count: fc.constantFrom(1, 999, 1000, 1001, 2500),
+      samples: fc.array(fc.tuple(fc.string(), fc.jsonValue({ maxDepth: 2 })), { minLength: 1, maxLength: 5 }),
+      indent: fc.constantFrom(0, 2),
+    }),
+    async ({ count, samples, indent }) => {
+      const fields = Array.from({ length: count }, (_, at) => {
+        const [name, value] = samples[at % samples.length];
+        return [`k${at}${name}`, { n: value }];
+      });
+      const items = await read(`\n${JSON.stringify(Object.fromEntries(fields), null, indent)}\n`, '-');
+      expect(items.map(([key, value]) => `${key} ${value}`)).toEqual(
+        fields.map(([key, value]) => `${key} ${JSON.stringify(value)}`),
+      );
+    },
+    { runs: 30 },
+  );
+});
+
+const LARGE_OBJECT_START = `{\n${Array.from({ length: 3000 }, (_, at) => `"k${at}": ${at},\n`).join('')}`;
+
+test.each([
+  ['"a": 1', 'line 1: the JSON object has no closing brace'],
+  ['"a": 1}\n["b",2]', 'line 3003: text follows the object'],
+  ['"a": 1\n"b": 2}', 'line 3002: field "a": invalid JSON'],
+  ['"a": "x\n}', 'line 3002: invalid JSON: a string'],
+  ['"a": 1]', 'line 3002: invalid JSON'],
+  ['}', 'line 3002: invalid JSON'],
+  ['"key": 1}', 'line 3002: an object of keys cannot have the field "key"'],
+])('a large object that ends with %j is rejected', async (end, message) => {
+  await expect(read(LARGE_OBJECT_START + end, '-')).rejects.toThrow(message);
+});
+
+test.each(['\n', ''])('a large object is read in chunks, with %j between its fields', async (separator) => {
+  const text = `${LARGE_OBJECT_START}"a": 1}`.replaceAll('\n', separator);
+  const chunks = readItems(Readable.from([Buffer.from(text)]), '-', {}, new ItemList({}));
+  const lengths = [];
+  for await (const { length } of chunks) if (length > 0) lengths.push(length);
+  expect(lengths).toEqual([1000, 1000, 1000, 1]);
 });

@@ -88,7 +88,19 @@ test.each([
   ['a="one\\new"', 'was read as an escape'],
   ['key,value\na, 1', 'line 2: white space'],
 ])('reports how it read %j', async (input, notice) => {
-  expect((await read(input)).notices()).toEqual([expect.stringContaining(notice)]);
+  const notices = (await read(input)).notices().filter((each) => !each.includes('the first row was'));
+  expect(notices).toEqual([expect.stringContaining(notice)]);
+});
+
+test.each<[string, InputFlags, string]>([
+  ['key,value\na,1', {}, 'skipped as a header'],
+  ['b,2\na,1', {}, 'read as an item'],
+  ['name,city\na,1', { isFirstRowHeader: true }, 'skipped as a header'],
+  ['name,city\na,1', { isFirstRowHeader: false }, 'read as an item'],
+])('reports the use of the first row of %j with %j', async (input, flags, use) => {
+  const { items, notices } = await read(input, flags);
+  expect(notices()).toEqual([`line 1: the first row was ${use}`]);
+  expect(items).toHaveLength(use === 'read as an item' ? 2 : 1);
 });
 
 test.each<[string, InputFlags, unknown]>([

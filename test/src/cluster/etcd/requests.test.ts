@@ -40,5 +40,7 @@ test('who may not write is refused, whatever the key', async () => {
   for (message of said) expect(await ask(request, port)).toMatchObject({ code: 'REFUSED', message });
   message = 'key is not provided';
   expect(await ask(request, port)).toMatchObject({ code: 'INVALID_ARGUMENT' });
+  message = 'etcdserver: too many operations in txn request';
+  expect(await ask(request, port)).toMatchObject({ code: 'TOO_LARGE' });
   etcd.close();
 });
