@@ -2,12 +2,13 @@
 // to compare runs of terms, and long logs cost no more than short ones.
 
 import { reports } from '../../../engine/protocol/control/engine-profile.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 import { membersOf } from '../../analysis/model/membership.ts';
 import { isDown } from '../../analysis/model/process-state.ts';
-import { type RiskRange, risksOf } from './durability.ts';
+import { type RiskRange, risksAtCommit, risksOf } from './durability.ts';
 
 /** Entries of one term, from `first` to `last`. */
 interface TermRun {
@@ -59,14 +60,23 @@ export function logsOf({ nodes, step }: Pick<ClusterView, 'nodes' | 'step'>): Lo
   const known = nodes.flatMap((node) => logOf(node, step !== undefined) ?? []);
   const furthest = known.reduce((best, { commitIndex }) => Math.max(best, commitIndex), 0);
   const committed = committedRuns(known);
-  const logs = known.map((own) => ({ ...own.log, ...fateOf(own, committed) }));
+  const { voters } = membersOf({ nodes });
+  const reported = known.map((own) => ({
+    log: { ...own.log, ...fateOf(own, committed) },
+    status: own.status,
+  }));
+  const withDisks = reported.flatMap(({ log, status }) =>
+    status && reports(status, 'disk') ? { ...log, status } : [],
+  );
+  // In step mode, all reports are from one moment, and an edited rule can commit without an fsync.
+  const risks = step === undefined ? risksAtCommit(withDisks, furthest, voters) : undefined;
+  const logs = reported.map(({ log }) => ({ ...log, risks: risks?.get(log.nodeId) ?? log.risks }));
   const position = known.findIndex(({ commitIndex }) => commitIndex === furthest);
   const isCommitFinal = nodes.some(({ status }) => {
     const log =
       status?.raft.role === 'leader' ? logs.find(({ nodeId }) => nodeId === status.nodeId) : undefined;
     return log !== undefined && [0, status?.raft.currentTerm].includes(termAt(log, furthest) ?? -1);
   });
-  const { voters } = membersOf({ nodes });
   const nodeIds = nodes.map(({ process }) => process.nodeId);
   return {
     nodeIds,
@@ -80,6 +90,8 @@ export function logsOf({ nodes, step }: Pick<ClusterView, 'nodes' | 'step'>): Lo
 
 interface KnownLog {
   log: Omit<NodeLog, 'committedUpTo' | 'replacedFrom'>;
+  /** Null for a wiped node. */
+  status: NodeStatus | null;
   commitIndex: number;
   /** Also when that entry is in the snapshot; 0: not told. */
   lastTerm: number;
@@ -137,6 +149,7 @@ function logOf(node: NodeView, isStepping: boolean): KnownLog | null {
         runs: [],
         risks: [],
       },
+      status: null,
       commitIndex: 0,
       lastTerm: 0,
     };
@@ -153,6 +166,7 @@ function logOf(node: NodeView, isStepping: boolean): KnownLog | null {
   const risks = risksOf(status, node.process.damage, isStepping);
   return {
     log: { nodeId, isDead: isDown(node) || node.status === null, firstIndex, lastIndex, runs, risks },
+    status,
     commitIndex: raft.commitIndex,
     lastTerm: raft.lastLogTerm,
   };

@@ -19,6 +19,7 @@ import {
   hiddenRetries,
   hiddenSurvivors,
   mismatches,
+  unsyncedCommits,
   wrongPredictions,
 } from './properties.ts';
 
@@ -75,6 +76,7 @@ function check(views: readonly ClusterView[]): Frame[] {
   for (const frame of frames.flatMap((wide) => [wide, frameOf(wide.view, 3)]))
     for (const violation of [
       ...mismatches(frame),
+      ...unsyncedCommits(frame),
       ...wrongPredictions(frame, doomed),
       ...hiddenRetries(frame),
       ...hiddenSurvivors(frame),
@@ -116,6 +118,29 @@ test.each(CLUSTERS)(
     expect(frames.at(-1).columns.at(-1).last).toBeGreaterThan(frames[0].columns.at(-1).last);
   },
 );
+
+test.each(CLUSTERS)(
+  'slow disks show unsynced entries, but not a majority of a commit ($nodes nodes)',
+  async ({ nodes }) => {
+    const steps = ['fault all sync-delay 50', 'load 200 --clients 16', 1000, 'power-cut all', 200];
+    const runs = check(await record(4, nodes, false, steps)).flatMap(({ rows }) =>
+      rows.flatMap((row) => row.runs),
+    );
+    expect(runs.some(({ risk }) => risk === 'unsynced')).toBe(true);
+  },
+);
+
+test('the only slow disk shows its unsynced committed entries in every frame', async () => {
+  const frames = check(await record(4, 3, false, ['fault follower sync-delay 3000', 1500]));
+  const markedIds = ({ rows }: Frame) =>
+    rows
+      .filter(({ runs }) => runs.some(({ state, risk }) => state === 'committed' && risk === 'unsynced'))
+      .map(({ log }) => log.nodeId);
+  const slowId = frames.at(-1).view.nodes.find(({ disk }) => disk.length > 0).process.nodeId;
+  expect([...new Set(frames.slice(frames.length / 2).map((frame) => `${markedIds(frame)}`))]).toEqual([
+    `${slowId}`,
+  ]);
+});
 
 test('a retry inside the replaced range keeps its column, also without a recorded fate', async () => {
   const views = await record(1, 3, false, ['partition leader', 'set color red', 800, 'heal', 1200]);

@@ -55,6 +55,20 @@ export function* mismatches({ view, rows, columns }: Frame): Generator<string> {
   }
 }
 
+/** Committed entries are drawn as unsynced on at most a minority of the voters. */
+export function* unsyncedCommits({ view, rows }: Frame): Generator<string> {
+  const [newest] = [...reportedLogs(view).values()].sort(
+    (a, b) => b.configurationIndex - a.configurationIndex,
+  );
+  const voters = newest?.configuration.voters ?? [];
+  const marked = rows.filter(
+    ({ log, runs }) =>
+      voters.includes(log.nodeId) &&
+      runs.some(({ state, risk }) => state === 'committed' && risk === 'unsynced'),
+  );
+  if (!view.step && 2 * marked.length > voters.length) yield 'committed entries are unsynced on a majority';
+}
+
 /** An entry that will be replaced is never committed. `doomed` collects the first such entry of each run. */
 export function* wrongPredictions(
   { view, rows }: Frame,
