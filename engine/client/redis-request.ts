@@ -5,14 +5,15 @@ import { readByteString } from '../protocol/bytes/byte-string.ts';
 import { type Dial, dialRouted } from './dial.ts';
 import type { Route } from './route.ts';
 
-/** Resolves to the RESP2 reply without its final line break. */
-export type SendRedis = (address: string, argv: readonly string[]) => Promise<ByteString>;
+/** Resolves to the RESP2 reply without its final line break. For `traceId`, see `WriteTrace.id`. */
+export type SendRedis = (address: string, argv: readonly string[], traceId?: number) => Promise<ByteString>;
 
 interface RedisOptions {
   dial: Dial;
   deadlineMs: number;
   route?: Route;
   password?: string | undefined;
+  traceId?: number | undefined;
 }
 
 const QUIT_REPLY = '\r\n+OK\r\n';
@@ -21,8 +22,13 @@ const QUIT_REPLY = '\r\n+OK\r\n';
 export function sendRedis(
   address: string,
   argv: readonly string[],
-  { dial, deadlineMs, route = (same) => same, password = dial.password }: RedisOptions,
+  { dial, deadlineMs, route = (same) => same, password = dial.password, traceId }: RedisOptions,
 ): Promise<ByteString> {
+  // Each of these has a reply of one line.
+  const preamble = [
+    ...(password ? [['AUTH', password]] : []),
+    ...(traceId === undefined ? [] : [['RAFT', 'TRACE', String(traceId)]]),
+  ];
   return new Promise((resolve, reject) => {
     let reply = '';
     let isSent = false;
@@ -45,11 +51,11 @@ export function sendRedis(
       address,
       { dial, route },
       {
-        opened: () => (password ? connection.write(encode(['AUTH', password])) : send()),
+        opened: () => (preamble.length > 0 ? connection.write(preamble.map(encode).join('')) : send()),
         received: (bytes) => {
           reply += readByteString(bytes);
           // If AUTH failed and the node requires it, the command fails with NOAUTH.
-          if (!isSent && reply.endsWith('\r\n')) send();
+          if (!isSent && reply.split('\r\n').length > preamble.length) send();
         },
         closed: (reason) => closed(isSent ? 'the connection closed before the reply' : reason),
       },

@@ -120,6 +120,7 @@ raft -2 - 0,0,0 raft 0.1.0 Inspects and controls the Raft cluster
 raft|help 2 loading,stale 0,0,0 raft 0.1.0 Lists the subcommands
 raft|snapshot 2 admin,noscript 0,0,0 raft 0.1.0 Takes a snapshot on this node
 raft|status 2 noscript,loading,stale 0,0,0 raft 0.1.0 Returns the role, term, leader, log indexes and members
+raft|trace 3 noscript 0,0,0 raft 0.13.0 Reports the log positions of the connection's writes to the app, under the given ID
 raft|transfer -2 admin,noscript 0,0,0 raft 0.1.0 Transfers leadership to the given node or the best successor
 `;
 

@@ -148,6 +148,8 @@ export class RespSession implements Requester {
   libraryVersion: ByteString = '';
   /** Set by READONLY: a follower answers reads from its own state, which may be stale. */
   readsLocally = false;
+  /** Set by RAFT TRACE: the node reports each write of this connection in a `WriteAcceptedEvent`. */
+  traceId: number | undefined;
   authenticated: boolean;
   replies: 'on' | 'off' | 'skipNext' | 'skip' = 'on';
   transaction: RespTransaction | null = null;
@@ -282,6 +284,7 @@ export class RespSession implements Requester {
     this.version = 2;
     this.name = '';
     this.readsLocally = false;
+    this.traceId = undefined;
     this.replies = 'on';
     this.authenticated = this.node.password === null;
     this.handler.restrict(!this.authenticated);
@@ -297,7 +300,7 @@ export class RespSession implements Requester {
   propose(entry: Entry, reply: RespWriteReply, argv: readonly ByteString[], valueBytes: number): void {
     const slot = this.reserve(entryBytes(entry));
     this.owed.wrote(valueBytes);
-    this.node.queue.write(this, slot, entry, reply, argv);
+    this.node.queue.write(this, slot, entry, reply, argv, this.traceId);
   }
 
   /** The same for any write. */
@@ -319,7 +322,7 @@ export class RespSession implements Requester {
     if (observer !== undefined) this.#observers.set(slot, observer);
     const enqueue = (): void => {
       if (entry !== null || this.#admitGrowth(command, slot))
-        queue.write(this, slot, entry ?? encode(), reply, argv);
+        queue.write(this, slot, entry ?? encode(), reply, argv, this.traceId);
     };
     if (!isGated || growth.isOpen) {
       enqueue();

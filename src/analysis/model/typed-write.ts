@@ -21,7 +21,7 @@ export interface AcceptedAttempt {
   lives: readonly { nodeId: NodeId; life: EntryLife }[];
   /** `replaced`: a different entry is committed at this index. Absent until a node reports either result. */
   fate?: 'committed' | 'replaced';
-  /** It was committed before it was replaced, which takes a fault that Raft does not tolerate. */
+  /** It was committed, but a later leader lacks it, which takes a fault that Raft does not tolerate. */
   isLost?: true | undefined;
   /** The nodes that have lost the entry, or hold another write with its index and term. */
   missingOn?: readonly NodeId[];

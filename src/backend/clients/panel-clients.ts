@@ -35,10 +35,11 @@ export class PanelClients {
 
   readonly client = (): Client => this.#client;
   readonly probe = (): Client => this.#probe;
-  readonly sendRedis: SendRedis = (address, argv) =>
+  readonly sendRedis: SendRedis = (address, argv, traceId) =>
     sendRedis(address, argv, {
       dial: this.#dial,
       deadlineMs: pacedDeadlineMs(CONSOLE_DEADLINE_MS, this.#timing()),
+      traceId,
     });
 
   /** Creates a client that the caller must close. */

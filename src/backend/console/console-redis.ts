@@ -22,11 +22,12 @@ export async function answerRedisCommand(
   client: Client,
   argv: readonly string[],
   send: SendRedis,
+  traceId?: number,
 ): Promise<Answer> {
   const startedAt = performance.now();
   // A read of any key waits for an election and finds a node of this cluster that can reach a majority.
   const { receipt } = await client.ttl('quorumlab');
-  const reply = await send(receipt.node, argv);
+  const reply = await send(receipt.node, argv, traceId);
   return {
     ok: !reply.startsWith('-'),
     ...formatReply(argv, reply),

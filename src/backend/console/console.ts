@@ -120,7 +120,7 @@ export class PanelConsole {
   async #redis({ argv, target }: Extract<ConsoleCommand, { type: 'redis' }>): Promise<ConsoleReply> {
     const { client, clientAt, view, sendRedis, writes } = this.#options;
     const pinned = target && clientAt(nodeOf(view(), target));
-    const answer = () => answerRedisCommand(pinned ?? client(), argv, sendRedis);
+    const answer = (traceId?: number) => answerRedisCommand(pinned ?? client(), argv, sendRedis, traceId);
     return replyOf(() => trackRedisCommand(writes, argv, answer), this.#options).finally(() =>
       pinned?.close(),
     );

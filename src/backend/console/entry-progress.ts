@@ -11,12 +11,26 @@ export function fateIn(status: NodeStatus, { index, term }: AcceptedAttempt): Ac
   return committedTerm === term ? 'committed' : 'replaced';
 }
 
+/** Returns whether the status is that of a later leader whose log ends before a committed entry. */
+export function isLostIn({ nodeId, raft }: NodeStatus, attempt: AcceptedAttempt): boolean {
+  const { index, term, fate, lives, missingOn = [] } = attempt;
+  if (fate !== 'committed' || raft.role !== 'leader' || raft.lastIndex >= index) return false;
+  if (raft.currentTerm > term || missingOn.includes(nodeId)) return true;
+  // A leader without a higher term is either stale or, after a lying fsync, uses a lost term again.
+  return lives.length > 0 && lives.every((holder) => missingOn.includes(holder.nodeId));
+}
+
 /** Returns a text that changes whenever the node has a new time for the entry at `index`. */
 export function progressKey(status: NodeStatus, index: number): string {
   const { raft, disk } = status;
   const followers = raft.progress.flatMap(({ nextIndex, matchIndex }) => [nextIndex - 1, matchIndex]);
   const reached = [raft.lastIndex, disk.syncedIndex, raft.commitIndex, raft.lastApplied, ...followers];
-  return [status.process.pid, termAt(status, index), ...reached.map((last) => last >= index)].join();
+  return [
+    status.process.pid,
+    raft.role,
+    termAt(status, index),
+    ...reached.map((last) => last >= index),
+  ].join();
 }
 
 /** Identifies an entry by its command. It is not recorded, because a checksum can reveal a short value. */

@@ -4,7 +4,7 @@ import { TRACE, type TracedOptions } from '../../../engine/client/write-trace.ts
 import { shortened } from '../../../engine/protocol/bytes/printable.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
-import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
+import { RESP_COMMANDS, redisKeys } from '../../../engine/protocol/redis/command-table.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
 import { shownKey } from '../../shared/console/quoting.ts';
@@ -54,17 +54,17 @@ export async function trackKeyCommand(
   return { ...answer, write: acknowledged };
 }
 
-/** The Redis protocol carries neither a trace ID nor a log position, so only the outcome is known. */
+/** A reply of the Redis protocol has no log position, so only the node's report gives it. */
 export async function trackRedisCommand(
   writes: WriteTracker | undefined,
-  [command = '', key = '']: readonly string[],
-  send: () => Promise<Answer>,
+  argv: readonly string[],
+  send: (traceId?: number) => Promise<Answer>,
 ): Promise<Answer> {
-  const spec = RESP_COMMANDS.get(command);
-  if (writes === undefined || !spec?.flags.includes('write')) return send();
-  const label = { command, key: shortened(shownKey(key), SHOWN_CHARS_MAX), keyCount: spec.lastKey };
-  const write = writes.begin({ ...label, isUntraced: true }, spec.lastKey === 0 ? undefined : key);
-  const answer = await send().catch(write.rethrow);
+  const [command = ''] = argv;
+  if (writes === undefined || !RESP_COMMANDS.get(command)?.flags.includes('write')) return send();
+  const keys = redisKeys(argv);
+  const write = writes.begin(writeLabel(command, keys, command === 'set' ? argv[2] : null), keys[0]);
+  const answer = await send(write.trace.id).catch(write.rethrow);
   const [code = ''] = answer.lines[0]?.text.split(' ') ?? [];
   if (answer.ok && answer.receipt) return { ...answer, write: write.acknowledge(answer.receipt, false) };
   write.fail(code === 'TIMEOUT' ? 'unknown' : 'failed', code);
@@ -85,14 +85,18 @@ function isWrite({ command }: TransactionOperation): boolean {
 }
 
 function labelOf(name: string, operations: readonly TransactionOperation[]): WriteLabel {
-  const keys = keysOf(operations).map(shownKey);
+  const keys = keysOf(operations);
   const [first] = operations;
   const hasValue = name !== 'txn' && keys.length === 1 && first !== undefined && 'value' in first;
-  const value = hasValue ? first.value : null;
+  return writeLabel(name.replace('_', '-'), keys, hasValue ? first.value : null);
+}
+
+function writeLabel(command: string, keys: readonly (string | Uint8Array)[], value: unknown): WriteLabel {
+  const names = keys.map(shownKey);
   return {
-    command: name.replace('_', '-'),
-    key: shortened(keys[0] ?? '', SHOWN_CHARS_MAX),
-    keyCount: new Set(keys).size,
+    command,
+    key: shortened(names[0] ?? '', SHOWN_CHARS_MAX),
+    keyCount: new Set(names).size,
     ...(typeof value === 'string' && { value: shortened(shownKey(value), SHOWN_CHARS_MAX) }),
   };
 }

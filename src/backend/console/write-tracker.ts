@@ -20,14 +20,14 @@ import {
 import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
-import { contentsOf, fateIn, mayWrite, mergeLife, progressKey } from './entry-progress.ts';
+import { contentsOf, fateIn, isLostIn, mayWrite, mergeLife, progressKey } from './entry-progress.ts';
 
 /** How long a commit waits for the nodes' times, so that it is not drawn without them first. */
 const TIMES_WAIT_MS_MAX = 500;
 /** Other errors can be the result of a committed entry. */
 const REJECTION_CODES: readonly string[] = ['NOT_LEADER', 'UNAVAILABLE', 'NO_SPACE'];
 
-export type WriteLabel = Pick<TypedWrite, 'command' | 'key' | 'keyCount' | 'value' | 'isUntraced'>;
+export type WriteLabel = Pick<TypedWrite, 'command' | 'key' | 'keyCount' | 'value'>;
 
 interface Recorder {
   add(item: ClusterItem): void;
@@ -83,6 +83,8 @@ export class WriteTracker {
     const commit = new Promise<void>((resolve) => {
       tracked.onCommit = resolve;
     });
+    const awaitCommit = (): Promise<unknown> =>
+      Promise.race([commit, sleep(TIMES_WAIT_MS_MAX, { ref: false })]);
     this.#tracked = [...this.#tracked, tracked].slice(-TYPED_WRITES_MAX);
     this.#recorder.add({ type: 'typedWrite', write });
     const noteKey = (written: typeof key): void => {
@@ -95,7 +97,7 @@ export class WriteTracker {
       const record = (): void => this.#update(tracked, { outcome });
       // An error has no log position, so the nodes' reports must first show whether an entry caused it.
       const mayHaveEntry = type === 'failed' && !write.isUntraced && !REJECTION_CODES.includes(code);
-      if (mayHaveEntry) void Promise.race([commit, sleep(TIMES_WAIT_MS_MAX, { ref: false })]).then(record);
+      if (mayHaveEntry) void awaitCommit().then(record);
       else record();
     };
     return {
@@ -112,7 +114,11 @@ export class WriteTracker {
         const outcome: WriteOutcome = { type: 'acknowledged', at, nodeId: receipt.nodeId };
         if (isUnchanged) outcome.isUnchanged = true;
         else noteKey(writtenKey);
-        void this.#takeReceipt(tracked, receipt, at).then(() => this.#update(tracked, { outcome }));
+        const settled =
+          receipt.index === null && !write.isUntraced
+            ? awaitCommit().then(() => this.#commitLastAttempt(tracked))
+            : this.#takeReceipt(tracked, receipt, at);
+        void settled.then(() => this.#update(tracked, { outcome }));
         return { id, sentAt: write.sentAt, repliedAt: at };
       },
       fail,
@@ -145,6 +151,7 @@ export class WriteTracker {
     for (const tracked of this.#tracked) {
       for (const attempt of tracked.write.attempts) {
         if (attempt.type !== 'accepted') continue;
+        if (isLostIn(status, attempt)) this.#updateEntry(tracked, attempt, () => ({ isLost: true }));
         const key = `${status.nodeId} ${attempt.index} ${attempt.term}`;
         const progress = progressKey(status, attempt.index);
         if (tracked.progress.get(key) === progress) continue;
@@ -177,7 +184,9 @@ export class WriteTracker {
       this.#updateEntry(tracked, attempt, (known) => ({
         forwarder: { commitTerm: raft.currentTerm, nodeId, ...known.forwarder },
       }));
-    if (fate && fate !== attempt.fate) await this.#recordFate(tracked, attempt, fate);
+    // A node that kept a lost entry can still win an election, unless another entry has taken the index.
+    const isRestored = attempt.isLost && fate === 'committed' && raft.role === 'leader';
+    if (fate && (fate !== attempt.fate || isRestored)) await this.#recordFate(tracked, attempt, fate);
   }
 
   #takeReply(tracked: Tracked, reply: Reply, nodeId: NodeId | null): void {
@@ -201,6 +210,12 @@ export class WriteTracker {
     const attempt = acceptedAttempt({ nodeId: leaderId, at, index, term, voters });
     // The next command may kill the leader before its next status.
     await this.#recordFate(tracked, attempt, 'committed');
+  }
+
+  /** Applies a successful reply that has no log position. */
+  async #commitLastAttempt(tracked: Tracked): Promise<void> {
+    const attempt = tracked.write.attempts.findLast((each) => each.type === 'accepted');
+    if (attempt && attempt.fate === undefined) await this.#recordFate(tracked, attempt, 'committed');
   }
 
   /** Reads the times of all running nodes first, because one node's times do not explain a commit. */

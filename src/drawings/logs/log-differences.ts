@@ -129,7 +129,8 @@ function namedEntries({ writes = [] }: ClusterView, { nodes }: Logs): NamedEntry
     nodes.filter((log) => termAt(log, attempt.index) === attempt.term && mayHold(attempt, log.nodeId));
   // The logs can show a commit that the write's own record lacks, as after a timeout.
   const isCommitted = (attempt: AcceptedAttempt): boolean =>
-    attempt.fate === 'committed' || logsWith(attempt).some((log) => attempt.index <= log.committedUpTo);
+    (attempt.fate === 'committed' && !attempt.isLost) ||
+    logsWith(attempt).some((log) => attempt.index <= log.committedUpTo);
   return writes.slice(-NAMED_WRITES_MAX).flatMap((write) => {
     const { id, command, key, keyCount, attempts, outcome } = write;
     // The key did not receive the value if the write's condition failed.

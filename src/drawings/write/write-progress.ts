@@ -25,13 +25,13 @@ export interface WriteLane {
 }
 
 export interface WriteProgress extends WriteStages {
-  /** `unsent`: no node has accepted it yet. `rejected`: none did. `unknown`: the client has stopped waiting. `lost`: it was replaced after its commit. */
+  /** `unsent`: no node has accepted it yet. `rejected`: none did. `unknown`: the client has stopped waiting. `lost`: a leader lacks it after its commit. */
   state: 'unsent' | 'rejected' | 'waiting' | 'unknown' | 'committed' | 'replaced' | 'lost';
   /** Null for an entry whose client is unknown. */
   write: TypedWrite | null;
   entry: TimedEntry | null;
   /** The entry of the latest other attempt. */
-  other: Pick<AcceptedAttempt, 'index' | 'term' | 'fate'> | null;
+  other: Pick<AcceptedAttempt, 'index' | 'term' | 'fate' | 'isLost'> | null;
   lanes: readonly WriteLane[];
   /** The reason why the write cannot commit at present. */
   obstacle: Obstacle | { kind: 'noLeader' } | { kind: 'isolated'; nodeId: NodeId } | null;
@@ -43,7 +43,7 @@ export interface WriteProgress extends WriteStages {
 export function decisiveAttempt({ attempts }: TypedWrite): AcceptedAttempt | undefined {
   const accepted = attempts.filter((each) => each.type === 'accepted');
   return (
-    accepted.findLast(({ fate }) => fate === 'committed') ??
+    accepted.findLast(({ fate, isLost }) => fate === 'committed' && !isLost) ??
     accepted.findLast(({ isLost }) => isLost) ??
     accepted.findLast(({ fate }) => fate === undefined) ??
     accepted.at(-1)

@@ -75,6 +75,13 @@ const transfer: Subcommand = (argv, session) => {
   return act(session, action, () => transferEnded(session.node));
 };
 
+const trace: Subcommand = (argv, session) => {
+  const traceId = parseWhole(argv[2] ?? '');
+  if (traceId === null) return resp.error('ERR the trace ID must be an integer');
+  session.traceId = traceId;
+  return resp.OK;
+};
+
 const POLL_MS = 20;
 const ELECTION_MS_MAX = 10_000;
 
@@ -94,6 +101,7 @@ export const RAFT_COMMAND: Readonly<Record<string, LocalCommand>> = {
   raft: withSubcommands('raft', {
     snapshot: (_argv, session) => act(session, { kind: 'snapshot' }, async () => resp.OK),
     status: (_argv, session) => status(session),
+    trace,
     transfer,
   }),
 };

@@ -20,6 +20,7 @@ const OUTCOMES = { acknowledged: 'OK', failed: 'Failed', unknown: 'No reply' };
 const OTHER_FATES = {
   replaced: 'never committed',
   committed: 'also committed, but the write applies once',
+  lost: 'was committed and then lost',
   pending: 'is not known to be committed',
 };
 
@@ -33,8 +34,11 @@ export function writeTitle({ state, write, entry, commit, lanes }: WriteProgress
   const index = count(entry.index);
   const subject = (verb: string): string =>
     write === null ? `Entry ${index}` : `${commandText(write)} ${verb} entry ${index}. It`;
-  if (state === 'lost')
-    return `${subject('became')} was committed and then lost: another entry took its index.`;
+  if (state === 'lost') {
+    const evidence =
+      entry.fate === 'replaced' ? 'another entry took its index' : 'a later leader does not have it';
+    return `${subject('became')} was committed and then lost: ${evidence}.`;
+  }
   if (commit !== null) {
     const evidence = hasFalseMajority({ commit, lanes }) ? 'reported it as durable' : 'it on disk';
     return `${subject('became')} committed once ${listed(commit.disks.map(nodeName))} had ${evidence}.`;
@@ -85,10 +89,14 @@ export function writeNotes({
   if (skipped.length > 0) notes.push(`No fsync had written it on ${listed(skipped)}.`);
   if (other !== null)
     notes.push(
-      `Retried: entry ${count(other.index)}${other.index === entry?.index ? ` of term ${count(other.term)}` : ''} ${OTHER_FATES[other.fate ?? 'pending']}.`,
+      `Retried: entry ${count(other.index)}${other.index === entry?.index ? ` of term ${count(other.term)}` : ''} ${OTHER_FATES[other.isLost ? 'lost' : (other.fate ?? 'pending')]}.`,
     );
   if (write?.outcome?.type === 'unknown' && entry?.fate)
-    notes.push('The client stopped waiting before it learned this.');
+    notes.push(
+      write.outcome.code === 'TIMEOUT'
+        ? 'The client stopped waiting before it learned this.'
+        : 'The client received no reply.',
+    );
   if (state === 'replaced' && isGrowing) notes.push('The client is still trying.');
   if (write?.outcome?.type === 'acknowledged' && write.outcome.isUnchanged) notes.push('It changed nothing.');
   if (obstacle?.kind === 'noLeader') notes.push('There is no leader.');

@@ -9,7 +9,7 @@ export function lateResultLine(write: TypedWrite): ConsoleLine | null {
   const attempt = decisiveAttempt(write);
   if (write.outcome?.type !== 'unknown' || attempt?.fate === undefined) return null;
   const failure = write.outcome.code === 'TIMEOUT' ? 'Timed out' : 'No reply';
-  return attempt.fate === 'committed'
+  return attempt.fate === 'committed' && !attempt.isLost
     ? { tone: 'ok', text: `${failure}, but committed as entry ${count(attempt.index)}.` }
     : {
         tone: 'error',

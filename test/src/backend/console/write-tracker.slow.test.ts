@@ -65,6 +65,12 @@ it('describes each kind of write, and no read', async () => {
     ['txn if a missing then set c 1', { command: 'txn', outcome: { isUnchanged: true } }],
     ['delete a b', { command: 'delete', keyCount: 2 }],
     ['{"command":"set","key":"j","value":1}', { key: 'j' }],
+    ['redis set r 1', { command: 'set', key: 'r', value: '1', attempts: [{ nodeId: leaderId() }] }],
+    ['redis mset r 2 s 3', { keyCount: 2, outcome: { type: 'acknowledged' } }],
+    ['copy r t', { command: 'copy', attempts: [{ fate: 'committed' }] }],
+    ['rename t u', { command: 'rename', attempts: [{ fate: 'committed' }] }],
+    ['rename missing v', { outcome: { type: 'acknowledged', isUnchanged: true } }],
+    [`at n${followers()[0]} redis incr r`, { attempts: [{ forwarder: { nodeId: followers()[0] } }] }],
     [
       `at n${followers()[0]} set d 1`,
       {
@@ -76,11 +82,11 @@ it('describes each kind of write, and no read', async () => {
   for (const [line, expected] of cases) {
     await type(line);
     await appliedByAll();
+    await waitUntil('the outcome is recorded', () => last().outcome !== null);
     expect(last(), line).toMatchObject(expected);
   }
-  await type('rename d e');
   await type('get d e');
-  expect(last()).toMatchObject({ command: 'rename', isUntraced: true, outcome: { type: 'acknowledged' } });
+  expect(last()).toMatchObject({ command: 'set', key: 'd' });
   expect(view.writes).toHaveLength(5);
 });
 
@@ -110,6 +116,17 @@ it('reports a rejection, and a commit after an unknown outcome', async () => {
   await type(`resume n${others[0]}`);
   await waitUntil('the entry is committed', () => view.writes[0].attempts[0].fate === 'committed');
 }, 20_000);
+
+it('follows a Redis write whose leader dies before the reply', async () => {
+  const leader = leaderId();
+  await run('kill leader --at after-commit --key sold');
+  await type('redis incr sold');
+  await waitUntil('the entry is committed', () => entries()[0]?.fate === 'committed');
+  expect(last()).toMatchObject({
+    attempts: [{ nodeId: leader, killPoint: 'after-commit' }],
+    outcome: { type: 'unknown' },
+  });
+});
 
 it('follows a write in step mode', async () => {
   await run('step on');
