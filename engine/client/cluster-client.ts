@@ -15,13 +15,13 @@ import type {
 } from '../protocol/json-lines/client-operation.ts';
 import { operationResult } from '../protocol/json-lines/client-result.ts';
 import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../protocol/json-lines/client-value.ts';
+import { parseExactJson } from '../protocol/json-lines/exact-json.ts';
 import { isRead, type Operation } from '../protocol/operations/command.ts';
 import type { CallOptions, Effect, Settled, Target, WriteTrace } from './call.ts';
 import type { BackupPage, BulkItem, Client } from './client-api.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
 import type { Dial } from './dial.ts';
 import { Dispatcher } from './dispatcher.ts';
-import { JsonSources, spells } from './json-sources.ts';
 import { createMembers } from './members.ts';
 import {
   asOptions,
@@ -52,9 +52,6 @@ export class ClusterClient implements Client {
   readonly #deadlineMs: () => number;
   readonly #writeEffect: Effect;
   readonly #json: JsonForm;
-  readonly #sources = new JsonSources();
-  /** Whether the client chooses its own sequence numbers, so that a call may use two. */
-  readonly #ownsSequence: boolean;
   readonly #watches = new Set<WatchStream>();
   readonly #watchHost: WatchHost;
   /** With the option `stay`: the only node to use. */
@@ -70,7 +67,6 @@ export class ClusterClient implements Client {
     this.#deadlineMs = typeof deadlineMs === 'function' ? deadlineMs : () => deadlineMs;
     this.#writeEffect = options.sessions === false || options.stay === true ? 'plainWrite' : 'sessionWrite';
     this.#json = options.json ?? 'parsed';
-    this.#ownsSequence = options.clientId === undefined;
     const link = {
       connectTimeoutMs: options.connectTimeoutMs ?? 1_000,
       password: options.password ?? dial.password ?? null,
@@ -129,15 +125,15 @@ export class ClusterClient implements Client {
       onlyIf,
       returnPrevious,
     } as const;
-    const { reply, receipt } = await this.#write(this.#sources.operation(command), how);
+    const { reply, receipt } = await this.#write(command, how);
     const { success, value: previous, revision } = reply;
-    return { written: success !== false, previous: this.#decode(undefined, previous), revision, receipt };
+    return { written: success !== false, previous: this.#decode(previous), revision, receipt };
   }
 
   async get(key: ClientKey, options?: ReadOptions) {
     const { reply, receipt } = await this.#read({ command: 'get', key }, options);
     const { value, revision } = reply;
-    return { found: revision !== null, value: this.#decode(key, value), revision, receipt };
+    return { found: revision !== null, value: this.#decode(value), revision, receipt };
   }
 
   async delete(key: ClientKey, options?: WriteOptions) {
@@ -147,10 +143,7 @@ export class ClusterClient implements Client {
 
   async bulkSet(items: Iterable<BulkItem>, options?: WriteOptions) {
     const pairs = Array.from(items, bulkItemFields);
-    const { reply, receipt } = await this.#write(
-      this.#sources.operation({ command: 'bulk_set', items: pairs }),
-      options,
-    );
+    const { reply, receipt } = await this.#write({ command: 'bulk_set', items: pairs }, options);
     return { count: reply.count ?? pairs.length, receipt };
   }
 
@@ -227,38 +220,17 @@ export class ClusterClient implements Client {
   async run(operation: TransactionOperation, options?: ReadOptions & WriteOptions) {
     // The catalogue's name: by another one a read would go out as a write.
     const name = operation.command satisfies Operation['type'] | 'bulk_set';
-    const send = () =>
-      isRead(name)
-        ? this.#read(operation, options)
-        : this.#write(this.#sources.operation(operation), options);
-    let { reply, receipt } = await send();
-    if (
-      operation.command === 'cas' &&
-      !reply.success &&
-      this.#ownsSequence &&
-      options?.session === undefined
-    ) {
-      // The key may hold the expected value in a spelling that this client has not read yet.
-      const current = reply.value;
-      if (current instanceof JsonText && spells(current.text, operation.expected)) {
-        this.#sources.parse(operation.key, current);
-        ({ reply, receipt } = await send());
-      }
-    }
-    return { ...operationResult(reply.fields, this.#decode(keyOfValue(operation), reply.value)), receipt };
+    const { reply, receipt } = await (isRead(name)
+      ? this.#read(operation, options)
+      : this.#write(operation, options));
+    return { ...operationResult(reply.fields, this.#decode(reply.value)), receipt };
   }
 
   async txn(request: TransactionRequest | JsonText, options?: WriteOptions) {
-    const given = request instanceof JsonText ? null : request;
-    const parts = request instanceof JsonText ? { json: request } : this.#sources.transaction(request);
+    const parts = request instanceof JsonText ? { json: request } : request;
     const { reply, receipt } = await this.#write({ command: 'txn', ...parts }, options);
-    const succeeded = reply.fields.succeeded === true;
-    const operations = succeeded ? given?.success : given?.failure;
-    const results = (reply.results ?? []).map((result, at) => ({
-      ...result,
-      value: this.#decode(keyOfValue(operations?.[at]), result.value),
-    }));
-    return { succeeded, results, receipt };
+    const results = (reply.results ?? []).map((result) => ({ ...result, value: this.#decode(result.value) }));
+    return { succeeded: reply.fields.succeeded === true, results, receipt };
   }
 
   async openSession({ deadlineMs }: CallOptions = {}) {
@@ -289,7 +261,7 @@ export class ClusterClient implements Client {
   async scanPage(options: ScanOptions = {}) {
     const { reply, receipt } = await this.#scan(options);
     const items = reply.items ?? [];
-    for (const item of items) item.value = this.#decode(item.key, item.value);
+    for (const item of items) item.value = this.#decode(item.value);
     const page = { items, cursor: reply.cursor, receipt };
     return typeof reply.fields.digest === 'string' ? { ...page, digest: reply.fields.digest } : page;
   }
@@ -369,8 +341,8 @@ export class ClusterClient implements Client {
   }
 
   /** Replies have JSON values as text. Returns the form that the caller has chosen. */
-  #decode(key: ClientKey | undefined, value: ReplyValue): ReplyValue {
-    return this.#json === 'text' ? value : this.#sources.parse(key, value);
+  #decode(value: ReplyValue): ReplyValue {
+    return this.#json === 'parsed' && value instanceof JsonText ? parseExactJson(value.text) : value;
   }
 
   async #write(request: ClientCommand, options: TracedOptions = {}): Promise<Settled> {
@@ -439,9 +411,4 @@ export class ClusterClient implements Client {
       trace: how.trace,
     });
   }
-}
-
-/** Returns the key whose current value the operation's result holds. */
-function keyOfValue(operation: TransactionOperation | undefined): ClientKey | undefined {
-  return operation?.command === 'get' || operation?.command === 'cas' ? operation.key : undefined;
 }

@@ -1,6 +1,7 @@
 // What `import … from 'quorumlab'` offers: the client library. Inside the project, files are imported directly.
 // biome-ignore-all lint/performance/noBarrelFile: users of the package need one file to import from.
 
+export { JsonDecimal } from '../protocol/bytes/json-decimal.ts';
 export { JsonText } from '../protocol/bytes/json-text.ts';
 export type { Outcome, ReplyItem } from '../protocol/json-lines/client.ts';
 export type {

@@ -8,7 +8,6 @@ import type {
   Expiry,
   FailedResult,
   FailureReason,
-  Operand,
   Operation,
   OperationResult,
   StoredValue,
@@ -16,6 +15,7 @@ import type {
 import { ValueKind } from '../protocol/operations/command.ts';
 import { addDecimals, isDecimal } from './decimal.ts';
 import { addFractions, isFraction } from './decimal-fraction.ts';
+import { equals } from './equality.ts';
 import { executeRead, storedOf } from './read-operations.ts';
 import type { KeyStore } from './records/key-store.ts';
 
@@ -198,20 +198,11 @@ function incrementFraction(store: KeyStore, index: number, { key, by }: Of<'incr
 function compareAndSet(store: KeyStore, index: number, operation: Of<'cas'>): OperationResult {
   const { key, expected, value, kind } = operation;
   const before = store.find(key);
-  if (!equals(before, expected)) {
+  if (!equals(store, before, expected)) {
     return { type: 'cas', swapped: false, current: storedOf(before), revision: before?.revision ?? 0 };
   }
   store.put(key, operation, index);
   return { type: 'cas', swapped: true, current: { value, kind }, revision: index };
-}
-
-/** The text `"5"` and the JSON number 5 are different values, unless the operand allows both. [K5] */
-export function equals(record: StoredValue | undefined, expected: Operand | null): boolean {
-  if (record === undefined || expected === null) return record === undefined && expected === null;
-  if (expected.json === undefined) return record.value === expected.value && record.kind === expected.kind;
-  return (
-    record.value === expected.value || (record.kind === ValueKind.json && record.value === expected.json)
-  );
 }
 
 /** Writes the longer value as bytes, even if it was JSON before: what was appended may not be valid JSON. */

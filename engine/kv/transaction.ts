@@ -1,4 +1,5 @@
 // A transaction is one entry: conditions, and two lists of operations, of which one is carried out.
+import { isSameNumber, normalised } from '../protocol/bytes/json-number.ts';
 import { JSON_NUMBER } from '../protocol/bytes/json-text.ts';
 import type {
   FailedResult,
@@ -12,7 +13,8 @@ import type {
 } from '../protocol/operations/command.ts';
 import { ValueKind } from '../protocol/operations/command.ts';
 import { quoted } from '../protocol/operations/command-text.ts';
-import { equals, execute } from './operations.ts';
+import { equals } from './equality.ts';
+import { execute } from './operations.ts';
 import { executeRead } from './read-operations.ts';
 import type { KeyRecord } from './records/key-record.ts';
 import type { KeyStore } from './records/key-store.ts';
@@ -25,6 +27,7 @@ export type TransactionResult =
 
 /** Returns whether a condition on a value holds for the stored record. */
 export type ValueComparison = (
+  store: KeyStore,
   record: KeyRecord | undefined,
   guard: Extract<Guard, { type: 'value' }>,
 ) => boolean;
@@ -158,7 +161,7 @@ export function holds(
       return relates(Math.sign(revision - guard.revision), guard.relation);
     }
     case 'value':
-      return compareValue(store.find(guard.key), guard);
+      return compareValue(store, store.find(guard.key), guard);
     case 'missingSince':
       return store.isMissingSince(guard.key, guard.revision);
     case 'order':
@@ -180,14 +183,21 @@ export function relates(order: number, relation: Relation): boolean {
   }
 }
 
-function valueHolds(record: KeyRecord | undefined, guard: Extract<Guard, { type: 'value' }>): boolean {
+function valueHolds(
+  store: KeyStore,
+  record: KeyRecord | undefined,
+  guard: Extract<Guard, { type: 'value' }>,
+): boolean {
   const { relation, value } = guard;
   // A stored text counts too: Redis clients and the console store their numbers as text.
   const isNumeric = value?.kind === ValueKind.json && isNumber(value.value);
-  if (isNumeric && record !== undefined && isNumber(record.value))
+  if (isNumeric && record !== undefined && isNumber(record.value)) {
+    if (value.byValue && (relation === '=' || relation === '!='))
+      return isSameNumber(record.value, value.value) === (relation === '=');
     return relates(numericOrder(record.value, value.value), relation);
-  if (relation === '=') return equals(record, value);
-  if (relation === '!=') return !equals(record, value);
+  }
+  if (relation === '=') return equals(store, record, value);
+  if (relation === '!=') return !equals(store, record, value);
   return record !== undefined && value !== null && relates(compareBytes(record.value, value.value), relation);
 }
 
@@ -222,19 +232,6 @@ const NUMBER_CHARACTERS_MAX = 1000;
 
 function isNumber(text: string): boolean {
   return text.length <= NUMBER_CHARACTERS_MAX && JSON_NUMBER.test(text);
-}
-
-/** A number of JSON as `sign` times 0.`digits` times 10^`exponent`, without zeros at either end of the digits. */
-function normalised(text: string): { sign: number; digits: string; exponent: number } {
-  const [mantissa = '', power = '0'] = text.toLowerCase().split('e');
-  const [whole = '', fraction = ''] = mantissa.replace('-', '').split('.');
-  const all = whole + fraction;
-  const first = all.search(/[1-9]/);
-  if (first < 0) return { sign: 0, digits: '', exponent: 0 };
-  let end = all.length;
-  while (all[end - 1] === '0') end--;
-  const exponent = whole.length - first + Number(power);
-  return { sign: text.startsWith('-') ? -1 : 1, digits: all.slice(first, end), exponent };
 }
 
 /** Exactly, by their digits: doubles would round. */

@@ -28,9 +28,11 @@ export type BulkSetCommand = {
   onlyIf?: 'absent' | undefined;
 };
 
-interface OperandOptions {
+export interface OperandOptions {
   /** Makes a string also match the JSON value that it spells, so that `'true'` equals both that text and `true`. */
   orJson?: boolean | undefined;
+  /** Compares JSON by its stored text, so that `[10.0]` differs from `[10]`. */
+  byText?: boolean | undefined;
 }
 
 /** A compare-and-swap. If `expected` is null, the key must not exist. */
@@ -104,6 +106,7 @@ const MEMBER_NAMES: Readonly<Record<string, string>> = {
   onlyIf: 'only_if',
   returnPrevious: 'return_previous',
   orJson: 'or_json',
+  byText: 'by_text',
   bytesFallback: 'bytes_fallback',
 };
 

@@ -3,7 +3,7 @@
 import { bytesFromByteString, readByteString } from '../bytes/byte-string.ts';
 import { JsonText } from '../bytes/json-text.ts';
 import { bytesOfBase64 } from '../operations/json-value.ts';
-import { type ExactJson, stringifyBigIntegers, withBigIntegers } from './big-integers.ts';
+import { type ExactJson, isExactNumber, parseExactJson, stringifyExactJson } from './exact-json.ts';
 import type { JsonValue } from './line.ts';
 
 type Fields = Record<string, unknown>;
@@ -44,23 +44,23 @@ const JSON_KINDS = ['Object', 'Array', 'Null'];
 export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 'base64' | 'json' } {
   const bytes = typeof value === 'string' ? bytesIfUnwieldy(value) : asBytes(value);
   if (bytes !== null) return { value: base64(bytes), encoding: 'base64' };
-  if (typeof value === 'bigint' || value instanceof JsonText) {
+  if (isExactNumber(value) || value instanceof JsonText) {
     return { value: String(value), encoding: 'json' };
   }
-  if (typeof value === 'object' && value !== null && checkFields(value).hasBigInteger)
-    return { value: stringifyBigIntegers(value), encoding: 'json' };
+  if (typeof value === 'object' && value !== null && checkFields(value).hasExactNumber)
+    return { value: stringifyExactJson(value), encoding: 'json' };
   return { value: value as JsonValue };
 }
 
 /** Throws a TypeError if JSON cannot represent a part of `value`. */
-function checkFields(value: object): { hasBigInteger: boolean } {
-  let hasBigInteger = false;
+function checkFields(value: object): { hasExactNumber: boolean } {
+  let hasExactNumber = false;
   JSON.stringify(value, (name: string, field: unknown) => {
-    if (typeof field !== 'bigint') return refuseHollow(name, field);
-    hasBigInteger = true;
+    if (!isExactNumber(field)) return refuseHollow(name, field);
+    hasExactNumber = true;
     return null;
   });
-  return { hasBigInteger };
+  return { hasExactNumber };
 }
 
 /** A replacer for `JSON.stringify`, which has called `toJSON` already. */
@@ -90,7 +90,7 @@ function bytesOf(text: unknown): Uint8Array | null {
   return bytes === null ? null : bytesFromByteString(bytes);
 }
 
-/** How JSON values are returned: parsed, with integers beyond 2^53 as bigint, or as JsonText. */
+/** How JSON values are returned: parsed into ExactJson, or as JsonText. */
 export type JsonForm = 'parsed' | 'text';
 
 /** Decodes the value of a reply. `source` returns the value's source text and is called only if needed. */
@@ -98,12 +98,10 @@ export function replyValue(fields: Fields, source: () => string | null, form: Js
   if (fields.encoding === 'base64') return bytesOf(fields.value);
   const value = (fields.value ?? null) as JsonValue;
   if (typeof value === 'string') return value;
-  if (form === 'text') {
-    // A null without a revision stands for no such key.
-    const isValue = value !== null || (fields.value === null && typeof fields.revision === 'number');
-    return isValue ? new JsonText(source() ?? JSON.stringify(value)) : null;
-  }
-  return withBigIntegers(value, source);
+  // A null without a revision stands for no such key.
+  if (value === null && (fields.value !== null || typeof fields.revision !== 'number')) return null;
+  const text = source() ?? JSON.stringify(value);
+  return form === 'text' ? new JsonText(text) : parseExactJson(text);
 }
 
 /** A key: a string or binary data. */
@@ -111,9 +109,9 @@ export type ClientKey = string | Uint8Array;
 
 /**
  * A value to store. Binary data is stored unchanged, a string as text, and any other value as its `JSON.stringify`
- * output, in which a bigint is a number. `object` admits interface types, and `then` excludes promises that were not awaited.
+ * output, in which a bigint or a JsonDecimal keeps its digits. `object` admits interface types, and `then` excludes promises that were not awaited.
  */
 export type ClientValue = ReplyValue | (object & { then?: undefined });
 
-/** A value in a reply. Binary data is a Uint8Array, and an integer beyond 2^53 is a bigint at any depth. */
+/** A value in a reply. Binary data is a Uint8Array, and a number that a double would round is a bigint or a JsonDecimal. */
 export type ReplyValue = ExactJson | Uint8Array | JsonText;

@@ -68,10 +68,12 @@ function casOf(body: Body, context: ParseContext): Operation {
 function operandOf(body: Body, name: string, encoding: unknown, context: ParseContext): Operand | null {
   const given = body[name];
   const stored = given === null ? null : storedOf(given, { name, encoding, context });
-  if (!flagOf(body, 'or_json')) return stored;
+  const rule = flagOf(body, 'by_text') ? {} : ({ byValue: true } as const);
+  if (!flagOf(body, 'or_json')) return stored?.kind === ValueKind.json ? { ...stored, ...rule } : stored;
   const text = stored?.kind === ValueKind.bytes ? textFromByteString(stored.value) : null;
   if (stored === null || text === null) invalid(`"or_json" requires "${name}" to be text`);
-  return { ...stored, json: jsonFormOf(text, context) };
+  const json = jsonFormOf(text, context);
+  return { ...stored, json, ...(json !== '' && rule) };
 }
 
 /** `{"key":k,"value":v}` with its encodings and its end, or `[k,v]`. */

@@ -11,7 +11,7 @@ const SET_OPTIONS = [...EXPIRY, 'only_if', 'return_previous'];
 /** Of the requests that have a parser of their own, and of their parts. An item may be one of a scan, with its revision. */
 const MEMBERS: Readonly<Record<string, readonly string[]>> = {
   set: ['key', 'value', ...SET_OPTIONS],
-  cas: ['key', 'expected', 'value', 'or_json'],
+  cas: ['key', 'expected', 'value', 'or_json', 'by_text'],
   incr: ['key', 'by'],
   expire: ['key', ...EXPIRY, 'only_if'],
   bulk_set: ['items', 'only_if'],
@@ -32,7 +32,7 @@ const MEMBERS: Readonly<Record<string, readonly string[]>> = {
   ],
   watch: ['key', 'prefix', 'from_revision', 'watch'],
   backup: ['cursor', 'lines'],
-  condition: ['key', 'op', 'value', 'revision', 'exists', 'or_json', 'bytes_fallback'],
+  condition: ['key', 'op', 'value', 'revision', 'exists', 'or_json', 'by_text', 'bytes_fallback'],
 };
 /** The field that names the encoding of another field. */
 const ENCODINGS: Readonly<Record<string, string>> = {

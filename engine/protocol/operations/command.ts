@@ -33,6 +33,8 @@ export interface Operand extends StoredValue {
    * value, or an empty string if the text is not JSON. [K5]
    */
   json?: ByteString;
+  /** Compares JSON by its value, with numbers as exact decimals. Otherwise the stored text must match. */
+  byValue?: true;
 }
 
 export interface KeyValue extends StoredValue {
@@ -95,7 +97,7 @@ const kind: FieldCodec<ValueKind> = {
 };
 export const stored: FieldCodec<StoredValue> = fields<StoredValue>({ kind, value: byteString });
 
-const OperandForm = { missing: 0, stored: 1, textOrJson: 2 } as const;
+const OperandForm = { missing: 0, stored: 1, textOrJson: 2, jsonByValue: 3, textOrJsonByValue: 4 } as const;
 const textOrJson = fields<{ value: ByteString; json: ByteString }>({ value: byteString, json: byteString });
 
 /** Encodes an operand, or null for a missing key, after a u8 that gives its form. */
@@ -111,8 +113,11 @@ export const operand: FieldCodec<Operand | null> = {
       return offset + 1;
     }
     const { value, json } = given;
-    bytes[offset] = json === undefined ? OperandForm.stored : OperandForm.textOrJson;
-    if (json === undefined) return stored.write(bytes, offset + 1, given);
+    if (json === undefined) {
+      bytes[offset] = given.byValue ? OperandForm.jsonByValue : OperandForm.stored;
+      return stored.write(bytes, offset + 1, given);
+    }
+    bytes[offset] = given.byValue ? OperandForm.textOrJsonByValue : OperandForm.textOrJson;
     return textOrJson.write(bytes, offset + 1, { value, json });
   },
   read(reader) {
@@ -120,6 +125,9 @@ export const operand: FieldCodec<Operand | null> = {
     if (form === OperandForm.missing) return null;
     if (form === OperandForm.stored) return stored.read(reader);
     if (form === OperandForm.textOrJson) return { ...textOrJson.read(reader), kind: ValueKind.bytes };
+    if (form === OperandForm.jsonByValue) return { ...stored.read(reader), byValue: true };
+    if (form === OperandForm.textOrJsonByValue)
+      return { ...textOrJson.read(reader), kind: ValueKind.bytes, byValue: true };
     return reader.fail(`invalid presence flag ${form}`);
   },
 };
@@ -327,7 +335,7 @@ export type Relation = '=' | '!=' | '<' | '>';
 export type Guard =
   /**
    * Compares a value; null stands for a missing key, which is neither less nor greater than any value. A JSON number is
-   * compared numerically with a stored value that has the form of a number. Otherwise equality compares bytes and kind,
+   * compared numerically with a stored value that has the form of a number. Otherwise equality is that of `cas`,
    * and ordering compares bytes.
    */
   | { type: 'value'; key: ByteString; relation: Relation; value: Operand | null }

@@ -5,6 +5,7 @@ import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
 import type { NodeTarget } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
+import { withTextComparisons } from '../../shared/console/comparisons.ts';
 import { withoutPrefixes } from '../../shared/console/line.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { keyReply, nodeOf } from '../console/console.ts';
@@ -49,7 +50,9 @@ export class StepRequests {
     const { steps, view } = this.#options;
     const isRetriable = steps.moves !== null && !readsOnly(command);
     const identity = isRetriable && steps.rules().sessions ? this.#writeCount + 1 : null;
-    const attempt = { command, line, identity, isRetry: false };
+    // A move of a sandbox must have the same result when a link replays it.
+    const sent = steps.moves === null ? command : withTextComparisons(command);
+    const attempt = { command: sent, line, identity, isRetry: false };
     const logsBefore = lastIndexesOf(view());
     const reply = await this.#attempt(attempt, target, requestId);
     // A replay would not know a write that is not a move.

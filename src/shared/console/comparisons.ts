@@ -2,6 +2,7 @@
 import { refusalToParse } from '../../../engine/protocol/bytes/json-source.ts';
 import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type {
+  OperandOptions,
   TransactionCondition,
   TransactionOperation,
 } from '../../../engine/protocol/json-lines/client-operation.ts';
@@ -18,29 +19,33 @@ export function matchingJson(typed: ClientValue): { orJson?: true } {
 
 /** Returns the command with the comparisons of 0.10: text matches only text, and a number can be ordered against any bytes. */
 export function withLegacyComparisons(command: ConsoleCommand): ConsoleCommand {
-  if (command.type === 'at') return { ...command, command: withLegacyComparisons(command.command) };
-  if (command.type === 'operations')
-    return { ...command, operations: command.operations.map(legacyOperation) };
+  return withOptions(command, { orJson: undefined }, { bytesFallback: true });
+}
+
+/** Returns the command with JSON compared by its stored text, on which the results of stored lessons and links depend. */
+export function withTextComparisons<Command extends ConsoleCommand>(command: Command): Command {
+  return withOptions(command, { byText: true }) as Command;
+}
+
+/** Adds `options` to each comparison of a value, and `ordering` to those with `<` or `>`. */
+function withOptions(
+  command: ConsoleCommand,
+  options: OperandOptions,
+  ordering: { bytesFallback?: true } = {},
+): ConsoleCommand {
+  const operation = (each: TransactionOperation): TransactionOperation =>
+    each.command === 'cas' ? { ...each, ...options } : each;
+  const condition = (each: TransactionCondition): TransactionCondition =>
+    'value' in each ? { ...each, ...options, ...((each.op === '<' || each.op === '>') && ordering) } : each;
+  if (command.type === 'at') return { ...command, command: withOptions(command.command, options, ordering) };
+  if (command.type === 'operations') return { ...command, operations: command.operations.map(operation) };
   if (command.type !== 'txn') return command;
   const { compare = [], success = [], failure = [] } = command.request;
   const request = {
     ...command.request,
-    compare: compare.map(legacyCondition),
-    success: success.map(legacyOperation),
-    failure: failure.map(legacyOperation),
+    compare: compare.map(condition),
+    success: success.map(operation),
+    failure: failure.map(operation),
   };
   return { ...command, request };
-}
-
-function isOrdering(condition: TransactionCondition): boolean {
-  return 'value' in condition && (condition.op === '<' || condition.op === '>');
-}
-
-function legacyOperation(operation: TransactionOperation): TransactionOperation {
-  return operation.command === 'cas' ? { ...operation, orJson: undefined } : operation;
-}
-
-function legacyCondition(condition: TransactionCondition): TransactionCondition {
-  if (!('value' in condition)) return condition;
-  return { ...condition, orJson: undefined, bytesFallback: isOrdering(condition) || undefined };
 }

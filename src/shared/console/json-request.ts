@@ -9,6 +9,7 @@ import { stringBytes } from '../../../engine/protocol/json-lines/body.ts';
 import type {
   ExpireCommand,
   KeyOperation,
+  OperandOptions,
   SetOptions,
   TransactionCondition,
   TransactionOperation,
@@ -201,8 +202,9 @@ function conditionOf(guard: Guard): TransactionCondition {
   return type === 'value' && (op === '<' || op === '>') ? { ...condition, bytesFallback: true } : condition;
 }
 
-function operandOptions(operand: Operand | null): { orJson?: true } {
-  return operand?.json === undefined ? {} : { orJson: true };
+function operandOptions(operand: Operand | null): OperandOptions {
+  const isByText = (operand?.kind === ValueKind.json || Boolean(operand?.json)) && !operand?.byValue;
+  return { ...(operand?.json !== undefined && { orJson: true }), ...(isByText && { byText: true }) };
 }
 
 function expiryOf(expiry: Expiry): Pick<SetOptions, 'ttlMs' | 'expiresAt' | 'keepTtl'> {

@@ -109,6 +109,57 @@ describe('[K5] text that also stands for JSON', () => {
   });
 });
 
+describe('[K5] JSON values', () => {
+  const deep = (number) => `${'['.repeat(50_000)}${number}${']'.repeat(50_000)}`;
+  const cas = (expected, options = {}) => ({
+    command: 'cas',
+    key: 'balance',
+    expected,
+    value: 'new',
+    ...options,
+  });
+
+  it.each([
+    ['10.0', '1e1', true],
+    ['{"a":[-0.0],"b":"\\u00e9"}', '{"b":"é","a":[0]}', true],
+    [`1.${'0'.repeat(2000)}`, '1', true],
+    [deep('1.0'), deep('1'), true],
+    ['[0.1]', '[0.10000000000000000001]', false],
+    ['1e9007199254740993', '1e9007199254740992', false],
+    ['["1.10"]', '["1.1"]', false],
+    ['[0]', '["0"]', false],
+    ['[1,2]', '[2,1]', false],
+    ['[1]', '{"0":1}', false],
+    ['{"a":1}', '{"a":1,"b":1}', false],
+    ['{"__proto__":{}}', '{"a":{}}', false],
+    ['{"a":null}', '{"a":{}}', false],
+  ])('are compared by value, unless the request asks for their text (%#)', (stored, given, isEqual) => {
+    const swaps = (operation) => send(machineWith(new JsonText(stored)), lineMembers(operation)).swapped;
+    expect(branchOf(new JsonText(stored), { value: new JsonText(given) })).toBe(isEqual ? 'then' : 'else');
+    expect([swaps(cas(new JsonText(given))), swaps(cas(given, { orJson: true }))]).toEqual([
+      isEqual,
+      isEqual,
+    ]);
+    expect(swaps(cas(new JsonText(given), { byText: true }))).toBe(false);
+  });
+
+  it('do not make the text "1.10" equal the text "1.1"', () => {
+    expect(branchOf('1.10', { value: '1.1', orJson: true })).toBe('else');
+    expect(send(machineWith('1.10'), lineMembers(cas('1.1')))).toMatchObject({ swapped: false });
+  });
+
+  it('[K9] count toward the work of a transaction when they are parsed', () => {
+    const machine = machineWith(Array(100_000).fill(0));
+    const request = (count) =>
+      transactionMembers({
+        compare: Array(count).fill({ key: 'balance', op: '!=', value: [] }),
+        success: [{ command: 'ttl', key: 'balance' }],
+      });
+    expect(send(machine, request(2))).toMatchObject({ succeeded: true });
+    expect(send(machine, request(1000))).toMatchObject({ code: 'TOO_LARGE' });
+  });
+});
+
 describe('[K14] a key that is missing since a revision', () => {
   const set = (key) => ({ type: 'set', key, value: 'v', kind: 0 });
   const remove = { type: 'delete', key: 'k' };

@@ -143,7 +143,7 @@ exploreTest('a hang-up that ends npx leaves its panel, which has no terminal, as
 test('`import` gives the client, and nothing of the engine', async () => {
   const code = "import('quorumlab').then((names) => console.log(Object.keys(names).sort().join()))";
   const { stdout } = await run(process.execPath, ['-e', code], { cwd: project });
-  expect(stdout.trim()).toBe('ClientError,JsonText,createClient');
+  expect(stdout.trim()).toBe('ClientError,JsonDecimal,JsonText,createClient');
   const inside = "import('quorumlab/engine/node/node.ts').catch((error) => console.log(error.code))";
   expect((await run(process.execPath, ['-e', inside], { cwd: project })).stdout.trim()).toBe(
     'ERR_PACKAGE_PATH_NOT_EXPORTED',

@@ -499,7 +499,12 @@ describe('ends, transactions, watches', () => {
     expect(commandOf(line.replaceAll('\n', ' '))).toEqual({
       type: 'txn',
       compare: [
-        { type: 'value', key: 'n', relation: '=', value: { value: '12345678901234567890', kind: 1 } },
+        {
+          type: 'value',
+          key: 'n',
+          relation: '=',
+          value: { value: '12345678901234567890', kind: 1, byValue: true },
+        },
         { type: 'revision', key: 'm', relation: '>', revision: 7 },
         { type: 'exists', key: 'o', exists: false },
       ],

@@ -61,6 +61,32 @@ const GOLDEN: readonly [Proposal, string][] = [
     },
     '0105' + '016b' + '01' + '01' + '0131' + '00' + '0176',
   ],
+  [
+    {
+      command: {
+        type: 'cas',
+        key: 'k',
+        expected: { value: '1', kind: 1, byValue: true },
+        value: 'v',
+        kind: 0,
+      },
+      session: null,
+    },
+    '0105' + '016b' + '03' + '01' + '0131' + '00' + '0176',
+  ],
+  [
+    {
+      command: {
+        type: 'cas',
+        key: 'k',
+        expected: { value: '1', json: '1', kind: 0, byValue: true },
+        value: 'v',
+        kind: 0,
+      },
+      session: null,
+    },
+    '0105' + '016b' + '04' + '0131' + '0131' + '00' + '0176',
+  ],
 ];
 
 /** Behind version, code and no session; these never change either. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { JsonDecimal } from '../../../../engine/protocol/bytes/json-decimal.ts';
 import { parseReply } from '../../../../engine/protocol/json-lines/client.ts';
 import { valueFields } from '../../../../engine/protocol/json-lines/client-value.ts';
 
@@ -16,6 +17,37 @@ test.each([
 ])('reads %s exactly, and writes it back unchanged', (json, value) => {
   expect(read(json)).toEqual(value);
   expect(valueFields(read(json))).toEqual({ value: json, encoding: 'json' });
+});
+
+test.each([
+  ['10.0', 10],
+  ['1e20', 1e20],
+  ['0.1000000000000000000000', 0.1],
+  ['5e-324', 5e-324],
+])('reads %s as a number, which prints with the same value', (json, value) => {
+  expect(read(json)).toBe(value);
+});
+
+test.each(['0.10000000000000000001', '9007199254740993.0', '4e-324', '1e-400', '-1e400'])(
+  'reads %s as a JsonDecimal, which converts to its double and is written back exactly',
+  (json) => {
+    const value = read(json);
+    expect(value).toBeInstanceOf(JsonDecimal);
+    expect([value + 0, JSON.stringify(value), `${value}`]).toEqual([
+      Number(json),
+      JSON.stringify(Number(json)),
+      json,
+    ]);
+    expect(valueFields(value)).toEqual({ value: json, encoding: 'json' });
+    expect(valueFields({ a: [0, value] })).toEqual({ value: `{"a":[0,${json}]}`, encoding: 'json' });
+  },
+);
+
+test('rejects a JsonDecimal that is not a number, or whose digits structuredClone has dropped', () => {
+  expect(() => new JsonDecimal('1,"a":2')).toThrow('is not a JSON number');
+  expect(() => valueFields(structuredClone(read('{"a":1e-400}')))).toThrow(
+    'field "a" of the value is a Number',
+  );
 });
 
 test('reads an integer that is nested deeper than the stack', () => {
