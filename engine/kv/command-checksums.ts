@@ -32,6 +32,19 @@ export function predictChecksum(before: number, data: Uint8Array): number | null
   }
 }
 
+/** Returns the span of the last command up to `index`. */
+export function spanOf(spans: readonly TermSpan[], index: number): TermSpan | undefined {
+  return spans.findLast(({ firstIndex }) => firstIndex <= index);
+}
+
+/** Returns the checksum up to `index`, or null if the index is inside a span or before the first. */
+export function checksumInSpans(spans: readonly TermSpan[], index: number): number | null {
+  const span = spanOf(spans, index);
+  if (span === undefined) return null;
+  if (index >= span.lastIndex) return span.lastChecksum;
+  return index === span.firstIndex ? span.firstChecksum : null;
+}
+
 function spanAt(term: number, index: number, checksum: number): TermSpan {
   return { term, firstIndex: index, firstChecksum: checksum, lastIndex: index, lastChecksum: checksum };
 }

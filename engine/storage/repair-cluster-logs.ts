@@ -2,14 +2,15 @@
 // Repairing each log separately would let a majority of short logs outvote the longest one.
 
 import type { Clock } from '../platform/clock.ts';
-import type { RepairedLogs } from '../protocol/control/control.ts';
+import type { HistoryConflict, RepairedLogs } from '../protocol/control/control.ts';
 import { encodeConfiguration } from '../protocol/operations/configuration-codec.ts';
 import { members } from '../raft/quorum.ts';
 import { type Configuration, EntryKind } from '../raft/types.ts';
 import { createSynced, type FileSystem, joinPath } from './files/file-system.ts';
 import { forgetLoss, markLoss } from './log/memory-mark.ts';
 import { LOG_ID_BYTES } from './log/segment-format.ts';
-import { mergeLogs } from './repair/merge-logs.ts';
+import type { NodeLog } from './repair/log-evidence.ts';
+import { enclosingRange, type MergedLog, mergeLogs } from './repair/merge-logs.ts';
 import { replayLog, writeSnapshot } from './repair/rebuild-state.ts';
 import { type LogContent, publishFile, writeLog } from './repair/write-log.ts';
 import { snapshotName } from './snapshots/snapshot-format.ts';
@@ -27,35 +28,38 @@ const COPY_BYTES = 1024 * 1024;
 const LOSS_MARKER = /^repair-lost-(\d+)-(\d+)$/;
 
 /**
- * `directories` must include every member. `current` lists them as voters, or is null if they are still the founders, n1 and up.
- * An interrupted repair can be repeated.
+ * `directories` must include every member. `current` lists them as voters in the same order, or is null if they are still
+ * the founders, n1 and up. An interrupted repair can be repeated.
  */
 export async function repairClusterLogs(
   directories: readonly Directory[],
   clock: Pick<Clock, 'random'>,
   current: Configuration | null,
-): Promise<RepairedLogs> {
-  const logs: (SurvivingLog & Directory)[] = [];
-  for (const { fs, folder } of directories) {
+): Promise<RepairedLogs | HistoryConflict> {
+  const founders = current?.voters ?? directories.map((_, at) => at + 1);
+  const logs: NodeLog[] = [];
+  for (const [at, { fs, folder }] of directories.entries()) {
     await fs.mkdir(folder);
-    logs.push({ ...(await readSurvivingLog(fs, folder)), fs });
+    logs.push({
+      ...(await readSurvivingLog(fs, folder)),
+      fs,
+      owner: { nodeId: founders[at] ?? 0, founders },
+    });
   }
-  return replaceLogs(logs, await mergeLogs(logs), clock, current);
+  const result = await mergeLogs(logs);
+  return 'choices' in result ? result : replaceLogs(logs, result, clock, current);
 }
 
 /** Writes `merged`, which has the directory of one of `directories`, to all of them. */
 export async function replaceLogs(
   directories: readonly Directory[],
-  { merged, lost: found }: { merged: SurvivingLog & Directory; lost: RepairedLogs['lost'] },
+  { merged, lost: found, discarded }: MergedLog<SurvivingLog & Directory>,
   clock: Pick<Clock, 'random'>,
   current: Configuration | null,
 ): Promise<RepairedLogs> {
   const { fs, folder, lastIndex, highestIndex } = merged;
   const markers = await findLossMarkers(directories);
-  const lost = markers.reduce(
-    (all, { from, to }) => ({ from: Math.min(from, all?.from ?? from), to: Math.max(to, all?.to ?? to) }),
-    found,
-  );
+  const lost = enclosingRange(found === null ? markers : [found, ...markers]);
   // The new logs replace all votes, so no earlier term may have another election.
   const term = merged.currentTerm + 1;
   const changed = changedMembers(merged.configuration, current);
@@ -86,7 +90,7 @@ export async function replaceLogs(
     await marker.fs.unlink(joinPath(marker.folder, marker.name));
     await marker.fs.syncFolder(marker.folder);
   }
-  return { folder, lastIndex, highestIndex, lost };
+  return { folder, lastIndex, highestIndex, lost, discarded };
 }
 
 type LossMarker = Directory & { name: string; from: number; to: number };

@@ -1,6 +1,6 @@
 // Reads what remains of a stopped node's log, by the rules of a start but without writing. [W15]
 import { configurationCodec } from '../protocol/operations/configuration-codec.ts';
-import { type Configuration, type Entry, EntryKind } from '../raft/types.ts';
+import { type Configuration, type Entry, EntryKind, type NodeId } from '../raft/types.ts';
 import { type FileSystem, joinPath } from './files/file-system.ts';
 import { readLegacyEntries } from './log/legacy-log.ts';
 import { findMemoryLoss } from './log/memory-mark.ts';
@@ -35,6 +35,8 @@ export interface SurvivingLog {
   lastTerm: number;
   /** The highest index that the node may have stored. It exceeds `lastIndex` if damage destroyed entries. */
   highestIndex: number;
+  /** The leader against which the node is fenced, or 0. [L12] */
+  divergedFrom: NodeId;
   damage: Damage[];
 }
 
@@ -80,6 +82,7 @@ export async function readSurvivingLog(fs: FileSystem, folder: string): Promise<
       hardState.commitIndex,
       readMarker(names, 'lost-through'),
     ),
+    divergedFrom: readMarker(names, 'diverged-from'),
     damage,
   };
 }

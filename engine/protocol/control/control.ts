@@ -63,7 +63,22 @@ export type NodeMessage =
   | { type: 'done'; requestId: number }
   | { type: 'refused'; requestId: number; message: string };
 
-/** The output of the node program's task `--repair-logs JSON DIR...`. */
+/** Entries of one data directory that differ from the history that a merge keeps. */
+export interface DiscardedHistory {
+  folder: string;
+  /** The leader against which the node is fenced, or 0. */
+  divergedFrom: number;
+  /** The inclusive range. It begins after the last entry that is known to be shared. */
+  from: number;
+  to: number;
+}
+
+/** The result of a merge whose histories conflict, if none has a majority of the voters. Nothing is written. [W19] */
+export interface HistoryConflict {
+  choices: { folders: string[]; discarded: DiscardedHistory[] }[];
+}
+
+/** The output of the node program's task `--repair-logs JSON DIR...`, unless that is a HistoryConflict. */
 export interface RepairedLogs {
   /** The data directory whose log the others completed. */
   folder: string;
@@ -72,6 +87,7 @@ export interface RepairedLogs {
   highestIndex: number;
   /** The inclusive range that contains every missing or conflicting entry; null if the files show none. */
   lost: { from: number; to: number } | null;
+  discarded: DiscardedHistory[];
 }
 
 /** Exit codes of a node's process. */

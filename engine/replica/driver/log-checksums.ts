@@ -1,5 +1,5 @@
 // Computes the checksum of the commands up to any index of the log, whether or not they are applied. [L12]
-import { predictChecksum } from '../../kv/command-checksums.ts';
+import { checksumInSpans, predictChecksum, spanOf } from '../../kv/command-checksums.ts';
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { LogView } from '../../raft/log.ts';
 import type { HistoryComparison } from '../../raft/options.ts';
@@ -68,17 +68,4 @@ export class LogChecksums {
     }
     return null;
   }
-}
-
-/** Returns the span of the last command up to `index`. */
-function spanOf(spans: readonly TermSpan[], index: number): TermSpan | undefined {
-  return spans.findLast(({ firstIndex }) => firstIndex <= index);
-}
-
-/** Returns the checksum up to `index`, or null if the index is inside a span or before the first. */
-function checksumInSpans(spans: readonly TermSpan[], index: number): number | null {
-  const span = spanOf(spans, index);
-  if (span === undefined) return null;
-  if (index >= span.lastIndex) return span.lastChecksum;
-  return index === span.firstIndex ? span.firstChecksum : null;
 }

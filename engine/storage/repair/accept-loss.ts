@@ -45,7 +45,7 @@ export async function acceptLoss(
   if (membership === 'sole') {
     const merged = { ...log, fs };
     const lost = { from: lastIndex + 1, to: highestIndex };
-    await replaceLogs([merged], { merged, lost }, clock, node.members);
+    await replaceLogs([merged], { merged, lost, discarded: [] }, clock, node.members);
     return true;
   }
   // A new history would outvote a member that still has the entries, so the node only truncates its log.

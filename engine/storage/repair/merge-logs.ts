@@ -1,40 +1,40 @@
-// Merges the logs of stopped nodes, without writing. Starts from the most up-to-date log [E5], and fills its holes with
-// entries that are committed, or that the Log Matching Property places in it.
-import type { RepairedLogs } from '../../protocol/control/control.ts';
-import { asLegacyProposal } from '../../protocol/operations/command-codec.ts';
+// Merges the logs of stopped nodes, without writing. Among the logs of one history, it starts from the most up-to-date [E5],
+// and fills its holes with entries that are committed, or that the Log Matching Property places in it.
+import type { HistoryConflict, RepairedLogs } from '../../protocol/control/control.ts';
 import type { Entry } from '../../raft/types.ts';
-import type { FileSystem } from '../files/file-system.ts';
-import { sameBytes } from '../log/segment-format.ts';
 import { newestConfiguration, type SurvivingLog } from '../surviving-log.ts';
-import { type Fragment, type Position, salvageLog } from './salvage-log.ts';
+import { chooseHistory } from './choose-history.ts';
+import { type Evidence, type NodeLog, readEvidence } from './log-evidence.ts';
+import { firstConflict } from './log-history.ts';
+import type { Fragment, Position } from './salvage-log.ts';
 
-interface Evidence<Log> {
-  log: Log;
-  /** What a start would read. In a damaged log, its uncommitted entries may have been superseded. */
-  prefix: Fragment;
-  fragments: Fragment[];
-  superseded: Position[];
+type Range = NonNullable<RepairedLogs['lost']>;
+
+export interface MergedLog<Log> extends Pick<RepairedLogs, 'lost' | 'discarded'> {
+  /** Has the directory and the snapshot of one of the merged logs. */
+  merged: Log;
 }
 
-/** `merged` has the directory and the snapshot of one of `logs`, which must not be empty. */
-export async function mergeLogs<Log extends SurvivingLog & { fs: FileSystem }>(
+/** `logs` must not be empty. Throws if a snapshot, or an entry that another log has compacted, cannot be interpreted. */
+export async function mergeLogs<Log extends NodeLog>(
   logs: readonly Log[],
-): Promise<{ merged: Log; lost: RepairedLogs['lost'] }> {
+): Promise<MergedLog<Log> | HistoryConflict> {
+  const compactedIndex = Math.max(...logs.map(({ snapshot }) => snapshot?.lastIncludedIndex ?? 0));
   const nodes: Evidence<Log>[] = [];
-  for (const log of logs) nodes.push(await readEvidence(log));
-  const trusted = nodes.filter((node) => !isOutvoted(node, nodes));
-  const newest = mostUpToDate(trusted.length > 0 ? trusted : nodes);
-  const fillers = nodes.filter(({ prefix }) => !hasDiverged(prefix, newest));
-  const fragments = fillers.flatMap((node) => [...new Set([node.prefix, ...node.fragments])]);
+  for (const log of logs) nodes.push(await readEvidence(log, compactedIndex));
+  const chosen = chooseHistory(nodes);
+  if ('choices' in chosen) return chosen;
+  const { kept } = chosen;
+  const newest = mostUpToDate(kept);
+  const fragments = kept.flatMap((node) => [...new Set([node.prefix, ...node.fragments])]);
   const proved = fillHoles(newest, fragments);
   const byIndex = new Map(proved.map((each) => [each.index, each]));
-  const [base] = nodes
+  const [base] = kept
     .map(({ log, prefix }) => {
       const isUsable =
         log.snapshot !== null &&
-        byIndex.get(log.snapshot.lastIncludedIndex)?.term === log.snapshot.lastIncludedTerm &&
-        fragments.includes(prefix);
-      const ownIndex = Math.min(log.lastIndex, firstConflict(prefix.positions, proved) - 1);
+        byIndex.get(log.snapshot.lastIncludedIndex)?.term === log.snapshot.lastIncludedTerm;
+      const ownIndex = Math.min(prefix.lastIndex, firstConflict(prefix.positions, proved) - 1);
       return { log: extend(isUsable ? log : { ...log, snapshot: null }, byIndex), ownIndex };
     })
     .sort((a, b) => b.log.lastIndex - a.log.lastIndex || b.ownIndex - a.ownIndex);
@@ -47,35 +47,19 @@ export async function mergeLogs<Log extends SurvivingLog & { fs: FileSystem }>(
     currentTerm: Math.max(...logs.map((log) => log.currentTerm), newest.at(-1)?.term ?? 0),
     highestIndex: Math.max(...logs.map((log) => log.highestIndex), ...all.map((each) => each.lastIndex)),
   };
-  return { merged, lost: lostRange(all, proved, merged.lastIndex) };
-}
-
-async function readEvidence<Log extends SurvivingLog & { fs: FileSystem }>(log: Log): Promise<Evidence<Log>> {
-  const { snapshot, lostSnapshot, committedIndex, lastIndex, highestIndex } = log;
-  const start =
-    snapshot === null ? [] : [{ index: snapshot.lastIncludedIndex, term: snapshot.lastIncludedTerm }];
-  const prefix = { positions: [...start, ...log.entries], committedIndex, lastIndex };
-  if (highestIndex === lastIndex) return { log, prefix, fragments: [prefix], superseded: [] };
-  const { fragments, superseded } = await salvageLog(log.fs, log.folder);
-  for (const point of lostSnapshot === null ? start : [...start, lostSnapshot])
-    fragments.push({ positions: [point], committedIndex: point.index, lastIndex: point.index });
-  // A start counts one extra entry as missing when it cannot rule out a truncation.
-  if (highestIndex > lastIndex + 1 && fragments.every((each) => each.lastIndex < highestIndex))
-    fragments.push({ positions: [], committedIndex: 0, lastIndex: highestIndex });
-  return { log, prefix, fragments, superseded };
-}
-
-/** Returns true if a majority has committed entries that contradict the node's committed entries. */
-function isOutvoted<Log>({ prefix }: Evidence<Log>, nodes: readonly Evidence<Log>[]): boolean {
-  const own = prefix.positions.filter(({ index }) => index <= prefix.committedIndex);
-  return (
-    nodes.filter(({ fragments }) => fragments.some((each) => hasDiverged(each, own))).length >
-    nodes.length / 2
+  // A leader of a later term replaces uncommitted entries as a matter of course. Any others belong to another history.
+  const tails = chosen.tails.filter(({ term }) => term >= (proved.at(-1)?.term ?? 0));
+  const discarded = [...chosen.discarded, ...tails.map(({ range }) => range)];
+  const missing = missingRanges(
+    kept.flatMap((node) => node.fragments),
+    proved,
+    merged.lastIndex,
   );
+  return { merged, lost: enclosingRange([...missing, ...discarded]), discarded };
 }
 
 /** An entry that one node has truncated counts only if it was committed, or if a surviving entry follows it. */
-function mostUpToDate<Log>(nodes: readonly Evidence<Log>[]): Position[] {
+function mostUpToDate(nodes: readonly Evidence[]): Position[] {
   const superseded = new Set(
     nodes.flatMap((node) => node.superseded.map(({ index, term }) => `${index}/${term}`)),
   );
@@ -115,24 +99,6 @@ function hasDiverged({ positions, committedIndex }: Fragment, log: readonly Posi
   return firstConflict(positions, log) <= committedIndex;
 }
 
-/** Returns the index of the first position that cannot be part of `log`, or Infinity. */
-function firstConflict(positions: readonly Position[], log: readonly Position[]): number {
-  let at = 0;
-  for (const own of positions) {
-    while ((log[at]?.index ?? Infinity) < own.index) at++;
-    const next = log[at];
-    if (own.term < (log[at - 1]?.term ?? 0) || own.term > (next?.term ?? Infinity)) return own.index;
-    if (next?.index === own.index && (next.term !== own.term || !hasSameData(own, next))) return own.index;
-  }
-  return Infinity;
-}
-
-/** After a lying fsync, two leaders can have used the same term. */
-function hasSameData(a: Position, b: Position): boolean {
-  if (!('data' in a && 'data' in b) || sameBytes(a.data, b.data)) return true;
-  return sameBytes(asLegacyProposal(a.data) ?? a.data, asLegacyProposal(b.data) ?? b.data);
-}
-
 /** Continues the log's snapshot up to the first hole. */
 function extend<Log extends SurvivingLog>(log: Log, proved: ReadonlyMap<number, Position>): Log {
   const { lastIncludedIndex = 0, lastIncludedTerm = 0 } = log.snapshot ?? {};
@@ -152,20 +118,22 @@ function extend<Log extends SurvivingLog>(log: Log, proved: ReadonlyMap<number, 
   };
 }
 
-function lostRange(
+function missingRanges(
   fragments: readonly Fragment[],
   proved: readonly Position[],
   keptIndex: number,
-): RepairedLogs['lost'] {
-  const lost = { from: Infinity, to: 0 };
-  for (const { positions, committedIndex, lastIndex } of fragments) {
+): Range[] {
+  return fragments.flatMap(({ positions, committedIndex, lastIndex }) => {
     const conflict = firstConflict(positions, proved);
     const from = Math.min(conflict, keptIndex + 1);
     // Any leader would replace uncommitted entries that conflict with its log.
     const to = conflict <= committedIndex ? lastIndex : Math.min(lastIndex, conflict - 1);
-    if (from > to) continue;
-    lost.from = Math.min(lost.from, from);
-    lost.to = Math.max(lost.to, to);
-  }
-  return lost.to === 0 ? null : lost;
+    return from > to ? [] : { from, to };
+  });
+}
+
+/** Returns the smallest range that contains all `ranges`, or null if there are none. */
+export function enclosingRange(ranges: readonly Range[]): Range | null {
+  if (ranges.length === 0) return null;
+  return { from: Math.min(...ranges.map(({ from }) => from)), to: Math.max(...ranges.map(({ to }) => to)) };
 }

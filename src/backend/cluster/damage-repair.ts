@@ -1,10 +1,11 @@
 // Repairs damaged nodes: from the leader while a majority can vote, and otherwise by merging the logs on disk.
 
-import type { RepairedLogs } from '../../../engine/protocol/control/control.ts';
+import type { HistoryConflict, RepairedLogs } from '../../../engine/protocol/control/control.ts';
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
 import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
 import type { NodeLauncher } from '../../cluster/local/node-launcher.ts';
+import { describeChoices, describeDiscarded, recoverCommand } from '../../shared/history-conflict.ts';
 import type { DamageTracker } from './damage-tracker.ts';
 import type { FaultInjection, FaultListener } from './fault-injection.ts';
 import { pacedDeadlineMs, type Timing, withoutPace } from './timing.ts';
@@ -13,7 +14,7 @@ const CATCH_UP_MS_MAX = 60_000;
 /** Long enough for a diverged leader to step down and for the others to elect another. */
 const AGREEMENT_MS_MAX = 10_000;
 const NO_AGREEMENT =
-  'The histories of the nodes differ, and no majority has agreed on one, so no node was emptied. Run "repair" to merge their logs, or "reset --keep" to start over.';
+  'The histories of the nodes differ, and no majority has agreed on one, so no node was emptied. Run "repair" to compare their logs, or "reset --keep" to start over.';
 const NO_MAJORITY =
   'The damaged nodes cannot recover from a leader, because no majority can vote. Run "repair" to merge their logs, or "reset --keep" to start over.';
 
@@ -57,7 +58,7 @@ export class DamageRepair {
     if (this.#parts.damage.isUndetected(node.nodeId)) await node.act({ kind: 'snapshot' });
   }
 
-  /** Gives all nodes, which must be stopped, the merge of their logs. Resolves to a report for the user. */
+  /** Gives all nodes, which must be stopped, the merge of their logs. Resolves to a report for the user. [W19] */
   async fromMostCompleteLog(): Promise<string> {
     const { cluster, damage, launcher, supervisor, listener } = this.#parts;
     const { nodeIds } = supervisor;
@@ -68,14 +69,20 @@ export class DamageRepair {
     const output = await launcher.runTask(task).catch((error: Error) => {
       throw new Error(`The repair failed: ${error.message}. Run "reset --keep" to start over.${kept}`);
     });
-    const { lastIndex, lost } = JSON.parse(output) as RepairedLogs;
+    const result = JSON.parse(output) as RepairedLogs | HistoryConflict;
+    const nameOf = (folder: string): string => `n${nodeIds[folders.indexOf(folder)]}`;
+    if ('choices' in result) throw new Error(conflictMessage(result, nameOf, copy));
+    const { lastIndex, lost, discarded } = result;
     for (const nodeId of nodeIds) damage.clear(nodeId);
     if (lost !== null) listener.onTruncated?.(lastIndex);
     const outcome =
       lost === null
         ? `No entry that the disks record was lost; the log ends at entry ${lastIndex}.`
         : `${lost.from === lost.to ? `Entry ${lost.to} is` : `Entries ${lost.from} to ${lost.to} are`} lost to damage or to a conflict between the logs. Older watch positions fail with COMPACTED.`;
-    const report = `Merged the logs of all nodes. ${outcome}${kept}`;
+    const diverged = discarded.map(
+      (each) => ` Discarded a diverged history: ${describeDiscarded(each, nameOf)}.`,
+    );
+    const report = `Merged the logs of all nodes.${diverged.join('')} ${outcome}${kept}`;
     listener.onRemark(report, null);
     return report;
   }
@@ -233,4 +240,29 @@ export class DamageRepair {
   #isFetching(node: ManagedNode): boolean {
     return this.#parts.damage.of(node.nodeId)?.isDetected === true && !this.#hasDiverged(node);
   }
+}
+
+/** The commands read `copy`, because the nodes start again on their own directories. */
+function conflictMessage(
+  conflict: HistoryConflict,
+  nameOf: (folder: string) => string,
+  copy: string | null,
+): string {
+  const cause =
+    'The histories of the nodes conflict, and none has a majority of the voters, so Repair changed no log.';
+  if (copy === null) {
+    const histories = conflict.choices.map(({ folders }) => folders.map(nameOf).join(', '));
+    return `${cause} The histories are those of ${histories.join(' and of ')}. A cluster in memory has no files for "quorumlab recover". Run "reset --keep" to start over.`;
+  }
+  const options = { isCluster: true, isWindows: !copy.startsWith('/') };
+  const commandOf = (folders: readonly string[]): string =>
+    recoverCommand(
+      folders.map((folder) => `${copy}/${nameOf(folder)}`),
+      options,
+    );
+  return [
+    cause,
+    ...describeChoices(conflict, nameOf, commandOf),
+    'Then run "quorumlab panel --data-dir NEW_DIR". To start over instead, run "reset --keep".',
+  ].join('\n');
 }

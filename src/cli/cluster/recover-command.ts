@@ -41,7 +41,8 @@ survivor are lost. If the old majority does return, it continues as a separate c
 
 The command reads the source without changing it, shows what is kept and lost, and asks for confirmation. It then
 writes a one-node cluster with a new cluster ID, and prints the commands that start it and add members. Keys, TTLs,
-revisions and sessions are preserved. It merges the logs of several nodes, which must belong to one cluster. Given the
+revisions and sessions are preserved. It merges the logs of several nodes, which must belong to one cluster. If their
+histories conflict, a majority of the voters decides; without one, it prints the command for each choice. Given the
 directory of "quorumlab cluster" or of the app, it writes a directory that they can open.
 See docs/operations/backup-and-recovery.md for the procedure.
 
@@ -53,7 +54,7 @@ Examples:
 Exit codes:
   0  the new directory was written, or the dry run succeeded
   1  the confirmation was declined
-  2  the source or the target is unusable, or --yes is missing
+  2  the source or the target is unusable, no history has a majority, or --yes is missing
   3  a disk read or write failed`,
     )
     .action(async (sources: string[], flags: RecoverFlags) => {

@@ -6,10 +6,11 @@ import { decodeProposal } from '../../../engine/protocol/operations/command-code
 import { describeCommand } from '../../../engine/protocol/operations/command-text.ts';
 import { type Entry, EntryKind, type NodeId } from '../../../engine/raft/types.ts';
 import { counted } from '../../analysis/model/counted.ts';
+import { describeDiscarded, entryRange } from '../../shared/history-conflict.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import type { PeerFlag } from './peers-option.ts';
 import { chooseRevision } from './recover-revision.ts';
-import { damageLines, type Source } from './recover-source.ts';
+import { damageLines, type Source, shownPath } from './recover-source.ts';
 
 export interface RecoverFlags {
   to?: string;
@@ -76,8 +77,17 @@ export function planReport({ source, flags, survivorId, nodeId, revision }: Plan
     lastTerm,
     unknown: lastIndex > committedIndex ? unknown : null,
     missing: source.lost,
+    discarded: source.discarded.map(({ folder, from, to }) => ({
+      path: shownPath(source.nodes, folder),
+      from,
+      to,
+    })),
     damage,
-    sources: source.nodes.map((node) => ({ path: node.shown, damage: node.damage })),
+    sources: source.nodes.map((node) => ({
+      path: node.shown,
+      damage: node.damage,
+      divergedFrom: node.divergedFrom || null,
+    })),
     skipped: source.skipped,
     layout: source.isCluster ? 'cluster' : 'node',
     nodeId,
@@ -95,14 +105,15 @@ export function planLines(
   const damage = damageLines(nodes);
   const skipped = source.skipped.map((name) => `${name}: not read; add it as an argument to merge it`);
   const cause = nodes.length > 1 ? 'missing or conflicting' : 'missing from this node';
-  const missing = lost === null ? [] : [`${range(lost.from, lost.to)}: ${cause}, possibly acknowledged`];
+  const missing = lost === null ? [] : [`${entryRange(lost.from, lost.to)}: ${cause}, possibly acknowledged`];
   return [
     ...section('Source', sourceLines(plan)),
     ...section('Skipped', skipped),
     ...section('Committed', [
-      committedIndex === 0 ? 'no entry is known to be committed' : `${range(1, committedIndex)}: kept`,
+      committedIndex === 0 ? 'no entry is known to be committed' : `${entryRange(1, committedIndex)}: kept`,
     ]),
     ...section('Unknown', unknownLines(plan)),
+    ...section('Diverged', divergedLines(source)),
     ...section('Lost', [
       ...missing,
       `every write after entry ${lastIndex} that the other members committed; their number is unknown`,
@@ -144,13 +155,30 @@ function sourceLines({ source, survivorId }: Plan): string[] {
   ];
 }
 
+/** A fence without a discarded history is reported too, because the files cannot show every difference. */
+function divergedLines({ nodes, discarded }: Source): string[] {
+  const nameOf = (folder: string): string => shownPath(nodes, folder);
+  const fenced = nodes.filter(
+    ({ folder, divergedFrom }) => divergedFrom !== 0 && !discarded.some((each) => each.folder === folder),
+  );
+  return [
+    ...discarded.map(
+      (each) => `${describeDiscarded(each, nameOf)}: DISCARDED; they belong to another history`,
+    ),
+    ...fenced.map(
+      ({ shown, divergedFrom }) =>
+        `${shown} is fenced against n${divergedFrom}, but its files show no conflict with the kept history`,
+    ),
+  ];
+}
+
 function unknownLines({ source: { survivor }, flags }: Plan): string[] {
   const { committedIndex, lastIndex } = survivor;
   if (lastIndex === committedIndex) return ['none'];
   const listed = listUnknown(survivor, LISTED_IN_TEXT_MAX);
   const more = lastIndex - committedIndex - listed.length;
   return [
-    `${range(committedIndex + 1, lastIndex)}: ${flags.committedOnly ? 'DISCARDED' : 'kept'}; clients may or may not have received an acknowledgment`,
+    `${entryRange(committedIndex + 1, lastIndex)}: ${flags.committedOnly ? 'DISCARDED' : 'kept'}; clients may or may not have received an acknowledgment`,
     ...listed.map(({ index, description }) => `  ${index}  ${description}`),
     ...(more > 0 ? [`  and ${more} more; "quorumlab wal dump" lists them`] : []),
     flags.committedOnly
@@ -177,10 +205,6 @@ function describeEntry({ kind, data }: Entry): string {
     if (!(error instanceof DecodeError)) throw error;
     return 'a command that this version cannot decode';
   }
-}
-
-function range(from: number, to: number): string {
-  return from === to ? `entry ${from}` : `entries ${from} to ${to}`;
 }
 
 function section(heading: string, lines: readonly string[]): string[] {

@@ -65,12 +65,13 @@ export function createActions(options: ActionsOptions) {
       if (command.type === 'killLeader' && message.includes(TEST_RUNS)) return;
       // A snapshot that hits an injected fault is the expected outcome, which the result and the event log report.
       const isExpected = command.type === 'snapshot' && message.includes('(injected)');
+      // This reply contains the path of the old files, or the commands that choose a history.
+      if (command.type === 'repair') lines.showReply('repair', reply);
       if (!reply.ok && !isExpected) throw new Error(message);
       isDone = true;
       // This reply replaces the console's advice to run the command again.
       if (repetition && sameJson(repetition.command, command)) lines.showReply(repetition.line, reply);
-      // These replies contain the path of the old files.
-      if (command.type === 'repair') lines.showReply('repair', reply);
+      // This reply contains the path of the old files.
       if (command.type === 'reset' && command.keep) lines.showReply('reset --keep', reply);
       // These replies name a condition that remains, such as a full disk.
       if (['heal', 'resume'].includes(command.type) && reply.lines[0]?.tone === 'note')

@@ -24,7 +24,13 @@ const run = (from: number, to: number, term: number): Entry[] =>
     data: Uint8Array.of(from + at, term),
   }));
 const read = (fs: MemoryFileSystem) =>
-  Promise.all(FOLDERS.map(async (folder) => ({ ...(await readSurvivingLog(fs, folder)), fs })));
+  Promise.all(
+    FOLDERS.map(async (folder, at) => ({
+      ...(await readSurvivingLog(fs, folder)),
+      fs,
+      owner: { nodeId: at + 1, founders: configuration.voters },
+    })),
+  );
 
 function disks(seed: number) {
   const fs = createMemoryFileSystem();
@@ -104,4 +110,30 @@ test.each([1, 3])('a longer diverged log of term %i loses to the majority', asyn
     merged: { lastIndex: 4, lastTerm: 2 },
     lost: { from: 3, to: 9 },
   });
+});
+
+test('the records after damage count as a vote, and as a history to outvote', async () => {
+  const { fs, random, write } = disks(1);
+  await write('/n1', [run(1, 2, 1), 2], [run(3, 9, 3), 9], [run(10, 10, 3), 9]);
+  for (const folder of ['/n2', '/n3'])
+    await write(folder, [run(1, 2, 1), 2], [run(3, 4, 2), 4], [run(5, 5, 2), 4]);
+  for (const folder of ['/n1', '/n2']) await corruptRecord(fs, folder, { index: 2, random });
+  expect(await mergeLogs(await read(fs))).toMatchObject({
+    merged: { lastIndex: 5, lastTerm: 2 },
+    discarded: [{ folder: '/n1', to: 10 }],
+  });
+});
+
+test('a repair without a majority writes nothing', async () => {
+  const { fs, write, repair } = disks(1);
+  await write('/n1', [run(1, 2, 1), 2], [run(3, 9, 3), 9]);
+  await write('/n2', [run(1, 2, 1), 2], [run(3, 4, 2), 4]);
+  await write('/n3', [run(1, 2, 1), 2]);
+  const files = () => fs.paths().map((path) => [path, fs.contentOf(path).slice()]);
+  const before = files();
+  expect((await repair(fs)).choices).toMatchObject([
+    { folders: ['/n1', '/n3'], discarded: [{ folder: '/n2', from: 3, to: 4 }] },
+    { folders: ['/n2', '/n3'], discarded: [{ folder: '/n1', from: 3, to: 9 }] },
+  ]);
+  expect(files()).toEqual(before);
 });

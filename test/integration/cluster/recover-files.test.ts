@@ -66,10 +66,10 @@ function openLog() {
 }
 
 /** Writes five entries, each in its own batch, of which three are known to be committed. Returns the segment's path. */
-async function writeLog() {
+async function writeLog(prefix = 'value') {
   const { store } = await openLog();
   for (let index = 1; index <= 5; index++) {
-    const command = { type: 'set', key: `key${index}`, value: `value${index}`, kind: 0 };
+    const command = { type: 'set', key: `key${index}`, value: `${prefix}${index}`, kind: 0 };
     const entries = [{ index, term: 1, kind: 1, data: encodeProposal({ command, session: null }).data }];
     const hardState = { currentTerm: 2, votedFor: 0, commitIndex: Math.min(index - 1, 3) };
     await new Promise((resolve) => store.append({ hardState, entries }, resolve));
@@ -93,8 +93,9 @@ test.each(fixtures)(
   async ({ release, name, path }) => {
     const { members, contents } = readExpected(release, name);
     unpack(path, at('old'));
-    // This scenario stops n3 before most of its writes.
-    for (const id of members.filter((each) => name !== 'conditional-transactions' || each !== 3)) {
+    // These scenarios stop n3 before most of their writes.
+    const isBehind = (id) => id === 3 && ['conditional-transactions', 'loaded-json'].includes(name);
+    for (const id of members.filter((each) => !isBehind(each))) {
       const before = digestOf(`old/n${id}`);
       expect(await recover(`old/n${id}`, '--yes')).toMatchObject({ code: 0, nodeId: id, damage: [] });
       expect(digestOf(`old/n${id}`)).toEqual(before);
@@ -235,6 +236,32 @@ test('directories of any name are merged if they belong to one cluster', async (
     layout: 'cluster',
     skipped: [at('new'), at('other')],
   });
+});
+
+test('a diverged history is reported, and without a majority each choice gets its command', async () => {
+  fs.mkdirSync(at('all'));
+  for (const nodeId of [1, 2, 3]) {
+    await writeLog(nodeId === 3 ? 'other' : 'value');
+    markersOf(at('old')).writeOwner({ clusterId: 'quorumlab', nodeId, founders: [1, 2, 3], origin: 7 });
+    fs.renameSync(at('old'), at(`all/n${nodeId}`));
+    fs.mkdirSync(at('old'));
+  }
+  fs.writeFileSync(at('all/n1/diverged-from-3'), '');
+  expect((await recover('all', '--dry-run')).discarded).toEqual([{ path: at('all/n3'), from: 1, to: 5 }]);
+  const { stdout } = await runHere(['recover', at('all'), '--dry-run']);
+  expect(stdout).toContain(`Diverged   entries 1 to 5 of ${at('all/n3')}: DISCARDED`);
+  expect(stdout).toContain(`${at('all/n1')} is fenced against n3`);
+
+  fs.rmSync(at('all/n2'), { recursive: true });
+  const { code, error } = await recover('all', '--yes');
+  expect([code, fs.existsSync(at('new'))]).toEqual([2, false]);
+  const commands = error.message.replaceAll('NEW_DIR', at('new')).match(/(?<=^ {2}quorumlab ).*/gm);
+  expect(commands).toHaveLength(2);
+  expect(await runHere([...commands[1].split(' '), '--yes'])).toMatchObject({ code: 0 });
+  expect((await keyspaceIn('new/n1')).get('key5').value).toBe('other5');
+  const folder = await openClusterFolder({ path: at('new'), wayOut: '' });
+  await folder.close();
+  expect(folder).toMatchObject({ isNew: false, nodes: [{ nodeId: 1 }] });
 });
 
 test('old and new directories without node.json cannot be started in the other cluster', async () => {

@@ -5,7 +5,7 @@ import { createMemoryFileSystem } from '../../../../engine/storage/files/memory-
 import { repairLog } from '../../../../engine/storage/log/log-repair.ts';
 import { LOG_ID_BYTES } from '../../../../engine/storage/log/segment-format.ts';
 import { acceptLoss } from '../../../../engine/storage/repair/accept-loss.ts';
-import { mergeLogs } from '../../../../engine/storage/repair/merge-logs.ts';
+import type { NodeLog } from '../../../../engine/storage/repair/log-evidence.ts';
 import { replayLog } from '../../../../engine/storage/repair/rebuild-state.ts';
 import {
   recoveredConfiguration,
@@ -57,16 +57,29 @@ export async function repairDirectory(
   return (await acceptLoss(options, log, recorded)) ? 'repaired' : 'refused';
 }
 
-/** Runs `recover` on the survivors, and returns a function that gives the result to a retired node. */
-export async function recoverDirectories(
-  survivors: readonly SimulatedNode[],
+export type Directory = NodeLog & { nodeId: number };
+
+/** Copies the directories of stopped nodes to one machine, and reads them as `recover` does. */
+export async function collectDirectories(nodes: readonly SimulatedNode[]): Promise<Directory[]> {
+  const fs = createMemoryFileSystem();
+  const directories: Directory[] = [];
+  for (const { id: nodeId, disk, options } of nodes) {
+    const folder = `/n${nodeId}`;
+    await fs.mkdir(folder);
+    for (const path of disk.files.paths())
+      fs.plant(path.replace(FOLDER, folder), disk.files.contentOf(path) as Uint8Array);
+    const founders = Array.from({ length: options.plan.nodes }, (_, at) => at + 1);
+    directories.push({ ...(await readSurvivingLog(fs, folder)), fs, nodeId, owner: { nodeId, founders } });
+  }
+  return directories;
+}
+
+/** Writes the result of `recover`, and returns a function that gives it to a retired node. */
+export async function recoverDirectory(
+  merged: Directory,
   nodeId: number,
   random: Random,
 ): Promise<(node: SimulatedNode) => void> {
-  const logs = [];
-  for (const { disk } of survivors)
-    logs.push({ ...(await readSurvivingLog(disk.files, FOLDER)), fs: disk.files });
-  const { merged } = await mergeLogs(logs);
   const { keyspace } = await replayLog(merged.fs, merged, merged.lastIndex);
   const files = createMemoryFileSystem();
   await files.mkdir(FOLDER);

@@ -29,6 +29,12 @@ export function contains(link: Link, earlier: Link | null): boolean {
   return earlier === null || linkAt(link, earlier.index) === earlier;
 }
 
+type LinkIdentity = Pick<Link, 'index' | 'term' | 'value'>;
+
+function keyOf({ index, term, value }: LinkIdentity): string {
+  return `${index}/${term}/${value}`;
+}
+
 const ignore = (): void => {};
 
 export class HistoryTree implements NodeCheckers {
@@ -83,6 +89,11 @@ export class HistoryTree implements NodeCheckers {
     return this.#stateOf(node).last;
   }
 
+  /** Returns the entry, or null if no node has had it. */
+  find(entry: LinkIdentity): Link | null {
+    return this.#links.get(keyOf(entry)) ?? null;
+  }
+
   /** Returns whether each of the two nodes has applied a write that the other's history lacks. */
   haveAppliedDifferentWrites(left: NodeView, right: NodeView): boolean {
     const [one, other] = [left, right].map((node) => this.#stateOf(node).appliedWrite);
@@ -121,7 +132,7 @@ export class HistoryTree implements NodeCheckers {
   }
 
   #intern(link: Link): Link {
-    const key = `${link.index}/${link.term}/${link.value}`;
+    const key = keyOf(link);
     const known = this.#links.get(key) ?? link;
     this.#links.set(key, known);
     return known;

@@ -12,8 +12,16 @@ import { clientAddressOf } from '../node-settings.ts';
 import type { Procedure, SimulationPlan } from '../plan.ts';
 import { traceHeader } from '../trace.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
-import { copyDirectory, deleteSegments, recoverDirectories, repairDirectory } from './directories.ts';
+import {
+  collectDirectories,
+  copyDirectory,
+  type Directory,
+  deleteSegments,
+  recoverDirectory,
+  repairDirectory,
+} from './directories.ts';
 import { contains } from './history-tree.ts';
+import { mergeAndCheck } from './merge-check.ts';
 import { checkAlarms, checkCatchUp, checkElection, isCaughtUp } from './properties.ts';
 
 const MACHINES = 7;
@@ -43,6 +51,7 @@ export async function runProcedures(
 class Operator {
   readonly cluster: Cluster;
   readonly #random: Random;
+  readonly #mergeRandom: Random;
   /** The members, all of which are voters. */
   #members: SimulatedNode[];
   /** Set during a membership change, and while an old copy may name earlier members. */
@@ -52,6 +61,7 @@ class Operator {
   constructor(options: Omit<ClusterOptions, 'onElected'>) {
     this.cluster = new Cluster({ ...options, onElected: (leader) => this.#checkMembersOf(leader) });
     this.#random = options.random.fork('operator');
+    this.#mergeRandom = options.random.fork('recover');
     this.#members = this.cluster.nodes.slice(0, options.plan.nodes);
   }
 
@@ -124,7 +134,10 @@ class Operator {
     node.peerIds = this.#configuration.voters;
   }
 
-  /** Copies the directories now and then, and puts back copies of any age, so that several histories compete. */
+  /**
+   * Copies the directories now and then, and puts back copies of any age, so that several histories compete. The operator
+   * previews a recovery after each round, and sometimes ends with one.
+   */
   async #restoreOldCopies(): Promise<void> {
     const { cluster } = this;
     const random = this.#random;
@@ -140,12 +153,20 @@ class Operator {
     this.#isMembershipOpen = true;
     for (let restores = random.within([1, 6]); restores > 0; restores--) {
       await copyAll();
+      await this.#merge(await collectDirectories(this.#survivors()));
       for (const node of this.#some(this.#members, 1)) {
         cluster.note('old copy', node.id);
         random.pick(copies.filter((copy) => copy.node === node)).restore();
       }
       await this.#churn(random.within([2, 6]));
     }
+    if (this.#mergeRandom.chance(0.25)) await this.#recover(this.#survivors());
+  }
+
+  /** Returns all members, or all but one, so that a conflict can lack a majority. */
+  #survivors(): SimulatedNode[] {
+    const hasLoss = this.#members.length > 1 && this.#mergeRandom.chance(0.3);
+    return this.#mergeRandom.shuffled(this.#members).slice(Number(hasLoss));
   }
 
   /** Runs one majority after another, so that nodes fall behind and keep uncommitted entries. */
@@ -235,11 +256,26 @@ class Operator {
     await cluster.runOnly([]);
     const first = this.#random.pick(survivors);
     cluster.note('recover', first.id);
-    const install = await recoverDirectories(survivors, first.id, this.#random);
+    const merged = await this.#merge(await collectDirectories(survivors));
+    const install = await recoverDirectory(merged, first.id, this.#random);
     for (const node of cluster.nodes) node.retire();
     install(first);
     this.#members = [first];
     await this.#growTo(3);
+  }
+
+  /** If no history has a majority, runs one of the commands that `recover` prints. */
+  async #merge(directories: readonly Directory[]): Promise<Directory> {
+    const result = await mergeAndCheck(this.cluster, directories);
+    if (!('choices' in result)) return result.merged;
+    const { folders } = this.#mergeRandom.pick(result.choices);
+    const chosen = await mergeAndCheck(
+      this.cluster,
+      directories.filter(({ folder }) => folders.includes(folder)),
+    );
+    if ('choices' in chosen)
+      throw new Violation('procedures', 'W19', 'a printed recover command is rejected too');
+    return chosen.merged;
   }
 
   // --- membership

@@ -113,8 +113,8 @@ test('a fenced node and a shorter log with the same history need no Repair after
   expect(await present('e', 'g', 'i')).toEqual(['g', 'i']);
 });
 
-test('Heal all empties no node while no majority agrees, and Repair then keeps the newest log', async () => {
-  const { supervisor, causes, folder, present, killAll } = await forkHistory({ lostTerms: 4, nodes: 4 });
+test('neither Heal all nor Repair discards a history while no majority agrees', async () => {
+  const { supervisor, causes, folder, killAll } = await forkHistory({ lostTerms: 4, nodes: 4 });
   await killAll();
   for (const id of [4, 1, 2]) await supervisor.restart(id);
   await waitUntil('a node is fenced', () => causes().includes('diverged'));
@@ -123,8 +123,22 @@ test('Heal all empties no node while no majority agrees, and Repair then keeps t
   folder.wipe(3);
   await expect(supervisor.heal({ repair: true })).rejects.toThrow('no majority has agreed');
   expect(supervisor.discardedLogs).toEqual([]);
-  await supervisor.repair();
-  expect(await present('e', 'g')).toEqual(['e']);
+  await expect(supervisor.repair()).rejects.toThrow('A cluster in memory has no files');
+  folder.keepCopy = async () => '/old files';
+  const { message } = await supervisor.repair().catch((error) => error);
+  expect(message).toMatch(/To keep the history of n1, n2.* and discard .*entries \d+ to \d+ of n4/);
+  expect(message).toMatch(/^ {2}quorumlab recover '\/old files\/n1' '\/old files\/n2' .*--to NEW_DIR\/n1$/m);
+  expect(message).toMatch(/^ {2}quorumlab recover ('\/old files\/n3' )?'\/old files\/n4' /m);
+});
+
+test('Repair discards a diverged history that is behind a snapshot, and reports it', async () => {
+  const { supervisor, present, killAll } = await forkHistory({ lostTerms: 4 });
+  for (const id of [1, 2]) await supervisor.stop(id);
+  await supervisor.resume(3);
+  await supervisor.act(3, { kind: 'snapshot' });
+  await killAll();
+  expect(await supervisor.repair()).toMatch(/Discarded a diverged history: entries \d+ to \d+ of n3\./);
+  expect(await present('e', 'g')).toEqual(['g']);
 });
 
 test('Repair merges the logs up to the first entry that no node has', async () => {

@@ -80,6 +80,31 @@ export const OPERATOR_MUTATIONS: readonly Mutation[] = [
     detections: [{ ...PROCEDURES, checker: 'divergence alarm', seed: 2 }],
   },
   {
+    name: 'a merge does not read the checksums and term spans of snapshots',
+    rule: 'W19',
+    edits: [
+      { file: 'storage/repair/log-history.ts', from: '[...compacted, ...snapshot,', to: '[...snapshot,' },
+      {
+        file: 'storage/repair/log-history.ts',
+        from: 'index <= end ? own.checksumAt(index) : null',
+        to: 'null',
+      },
+    ],
+    detections: [{ ...PROCEDURES, checker: 'merged history', message: /with a majority/, seed: 8 }],
+  },
+  {
+    name: 'a merge keeps the longest of conflicting histories',
+    rule: 'W19',
+    edits: [
+      {
+        file: 'storage/repair/choose-history.ts',
+        from: '[winner, rival] = choices.filter(',
+        to: '[winner, rival] = [choices[0]] ?? choices.filter(',
+      },
+    ],
+    detections: [{ ...PROCEDURES, checker: 'merged history', message: /with a majority/, seed: 8 }],
+  },
+  {
     name: 'watches continue after an accepted loss',
     rule: 'W18',
     edits: [{ file: 'kv/keyspace.ts', from: 'this.#store.skipTo(lostIndex + 1);', to: '' }],
