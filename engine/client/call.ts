@@ -1,9 +1,11 @@
 // One call of the client from beginning to end: its request, what is known about its outcome, and its promise. What happens
 // to it is decided by the Dispatcher.
+
 import type { OkReply, Outcome, Reply } from '../protocol/json-lines/client.ts';
 import { isUuid } from '../protocol/json-lines/client-id.ts';
 import { ClientError, type ClientErrorCode, type WriteSession } from './client-error.ts';
 import type { NextWrite } from './client-session.ts';
+import type { FailureCauses } from './failure-cause.ts';
 import type { Exchange, NodeLink } from './node-link.ts';
 
 /** Observes the attempts of one write. */
@@ -94,6 +96,8 @@ export class Operation implements Exchange {
   lastNode: string | null = null;
   /** The reason that the last attempt failed, for error messages. */
   lastReason: string | null = null;
+  /** Set before the operation fails because of its connections. */
+  causes: FailureCauses | undefined;
   retryTimer: ReturnType<typeof setTimeout> | null = null;
   settled = false;
 
@@ -172,6 +176,7 @@ export class Operation implements Exchange {
         attempts: this.attempts,
         elapsedMs: this.#elapsedMs(),
         node: this.lastNode,
+        causes: this.causes,
         session: outcome === 'unknown' ? this.session : null,
       }),
     );

@@ -1,8 +1,10 @@
 // The one error that the client's calls reject with. It always says whether the request may have taken
 // effect, and what the caller can do next.
+
 import { brandClass } from '../protocol/bytes/class-brand.ts';
 import type { Outcome } from '../protocol/json-lines/client.ts';
 import type { ErrorCode } from '../protocol/json-lines/line.ts';
+import type { FailureCauses } from './failure-cause.ts';
 
 /** The error codes that nodes return, plus those that originate in the client. */
 export type ClientErrorCode =
@@ -34,6 +36,8 @@ export interface ClientErrorDetails {
   node: string | null;
   /** The session with which to retry a write whose outcome is unknown. Null if the write cannot be retried safely. */
   session: WriteSession | null;
+  /** @internal */
+  causes?: FailureCauses | undefined;
 }
 
 /** The error with which client calls reject. `outcome` reports whether the request may have taken effect. */
@@ -45,6 +49,11 @@ export class ClientError extends Error {
   readonly elapsedMs: number;
   readonly node: string | null;
   readonly session: WriteSession | null;
+  /**
+   * Why the connections to the nodes failed, if that caused the error.
+   * @internal
+   */
+  readonly causes: FailureCauses;
 
   constructor(message: string, details: ClientErrorDetails) {
     super(message);
@@ -54,14 +63,16 @@ export class ClientError extends Error {
     this.elapsedMs = details.elapsedMs;
     this.node = details.node;
     this.session = details.session;
+    this.causes = details.causes ?? {};
   }
 }
 brandClass(ClientError, 'ClientError');
 
 /** Creates an error with a definite outcome, for a request that was not sent or for a watch. */
-export function refusedLocally(code: ClientErrorCode, message: string): ClientError {
+export function refusedLocally(code: ClientErrorCode, message: string, causes?: FailureCauses): ClientError {
   return new ClientError(message, {
     code,
+    causes,
     outcome: 'definite',
     attempts: 0,
     elapsedMs: 0,
@@ -75,10 +86,10 @@ export function refusedLocally(code: ClientErrorCode, message: string): ClientEr
  * applied, so a definite outcome becomes unknown, unless the request is invalid or too large.
  */
 export function ofRepetition(error: ClientError, session: WriteSession): ClientError {
-  const { code, outcome, attempts, elapsedMs, node } = error;
+  const { code, outcome } = error;
   if (outcome !== 'definite' || code === 'INVALID_ARGUMENT' || code === 'TOO_LARGE') return error;
   const message = `${error.message}. This attempt had no effect, but an earlier attempt may have been applied; retry with the same session and seq`;
-  return new ClientError(message, { code, outcome: 'unknown', attempts, elapsedMs, node, session });
+  return new ClientError(message, { ...error, outcome: 'unknown', session });
 }
 
 /** Returns the error's message without the advice to read the key or retry, and without a final period. */

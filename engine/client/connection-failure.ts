@@ -1,10 +1,9 @@
 // Describes why a connection to a node failed, and recognizes the TLS failures that a retry would repeat.
+import { causeOfSocketError, type Failure, type FailureCause } from './failure-cause.ts';
 import { plainReason } from './node-link.ts';
 import { classifyTlsError, describeTlsFailure, type TlsCause, type TlsFailure } from './tls/tls-failure.ts';
 
-export interface ConnectionFailure {
-  /** The cause and the remedy, to follow the address in a message. */
-  reason: string;
+export interface ConnectionFailure extends Failure {
   /** True if a certificate or TLS setting must change. The node has processed no request of the connection. */
   isTlsRejection: boolean;
 }
@@ -13,6 +12,13 @@ export interface ConnectionFailure {
 const TEMPORARY: readonly TlsCause[] = ['closed', 'timeout', 'tooManyHandshakes', 'other'];
 /** With TLS 1.3, the server checks the client certificate after the client has finished its handshake. */
 const AFTER_HANDSHAKE: readonly TlsCause[] = ['certificateRequired', 'certificateRejected'];
+
+const MISSING_SETTINGS: Partial<Record<TlsCause, FailureCause>> = {
+  unknownAuthority: 'needsCa',
+  certificateMissing: 'needsCertificate',
+  certificateRequired: 'needsCertificate',
+  certificateRejected: 'needsCertificate',
+};
 
 /** The causes for which a node rejects a client certificate. */
 const CERTIFICATE_DEFECTS: ReadonlyMap<string, string> = new Map<TlsCause, string>([
@@ -26,8 +32,12 @@ const CERTIFICATE_DEFECTS: ReadonlyMap<string, string> = new Map<TlsCause, strin
 export function failureOfError(error: Error, isOpen: boolean): ConnectionFailure {
   const failure = classifyTlsError(error);
   if (failure === null || (isOpen && !AFTER_HANDSHAKE.includes(failure.cause)))
-    return { reason: plainReason(error), isTlsRejection: false };
-  return { reason: describe(failure), isTlsRejection: !TEMPORARY.includes(failure.cause) };
+    return { reason: plainReason(error), cause: causeOfSocketError(error), isTlsRejection: false };
+  return {
+    reason: describe(failure),
+    cause: MISSING_SETTINGS[failure.cause],
+    isTlsRejection: !TEMPORARY.includes(failure.cause),
+  };
 }
 
 /** Converts the cause that a node reports when it rejects a connection. */
@@ -36,7 +46,7 @@ export function failureOfRejection(cause: string): ConnectionFailure {
     cause === 'plainToTlsPort' || cause === 'certificateMissing'
       ? { cause }
       : { cause: 'certificateRejected', detail: CERTIFICATE_DEFECTS.get(cause) };
-  return { reason: describe(failure), isTlsRejection: true };
+  return { reason: describe(failure), cause: MISSING_SETTINGS[failure.cause], isTlsRejection: true };
 }
 
 /** Returns the failure if the first text on a connection is the reply with which a node rejects the connection. */

@@ -1,5 +1,6 @@
 // Node addresses, and the interface through which the client connects to them: over TCP or over a stream in memory.
 
+import type { FailureCause } from './failure-cause.ts';
 import type { Route } from './route.ts';
 
 /** A connection that sends UTF-8 text and receives bytes. */
@@ -24,7 +25,7 @@ export interface ConnectionListener {
   received(bytes: Uint8Array): void;
   drained?(): void;
   /** `isTlsRejection` is true if a certificate or TLS setting must change. The node has then processed no request. */
-  closed(reason: string, isTlsRejection?: boolean): void;
+  closed(reason: string, cause?: FailureCause, isTlsRejection?: boolean): void;
 }
 
 /**

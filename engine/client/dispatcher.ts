@@ -165,7 +165,9 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
 
   denied(code: ClientErrorCode, message: string): void {
     for (const operation of this.#waiting) {
-      if (operation.target === 'leader' || operation.target === 'any') this.#fail(operation, code, message);
+      if (operation.target !== 'leader' && operation.target !== 'any') continue;
+      operation.causes = this.finder.causes();
+      this.#fail(operation, code, message);
     }
   }
 
@@ -187,7 +189,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
   linkDown(link: NodeLink): void {
     for (const operation of this.#waiting) {
       if (operation.target !== link) continue;
-      this.#fail(operation, codeOfLoss(link), `${link.address}: ${link.failure ?? 'unreachable'}`);
+      this.#failWithLink(operation, link);
     }
     // Operations that were on this link go to another one, if one is open.
     const leaderIsOpen = this.finder.leader?.state === 'open';
@@ -202,7 +204,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
       const message = `the connection to ${link.address} was lost (${link.failure ?? 'closed'}) before the reply arrived; the write may have been applied. ${this.#wayOut(operation)}`;
       this.#fail(operation, 'TIMEOUT', message);
     } else if (operation.target === link) {
-      this.#fail(operation, codeOfLoss(link), `${link.address}: ${link.failure ?? 'connection lost'}`);
+      this.#failWithLink(operation, link);
     } else {
       // `linkDown` sends it again, when all operations of this link are here, so that they keep their order.
       this.#waiting.add(operation);
@@ -349,7 +351,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     }
     // Its silence has cost an operation, and none of the others wants to wait any longer.
     for (const link of silent) {
-      if (!awaited.has(link)) link?.abandon(`no response for ${Math.round(link.quietMs(now))} ms`);
+      if (!awaited.has(link)) link?.abandonAsSilent(link.quietMs(now));
     }
   }
 
@@ -367,6 +369,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
       this.#fail(operation, 'BUSY', `the write could not be sent ${within}: too many writes are in flight`);
     } else {
       const state = this.finder.describe();
+      operation.causes = this.finder.causes();
       const reason = operation.lastReason ?? this.#sessionQueue.lastReason ?? 'No leader was found';
       const message = `no node could serve the request ${within}. ${reason}. Nodes: ${state}`;
       this.#fail(operation, 'UNAVAILABLE', message);
@@ -390,7 +393,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     for (const link of this.finder.links) {
       if (link.state !== 'open' || link.quietMs(now) < this.#options.suspectAfterMs) continue;
       if (link === this.finder.leader || this.finder.leader === null) this.finder.suspect();
-      else if (this.#holdsMovable(link)) link.abandon(`no response for ${Math.round(link.quietMs(now))} ms`);
+      else if (this.#holdsMovable(link)) link.abandonAsSilent(link.quietMs(now));
     }
   }
 
@@ -411,6 +414,12 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
       : `Read the key to check, or retry the write as seq ${operation.session.seq} of session ${operation.session.id}, which applies it at most once`;
   }
 
+  #failWithLink(operation: Operation, { address, failure, failureCause, tlsRejection }: NodeLink): void {
+    operation.causes = { [address]: failureCause };
+    const code = tlsRejection === null ? 'UNAVAILABLE' : 'TLS_FAILED';
+    this.#fail(operation, code, `${address}: ${failure ?? 'unreachable'}`);
+  }
+
   #fail(operation: Operation, code: ClientErrorCode, message: string, outcome?: Outcome): void {
     this.#settle(operation);
     operation.fail(code, message, outcome);
@@ -425,10 +434,6 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     this.#pendingBytes -= operation.chars;
     this.#sessionQueue.settled(operation);
   }
-}
-
-function codeOfLoss({ tlsRejection }: NodeLink): ClientErrorCode {
-  return tlsRejection === null ? 'UNAVAILABLE' : 'TLS_FAILED';
 }
 
 /**

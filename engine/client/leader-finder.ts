@@ -1,10 +1,12 @@
 // Finds the leader by asking every node for its `status`. The leader is the node that says that it leads, and of several the
 // one with the highest term. A redirect's word is used until then. This also keeps the links to all nodes; which requests go
 // over them is decided by the Dispatcher.
+
 import type { OkReply, Reply } from '../protocol/json-lines/client.ts';
 import { backoffMs } from './backoff.ts';
 import { ClusterChoice } from './cluster-choice.ts';
 import { EndpointSurvey } from './endpoint-survey.ts';
+import type { FailureCause, FailureCauses } from './failure-cause.ts';
 import { type Exchange, NodeLink, type NodeLinkListener, type NodeLinkOptions } from './node-link.ts';
 import { type Timer, unref } from './timer.ts';
 import { describeIfAllRejected } from './tls/tls-rejections.ts';
@@ -196,6 +198,15 @@ export class LeaderFinder implements NodeLinkListener {
     return words.join('; ');
   }
 
+  /** Returns the causes of the states that `describe` reports. */
+  causes(): FailureCauses {
+    const causeOf = (link: NodeLink): FailureCause | undefined => {
+      if (this.#lastStates.has(link)) return undefined;
+      return link.failure === null && link.state === 'open' ? 'silent' : link.failureCause;
+    };
+    return Object.fromEntries(Array.from(this.#links.values(), (link) => [link.address, causeOf(link)]));
+  }
+
   close(reason: string): void {
     this.#closed = true;
     this.survey.close();
@@ -258,7 +269,7 @@ export class LeaderFinder implements NodeLinkListener {
       const isSilent = link !== this.#leader && link.quietMs(performance.now()) > PROBE_QUIET_MS_MAX;
       if (isSilent && !this.#listener.isNeeded(link)) {
         // When a machine fails, its connections stay open on this side.
-        link.abandon(`no response for ${PROBE_QUIET_MS_MAX} ms`);
+        link.abandonAsSilent(PROBE_QUIET_MS_MAX);
       } else this.#probe(link);
     } else if (link.state === 'closed' && performance.now() >= link.retryAt) link.connect();
   }

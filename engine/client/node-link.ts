@@ -1,8 +1,10 @@
 // One connection to one node. Requests are sent without waiting for the replies to earlier ones, and all requests of one turn
 // of the event loop in one write. Leaders, retries and deadlines are the Dispatcher's business.
+
 import { isLoopback } from '../protocol/control/member-address.ts';
 import type { Reply } from '../protocol/json-lines/client.ts';
 import { APP_GREETING, type Connection, type Dial, dialRouted, splitAddress } from './dial.ts';
+import type { FailureCause } from './failure-cause.ts';
 import { ReplyReader } from './reply-reader.ts';
 import type { Route } from './route.ts';
 import { startTimer, type Timer } from './timer.ts';
@@ -44,6 +46,7 @@ export class NodeLink {
   state: 'closed' | 'connecting' | 'open' = 'closed';
   /** The reason for the last connection failure, or null if there has been none. */
   failure: string | null = null;
+  failureCause: FailureCause | undefined;
   /** Equal to `failure` while the link is closed because of a certificate or TLS setting, and otherwise null. */
   tlsRejection: string | null = null;
 
@@ -96,8 +99,8 @@ export class NodeLink {
       drained: () => {
         if (socket === this.#socket) this.#flush();
       },
-      closed: (reason, isTlsRejection) => {
-        if (socket === this.#socket) this.abandon(reason, isTlsRejection);
+      closed: (reason, cause, isTlsRejection) => {
+        if (socket === this.#socket) this.abandon(reason, cause, isTlsRejection);
       },
     });
     this.#socket = socket;
@@ -122,13 +125,18 @@ export class NodeLink {
     });
   }
 
+  abandonAsSilent(quietMs: number): void {
+    this.abandon(`no response for ${Math.round(quietMs)} ms`, 'silent');
+  }
+
   /** Closes the connection and calls `lost` for each of its requests, in order. */
-  abandon(reason: string, isTlsRejection = false): void {
+  abandon(reason: string, cause?: FailureCause, isTlsRejection = false): void {
     const socket = this.#socket;
     if (socket === null) return;
     this.#socket = null;
     this.state = 'closed';
     this.failure = reason;
+    this.failureCause = cause;
     this.tlsRejection = isTlsRejection ? reason : null;
     this.#failuresInRow++;
     this.#retryAt =
@@ -185,7 +193,7 @@ export class NodeLink {
     this.#heardAt = performance.now();
     this.#failuresInRow = 0;
     const failure = replies.push(bytes);
-    if (failure !== null) this.abandon(failure);
+    if (failure !== null) this.abandon(failure, 'foreign');
   }
 
   /** Returns false when the connection was dropped meanwhile. */
@@ -207,9 +215,7 @@ export class NodeLink {
     }
     exchange.answered(reply, this);
     // It may say so as the answer to the first request too, and then closes.
-    const isFull =
-      reply.status === 'error' && reply.code === 'UNAVAILABLE' && reply.message.includes('connectionsMax');
-    if (isFull && socket === this.#socket) this.abandon(reply.message);
+    if (reply.status === 'error' && reply.isClosing && socket === this.#socket) this.abandon(reply.message);
     if (exchange.isGate === true && socket === this.#socket) {
       this.#isGated = false;
       this.#flush();

@@ -36,20 +36,20 @@ function connectionOver(
     const rejection = hasReceived ? null : rejectionIn(bytes.toString());
     hasReceived = true;
     if (rejection === null) listener.received(bytes);
-    else listener.closed(rejection.reason, true);
+    else listener.closed(rejection.reason, rejection.cause, true);
   });
   socket.on('drain', () => listener.drained?.());
   socket.on('error', (error) => {
-    const { reason, isTlsRejection } = failureOfError(error, isOpen);
-    listener.closed(reason, isTlsRejection && !hasReceived);
+    const { reason, cause, isTlsRejection } = failureOfError(error, isOpen);
+    listener.closed(reason, cause, isTlsRejection && !hasReceived);
   });
   // During a handshake, an error with the cause follows.
   socket.on('end', () => {
     const detail =
       socket.bytesRead === 0 ? ' without any reply; this may be a peer port instead of a client port' : '';
-    if (isOpen) listener.closed(`connection closed by the node${detail}`);
+    if (isOpen) listener.closed(`connection closed by the node${detail}`, 'closed');
   });
-  socket.on('close', () => listener.closed('connection closed'));
+  socket.on('close', () => listener.closed('connection closed', 'closed'));
   return {
     get needsDrain() {
       return socket.writableNeedDrain;

@@ -1,11 +1,13 @@
 // The client's side of a watch. It has a connection of its own to any node. When that node is lost, stops answering or may be
 // left behind, the watch continues at another one with the next event.
+
 import { memberSource } from '../protocol/bytes/json-source.ts';
 import type { ClientKey, ReplyValue } from '../protocol/json-lines/client-value.ts';
 import { type JsonForm, replyKey, replyValue } from '../protocol/json-lines/client-value.ts';
 import { backoffMs } from './backoff.ts';
 import { ClientError, refusedLocally } from './client-error.ts';
 import { APP_GREETING, type Connection, type Dial, dialRouted } from './dial.ts';
+import type { Failure } from './failure-cause.ts';
 import { needsProbe } from './node-link.ts';
 import type { Route } from './route.ts';
 import { startTimer, type Timer } from './timer.ts';
@@ -114,7 +116,7 @@ export class WatchStream implements Watch {
   /** Nodes that were left since one last served the watch. All others get their turn before these. */
   readonly #left = new Set<string>();
   /** The reason for each node whose latest connection failed because of a certificate or TLS setting. */
-  readonly #tlsRejections = new Map<string, string>();
+  readonly #tlsRejections = new Map<string, Failure>();
   /**
    * A node has forgotten the changes that come next: its error, and the nodes that have been asked so far. Null again once one
    * serves the watch, which `ok` does not show: etcd takes a watch before it looks, and a node that is left behind never has them.
@@ -243,9 +245,9 @@ export class WatchStream implements Watch {
         this.#expectWithin(SILENCE_MS_MAX, socket);
         this.#received(decoder.decode(bytes, { stream: true }));
       },
-      closed: (reason, isTlsRejection) => {
+      closed: (reason, cause, isTlsRejection) => {
         if (socket !== this.#socket) return;
-        if (isTlsRejection) this.#rejectedByTls(reason);
+        if (isTlsRejection) this.#rejectedByTls({ reason, cause });
         this.#again();
       },
     });
@@ -255,12 +257,15 @@ export class WatchStream implements Watch {
     this.#expectWithin(this.#host.connectTimeoutMs, socket);
   }
 
-  #rejectedByTls(reason: string): void {
-    this.#tlsRejections.set(this.#address, reason);
-    const message = describeIfAllRejected(this.#host.addresses(), (address) =>
-      this.#tlsRejections.get(address),
+  #rejectedByTls(failure: Failure): void {
+    this.#tlsRejections.set(this.#address, failure);
+    const message = describeIfAllRejected(
+      this.#host.addresses(),
+      (address) => this.#tlsRejections.get(address)?.reason,
     );
-    if (message !== null) this.#finish(refusedLocally('TLS_FAILED', message));
+    if (message === null) return;
+    const causes = Array.from(this.#tlsRejections, ([address, { cause }]) => [address, cause]);
+    this.#finish(refusedLocally('TLS_FAILED', message, Object.fromEntries(causes)));
   }
 
   #subscribe(socket: Connection): void {

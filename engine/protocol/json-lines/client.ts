@@ -119,6 +119,8 @@ export interface ErrorReply {
   code: ErrorCode;
   message: string;
   outcome: Outcome;
+  /** Set if the node has rejected the connection, and closes it. */
+  isClosing?: true;
 }
 
 /**
@@ -187,6 +189,7 @@ function errorOf(id: RequestId, fields: Fields): ErrorReply {
     code: known ? (code as ErrorCode) : 'UNAVAILABLE',
     message: stringOf(fields, 'message') ?? 'no reason given',
     outcome: known && code !== 'TIMEOUT' ? outcomeOf(fields.outcome) : 'unknown',
+    ...(fields.closing === true && { isClosing: true }),
   };
 }
 
@@ -207,6 +210,7 @@ export function parseReply(line: string, form: JsonForm = 'parsed'): Reply | nul
     return errorOf(null, {
       code: 'UNAVAILABLE',
       message: 'connection limit reached (setting connectionsMax)',
+      closing: true,
     });
   }
   if (typeof fields !== 'object' || fields === null) return null;

@@ -211,7 +211,7 @@ export class ClientPort implements ConnectionHost {
   #turnAway(stream: ByteStream): void {
     const message = `connection limit of ${this.limits.connectionsMax} reached (setting connectionsMax)`;
     const refusals: Record<ClientProtocol, string> = {
-      jsonLines: `${JSON.stringify({ status: 'error', code: 'UNAVAILABLE', message })}\n`,
+      jsonLines: `${JSON.stringify({ status: 'error', code: 'UNAVAILABLE', message, closing: true })}\n`,
       resp: `${REDIS_CONNECTION_LIMIT}\r\n`,
       http: HTTP_UNAVAILABLE,
     };

@@ -1,8 +1,10 @@
 // Reads a client's certificate files with the shared text reader.
+
 import { createReadStream } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { readTlsFiles, TlsFileError, type TlsFiles } from '../../../engine/client/tls/tls-files.ts';
 import { TEXT_FORMATS } from '../../shared/text/formats.ts';
+import { EncodingError } from '../../shared/text/read-text.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { readText } from '../read-lines.ts';
 
@@ -18,7 +20,7 @@ export function rethrowFileError(error: Error): never {
 
 export function readPemText(path: string): Promise<string> {
   return readText(createReadStream(path), 'document').catch((error: Error) => {
-    if (!error.message.includes('is not valid UTF-8')) throw error;
+    if (!(error instanceof EncodingError)) throw error;
     // PEM blocks are ASCII, and the comments between them may use any encoding.
     return text(createReadStream(path, { end: TEXT_FORMATS.document.bytesMax }));
   });

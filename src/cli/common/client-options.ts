@@ -1,4 +1,5 @@
 // The options of all commands that talk to a cluster, such as --endpoints, --deadline and --json.
+
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type Client, createClient } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
@@ -7,6 +8,7 @@ import type { WriteOptions } from '../../../engine/client/options.ts';
 import { areTlsAddresses, withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
 import { isUuid } from '../../../engine/protocol/json-lines/client-id.ts';
 import { parseSessionName } from '../../../engine/protocol/operations/session-name.ts';
+import { failuresOf } from '../../cluster/attach/attach-error.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { explainClientError, warnOfIgnoredSkipVerify, withSettingHints } from './etcd-errors.ts';
 import { UnavailableError } from './exit-code.ts';
@@ -133,7 +135,7 @@ export async function withClient<T>(flags: CommonFlags, use: (client: Client) =>
     client.close();
     if (!(error instanceof ClientError)) throw error;
     const explained = await explainClientError(error, flags.endpoints, tls);
-    const message = withSettingHints(explained.message, 'quorumlab', flags);
+    const message = withSettingHints(explained.message, Object.values(explained.causes), 'quorumlab', flags);
     throw message === explained.message ? explained : new ClientError(message.replace(/\.$/, ''), explained);
   } finally {
     client.close();
@@ -161,7 +163,9 @@ async function withEtcd<T>(flags: CommonFlags, use: (client: Client) => Promise<
   const { attachTo } = await import('../../backend/cluster/attach-to.ts');
   const attached = await attachTo({ target: endpoints.join(','), ...access }).catch((error: Error) => {
     if (error instanceof UsageError) throw error;
-    throw new UnavailableError(withSettingHints(error.message, 'etcd', flags).replace(/\.$/, ''));
+    throw new UnavailableError(
+      withSettingHints(error.message, failuresOf(error), 'etcd', flags).replace(/\.$/, ''),
+    );
   });
   // Its members are asked on, so that requests find the next leader.
   const ignore = () => {};

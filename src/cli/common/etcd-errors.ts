@@ -1,15 +1,10 @@
 // Adds to errors about etcd and TLS what a user of the command line needs: the cause, and the flag or variable to set.
+
 import { ClientError } from '../../../engine/client/client-error.ts';
+import type { FailureCause } from '../../../engine/client/failure-cause.ts';
 import { withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
 import { remark } from './terminal.ts';
 import type { PemTexts, TlsFlags } from './tls-flags.ts';
-
-/** How the client describes a server that accepts a connection but is not a Quorumlab node. */
-const FOREIGN_REPLIES = ['connection closed', 'connection reset', 'not a Quorumlab client port'];
-
-const NEEDS_CA = /specify the CA certificate/;
-const NEEDS_CERTIFICATE = /client certificate is required|rejected the client certificate/;
-const NEEDS_USER = /specify a user|user with the root role/;
 
 /**
  * Probes those `endpoints` that accepted a connection but did not reply like a Quorumlab node. Returns an error that names the cause, such as an etcd
@@ -20,41 +15,50 @@ export async function explainClientError(
   endpoints: readonly string[],
   tls: PemTexts | undefined,
 ): Promise<ClientError> {
-  const reported = (address: string, reply: string) => error.message.includes(`${address}: ${reply}`);
-  const isForeign = (address: string) => FOREIGN_REPLIES.some((reply) => reported(address, reply));
+  const isForeign = (address: string): boolean =>
+    error.causes[address] === 'closed' || error.causes[address] === 'foreign';
   const suspects = endpoints
     .map(withoutTlsScheme)
-    .filter((address) => isForeign(address) || (tls === undefined && reported(address, 'no response')));
+    .filter((address) => isForeign(address) || (tls === undefined && error.causes[address] === 'silent'));
   if (suspects.length === 0) return error;
   const { diagnoseAddress, diagnoseSilentAddress, diagnoseTlsAddress } = await import(
     '../../cluster/attach/diagnose-address.ts'
   );
-  const reasons = await Promise.all(
+  const diagnoses = await Promise.all(
     suspects.map((address) => {
       if (tls !== undefined)
         return diagnoseTlsAddress(address, { ca: tls.ca, certificate: tls.cert, key: tls.key });
       return isForeign(address) ? diagnoseAddress(address, null) : diagnoseSilentAddress(address);
     }),
   );
-  const causes = reasons.flatMap((reason, at) => (reason === null ? [] : `${suspects[at]}: ${reason}`));
-  if (causes.length === 0) return error;
-  const isOnlyCause = causes.length === endpoints.length && error.outcome === 'definite';
-  return new ClientError((isOnlyCause ? causes : [error.message, ...causes]).join('. '), error);
+  const found = suspects.flatMap((address, at) => (diagnoses[at] ? { address, ...diagnoses[at] } : []));
+  if (found.length === 0) return error;
+  const reasons = found.map(({ address, reason }) => `${address}: ${reason}`);
+  const causes = {
+    ...error.causes,
+    ...Object.fromEntries(found.map(({ address, cause }) => [address, cause])),
+  };
+  const isOnlyCause = found.length === endpoints.length && error.outcome === 'definite';
+  return new ClientError((isOnlyCause ? reasons : [error.message, ...reasons]).join('. '), {
+    ...error,
+    causes,
+  });
 }
 
 /** Appends the flags and variables that fix an error. Only `attach` has the flag --user. */
 export function withSettingHints(
   message: string,
+  causes: readonly (FailureCause | undefined)[],
   engine: 'quorumlab' | 'etcd',
   { keyFlag = '--key', hasUserFlag = false }: Pick<TlsFlags, 'keyFlag'> & { hasUserFlag?: boolean },
 ): string {
   const [prefix, ca] = engine === 'etcd' ? ['ETCDCTL', 'ETCDCTL_CACERT'] : ['QUORUMLAB', 'QUORUMLAB_CA'];
   const settings = [
-    [NEEDS_CA, `Pass --ca, or set ${ca}.`],
-    [NEEDS_CERTIFICATE, `Pass --cert and ${keyFlag}, or set ${prefix}_CERT and ${prefix}_KEY.`],
-    [NEEDS_USER, hasUserFlag ? 'Pass --user, or set ETCDCTL_USER.' : 'Set ETCDCTL_USER.'],
+    ['needsCa', `Pass --ca, or set ${ca}.`],
+    ['needsCertificate', `Pass --cert and ${keyFlag}, or set ${prefix}_CERT and ${prefix}_KEY.`],
+    ['needsUser', hasUserFlag ? 'Pass --user, or set ETCDCTL_USER.' : 'Set ETCDCTL_USER.'],
   ] as const;
-  const hints = settings.filter(([pattern]) => pattern.test(message)).map(([, hint]) => hint);
+  const hints = settings.filter(([cause]) => causes.includes(cause)).map(([, hint]) => hint);
   return hints.length === 0 ? message : [message.replace(/\.?$/, '.'), ...hints].join(' ');
 }
 

@@ -1,4 +1,5 @@
 // attach: the window, or a table, over a cluster that somebody else has started.
+
 import type { Command } from 'commander';
 import { listedAddresses } from '../../../engine/client/dial.ts';
 import { isTlsAddress } from '../../../engine/client/tls/tls-options.ts';
@@ -6,6 +7,7 @@ import type { NodeView } from '../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../analysis/model/leader.ts';
 import { followedLeader } from '../../analysis/model/membership.ts';
 import { programFiles } from '../../backend/app-paths.ts';
+import { failuresOf } from '../../cluster/attach/attach-error.ts';
 import type { AttachRequest } from '../../shared/contract.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { etcdAccess, integer, isPlainUrl, isUrl } from '../common/client-options.ts';
@@ -67,7 +69,9 @@ ${EXIT_CODES_HELP}`,
       await (flags.print ? print(request, flags) : serve(request, flags)).catch((error: unknown) => {
         if (!(error instanceof UnavailableError)) throw error;
         const engine = isUrl(target) ? 'etcd' : 'quorumlab';
-        throw new UnavailableError(withSettingHints(error.message, engine, { hasUserFlag: true }));
+        throw new UnavailableError(
+          withSettingHints(error.message, failuresOf(error), engine, { hasUserFlag: true }),
+        );
       });
     });
 }
@@ -95,7 +99,7 @@ async function serve(request: AttachRequest, flags: AttachFlags): Promise<void> 
 async function print(request: AttachRequest, { json }: AttachFlags): Promise<void> {
   const { attachTo } = await import('../../backend/cluster/attach-to.ts');
   const attached = await attachTo(request).catch((error: Error) => {
-    throw error instanceof UsageError ? error : new UnavailableError(error.message);
+    throw error instanceof UsageError ? error : new UnavailableError(error.message, { cause: error });
   });
   const nodes = attached.cluster.members.map(({ process, status }): NodeView => {
     const said = process.state === 'running' ? status : null;

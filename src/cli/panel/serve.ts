@@ -144,5 +144,5 @@ async function serveHost(
 
 function cannotServe(error: unknown): never {
   if (error instanceof UsageError) throw error;
-  throw new UnavailableError(error instanceof Error ? error.message : String(error));
+  throw new UnavailableError(error instanceof Error ? error.message : String(error), { cause: error });
 }

@@ -1,7 +1,9 @@
 // A cluster that somebody else has started, as each of its members sees it. From one address it finds them all, and asks each
 // twice a second. It changes nothing in the cluster, unless it is told to move leadership.
+
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { AttachError, failuresOf } from './attach-error.ts';
 import { type Leader, type MemberSource, OtherCluster } from './member-source.ts';
 import { AskedMember, type MemberListener } from './polled-member.ts';
 
@@ -10,7 +12,7 @@ export interface AttachedListener extends MemberListener {
   onGone(nodeId: NodeId): void;
 }
 
-type ExplainFailure = (address: string, error: Error) => Promise<string>;
+type ExplainFailure = (address: string, error: Error) => Promise<Error>;
 
 export class AttachedCluster {
   readonly #source: MemberSource;
@@ -30,7 +32,7 @@ export class AttachedCluster {
   static async open(
     source: MemberSource,
     addresses: readonly string[],
-    explain: ExplainFailure = async (_address, { message }) => message,
+    explain: ExplainFailure = async (_address, error) => error,
   ): Promise<AttachedCluster> {
     const cluster = new AttachedCluster(source);
     const answers = await Promise.allSettled(addresses.map((address) => source.read(address)));
@@ -48,8 +50,11 @@ export class AttachedCluster {
     for (const { status, address } of heard) cluster.#meet(status.nodeId, address).heard(status);
     if (cluster.#members.size === 0) {
       source.close();
-      const messages = await Promise.all(addresses.map((address, at) => explain(address, refusals[at])));
-      throw new Error(`${messages.join('. ')}.`);
+      const errors = await Promise.all(addresses.map((address, at) => explain(address, refusals[at])));
+      throw new AttachError(
+        `${errors.map(({ message }) => message).join('. ')}.`,
+        errors.flatMap(failuresOf),
+      );
     }
     const others = [...cluster.#members.values()].filter(({ status }) => status === null);
     await Promise.all(others.map((member) => member.ask()));

@@ -1,4 +1,5 @@
 // Explains why an address that the user entered did not work, and which address or setting to use instead.
+import type { Failure } from '../../../engine/client/failure-cause.ts';
 import { GRPC_ONLY, type TlsCredentials } from '../etcd/connection-errors.ts';
 import { probeGreeting, probeHttps, probePort, type Scheme, type Service } from './port-probe.ts';
 
@@ -10,27 +11,34 @@ export async function diagnoseAddress(
   address: string,
   given: Scheme | null,
   credentials: TlsCredentials = {},
-): Promise<string | null> {
-  return explain(await probePort(address, given ?? 'http:', credentials), address, given);
+): Promise<Failure | null> {
+  return diagnose(await probePort(address, given ?? 'http:', credentials), address, given);
 }
 
 /** Like `diagnoseAddress`, for an address without a scheme that did not respond. A gRPC port waits after a short request. */
-export async function diagnoseSilentAddress(address: string): Promise<string | null> {
-  return explain(await probeGreeting(address), address, null);
+export async function diagnoseSilentAddress(address: string): Promise<Failure | null> {
+  return diagnose(await probeGreeting(address), address, null);
 }
 
 /** Like `diagnoseAddress`, for an address that the user entered with tls://. Opens no plain connection. */
 export async function diagnoseTlsAddress(
   address: string,
   credentials: TlsCredentials,
-): Promise<string | null> {
+): Promise<Failure | null> {
   const service = await probeHttps(address, credentials);
   if (service === null || service.kind === 'quorumlab' || service.kind === 'tlsFailure') return null;
-  return also(`tls:// means a Quorumlab node; for etcd, use https://${address}`, problemOf(service));
+  const reason = also(`tls:// means a Quorumlab node; for etcd, use https://${address}`, problemOf(service));
+  return { reason, cause: 'etcd' };
 }
 
-function explain(service: Service | null, address: string, given: Scheme | null): string | null {
-  if (service === null) return null;
+function diagnose(service: Service | null, address: string, given: Scheme | null): Failure | null {
+  const reason = service && explain(service, address, given);
+  if (service === null || reason === null) return null;
+  if (service.kind === 'quorumlab') return { reason };
+  return { reason, cause: service.kind === 'tlsFailure' && given !== null ? service.cause : 'etcd' };
+}
+
+function explain(service: Service, address: string, given: Scheme | null): string | null {
   if (service.kind === 'quorumlab' && service.scheme === 'https:')
     return `this is a Quorumlab node with TLS${given === null ? '' : ', not etcd'}; use tls://${address}`;
   if (service.kind === 'quorumlab')

@@ -1,4 +1,5 @@
 // Members of etcd, through the JSON gateway on their client ports. Numbers take the place of etcd's long ids.
+
 import { randomBytes } from 'node:crypto';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -6,6 +7,7 @@ import type { EtcdMember, StatusAnswer } from '../etcd/answers.ts';
 import { type EtcdEndpoint, EtcdError, EtcdGateway } from '../etcd/gateway.ts';
 import { type LocalPort, openLocalPort } from '../etcd/local-port.ts';
 import { hexadecimal, type ListMembers, listMembersOf, MemberReader } from '../etcd/member-reader.ts';
+import { AttachError } from './attach-error.ts';
 import { type Leader, type MemberSource, OtherCluster } from './member-source.ts';
 
 const ANSWER_MS_MAX = 2_000;
@@ -101,13 +103,18 @@ export class EtcdSource implements MemberSource {
           `${address}: authentication is enabled, so etcd's gateway requires a client certificate without a CommonName`,
         );
       }
-      if (message.includes(NO_USER)) throw new Error(`${address}: authentication is enabled; specify a user`);
+      if (message.includes(NO_USER))
+        throw new AttachError(`${address}: authentication is enabled; specify a user`, ['needsUser']);
       if (message.includes(NO_PERMISSION)) {
-        throw new Error(
+        throw new AttachError(
           `${address}: permission denied; reading the status requires a user with the root role`,
+          ['needsUser'],
         );
       }
-      throw new Error(message.startsWith(address) ? message : `${address}: ${message}`, { cause: error });
+      const failure = error instanceof EtcdError ? error.failure : undefined;
+      throw new AttachError(message.startsWith(address) ? message : `${address}: ${message}`, [failure], {
+        cause: error,
+      });
     }
   }
 

@@ -6,6 +6,7 @@ import { isIPv6 } from 'node:net';
 import { failureOfError, failureOfRejection } from '../../../engine/client/connection-failure.ts';
 import { type Dial, splitAddress } from '../../../engine/client/dial.ts';
 import { lookup } from '../../../engine/client/dns-lookup.ts';
+import { causeOfSocketError, type Failure } from '../../../engine/client/failure-cause.ts';
 import { plainReason } from '../../../engine/client/node-link.ts';
 import { sendRedis } from '../../../engine/client/redis-request.ts';
 import { createTlsDial, tcpDial } from '../../../engine/client/tcp-dial.ts';
@@ -14,6 +15,7 @@ import { createTlsConnector } from '../../../engine/client/tls-connector.ts';
 import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import { NODE_STATUS_VERSION, type NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { AttachError } from './attach-error.ts';
 import { type Leader, type MemberSource, OtherCluster } from './member-source.ts';
 
 const ANSWER_MS_MAX = 2_000;
@@ -73,8 +75,9 @@ export class NodeSource implements MemberSource {
     const status = statusCode === 200 ? statusIn(text) : null;
     if (status === null) {
       const said = text.trim().slice(0, SAID_CHARS_MAX);
-      throw new Error(
+      throw new AttachError(
         `${address}: not a Quorumlab node: the server replied ${statusCode} ${JSON.stringify(said)}`,
+        ['foreign'],
       );
     }
     if (status.version !== NODE_STATUS_VERSION) {
@@ -115,9 +118,9 @@ export class NodeSource implements MemberSource {
         Host: 'localhost',
         ...(password !== null && { Authorization: basic(password) }),
       };
-      const fail = (why: string) => {
+      const fail = ({ reason, cause }: Failure) => {
         request.destroy();
-        reject(new Error(`${address}: ${why}`));
+        reject(new AttachError(`${address}: ${reason}`, [cause]));
       };
       const request = this.#http.get(
         { ...splitAddress(address), path: '/status', agent: this.#agent, headers },
@@ -125,23 +128,28 @@ export class NodeSource implements MemberSource {
           const cause = response.headers['quorumlab-tls-cause'];
           if (typeof cause === 'string') {
             clearTimeout(timer);
-            fail(failureOfRejection(cause).reason);
+            fail(failureOfRejection(cause));
             return;
           }
           const chunks: Buffer[] = [];
           response.on('data', (chunk: Buffer) => chunks.push(chunk));
-          response.on('error', (error) => fail(plainReason(error)));
+          response.on('error', (error) =>
+            fail({ reason: plainReason(error), cause: causeOfSocketError(error) }),
+          );
           response.on('end', () => {
             clearTimeout(timer);
             resolve({ statusCode: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() });
           });
         },
       );
-      const timer = setTimeout(() => fail(`no response within ${ANSWER_MS_MAX / 1000} s`), ANSWER_MS_MAX);
+      const timer = setTimeout(
+        () => fail({ reason: `no response within ${ANSWER_MS_MAX / 1000} s`, cause: 'silent' }),
+        ANSWER_MS_MAX,
+      );
       request.on('error', (error: NodeJS.ErrnoException) => {
         clearTimeout(timer);
         const isOther = error.code?.startsWith('HPE_') === true;
-        fail(isOther ? 'not a Quorumlab node' : failureOfError(error, false).reason);
+        fail(isOther ? { reason: 'not a Quorumlab node', cause: 'foreign' } : failureOfError(error, false));
       });
     });
   }

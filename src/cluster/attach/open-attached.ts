@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { type Client, createClient } from '../../../engine/client/client.ts';
 import { listedAddresses, splitAddress, UNSUPPORTED_SCHEME } from '../../../engine/client/dial.ts';
+import type { Failure } from '../../../engine/client/failure-cause.ts';
 import { type SendRedis, sendRedis } from '../../../engine/client/redis-request.ts';
 import type { Route } from '../../../engine/client/route.ts';
 import { createTlsDial, tcpDial } from '../../../engine/client/tcp-dial.ts';
@@ -23,6 +24,7 @@ import type { ProcessView } from '../../../engine/protocol/control/process-view.
 import type { AttachRequest } from '../../analysis/model/attach-request.ts';
 import type { TlsCredentials } from '../etcd/connection-errors.ts';
 import { addressIn, EtcdError } from '../etcd/gateway.ts';
+import { AttachError, failuresOf } from './attach-error.ts';
 import { AttachedCluster } from './attached-cluster.ts';
 import { diagnoseAddress, diagnoseTlsAddress } from './diagnose-address.ts';
 import { EtcdSource } from './etcd-source.ts';
@@ -42,7 +44,6 @@ export interface Attached {
 const DEADLINE_MS = 10_000;
 const ONE_MEMBER_DEADLINE_MS = 3_000;
 const URL_BEGIN = /^https?:\/\//;
-const NOT_A_NODE = /not a Quorumlab node|connection reset/;
 
 /** Rejects with a sentence when the target cannot be understood, or when none of its addresses answers. */
 export async function openAttached(
@@ -83,16 +84,28 @@ function readClientFiles(paths: TlsFiles, readText: ReadText): Promise<TlsFiles>
   return readTlsFiles(paths, readText);
 }
 
-async function explainTlsNodeFailure(address: string, { message }: Error, files: TlsFiles): Promise<string> {
-  const reason = NOT_A_NODE.test(message) ? await diagnoseTlsAddress(address, files) : null;
-  return reason === null ? message : `${address}: ${reason}`;
+async function explainTlsNodeFailure(address: string, error: Error, files: TlsFiles): Promise<Error> {
+  const diagnosis = isNotANode(error) ? await diagnoseTlsAddress(address, files) : null;
+  return diagnosis === null ? error : diagnosed(address, diagnosis);
 }
 
-async function explainNodeFailure(address: string, { message }: Error): Promise<string> {
-  if (!NOT_A_NODE.test(message)) return message;
-  const reason = await diagnoseAddress(address, null);
-  if (reason !== null) return `${address}: ${reason}`;
-  return `${message}. For etcd, use https://host:port, or http://host:port without TLS`;
+async function explainNodeFailure(address: string, error: Error): Promise<Error> {
+  if (!isNotANode(error)) return error;
+  const diagnosis = await diagnoseAddress(address, null);
+  if (diagnosis !== null) return diagnosed(address, diagnosis);
+  return withAdvice(error, 'For etcd, use https://host:port, or http://host:port without TLS');
+}
+
+function isNotANode(error: Error): boolean {
+  return failuresOf(error).some((failure) => failure === 'foreign' || failure === 'closed');
+}
+
+function diagnosed(address: string, { reason, cause }: Failure): Error {
+  return new AttachError(`${address}: ${reason}`, [cause]);
+}
+
+function withAdvice(error: Error, advice: string): Error {
+  return new Error(`${error.message}. ${advice}`, { cause: error });
 }
 
 async function openEtcd(
@@ -116,7 +129,7 @@ async function openEtcd(
   const cluster = await AttachedCluster.open(source, addresses, async (address, error) => {
     const url = new URL(urls[addresses.indexOf(address)] ?? first);
     if (url.protocol === protocol) return explainEtcdFailure(url, error, credentials);
-    return `${address}: all addresses must use the same scheme, and the first uses ${protocol}//`;
+    return new Error(`${address}: all addresses must use the same scheme, and the first uses ${protocol}//`);
   });
   return attached('etcd', cluster, {
     password: source.password,
@@ -124,20 +137,18 @@ async function openEtcd(
   });
 }
 
-async function explainEtcdFailure(
-  url: URL,
-  { message, cause }: Error,
-  credentials: TlsCredentials,
-): Promise<string> {
-  if (!(cause instanceof EtcdError)) return message;
+async function explainEtcdFailure(url: URL, error: Error, credentials: TlsCredentials): Promise<Error> {
+  const { cause } = error;
+  if (!(cause instanceof EtcdError)) return error;
   const address = addressIn(url.href);
   const scheme = url.protocol === 'https:' ? 'https:' : 'http:';
-  const reason = cause.isProtocolMismatch ? await diagnoseAddress(address, scheme, credentials) : null;
-  if (reason !== null) return `${address}: ${reason}`;
-  if (cause.code !== null) return message;
+  const diagnosis = cause.isProtocolMismatch ? await diagnoseAddress(address, scheme, credentials) : null;
+  if (diagnosis !== null) return diagnosed(address, diagnosis);
+  if (cause.code !== null) return error;
   // A peer port often has its own CA, and then no probe can identify it.
-  if (url.port === '2380') return `${message}. Port 2380 is etcd's default peer port; clients use 2379`;
-  return url.port === '' ? `${message}. The URL may lack its port, which is 2379 by default` : message;
+  if (url.port === '2380')
+    return withAdvice(error, "Port 2380 is etcd's default peer port; clients use 2379");
+  return url.port === '' ? withAdvice(error, 'The URL may lack its port, which is 2379 by default') : error;
 }
 
 interface Reach {

@@ -1,15 +1,16 @@
 // One member that somebody else has started, as far as it can be known by asking it twice a second.
+
 import type { Timer } from '../../../engine/client/timer.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { failuresOf } from './attach-error.ts';
 import { changesBetween } from './changes-between.ts';
 import type { MemberSource } from './member-source.ts';
 
 const ASK_INTERVAL_MS = 500;
 /** One that is silent is asked less and less often, down to this. */
 const SILENT_INTERVAL_MS_MAX = 4_000;
-const LOST_CONNECTION = /connection reset|ECONNRESET|socket hang up|connection was closed/;
 
 export interface MemberListener {
   /** Comes before all else of an answer. The id is another one when the cluster was made anew in the same places. */
@@ -98,7 +99,7 @@ export class AskedMember {
       if (status.nodeId === this.#process.nodeId) this.heard(status);
       else await this.#askElsewhere(status);
     } catch (error) {
-      this.#lost((error as Error).message);
+      this.#lost(error as Error);
       await this.#options.seek?.(this);
     }
   }
@@ -147,12 +148,12 @@ export class AskedMember {
       : Math.min(SILENT_INTERVAL_MS_MAX, ASK_INTERVAL_MS * 2 ** (this.#failuresInRow - 1));
   }
 
-  #lost(message: string): void {
+  #lost(error: Error): void {
     this.#failuresInRow += 1;
     if (this.#process.state === 'unreachable') return;
     const at = Date.now();
-    const said = message.replace(`${this.address}: `, '');
-    const reason = LOST_CONNECTION.test(said) ? 'the connection was lost' : said;
+    const said = error.message.replace(`${this.address}: `, '');
+    const reason = failuresOf(error).includes('closed') ? 'the connection was lost' : said;
     this.change({ state: 'unreachable', at, exit: { code: null, signal: null, reason, at } });
   }
 
@@ -162,7 +163,7 @@ export class AskedMember {
       return await source.read(this.address);
     } catch (error) {
       // The connection was open for a while, and may be gone though the member is there: the next one tells.
-      if (this.#isClosed || !LOST_CONNECTION.test((error as Error).message)) throw error;
+      if (this.#isClosed || !failuresOf(error).includes('closed')) throw error;
       return await source.read(this.address);
     }
   }

@@ -1,11 +1,13 @@
 // Identifies the service at an address after a request to it has failed. The probes connect only to that address, follow
 // no redirects, change nothing, and send no password or token.
+
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { isIP, connect as netConnect } from 'node:net';
 import { connect as tlsConnect } from 'node:tls';
 import { splitAddress } from '../../../engine/client/dial.ts';
 import { lookup } from '../../../engine/client/dns-lookup.ts';
+import type { Failure } from '../../../engine/client/failure-cause.ts';
 import { contextDefaults } from '../../../engine/client/tls/context-defaults.ts';
 import { classifyFailure, isHttp2Preface, type TlsCredentials } from '../etcd/connection-errors.ts';
 
@@ -14,7 +16,7 @@ export type Scheme = 'http:' | 'https:';
 export type Service = { scheme: Scheme } & (
   | { kind: 'etcd' | 'gatewayDisabled' | 'peerPort' | 'grpcOnly' | 'quorumlab' }
   | { kind: 'oldEtcd'; version: string }
-  | { kind: 'tlsFailure'; reason: string }
+  | ({ kind: 'tlsFailure' } & Failure)
 );
 
 interface Target {
@@ -75,8 +77,8 @@ export function probeHttps(address: string, credentials: TlsCredentials): Promis
 }
 
 function serviceOfError(error: Error, { scheme, credentials }: Target): Service | null {
-  const { kind, reason } = classifyFailure(error, credentials);
-  if (kind === 'tls') return { scheme, kind: 'tlsFailure', reason };
+  const { kind, reason, cause } = classifyFailure(error, credentials);
+  if (kind === 'tls') return { scheme, kind: 'tlsFailure', reason, cause };
   return kind === 'grpcOnly' ? { scheme, kind } : null;
 }
 

@@ -1,5 +1,7 @@
 // Classifies the errors of a connection to an etcd member, and describes their cause and remedy.
+
 import { X509Certificate } from 'node:crypto';
+import { causeOfSocketError, type FailureCause } from '../../../engine/client/failure-cause.ts';
 import {
   alertOf,
   classifyTlsError,
@@ -24,6 +26,7 @@ export interface ConnectionFailure {
   kind: 'unreachable' | 'tls' | 'grpcOnly' | 'protocol';
   /** The text that follows the address in an error message. */
   reason: string;
+  cause?: FailureCause | undefined;
   /** False if the request cannot have reached the member. */
   wasSent: boolean;
 }
@@ -67,14 +70,21 @@ export function classifyFailure(error: ConnectionError, credentials: TlsCredenti
       'the server closed the connection during the TLS handshake. If it does not use TLS, use http://';
     return { kind: 'protocol', reason, wasSent: false };
   }
-  if (failure === null) return { kind: 'protocol', reason: message, wasSent: true };
+  if (failure === null)
+    return { kind: 'protocol', reason: message, cause: causeOfSocketError(error), wasSent: true };
   if (failure.cause === 'tlsToPlainPort')
     return { kind: 'protocol', reason: 'the server does not use TLS; use http://', wasSent: false };
-  const reason =
-    serverCertificateReason(failure, credentials) ??
-    clientCertificateReason(alertOf(error), credentials) ??
-    `TLS connection failed (${libraryReason(error)})`;
-  return { kind: 'tls', reason, wasSent: false };
+  const rejected = { kind: 'tls', wasSent: false } as const;
+  const ofServer = serverCertificateReason(failure, credentials);
+  if (ofServer !== null)
+    return {
+      ...rejected,
+      reason: ofServer,
+      cause: failure.cause === 'unknownAuthority' ? 'needsCa' : undefined,
+    };
+  const ofClient = clientCertificateReason(alertOf(error), credentials);
+  if (ofClient !== null) return { ...rejected, reason: ofClient, cause: 'needsCertificate' };
+  return { ...rejected, reason: `TLS connection failed (${libraryReason(error)})` };
 }
 
 /** Returns true if the bytes start with a SETTINGS frame on stream 0, which an HTTP/2 server sends first. */

@@ -3,6 +3,7 @@
 //
 //   const gateway = new EtcdGateway({ url: 'http://127.0.0.1:2379' });
 //   const { version } = await gateway.call<StatusAnswer>('/v3/maintenance/status', {});
+
 import {
   type AgentOptions,
   type ClientRequest,
@@ -13,6 +14,7 @@ import {
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { StringDecoder } from 'node:string_decoder';
 import { lookup } from '../../../engine/client/dns-lookup.ts';
+import type { FailureCause } from '../../../engine/client/failure-cause.ts';
 import { contextDefaults } from '../../../engine/client/tls/context-defaults.ts';
 import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import { classifyFailure, type TlsCredentials } from './connection-errors.ts';
@@ -32,6 +34,8 @@ interface EtcdErrorDetails {
   code?: number | null;
   wasSent: boolean;
   isProtocolMismatch?: boolean;
+  failure?: FailureCause | undefined;
+  isResponseTooLarge?: boolean;
 }
 
 /** `message` is a sentence without its full stop, and names the endpoint when that could not be reached. */
@@ -43,9 +47,24 @@ export class EtcdError extends Error {
   readonly wasSent: boolean;
   /** True if the server accepted the connection but did not reply like a JSON gateway. */
   readonly isProtocolMismatch: boolean;
+  /** Why the connection failed. */
+  readonly failure: FailureCause | undefined;
+  /** True if the response exceeded this program's limit. */
+  readonly isResponseTooLarge: boolean;
 
-  constructor(message: string, { code = null, wasSent, isProtocolMismatch = false }: EtcdErrorDetails) {
+  constructor(
+    message: string,
+    {
+      code = null,
+      wasSent,
+      isProtocolMismatch = false,
+      failure,
+      isResponseTooLarge = false,
+    }: EtcdErrorDetails,
+  ) {
     super(message);
+    this.failure = failure;
+    this.isResponseTooLarge = isResponseTooLarge;
     this.code = code;
     this.wasSent = wasSent;
     this.isProtocolMismatch = isProtocolMismatch;
@@ -54,7 +73,9 @@ export class EtcdError extends Error {
 
 /** By the limit of this program, of etcd, or of the protocol beneath it. The caller may ask again for less. */
 export function isTooLarge(error: unknown): boolean {
-  return error instanceof EtcdError && /too large|larger than/.test(error.message);
+  if (!(error instanceof EtcdError)) return false;
+  // etcd and gRPC have no code for their limits.
+  return error.isResponseTooLarge || /too large|larger than/.test(error.message);
 }
 
 export interface StreamListener {
@@ -190,7 +211,9 @@ export class EtcdGateway {
           else onMessage(message.result);
         }
       });
-      response.on('close', () => end(errorIn(parseJson(rest)) ?? this.#lost('the connection was closed')));
+      response.on('close', () =>
+        end(errorIn(parseJson(rest)) ?? this.#lost('the connection was closed', 'closed')),
+      );
     });
     const timer = setTimeout(() => request.end(), WHOLE_REQUEST_MS);
     request.on('error', (error) => end(this.#failure(error)));
@@ -230,7 +253,10 @@ export class EtcdGateway {
         request.destroy();
         reject(error);
       };
-      const timer = setTimeout(() => fail(this.#lost(`no response within ${deadlineMs} ms`)), deadlineMs);
+      const timer = setTimeout(
+        () => fail(this.#lost(`no response within ${deadlineMs} ms`, 'silent')),
+        deadlineMs,
+      );
       request.on('error', (error) => fail(this.#failure(error)));
     });
   }
@@ -255,18 +281,25 @@ export class EtcdGateway {
     return request;
   }
 
-  #lost(what: string): EtcdError {
-    return new EtcdError(`${this.#address}: ${what}`, { wasSent: true });
+  #lost(what: string, failure: FailureCause): EtcdError {
+    return new EtcdError(`${this.#address}: ${what}`, { wasSent: true, failure });
   }
 
   #tooLarge(): EtcdError {
     const most = `${ANSWER_BYTES_MAX / 1024 / 1024} MiB`;
-    return new EtcdError(`${this.#address}: the response is larger than ${most}`, { wasSent: true });
+    return new EtcdError(`${this.#address}: the response is larger than ${most}`, {
+      wasSent: true,
+      isResponseTooLarge: true,
+    });
   }
 
   #failure(error: NodeJS.ErrnoException): EtcdError {
-    const { kind, reason, wasSent } = classifyFailure(error, this.endpoint);
-    return new EtcdError(`${this.#address}: ${reason}`, { wasSent, isProtocolMismatch: kind === 'protocol' });
+    const { kind, reason, cause, wasSent } = classifyFailure(error, this.endpoint);
+    return new EtcdError(`${this.#address}: ${reason}`, {
+      wasSent,
+      failure: cause,
+      isProtocolMismatch: kind === 'protocol',
+    });
   }
 
   #noGateway(status: number | undefined, text: string): EtcdError {

@@ -24,6 +24,9 @@ export interface TextOptions extends TextLimits {
   mayBeCutOff?: boolean;
 }
 
+/** The bytes of a file are not text in its encoding. */
+export class EncodingError extends UsageError {}
+
 const BYTE_ORDER_MARK = 0xfe_ff;
 /** Enough bytes to recognize gzip and UTF-16. */
 const SIGNATURE_BYTES = 4;
@@ -50,7 +53,9 @@ export async function* splitLines(
       return decoder(chunk);
     } catch {
       const place = number === 1 ? '' : ` after line ${number - 1}`;
-      throw new UsageError(`the file is not valid ${encoding.toUpperCase()} text${place}. Save it as UTF-8`);
+      throw new EncodingError(
+        `the file is not valid ${encoding.toUpperCase()} text${place}. Save it as UTF-8`,
+      );
     }
   };
   const checkLength = (line: string): void => {
