@@ -86,7 +86,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     this.#sessionQueue = new SessionQueue(options.session, {
       openSession: (resolve, reject) => this.#openSession(resolve, reject),
       dispatch: (operation) => this.#dispatch(operation),
-      fail: (operation, code, message) => this.#fail(operation, code, message),
+      fail: (operation, code, message) => this.#failWithAllLinks(operation, code, message),
     });
     this.finder = new LeaderFinder(options.addresses, this, options);
   }
@@ -165,9 +165,8 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
 
   denied(code: ClientErrorCode, message: string): void {
     for (const operation of this.#waiting) {
-      if (operation.target !== 'leader' && operation.target !== 'any') continue;
-      operation.causes = this.finder.causes();
-      this.#fail(operation, code, message);
+      if (operation.target === 'leader' || operation.target === 'any')
+        this.#failWithAllLinks(operation, code, message);
     }
   }
 
@@ -369,10 +368,9 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
       this.#fail(operation, 'BUSY', `the write could not be sent ${within}: too many writes are in flight`);
     } else {
       const state = this.finder.describe();
-      operation.causes = this.finder.causes();
       const reason = operation.lastReason ?? this.#sessionQueue.lastReason ?? 'No leader was found';
       const message = `no node could serve the request ${within}. ${reason}. Nodes: ${state}`;
-      this.#fail(operation, 'UNAVAILABLE', message);
+      this.#failWithAllLinks(operation, 'UNAVAILABLE', message);
     }
   }
 
@@ -412,6 +410,11 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     return operation.session === null
       ? 'Read the key to check'
       : `Read the key to check, or retry the write as seq ${operation.session.seq} of session ${operation.session.id}, which applies it at most once`;
+  }
+
+  #failWithAllLinks(operation: Operation, code: ClientErrorCode, message: string): void {
+    operation.causes = this.finder.causes();
+    this.#fail(operation, code, message);
   }
 
   #failWithLink(operation: Operation, { address, failure, failureCause, tlsRejection }: NodeLink): void {

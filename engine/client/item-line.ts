@@ -5,8 +5,8 @@ import { JsonText } from '../protocol/bytes/json-text.ts';
 import { parseJson } from '../protocol/bytes/parse-json.ts';
 import { printable, shortened } from '../protocol/bytes/printable.ts';
 import { ParseContext, Refusal } from '../protocol/json-lines/body.ts';
-import { lineMembers } from '../protocol/json-lines/client-operation.ts';
-import type { ClientKey } from '../protocol/json-lines/client-value.ts';
+import type { SetOptions } from '../protocol/json-lines/client-operation.ts';
+import { type ClientKey, keyFields, valueFields } from '../protocol/json-lines/client-value.ts';
 import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
 import { itemOf } from '../protocol/json-lines/operation.ts';
 import { ValueKind } from '../protocol/operations/command.ts';
@@ -56,7 +56,18 @@ export function requestJson(line: string, read: () => BulkItem): string {
 
 /** Encodes an item for a request. */
 export function itemJson([key, value, expiry]: BulkItem): string {
-  return JSON.stringify(lineMembers({ key, value, ...expiry }));
+  const [ofKey, ofValue] = [keyFields(key), valueFields(value)];
+  // An object of one fixed shape is several times faster to build and encode than one that is spread together.
+  return JSON.stringify({
+    key: ofKey.key,
+    key_encoding: ofKey.key_encoding,
+    value: ofValue.value,
+    encoding: ofValue.encoding,
+    ttl_ms: expiry?.ttlMs,
+    expires_at: expiry?.expiresAt,
+    // The node rejects this option, which an argument can have.
+    keep_ttl: (expiry as SetOptions | undefined)?.keepTtl,
+  });
 }
 
 /** Returns the item, or the reason why `bulk_set` would not accept the line. */

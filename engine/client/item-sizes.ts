@@ -24,6 +24,13 @@ const SUBJECTS = {
 } as const;
 type Setting = keyof typeof SUBJECTS;
 
+/** The item that comes closest to one limit. */
+interface Largest {
+  bytes: number;
+  key: BulkItem[0];
+  place: string;
+}
+
 /** Returns why no node accepts the item, whatever its settings are, or null. */
 export function refusalOfItem([key, value]: BulkItem): string | null {
   const limit = value instanceof JsonText ? exceededParseLimit(value.text) : null;
@@ -32,10 +39,10 @@ export function refusalOfItem([key, value]: BulkItem): string | null {
 
 export class ItemSizes {
   readonly #placeOf: (line: number) => string;
-  readonly #largest: Record<Setting, { bytes: number; description: string }> = {
-    keyBytesMax: { bytes: 0, description: '' },
-    valueBytesMax: { bytes: 0, description: '' },
-    lineBytesMax: { bytes: LINE_BYTES_MIN, description: '' },
+  readonly #largest: Record<Setting, Largest> = {
+    keyBytesMax: { bytes: 0, key: '', place: '' },
+    valueBytesMax: { bytes: 0, key: '', place: '' },
+    lineBytesMax: { bytes: LINE_BYTES_MIN, key: '', place: '' },
   };
 
   /** `placeOf` names a line of the input that is being read. */
@@ -45,31 +52,33 @@ export class ItemSizes {
 
   /** `json` is the item as it will be sent, if the caller has that text. Only an item that may be the largest is measured. */
   add(item: BulkItem, line: number, json?: string): void {
-    const [key, value] = item;
+    const { 0: key, 1: value } = item;
     const { keyBytesMax, valueBytesMax, lineBytesMax } = this.#largest;
-    const valueLength = value instanceof Uint8Array ? value.length : String(value).length;
-    if (UTF8_GROWTH * key.length > keyBytesMax.bytes) this.#record('keyBytesMax', bytesOf(key), key, line);
-    if (UTF8_GROWTH * valueLength > valueBytesMax.bytes)
-      this.#record('valueBytesMax', bytesOf(storedForm(value)), key, line);
-    const jsonBytesMax = JSON_GROWTH * (key.length + valueLength) + ITEM_FIELDS_BYTES;
+    const written = value instanceof Uint8Array ? value : String(value);
+    const valueLength = written.length;
+    if (UTF8_GROWTH * key.length > keyBytesMax.bytes) this.#record(keyBytesMax, bytesOf(key), key, line);
+    if (UTF8_GROWTH * valueLength > valueBytesMax.bytes && bytesOf(written) > valueBytesMax.bytes)
+      this.#record(valueBytesMax, bytesOf(storedForm(value)), key, line);
+    const jsonBytesMax =
+      json === undefined
+        ? JSON_GROWTH * (key.length + valueLength) + ITEM_FIELDS_BYTES
+        : UTF8_GROWTH * json.length;
     if (jsonBytesMax + REQUEST_FIELDS_BYTES > lineBytesMax.bytes)
-      this.#record('lineBytesMax', bytesOf(json ?? itemJson(item)) + REQUEST_FIELDS_BYTES, key, line);
+      this.#record(lineBytesMax, bytesOf(json ?? itemJson(item)) + REQUEST_FIELDS_BYTES, key, line);
   }
 
   /** Returns a message with the line and the key of an item that exceeds the limits, or null. */
   refusal(limits: ItemLimits): string | null {
     for (const setting of Object.keys(SUBJECTS) as Setting[]) {
-      const { bytes, description } = this.#largest[setting];
+      const { bytes, key, place } = this.#largest[setting];
       if (bytes > limits[setting])
-        return `${description}, which is over the node's limit of ${limits[setting]}. Raise the setting ${setting}, or remove the item`;
+        return `${place}: ${SUBJECTS[setting]} of ${describeKey(key)} takes ${bytes} bytes, which is over the node's limit of ${limits[setting]}. Raise the setting ${setting}, or remove the item`;
     }
     return null;
   }
 
-  #record(setting: Setting, bytes: number, key: BulkItem[0], line: number): void {
-    if (bytes <= this.#largest[setting].bytes) return;
-    const description = `${this.#placeOf(line)}: ${SUBJECTS[setting]} of ${describeKey(key)} takes ${bytes} bytes`;
-    this.#largest[setting] = { bytes, description };
+  #record(largest: Largest, bytes: number, key: BulkItem[0], line: number): void {
+    if (bytes > largest.bytes) Object.assign(largest, { bytes, key, place: this.#placeOf(line) });
   }
 }
 
@@ -81,5 +90,5 @@ function storedForm(value: ClientValue): string | Uint8Array {
 }
 
 function bytesOf(data: string | Uint8Array): number {
-  return typeof data === 'string' && /[^\0-\x7f]/.test(data) ? textBytes(data) : data.length;
+  return typeof data === 'string' ? textBytes(data) : data.length;
 }

@@ -9,8 +9,8 @@ const FILTER_INDEX_BITS = 22;
 const BLOCK_ITEMS = 1000;
 
 /** The repeated keys that are held in memory are limited in number and in total length. */
-const HELD_KEYS_MAX = 50_000;
-const HELD_CHARACTERS_MAX = 4 * 1024 * 1024;
+const HELD_KEYS_MAX = 200_000;
+const HELD_CHARACTERS_MAX = 8 * 1024 * 1024;
 /** Recorded for a key whose last item has no absolute expiry. It supersedes no item. */
 const NO_POSITION = 0;
 

@@ -17,6 +17,7 @@ import type { Client } from '../../../engine/client/client.ts';
 import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
 import { syncDirectory } from '../../../engine/node/disk/durable-rename.ts';
 import { retryWhileBusy } from '../../../engine/node/disk/retry-busy.ts';
+import { installHostCodecs } from '../../../engine/node/process/host-codecs.ts';
 import { groupDigits } from '../../../engine/protocol/bytes/group-digits.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
@@ -203,6 +204,7 @@ function placeOf(text: string): LoadPoint & { backup: number | null } {
 }
 
 async function restore(file: string, flags: RestoreFlags): Promise<void> {
+  installHostCodecs(null);
   const lines = () => readLineBatches(createReadStream(file, { highWaterMark: READ_BYTES }), 'backup');
   const checked = await checkBackup(lines(), new PositionFile()).catch((error: Error) => {
     throw new UsageError(`${error.message}. Nothing was restored`);

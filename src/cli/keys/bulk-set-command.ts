@@ -6,6 +6,7 @@ import { itemJson } from '../../../engine/client/item-line.ts';
 import type { ItemSizes } from '../../../engine/client/item-sizes.ts';
 import { describeTarget } from '../../../engine/client/load-target.ts';
 import { RepeatedKeys } from '../../../engine/client/repeated-keys.ts';
+import { installHostCodecs } from '../../../engine/node/process/host-codecs.ts';
 import { refusalOfItems } from '../../../engine/protocol/operations/write-limits.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import { type WriteFlags, withClient, withWriteOptions, writeOptions } from '../common/client-options.ts';
@@ -74,6 +75,7 @@ ${EXIT_CODES_HELP}`,
 }
 
 async function bulkSet(args: string[], flags: BulkFlags): Promise<void> {
+  installHostCodecs(null);
   const sources = await BulkSources.open(args, flags);
   const { sizes } = sources;
   if (!flags.batches) return writeAtomically(await collectItems(sources.validate()), sizes, flags);

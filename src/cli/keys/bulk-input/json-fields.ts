@@ -78,6 +78,8 @@ export class FieldSplitter {
 
 /** Returns the offset of the quote that closes the string at `start`, or an offset past the text if there is none. */
 export function endOfString(text: string, start: number): number {
+  const quote = text.indexOf('"', start + 1);
+  if (quote >= 0 && text[quote - 1] !== '\\') return quote;
   let at = start + 1;
   for (; at < text.length && text[at] !== '"'; at++) if (text[at] === '\\') at++;
   return at;

@@ -64,6 +64,6 @@ test("past connectionsMax, a pool of idle connections gets Redis's error, and a 
   json.emit('data', Buffer.from('{'));
   clock.pass(1000);
   expect(new Set(pool.map(({ sent }) => sent))).toEqual(new Set(['-ERR max number of clients reached\r\n']));
-  expect(parseReply(pool[0].sent)).toMatchObject({ status: 'error', code: 'UNAVAILABLE' });
-  expect(JSON.parse(json.sent)).toMatchObject({ code: 'UNAVAILABLE' });
+  expect(parseReply(pool[0].sent)).toMatchObject({ status: 'error', code: 'UNAVAILABLE', isClosing: true });
+  expect(parseReply(json.sent)).toMatchObject({ code: 'UNAVAILABLE', isClosing: true });
 });

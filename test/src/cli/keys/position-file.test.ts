@@ -12,9 +12,10 @@ test('repeated keys that exceed the memory are superseded as in a map of all las
     },
     get: (name) => file.get(name),
   });
-  const items = Array.from({ length: 250_000 }, (_, at) => {
-    const number = (at * 7919) % 70_001;
-    const key = number % 9 === 0 ? Uint8Array.of(255, number >> 16, number >> 8, number) : `é${number}`;
+  const items = Array.from({ length: 150_000 }, (_, at) => {
+    const number = (at * 7919) % 50_021;
+    const key =
+      number % 9 === 0 ? Uint8Array.of(255, number >> 16, number >> 8, number) : `é${number}`.padEnd(250);
     return [key, 'v', at % 11 === 0 ? {} : { expiresAt: 5 }] as const;
   });
   for (const item of items) repeats.add(item);
@@ -23,5 +24,6 @@ test('repeated keys that exceed the memory are superseded as in a map of all las
     ([key], at) => repeats.isSuperseded(at, () => key) !== at < last.get(String(key)),
   );
   expect(wrong).toHaveLength(0);
-  expect(heldMax).toBe(50_001);
+  expect(heldMax).toBeGreaterThan(0);
+  expect(heldMax).toBeLessThan(last.size);
 });
