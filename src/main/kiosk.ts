@@ -1,10 +1,14 @@
 // Prepares the window for unattended use by visitors. These restrictions do not depend on the page.
 import { type BrowserWindow, Menu, powerSaveBlocker } from 'electron';
 
+/** Call this before the app is ready. Electron then installs its default menu, which cannot be removed on macOS. */
+export function suppressDefaultMenu(): void {
+  Menu.setApplicationMenu(null);
+}
+
 /** Call this before the page is loaded. */
 export function enterKiosk(window: BrowserWindow): void {
   const { webContents } = window;
-  Menu.setApplicationMenu(null);
   powerSaveBlocker.start('prevent-display-sleep');
   // Kiosk mode would show a window that is still hidden.
   window.once('show', () => window.setKiosk(true));

@@ -10,8 +10,8 @@ import { removeTree } from '../../engine/node/disk/remove-path.ts';
 import type { SavedFile } from '../shared/contract.ts';
 import { replaceFile } from './replace-file.ts';
 
-/** Backups, recordings and their exports. The page of a sandbox is meant to be published. */
-const PRIVATE_NAME = /^(?!quorumlab-sandbox.*\.html$).*\.(jsonl(\.gz)?|svg|html)$/s;
+/** The page of a sandbox and the image of a drawing are meant to be published. Every other file is private. */
+const PUBLIC_NAME = /^quorumlab-sandbox.*\.html$|\.png$/s;
 
 let lastDirectory: string | null = null;
 
@@ -74,7 +74,7 @@ async function save(
   const path = await choosePath(window, name);
   if (path === null) return { name, path };
   try {
-    await write(path, PRIVATE_NAME.test(name) ? 0o600 : 0o666);
+    await write(path, PUBLIC_NAME.test(name) ? 0o666 : 0o600);
     return { name, path };
   } catch (error) {
     return { name, path: null, error: `Writing ${path} failed: ${(error as Error).message}.` };

@@ -22,6 +22,12 @@ test('autoplay resumes after a visitor has killed two nodes', async ({ launch, d
   await expect(lesson).toContainText('The lesson has stopped');
 
   expect(await app.evaluate(({ powerSaveBlocker }) => powerSaveBlocker.isStarted(0))).toBe(true);
+  const tools = await app.evaluate(({ BrowserWindow, Menu }) => {
+    const [{ webContents }] = BrowserWindow.getAllWindows();
+    webContents.openDevTools();
+    return [Menu.getApplicationMenu(), webContents.devToolsWebContents];
+  });
+  expect(tools, 'the menu and the developer tools').toEqual([null, null]);
   await expect(bar).toHaveAttribute('data-paused', 'false', { timeout: 2 * IDLE_MS });
   await expect(lesson).toContainText('The other two nodes elected', { timeout: 2 * IDLE_MS });
   await expect(count('Faults')).toHaveText('3');

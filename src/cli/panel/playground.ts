@@ -1,6 +1,6 @@
 // Writes the playground with the built-in lessons and the user's own.
 import { createReadStream } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { readText } from '../../backend/read-lines.ts';
@@ -39,7 +39,7 @@ export async function writePlayground(flags: PlaygroundFlags): Promise<void> {
     lessons.push(lesson);
   }
   const page = await playgroundPage((name) => readFile(join(rendererDir, name), 'utf8'), { lessons });
-  await writeOutput('', out, page, 0o666);
+  await writeOutput('', out, page, writeFile);
   remark(`${out}, ${Math.ceil(Buffer.byteLength(page) / 1024)} KiB, ${lessons.length} lessons`);
   if (!solutions) remark('Warning: hints and later steps remain in the page and can reveal an answer.');
   if (lessons.some((lesson) => lesson.solutions === false))

@@ -1,7 +1,7 @@
 // Writes the recording of a rehearsal, as a tape and as an HTML page. Of several runs it keeps the last that failed, or else the last.
 
+import { writePrivateFile } from '../../cluster/local/private-file.ts';
 import { writeTextPage } from '../recordings/tape-page.ts';
-import { writeWithMode } from '../recordings/write-output.ts';
 
 export interface RehearsalFilesOptions {
   recording?: string | undefined;
@@ -28,7 +28,7 @@ export class RehearsalFiles {
     if (!this.wants(held)) return;
     const { recording, report, rendererDir } = this.#options;
     this.#hasFailure ||= !held;
-    if (recording !== undefined) await writeWithMode(recording, text, 0o600);
+    if (recording !== undefined) await writePrivateFile(recording, text);
     if (report === undefined) return;
     await writeTextPage([text], { file: 'rehearsal.tape.jsonl', rendererDir, output: report });
   }

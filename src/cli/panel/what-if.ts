@@ -1,10 +1,11 @@
 // Runs the search of `quorumlab what-if` and prints its report.
-import { writeFile } from 'node:fs/promises';
+
 import { DEFAULT_RULES, hasSwitch, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import { UnconfirmedError } from '../../backend/what-if/confirm-finding.ts';
 import { runSearch } from '../../backend/what-if/run-search.ts';
+import { writePrivateFile } from '../../cluster/local/private-file.ts';
 import { editWarnings } from '../../sandbox/rule-language/compile-rule.ts';
 import { RULE_DEFINITIONS } from '../../sandbox/rule-language/editable-rules.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
@@ -79,7 +80,7 @@ async function writeLesson(
   end: ClusterView,
 ): Promise<void> {
   try {
-    await writeFile(
+    await writePrivateFile(
       path,
       draftText(draftSandboxLesson(moves, end, 'paper', { title: headline, about: detail, steps })),
     );

@@ -1,34 +1,24 @@
 // Writes a file that was made from a tape.
-import { constants, open, readFile, stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
+import { writePrivateFile } from '../../cluster/local/private-file.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 
 /**
  * Throws a UsageError if the file cannot be written, or is the recording itself. By default, the file is private, like the
  * recording whose keys and values it shows.
  */
-export async function writeOutput(tape: string, output: string, text: string, mode = 0o600): Promise<void> {
+export async function writeOutput(
+  tape: string,
+  output: string,
+  text: string,
+  write: (path: string, text: string) => Promise<void> = writePrivateFile,
+): Promise<void> {
   if (await isSameFile(tape, output)) {
     throw new UsageError(`cannot write ${output}: it is the input file. Choose another output file.`);
   }
-  await writeWithMode(output, text, mode).catch((error: Error) => {
+  await write(output, text).catch((error: Error) => {
     throw new UsageError(`cannot write ${output}: ${error.message}`);
   });
-}
-
-/** Writes a file. An existing file loses the permissions that `mode` lacks before it gets the text. */
-export async function writeWithMode(path: string, text: string, mode: number): Promise<void> {
-  // Not in append mode, in which Windows cannot truncate a file.
-  const file = await open(path, constants.O_WRONLY | constants.O_CREAT, mode);
-  try {
-    const stats = await file.stat();
-    if (stats.isFile()) {
-      if ((stats.mode & 0o066 & ~mode) !== 0) await file.chmod(stats.mode & mode);
-      await file.truncate();
-    }
-    await file.writeFile(text);
-  } finally {
-    await file.close();
-  }
 }
 
 /** Throws a UsageError if a file with a default name exists and lacks `marker`, the text that the command writes into it. */

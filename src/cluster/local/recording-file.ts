@@ -1,12 +1,13 @@
 // A tape that is being written: what the nodes of a cluster say, and lines of whoever else takes part. Nobody waits for
 // it: a disk that cannot keep up costs lines, and the tape says how many.
-import { type FileHandle, open } from 'node:fs/promises';
+import { constants, type FileHandle } from 'node:fs/promises';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import { TAPE_VERSION } from '../../analysis/model/recording-line.ts';
 import { TapeWriter } from '../../analysis/recording/writer.ts';
 import { initialView } from '../../analysis/reducer/reduce.ts';
 import { TimedSamples } from '../../analysis/reducer/timed-samples.ts';
+import { openPrivateFile } from './private-file.ts';
 
 const PENDING_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -59,7 +60,7 @@ export class TapeFile {
   /** Begins the file anew; rejects where there can be none. */
   static async create(options: TapeFileOptions): Promise<TapeFile> {
     const { path, title, startedAt, nodeIds } = options;
-    const tape = new TapeFile(await open(path, 'w+', 0o600), options);
+    const tape = new TapeFile(await openPrivateFile(path, constants.O_RDWR), options);
     const header = { tape: TAPE_VERSION, title, source: 'quorumlab', nodes: nodeIds.map(String), startedAt };
     // Each node is in the picture from its first word on.
     const frame = tape.#writer.frame(initialView({ clusterId: title, at: startedAt, processes: [] }));

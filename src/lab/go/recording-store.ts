@@ -55,7 +55,7 @@ export class RunDirectory {
     for (let copy = 2; this.#names.has(name.toLowerCase()); copy++) name = `${stem}-${copy}${extension}`;
     this.#names.add(name.toLowerCase());
     const path = join(this.path, name);
-    await writeFile(path, chunks, { flag: 'wx' });
+    await writeFile(path, chunks, { flag: 'wx', mode: 0o600 });
     return path;
   }
 

@@ -12,7 +12,7 @@ export class BoundedFile {
   /** Throws if the file exists. `onEnd` is called at most once: with null at the limit, or with a write error. */
   constructor(path: string, bytesMax: number, onEnd: (error: Error | null) => void) {
     this.path = path;
-    this.#descriptor = openSync(path, 'wx');
+    this.#descriptor = openSync(path, 'wx', 0o600);
     this.#bytesLeft = bytesMax;
     this.#onEnd = onEnd;
   }

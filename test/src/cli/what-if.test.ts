@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -13,6 +13,7 @@ test('a finding exits with 1, and its lesson passes', async () => {
   const { code, stdout } = await runHere(['what-if', 'election-restriction', '--json', '--out', file]);
   const { verdict, nodes, steps, lines } = JSON.parse(stdout);
   expect([code, verdict, steps.at(-1).move]).toEqual([1, 'unsafe', lines.length]);
+  if (process.platform !== 'win32') expect((await stat(file)).mode & 0o777).toBe(0o600);
   const text = await readFile(file, 'utf8');
   expect(text).toMatch(/say: n\d wins term .*violates committedEntryLost/s);
   const { host } = await openSandbox(nodes);

@@ -5,6 +5,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,6 +32,7 @@ it('adds directories and files beside existing ones', async () => {
     ['run-8/TestA', 'run-8/TestA-2', 'run-9/___A'].map((name) => join(out, `${name}.tape.jsonl`)),
   );
   expect(readFileSync(paths[0] ?? '', 'utf8')).toBe('{"tape":1}\n{"t":0}\n');
+  if (process.platform !== 'win32') expect(statSync(paths[0]).mode & 0o777).toBe(0o600);
   expect(readdirSync(out).sort()).toEqual(['run-1', 'run-7', 'run-8', 'run-9']);
 });
 
