@@ -9,6 +9,7 @@ import { parseJsonBatch } from './json-request.ts';
 import { parseOperationCommand, rejectBulkOptions } from './key-grammar.ts';
 import { excerpt, malformedJson, splitWords, type Word, withoutPrefixes } from './line.ts';
 import { optionArguments, SET_OPTIONS } from './options.ts';
+import { shownValue } from './quoting.ts';
 import { parseRedisCommand, parseUntranslated, REDIS_HELP, REDIS_PREFIX_HELP } from './redis-grammar.ts';
 
 const PUT: CommandHelp = {
@@ -56,7 +57,7 @@ export function punctuationHint(source: string, command: ConsoleCommand): string
   if (word === undefined) return null;
   const excerpt = line.slice(0, word.end).slice(-EXCERPT_CHARS_MAX).split(/\s/).at(-1);
   const mark = word.text.endsWith(';') ? 'semicolon' : 'comma';
-  return `The trailing ${mark} in "${excerpt}" is part of the key or value. If you did not intend that, omit it.`;
+  return `The trailing ${mark} in ${shownValue(excerpt ?? '')} is part of the key or value. If you did not intend that, omit it.`;
 }
 
 /** Finds a command of the console, Redis or etcdctl. */

@@ -11,6 +11,8 @@ export interface BatchWord {
   equals: number;
   /** Whether the word has quotes. Always false in the CLI, because the shell has removed them. */
   quoted: boolean;
+  /** The word as it was typed, or its key and its value. The default is derived from `text`. */
+  typedParts?: readonly string[];
 }
 
 export type Item = readonly [key: string, value: string];
@@ -56,6 +58,10 @@ export function ambiguityOfBatch(
       return `${excerpt(json.text)} would be a key. For a JSON batch, put all items into one object or array. For that key, write: ${show(inTurn)}`;
   }
   const items = arePairs ? words.map(pairOf) : inTurn;
+  for (const word of words) {
+    const cause = separatorAfterJson(word.typedParts ?? (arePairs ? pairOf(word) : [word.text]));
+    if (cause !== null) return `${cause} To store that text, write: ${show(items)}`;
+  }
   const values = arePairs ? words : words.filter((_, at) => at % 2 === 1);
   if (values.length > 1 && values.slice(0, -1).every(({ text, quoted }) => !quoted && text.endsWith(','))) {
     const trimmed = items.map(([key, value]): Item => [key, value.replace(/,$/, '')]);
@@ -65,6 +71,18 @@ export function ambiguityOfBatch(
     const listed = listedPairs(word);
     if (listed !== null)
       return `${excerpt(word.text)} can be several pairs or one. For several, write: ${show(listed)}\nFor one, write: ${show([pairOf(word)])}`;
+  }
+  return null;
+}
+
+/** Returns an error if a part starts with a JSON object or array that a comma or semicolon follows, and null otherwise. */
+export function separatorAfterJson(parts: readonly string[]): string | null {
+  for (const part of parts.filter((each) => isOpeningBracket(each[0]))) {
+    const brackets = new Brackets(part);
+    const end = brackets.endOf(0);
+    if (end === null || !/[,;]/.test(part.charAt(end)) || !brackets.isJson(part.slice(0, end))) continue;
+    const separator = part[end] === ',' ? 'comma' : 'semicolon';
+    return `The ${separator} after ${excerpt(part.slice(0, end))} does not start another item. Separate the arguments with spaces only.`;
   }
   return null;
 }

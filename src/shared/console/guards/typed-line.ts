@@ -6,9 +6,16 @@ import { findCommand } from '../commands.ts';
 import { findAnyCommand } from '../dialects.ts';
 import { type ParsedLine, parseConsoleLine } from '../grammar.ts';
 import { isSetOption, missingValue } from '../key-grammar.ts';
-import { excerpt, splitWords, WORDS_MAX, type Word, withoutPrefixes } from '../line.ts';
+import { excerpt, spansOf, splitWords, WORDS_MAX, type Word, withoutPrefixes } from '../line.ts';
 import { shownKey, shownValue } from '../quoting.ts';
-import { ambiguityOfBatch, type BatchWord, equalsIn, type Item, isWholeKey } from './batch-forms.ts';
+import {
+  ambiguityOfBatch,
+  type BatchWord,
+  equalsIn,
+  type Item,
+  isWholeKey,
+  separatorAfterJson,
+} from './batch-forms.ts';
 import { rejectJsonPaths, rejectQuotedPaths } from './quoted-paths.ts';
 import { rejectRepeatedOptions } from './repeated-options.ts';
 import { rejectStrayQuotes } from './stray-quotes.ts';
@@ -18,8 +25,7 @@ const QUOTED_VALUE = /^[^=]+=["']/;
 export function parseTypedLine(line: string): ParsedLine {
   const parsed = parseConsoleLine(line);
   if (parsed.ok && parsed.command === null) return parsed;
-  const start = line.length - withoutPrefixes(line).length;
-  const words = splitWords(line, 2 * WORDS_MAX).filter((word) => word.start >= start);
+  const words = commandWords(line);
   try {
     // A stray quote also explains the errors of the grammar that it causes.
     if (findAnyCommand(words[0]?.text ?? '') !== null) rejectStrayQuotes(line, words);
@@ -32,28 +38,41 @@ export function parseTypedLine(line: string): ParsedLine {
   }
 }
 
+/** Returns the words of a line from the name of its command on. */
+export function commandWords(line: string): Word[] {
+  const start = line.length - withoutPrefixes(line).length;
+  return splitWords(line, 2 * WORDS_MAX).filter((word) => word.start >= start);
+}
+
+/** Returns the JSON request or batch of a command. Any other JSON is stored as typed, so its escapes are not read. */
+export function decodedJson([first, ...args]: readonly Word[]): Word | undefined {
+  if (first?.isJson) return first;
+  const isBatch = findCommand(first?.text ?? '')?.name === 'bulk-set' && args.length === 1;
+  return isBatch && args[0]?.isJson && args[0].equals === -1 ? args[0] : undefined;
+}
+
 function guard(line: string, [first, ...args]: readonly Word[]): void {
   if (first === undefined) return;
   const typedName = first.text.toLowerCase();
   const name = findCommand(typedName)?.name ?? typedName;
-  if (first.isJson) rejectJsonPaths(first.text);
-  else if (name === 'bulk-set' && args.length === 1 && args[0]?.equals === -1) rejectJsonPaths(args[0].text);
+  const json = decodedJson([first, ...args]);
+  if (json !== undefined) rejectJsonPaths(json.text);
   rejectQuotedPaths(line, args);
   guardOptions(first, args);
-  if (name === 'bulk-set') guardBatch(args);
-  else if (name === 'txn') guardTransaction(args);
+  if (name === 'bulk-set') guardBatch(line, args);
+  else if (name === 'txn') guardTransaction(line, args);
   else if (name === 'set' || name === 'put') guardSet(args);
-  else if (name === 'msetnx') guardPairsAsKeys(name, args);
+  else if (name === 'msetnx') guardMsetnx(line, args);
 }
 
 /** In a transaction, a batch consists of pairs. */
-function guardTransaction(words: readonly Word[]): void {
+function guardTransaction(line: string, words: readonly Word[]): void {
   let operation: Word[] = [];
   const guardOperation = (): void => {
     const [first, ...args] = operation;
     const name = findCommand(first?.text ?? '')?.name;
     guardOptions(first, args);
-    if (name === 'bulk-set') guardBatch(args);
+    if (name === 'bulk-set') guardBatch(line, args);
     else if (name === 'set') guardSet(args);
     operation = [];
   };
@@ -85,10 +104,25 @@ function guardPairsAsKeys(name: string, words: readonly Word[]): void {
   );
 }
 
-function guardBatch(words: readonly Word[]): void {
+function guardMsetnx(line: string, words: readonly Word[]): void {
+  guardPairsAsKeys('msetnx', words);
+  const cause = separatorAfterJson(words.flatMap((word) => typedParts(line, word)));
+  if (cause !== null) refuse(`${cause} To store that text, put it in single quotes.`);
+}
+
+function typedParts(line: string, word: Word): string[] {
+  return spansOf(word).map(({ start, end }) => line.slice(start, end));
+}
+
+function guardBatch(line: string, words: readonly Word[]): void {
   const arePairs = (words[0]?.equals ?? -1) >= 0;
   const batch = words.map(
-    ({ text, quoted, equals }): BatchWord => ({ text, quoted, equals: arePairs ? equals : equalsIn(text) }),
+    (word): BatchWord => ({
+      text: word.text,
+      quoted: word.quoted,
+      equals: arePairs ? word.equals : equalsIn(word.text),
+      typedParts: typedParts(line, word),
+    }),
   );
   const message = ambiguityOfBatch(batch, arePairs, writePairs);
   if (message !== null) refuse(message);

@@ -42,12 +42,43 @@ test.each([
   expect(parseConsoleLine(line).ok).toBe(true);
 });
 
+test('a comma or semicolon after JSON is rejected in a batch, unless it is quoted or stored', () => {
+  const json = fc.oneof(
+    fc.array(fc.nat(), { maxLength: 2 }),
+    fc.record({ n: fc.constantFrom(1, 'a,b', '];', [2]) }),
+  );
+  const tail = fc.constantFrom(',', ';', ',b=[3]', ';b={"n":2}', ',x');
+  property(fc.tuple(json, tail), ([value, rest]) => {
+    const text = JSON.stringify(value) + rest;
+    for (const words of [
+      [`a=${text}`],
+      ['z=1', `a=${text}`],
+      ['a', text],
+      [`${JSON.stringify(value)},`, '1'],
+    ]) {
+      expect(parseTypedLine(`bulk-set ${words.join(' ')}`).message).toMatch(/^The (comma|semicolon) after/);
+      expect(parseConsoleLine(`bulk-set ${words.join(' ')}`).ok || text.endsWith(';')).toBe(true);
+      expect(cliItemsOf(words)).toBeUndefined();
+    }
+    for (const line of [
+      `bulk-set "a b"=${text}`,
+      `msetnx a ${text}`,
+      `txn bulk-set a=${JSON.stringify(value)},x`,
+    ])
+      expect(parseTypedLine(line).message).toMatch(/^The (comma|semicolon) after/);
+    expect(itemsOf(`bulk-set a='${text}'`)).toEqual([['a', text]]);
+    const [, suggested] = /write: (.*)/.exec(parseTypedLine(`bulk-set a=${text}`).message);
+    expect(itemsOf(suggested)).toEqual([['a', text]]);
+  });
+});
+
 test.each([
   ['a= b=', ['a', '', 'b', '']],
   ['token=dGVzdA== salt=dmFsdWU=', ['token', 'dGVzdA==', 'salt', 'dmFsdWU=']],
   ['dn=cn=Ann,dc=org url=http://x/?a=1,b=2', ['dn', 'cn=Ann,dc=org', 'url', 'http://x/?a=1,b=2']],
   ['list=1,2,3 {user}:1=ann', ['list', '1,2,3', '{user}:1', 'ann']],
   ['k a=b', ['k', 'a=b']],
+  ['a=[0,10),[10,20) b={x},y', ['a', '[0,10),[10,20)', 'b', '{x},y']],
   ['foo= bar=1', ['foo', '', 'bar', '1']],
   ['API_KEY= DEBUG=1', ['API_KEY', '', 'DEBUG', '1']],
   ['k=id,dmFsdWU=', ['k', 'id,dmFsdWU=']],
