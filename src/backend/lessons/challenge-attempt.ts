@@ -85,28 +85,36 @@ export async function objectionTo(
     isSolved: true,
     at: 0,
     isCurrent: true,
+    hadOtherExpectations: false,
     solution: 'unseen',
   } as const;
   const results = await check(lesson, { [step]: { attempts: [attempt], hints: 0, solution: 'unseen' } });
   return results.find((each) => each.step === step && each.result === 'notReached')?.reason ?? null;
 }
 
-/** Repeats the moves with the rule on, and returns whether they still reach the goal. It skips a move that fails. */
-export async function reachesGoalWithRule(
+/**
+ * Repeats the moves with the rule on, and skips a move that fails. Returns those of `counts` after which the goal still
+ * holds. A count is a number of moves from the start.
+ */
+export async function reachedWithRule(
   { start, moves: made }: Pick<Attempt, 'start' | 'moves'>,
   { challenge: { rule }, expect }: ChallengeInstruction,
   run: LessonRun,
   moves: SandboxMoves,
-): Promise<boolean> {
-  if (rule === null) return false;
+  counts: readonly number[] = [made.length],
+): Promise<number[]> {
+  if (rule === null) return [];
   await moves.restore(start);
   await moves.make({ type: 'rule', rule, isOn: true }, '');
-  for (const { command, line } of made) {
+  const reached: number[] = [];
+  for (const [index, { command, line }] of made.entries()) {
     await moves.make(command, line).catch(() => null);
     run.observe();
+    if (!counts.includes(index + 1)) continue;
+    const outcomes = await run.evaluate(expect, attemptReply({ moves: moves.madeSince(start.position + 1) }));
+    if (outcomes.every(({ held }) => held)) reached.push(index + 1);
   }
-  const outcomes = await run.evaluate(expect, attemptReply({ moves: moves.madeSince(start.position + 1) }));
-  return outcomes.every(({ held }) => held);
+  return reached;
 }
 
 /** Returns a warning if the goal holds already. Call it at the start of a challenge. */

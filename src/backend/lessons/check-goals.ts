@@ -8,15 +8,19 @@ import { scriptOf } from '../../shared/lessons/script.ts';
 import { replayMoves } from '../steps/replay-link.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
 import {
+  type Attempt,
   attemptReply,
   type ChallengeInstruction,
-  reachesGoalWithRule,
+  reachedWithRule,
   trivialGoalWarning,
 } from './challenge-attempt.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 
 const RULE_UNUSED =
   "The same moves reach the goal with Raft's own rule too, so they do not show what that rule prevents.";
+
+const EXPECTATIONS_CHANGED =
+  'The expectations were edited after this attempt, and the link does not contain moves that the student undid.';
 
 const UNTOUCHED_GOAL: PlacedGoal = { attempts: [], hints: 0, solution: 'unseen' };
 
@@ -54,7 +58,7 @@ export async function checkGoals(
   return results;
 }
 
-/** Grades the first attempt that reaches the goal. A solution that an edit of the lesson has broken is not a failure. */
+/** Grades the first attempt that reaches the goal. An attempt that an edit of the lesson may have spoiled is not a failure. */
 async function gradeGoal(
   { attempts, isChanged }: PlacedGoal,
   check: (attempt: PlacedAttempt) => Promise<Verdict>,
@@ -62,18 +66,26 @@ async function gradeGoal(
   let latest: Verdict = { result: 'notAttempted', reason: null };
   let broken: Verdict | undefined;
   for (const attempt of attempts) {
-    latest = { ...(await check(attempt)), attempt };
+    latest = { attempt, ...(await check(attempt)) };
     if (latest.result === 'reached' || latest.result === 'assisted') return latest;
-    if (!attempt.isSolved || attempt.isCurrent) continue;
-    const reason = `These moves are recorded as a solution of an earlier version of the lesson. In this one: ${latest.reason}`;
-    broken = { result: 'needsReview', reason, attempt };
+    if (attempt.isSolved && !attempt.isCurrent) {
+      const reason = `These moves are recorded as a solution of an earlier version of the lesson. In this one: ${latest.reason}`;
+      broken = { result: 'needsReview', reason, attempt };
+    } else if (attempt.hadOtherExpectations) {
+      const reason = `${EXPECTATIONS_CHANGED} The recorded moves do not reach the goal: ${latest.reason}`;
+      broken ??= { result: 'needsReview', reason, attempt };
+    }
   }
   if (broken !== undefined || !isChanged) return broken ?? latest;
   const reason = 'The goal is new or was edited, and the moves for an earlier goal could not be placed.';
   return { ...latest, result: 'needsReview', reason };
 }
 
-/** Returns the sandbox and the run to the start of the challenge afterwards. */
+/**
+ * The window ends an attempt when it reaches the goal, so a current attempt is graded on its last state. An attempt from
+ * another version of the lesson is graded on every state, and is cut off at the first that reaches the goal.
+ * Returns the sandbox and the run to the start of the challenge afterwards.
+ */
 async function checkAttempt(
   work: PlacedAttempt,
   instruction: ChallengeInstruction,
@@ -84,20 +96,36 @@ async function checkAttempt(
   const { expect } = instruction;
   const warning = await trivialGoalWarning(run, expect);
   const [start, memory] = [moves.mark(), run.memory];
+  const attempt = (): Pick<Attempt, 'start' | 'moves'> => ({ start, moves: moves.madeSince(start.position) });
+  /** The numbers of moves after which the goal holds. */
+  const counts: number[] = [];
+  let failure: Verdict = { result: 'notReached', reason: null };
   moves.limit({ floor: start.position, areRulesLocked: true, allow: instruction.challenge.allow });
   try {
-    await replayMoves(work.moves, moves, () => run.observe());
-    const attempt = { start, moves: moves.madeSince(start.position) };
-    const outcomes = await run.evaluate(expect, attemptReply(attempt));
-    const unmet = outcomes.filter(({ held }) => !held).map(({ text, instead }) => `${text}: ${instead}`);
-    if (unmet.length > 0) return { result: 'notReached', reason: unmet.join('; ') };
+    // The safety checks show their findings only when a replay has ended, so each graded state ends one.
+    const stride = work.isCurrent ? work.moves.length : 1;
+    for (let count = stride; count <= work.moves.length; count += stride) {
+      try {
+        await replayMoves(work.moves.slice(count - stride, count), moves, () => run.observe(), count - stride);
+      } catch (error) {
+        failure = { result: 'invalid', reason: (error as Error).message };
+        break;
+      }
+      const outcomes = await run.evaluate(expect, attemptReply(attempt()));
+      const unmet = outcomes.filter(({ held }) => !held).map(({ text, instead }) => `${text}: ${instead}`);
+      if (unmet.length === 0) counts.push(count);
+      failure = { result: 'notReached', reason: unmet.join('; ') || RULE_UNUSED };
+    }
+    if (counts.length === 0) return failure;
     moves.limit(null);
     run.memory = memory;
-    if (await reachesGoalWithRule(attempt, instruction, run, moves))
-      return { result: 'notReached', reason: RULE_UNUSED };
+    const withRule = await reachedWithRule(attempt(), instruction, run, moves, counts);
+    const count = counts.find((each) => !withRule.includes(each));
+    if (count === undefined) return failure;
     return {
       result: ['shown', 'skipped'].includes(work.solution) ? 'assisted' : 'reached',
       reason: warning && `Warning: ${warning}.`,
+      attempt: { ...work, moves: work.moves.slice(0, count) },
     };
   } catch (error) {
     return { result: 'invalid', reason: (error as Error).message };

@@ -6,7 +6,7 @@ import { challengeEdit, scriptOf } from '../../shared/lessons/script.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
 import {
   type ChallengeInstruction,
-  reachesGoalWithRule,
+  reachedWithRule,
   repeatWithRule,
   trivialGoalWarning,
 } from './challenge-attempt.ts';
@@ -52,7 +52,7 @@ export async function rehearseSandbox(
       difference,
     });
     const { memory } = run;
-    if (challenge && (await reachesGoalWithRule({ start, moves: solution }, challenge, run, moves)))
+    if (challenge && (await reachedWithRule({ start, moves: solution }, challenge, run, moves)).length > 0)
       warn(
         instruction.step,
         'the solution reaches the goal with the rule on too, so it would not count as a solution',

@@ -105,12 +105,14 @@ export class WorkRecord {
     );
     if (!isUnknown) return;
     for (const { step, result, moves: lines } of await check(this.#lesson, goals))
-      for (const { moves, isSolved, at } of goals[step]?.attempts ?? []) {
-        const isGraded = sameJson(linesOf(moves), lines);
-        const isReached = isGraded && (result === 'reached' || result === 'assisted');
-        this.#verdicts.set(attemptKey(step, moves), isReached);
+      for (const { moves: all, isSolved, at } of goals[step]?.attempts ?? []) {
+        // The grader omits the moves after the goal was reached.
+        const moves = all.slice(0, lines.length);
+        this.#verdicts.set(attemptKey(step, all), false);
+        if (!sameJson(linesOf(moves), lines) || (result !== 'reached' && result !== 'assisted')) continue;
+        this.#verdicts.set(attemptKey(step, moves), true);
         // As a solution, it outlasts later attempts.
-        if (isReached && !isSolved)
+        if (!isSolved || moves.length < all.length)
           this.absorb([this.#revision(step, 'goal', { attempts: [{ moves, isSolved: true, at }] })]);
       }
   }

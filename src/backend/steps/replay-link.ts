@@ -22,15 +22,16 @@ export async function replayLink(
   await replayMoves(link.moves, moves);
 }
 
-/** Like `replayLink`, but continues from the present state. */
+/** Like `replayLink`, but continues from the present state. `firstIndex` is the position of `list` in all moves, for errors. */
 export async function replayMoves(
   list: readonly SavedMove[],
   moves: SandboxMoves,
   onMove?: () => void,
+  firstIndex = 0,
 ): Promise<void> {
   if (list.length === 0) return;
   await moves.load(list, async (move, index, make) => {
-    await replayMove(move, moves, make).catch(failureOf(move, index));
+    await replayMove(move, moves, make).catch(failureOf(move, firstIndex + index));
     onMove?.();
   });
 }

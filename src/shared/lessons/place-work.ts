@@ -25,6 +25,8 @@ export interface PlacedAnswer {
 export interface PlacedAttempt extends StoredAttempt {
   /** Whether the attempt was made in the current version of the lesson, so that `isSolved` still holds. */
   isCurrent: boolean;
+  /** Whether the goal had other expectations when the attempt was made. */
+  hadOtherExpectations: boolean;
   /** The use of the solution, if these moves reach the goal. */
   solution: GoalResult['solution'];
 }
@@ -67,7 +69,7 @@ export function placeWork(revisions: readonly Revision[], lesson: Lesson): Place
     const step = steps[index] ?? 0;
     const forms = found.get(task) ?? [];
     if (task.kind === 'goal') {
-      if (forms.length > 0 || changed.has(task)) goals[step] = placeGoal(forms, changed.has(task));
+      if (forms.length > 0 || changed.has(task)) goals[step] = placeGoal(forms, task, changed.has(task));
       continue;
     }
     const answer = placeAnswer(forms, task);
@@ -133,14 +135,21 @@ function placeAnswer(forms: readonly Found[], task: StoredTask): PlacedAnswer {
   };
 }
 
-function placeGoal(forms: readonly Found[], isChanged: boolean): PlacedGoal {
+function placeGoal(forms: readonly Found[], task: StoredTask, isChanged: boolean): PlacedGoal {
   const work = mergeTaskWork(forms.map((form) => form.work));
-  const current = forms.flatMap((form) => (form.isCurrent && form.work.attempts) || []);
-  const attempts = (work.attempts ?? []).map((attempt) => ({
-    ...attempt,
-    isCurrent: current.some(({ at }) => at === attempt.at),
-    solution: solutionUse(work, attempt.at),
-  }));
+  const expectations = task.parts.toSorted().join();
+  const attempts = (work.attempts ?? []).map((attempt): PlacedAttempt => {
+    // A solution that was found within an earlier attempt has that attempt's time, but fewer moves.
+    const sources = forms.filter((form) =>
+      form.work.attempts?.some(({ at, moves }) => at === attempt.at && moves.length === attempt.moves.length),
+    );
+    return {
+      ...attempt,
+      isCurrent: sources.some(({ isCurrent }) => isCurrent),
+      hadOtherExpectations: sources.every(({ old }) => old.parts.toSorted().join() !== expectations),
+      solution: solutionUse(work, attempt.at),
+    };
+  });
   return { attempts, hints: work.hints ?? 0, solution: solutionUse(work, Number.MAX_VALUE), isChanged };
 }
 
