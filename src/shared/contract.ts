@@ -103,13 +103,31 @@ export interface Confirmed {
   shownWarning?: Warning | undefined;
 }
 
+export interface LessonSection {
+  /** `added` is the section of the lessons that are not built in. */
+  id:
+    | 'introduction'
+    | 'election'
+    | 'replication'
+    | 'safety'
+    | 'clients'
+    | 'membership'
+    | 'availability'
+    | 'challenges'
+    | 'storage'
+    | 'failures'
+    | 'added';
+  /** The heading in the course. */
+  title: string;
+}
+
 export interface LessonBrief {
   name: string;
   title: string;
   about: string;
   group: 'learn' | 'operate';
-  /** The heading under which the course lists the lesson. The lessons of a section are consecutive. */
-  section: string;
+  /** The lessons of a section are consecutive. */
+  section: LessonSection;
   /** Whether the lesson is on the short path through the course. */
   isOnPath: boolean;
   /** For a challenge, the lesson that teaches its rule. */

@@ -77,13 +77,19 @@ function arrange(briefs: readonly LessonBrief[], lessons: readonly PlaygroundLes
   const isAdded = (brief: LessonBrief): boolean =>
     lessons.some((lesson) => lesson.isAdded && lesson.name === brief.name);
   return [
-    ...briefs
-      .filter(isAdded)
-      .map((brief): LessonBrief => ({ ...brief, group: 'learn', section: 'Added lessons' })),
+    ...briefs.filter(isAdded).map(
+      (brief): LessonBrief => ({
+        ...brief,
+        group: 'learn',
+        section: { id: 'added', title: 'Added lessons' },
+      }),
+    ),
     ...briefs
       .filter((brief) => !isAdded(brief))
       .map((brief) =>
-        brief.group === 'operate' ? { ...brief, section: 'Failures on simulated nodes' } : brief,
+        brief.section.id === 'failures'
+          ? { ...brief, section: { ...brief.section, title: 'Failures on simulated nodes' } }
+          : brief,
       ),
   ];
 }

@@ -1,7 +1,6 @@
 // The order and the groups of the built-in lessons.
 import { SAFETY_SWITCHES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
-import { ADDED_LESSONS } from '../../analysis/model/lesson-view.ts';
-import type { LessonBrief } from '../../shared/contract.ts';
+import type { LessonBrief, LessonSection } from '../../shared/contract.ts';
 
 /** Provides the texts of the built-in lessons. */
 export interface LessonSource {
@@ -10,51 +9,65 @@ export interface LessonSource {
   read(name: string): Promise<string>;
 }
 
-/** The sections of the course, in order. */
-const SECTIONS: Readonly<Record<string, readonly string[]>> = {
-  Introduction: ['why-raft'],
-  'Leader election': ['first-election', 'two-candidates'],
-  'Log replication': ['log-replication', 'divergent-log', 'figure-7'],
-  Safety: [
-    'election-restriction',
-    'longest-log',
-    'late-append',
-    'figure-8',
-    'figure-8-e',
-    'leader-noop',
-    'fsync',
-  ],
-  Clients: ['stale-read', 'retried-write'],
-  'Snapshots and membership': ['snapshot', 'joint-consensus'],
-  Availability: ['pre-vote', 'flapping-leaders'],
-  Challenges: [...SAFETY_SWITCHES, 'truncation'].map((rule) => `challenge-${rule}`),
-  Storage: [
-    'write-ahead-log',
-    'group-commit',
-    'torn-bulk-write',
-    'lost-update',
-    'failed-snapshot',
-    'lying-fsync',
-  ],
-};
-const FAILURES = [
-  'leader-dies',
-  'blind-retry',
-  'minority-cut-off',
-  'two-sides',
-  'slow-follower',
-  'disk-full',
-  'disk-hangs',
-  'flipped-bit',
-  'one-more-node',
-  'power-cut',
-  'rolling-restart',
-  'two-slow-disks',
-  'tour',
+/** The sections in their order. A teacher's lessons follow by name, in the section `added`. */
+const SECTIONS: readonly (LessonSection & { names: readonly string[] })[] = [
+  { id: 'introduction', title: 'Introduction', names: ['why-raft'] },
+  { id: 'election', title: 'Leader election', names: ['first-election', 'two-candidates'] },
+  { id: 'replication', title: 'Log replication', names: ['log-replication', 'divergent-log', 'figure-7'] },
+  {
+    id: 'safety',
+    title: 'Safety',
+    names: [
+      'election-restriction',
+      'longest-log',
+      'late-append',
+      'figure-8',
+      'figure-8-e',
+      'leader-noop',
+      'fsync',
+    ],
+  },
+  { id: 'clients', title: 'Clients', names: ['stale-read', 'retried-write'] },
+  { id: 'membership', title: 'Snapshots and membership', names: ['snapshot', 'joint-consensus'] },
+  { id: 'availability', title: 'Availability', names: ['pre-vote', 'flapping-leaders'] },
+  {
+    id: 'challenges',
+    title: 'Challenges',
+    names: [...SAFETY_SWITCHES, 'truncation'].map((rule) => `challenge-${rule}`),
+  },
+  {
+    id: 'storage',
+    title: 'Storage',
+    names: [
+      'write-ahead-log',
+      'group-commit',
+      'torn-bulk-write',
+      'lost-update',
+      'failed-snapshot',
+      'lying-fsync',
+    ],
+  },
+  {
+    id: 'failures',
+    title: 'Failures on real nodes',
+    names: [
+      'leader-dies',
+      'blind-retry',
+      'minority-cut-off',
+      'two-sides',
+      'slow-follower',
+      'disk-full',
+      'disk-hangs',
+      'flipped-bit',
+      'one-more-node',
+      'power-cut',
+      'rolling-restart',
+      'two-slow-disks',
+      'tour',
+    ],
+  },
 ];
-const COURSE = Object.values(SECTIONS).flat();
-/** The lessons that are listed first, in this order. A teacher's lessons follow by name. */
-const FIRST = [...COURSE, ...FAILURES];
+const BUILT_IN = SECTIONS.flatMap(({ names }) => names);
 
 /** The short path through the course, with the safety rule whose challenge follows a lesson. */
 const PATH: Readonly<Record<string, SafetyRule | null>> = {
@@ -76,24 +89,23 @@ const PATH: Readonly<Record<string, SafetyRule | null>> = {
 
 export function placeInCourse(name: string): Pick<LessonBrief, 'isOnPath' | 'follows'> {
   const follows = Object.keys(PATH).find((lesson) => name === `challenge-${PATH[lesson]}`);
-  return { isOnPath: Object.hasOwn(PATH, name) || !FIRST.includes(name), ...(follows && { follows }) };
+  return { isOnPath: Object.hasOwn(PATH, name) || !BUILT_IN.includes(name), ...(follows && { follows }) };
 }
 
 export function lessonGroup(name: string): LessonBrief['group'] {
-  return COURSE.includes(name) ? 'learn' : 'operate';
+  const { id } = lessonSection(name);
+  return id === 'failures' || id === 'added' ? 'operate' : 'learn';
 }
 
-export function lessonSection(name: string): string {
-  return (
-    Object.entries(SECTIONS).find(([, names]) => names.includes(name))?.[0] ??
-    (FAILURES.includes(name) ? 'Failures on real nodes' : ADDED_LESSONS)
-  );
+export function lessonSection(name: string): LessonSection {
+  const section = SECTIONS.find(({ names }) => names.includes(name));
+  return section ? { id: section.id, title: section.title } : { id: 'added', title: 'More lessons' };
 }
 
 export async function lessonNames(source: LessonSource): Promise<string[]> {
   const names = await source.names();
-  const others = names.filter((name) => !FIRST.includes(name)).sort();
-  return [...FIRST.filter((name) => names.includes(name)), ...others];
+  const others = names.filter((name) => !BUILT_IN.includes(name)).sort();
+  return [...BUILT_IN.filter((name) => names.includes(name)), ...others];
 }
 
 /** Rejects with a list of all names when there is no such lesson. */

@@ -26,11 +26,11 @@ export function Course(props: CourseProps) {
   const listed = lessons.filter(({ follows }) => !lessons.some(({ name }) => name === follows));
   return (
     <div ref={list} className="lesson-course" data-testid="lessons">
-      {[...new Set(listed.map(({ section }) => section))].map((heading) => (
+      {[...new Map(listed.map(({ section }) => [section.id, section.title]))].map(([id, title]) => (
         <Topic
-          key={heading}
-          heading={heading}
-          members={listed.filter(({ section }) => section === heading)}
+          key={id}
+          heading={title}
+          members={listed.filter(({ section }) => section.id === id)}
           {...props}
         />
       ))}

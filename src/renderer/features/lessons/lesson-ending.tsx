@@ -3,7 +3,7 @@
 import { ArrowRight } from 'lucide-react';
 import { type ReactNode, useEffect, useState } from 'react';
 import { tallyWords } from '../../../analysis/model/lesson-text.ts';
-import { ADDED_LESSONS, type LessonView } from '../../../analysis/model/lesson-view.ts';
+import type { LessonView } from '../../../analysis/model/lesson-view.ts';
 import { isOpen } from '../../../analysis/model/work-summary.ts';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
@@ -98,7 +98,7 @@ function useOffers({ name, summary }: LessonView) {
   const { lessons } = useLessons();
   const { answers = [], goals = [] } = summary ?? {};
   const hasWork = useMode().host === 'page' && answers.length + goals.length > 0;
-  const isAdded = lessons.some((each) => each.name === name && each.section === ADDED_LESSONS);
+  const isAdded = lessons.some((each) => each.name === name && each.section.id === 'added');
   return {
     following: followingLesson(lessons, name),
     challenge: lessons.find(({ follows, refusal }) => follows && follows === name && refusal === null),
@@ -111,6 +111,8 @@ function useOffers({ name, summary }: LessonView) {
 function followingLesson(lessons: readonly LessonBrief[], name: string | undefined): LessonBrief | undefined {
   const taught = lessons.find((lesson) => lesson.name === name)?.follows ?? name;
   const [current, ...later] = lessons.slice(lessons.findIndex((lesson) => lesson.name === taught));
-  const topic = current?.isOnPath ? undefined : current?.section;
-  return later.find(({ isOnPath, section, refusal }) => refusal === null && (isOnPath || section === topic));
+  const topic = current?.isOnPath ? undefined : current?.section.id;
+  return later.find(
+    ({ isOnPath, section, refusal }) => refusal === null && (isOnPath || section.id === topic),
+  );
 }

@@ -333,7 +333,7 @@ test('choosing another lesson ends the running one first', async () => {
   const { bridge, ui, happen } = await openPanel(<App />);
   const brief = {
     name: 'next',
-    section: 'Safety',
+    section: { id: 'safety', title: 'Safety' },
     title: 'Next',
     about: '',
     nodes: 3,
