@@ -25,6 +25,7 @@ export interface KeyRow {
   key: ByteString;
   /** The beginning of the value, for people. */
   preview: string;
+  isJson: boolean;
   valueBytes: number;
   revision: number;
   /** Milliseconds since 1970; null for never. */

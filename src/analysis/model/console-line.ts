@@ -5,6 +5,8 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 export interface ConsoleLine {
   tone: 'value' | 'ok' | 'error' | 'note' | 'table';
   text: string;
+  /** What the console appends to `text`. A lesson's `answer` compares only `text`. */
+  suffix?: string;
   /** The revision of the change, if the line is an event of a watch. */
   revision?: number;
 }

@@ -244,9 +244,9 @@ function clientValue({ bytes, isJson }: StoredBytes): Uint8Array | JsonText {
 }
 
 function rowOf({ key, value, valueBytes, revision, expiresAt }: ReplyItem): KeyRow {
-  const { bytes } = storedBytes(value);
+  const { bytes, isJson } = storedBytes(value);
   const preview = value instanceof Uint8Array ? hexOf(bytes) : String(value).slice(0, PREVIEW_CHARACTERS_MAX);
-  return { key: keyBytes(key), preview, valueBytes: valueBytes ?? bytes.length, revision, expiresAt };
+  return { key: keyBytes(key), preview, isJson, valueBytes: valueBytes ?? bytes.length, revision, expiresAt };
 }
 
 function hexOf(bytes: ByteString): string {

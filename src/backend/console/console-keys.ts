@@ -27,6 +27,7 @@ const ALL_THAT_FIT = 'the console cannot show more';
 const READS_AT_ONCE = 4;
 /** Of a scan: well below what a node gives at once. */
 const PAGE_KEYS = 1000;
+const NAMED_KEYS_MAX = 3;
 
 export type KeyCommand = Extract<ConsoleCommand, { type: (typeof KEY_TYPES)[number] }>;
 
@@ -82,7 +83,7 @@ async function answerOperations(client: KeyClient, command: Operations): Promise
     return { lines: [{ tone: 'value', text: formatTtlResults(values, format) }, ...notes], receipt };
   const ok = failure === undefined && values.every(({ success }) => success !== false);
   if (operations.length === 1) {
-    const lines = values.map((result) => resultLine(result, shownValue, operations[0]));
+    const lines = values.map((result) => replyLine(result, operations[0]));
     return { ok, lines, receipt, shownKeys: shownByResults(operations, values) };
   }
   const lines: ConsoleLine[] = [];
@@ -177,7 +178,17 @@ function lineOf(
       text: `${name}${of}: ${result.code}: ${withoutSessionAdvice(result.message)}${outcome}`,
     };
   }
-  return { tone: 'table', text: `${name}${of}: ${resultLine(result, shownValue, operation).text}` };
+  const line = replyLine(result, operation);
+  return { ...line, tone: 'table', text: `${name}${of}: ${line.text}` };
+}
+
+/** The reply to a batch names its first keys, which shows how the line was split into items. */
+function replyLine(result: TransactionResult, operation: TransactionOperation | undefined): ConsoleLine {
+  const line = resultLine(result, shownValue, operation);
+  if (operation?.command !== 'bulk_set' || result.success !== true || operation.items.length === 0)
+    return line;
+  const names = operation.items.slice(0, NAMED_KEYS_MAX).map(({ key }) => shownKey(key));
+  return { ...line, suffix: `: ${names.join(', ')}${operation.items.length > names.length ? ', …' : ''}` };
 }
 
 function prefixHint(prefix: string, found: number): string {

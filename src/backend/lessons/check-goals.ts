@@ -106,7 +106,12 @@ async function checkAttempt(
     const stride = work.isCurrent ? work.moves.length : 1;
     for (let count = stride; count <= work.moves.length; count += stride) {
       try {
-        await replayMoves(work.moves.slice(count - stride, count), moves, () => run.observe(), count - stride);
+        await replayMoves(
+          work.moves.slice(count - stride, count),
+          moves,
+          () => run.observe(),
+          count - stride,
+        );
       } catch (error) {
         failure = { result: 'invalid', reason: (error as Error).message };
         break;

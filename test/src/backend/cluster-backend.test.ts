@@ -19,6 +19,17 @@ function leader(): { nodeId: number; term: number } {
   return { nodeId: node.process.nodeId, term: node.status.raft.currentTerm };
 }
 
+it.each([
+  ['mset b:1 x "b 2" y', 'OK, 2 keys', ': b:1, "b 2"'],
+  ['txn bulk-set b:1=1 b:2=2 b:3=3 b:4=4', 'bulk-set: OK, 4 keys', ': b:1, b:2, b:3, …'],
+])(
+  'the reply to %s names its first keys beside the text that lessons compare',
+  async (line, text, suffix) => {
+    const { lines } = await host.call('console:execute', { line });
+    expect(lines.at(-1)).toMatchObject({ text, suffix });
+  },
+);
+
 it('the console speaks every key command with the cluster', async () => {
   expect(await run('set greeting "hello world"')).toBe('OK');
   expect(await run('get greeting')).toBe('"hello world"');

@@ -6,6 +6,7 @@ import { useActions, useInterface, useMode, usePanel } from '../../hooks/panel-c
 import { pastedCommands } from '../../model/console/pasted-commands.ts';
 import { count } from '../../model/text/format.ts';
 import { openTab } from '../../store/interface-store.ts';
+import { LineReading } from './line-reading.tsx';
 import { ReplyLine } from './reply-line.tsx';
 import { TemporaryWriteNote } from './temporary-write-note.tsx';
 import { type Prompt, usePrompt } from './use-prompt.ts';
@@ -46,6 +47,7 @@ export function ConsolePrompt() {
             <Signature prompt={prompt} />
           )}
         </p>
+        <LineReading line={prompt.text} />
       </div>
       <div className="flex items-center gap-2 pr-2 pl-4">
         <span className="text-accent" aria-hidden="true">

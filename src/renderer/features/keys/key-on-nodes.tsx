@@ -1,13 +1,14 @@
 // Shows each node's copy of one key, side by side.
 import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { observedState } from '../../../analysis/model/process-state.ts';
+import { MarkedText } from '../../components/marked-text.tsx';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { useView } from '../../hooks/panel-context.tsx';
 import { useKeyCopies } from '../../hooks/use-key-copies.ts';
 import type { ComparedCopy } from '../../model/cluster/key-copies.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
-import { copyText } from '../../model/text/keys.ts';
+import { copyNotation, copyText } from '../../model/text/keys.ts';
 
 export function KeyOnNodes({ name }: { name: ByteString }) {
   const nodes = useView((view) => view.nodes);
@@ -42,7 +43,11 @@ function OneNode({ copy: { nodeId, record, isStale } }: { copy: ComparedCopy }) 
         </span>
       </span>
       <p className="selectable truncate font-mono" data-testid={`key-on-${nodeName(nodeId)}`}>
-        {record === null ? 'not found' : copyText(record)}
+        {record === null ? (
+          'not found'
+        ) : (
+          <MarkedText text={copyText(record)} notation={copyNotation(record)} />
+        )}
       </p>
     </li>
   );

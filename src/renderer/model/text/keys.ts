@@ -10,6 +10,7 @@ import { parseJson } from '../../../../engine/protocol/bytes/parse-json.ts';
 import { escapeInvisible } from '../../../../engine/protocol/bytes/printable.ts';
 import { shownKey, shownValue } from '../../../shared/console/quoting.ts';
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
+import type { Notation } from './control-marks.ts';
 import { duration } from './format.ts';
 
 /** Deeper levels are not indented further: the text would grow with the square of the depth. */
@@ -64,9 +65,17 @@ export function valueText({ bytes }: StoredBytes, form: ValueForm): string | nul
 /** Returns a node's copy as escaped text, or else as hex. An ellipsis marks a value that the node truncated. */
 export function copyText(record: KeyRecord): string {
   const text = valueText(record, 'text') ?? Array.from(record.bytes, hex).join(' ');
-  const isLegible = !/^$|^ | $|[\t\n]/.test(text) && escapeInvisible(text) === text;
-  const shown = inlineText(isLegible ? text : shownValue(text));
+  const shown = inlineText(isLegible(text) ? text : shownValue(text));
   return record.bytes.length < record.valueBytes ? `${shown}…` : shown;
+}
+
+/** Returns how `copyText` writes the control characters of this copy. */
+export function copyNotation(record: KeyRecord): Notation {
+  return record.isJson || !isLegible(valueText(record, 'text') ?? '') ? 'quoted' : 'raw';
+}
+
+function isLegible(text: string): boolean {
+  return !/^$|^ | $|[\t\n]/.test(text) && escapeInvisible(text) === text;
 }
 
 /**

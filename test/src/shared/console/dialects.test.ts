@@ -105,7 +105,7 @@ test.each([
   ['get name;', 'semicolon in "name;"'],
   ['bulk_set a 1, b 2', 'comma in "1,"'],
   ['at n1 getdel a;', 'semicolon in "a;"'],
-  ['set u {"a":1};', 'semicolon in "{"a":1};"'],
+  ['set u {"a":1};', 'semicolon in "{\\"a\\":1};"'],
   ['txn set a 1; set b 2,', 'comma in "2,"'],
   ['at n1 txn set a 1; set b 2;', null],
   ['get "name;"', null],

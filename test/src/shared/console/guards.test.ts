@@ -47,7 +47,7 @@ test('a comma or semicolon after JSON is rejected in a batch, unless it is quote
     fc.array(fc.nat(), { maxLength: 2 }),
     fc.record({ n: fc.constantFrom(1, 'a,b', '];', [2]) }),
   );
-  const tail = fc.constantFrom(',', ';', ',b=[3]', ';b={"n":2}', ',x');
+  const tail = fc.constantFrom(',', ';x', ',b=[3]', ';b={"n":2}', ',x');
   property(fc.tuple(json, tail), ([value, rest]) => {
     const text = JSON.stringify(value) + rest;
     for (const words of [
@@ -57,7 +57,7 @@ test('a comma or semicolon after JSON is rejected in a batch, unless it is quote
       [`${JSON.stringify(value)},`, '1'],
     ]) {
       expect(parseTypedLine(`bulk-set ${words.join(' ')}`).message).toMatch(/^The (comma|semicolon) after/);
-      expect(parseConsoleLine(`bulk-set ${words.join(' ')}`).ok || text.endsWith(';')).toBe(true);
+      expect(parseConsoleLine(`bulk-set ${words.join(' ')}`).ok).toBe(true);
       expect(cliItemsOf(words)).toBeUndefined();
     }
     for (const line of [

@@ -22,3 +22,22 @@ test.each(['clear', 'CLEAR', ' Clear '])('"%s" empties the console', async (line
   await act(async () => actions.submitLine(line));
   expect(ui.getState().consoleEntries).toEqual([]);
 });
+
+test('a reply draws an escape as a symbol and keeps its text, and an error draws none', async () => {
+  const { actions } = await openPanel(<ConsolePanel />);
+  const lines = [
+    { tone: 'ok', text: 'OK, 1 key', suffix: ': "a\\tb"' },
+    { tone: 'error', text: '"C:\\new" looks like a Windows path' },
+  ];
+  act(() => actions.showReply('mset "a\\x09b" \'\\n\'', { ok: true, lines, receipt: null }));
+  const output = screen.getByTestId('console-output');
+  const marks = Array.from(output.querySelectorAll('.control-mark'), (mark) => [
+    mark.dataset.symbol,
+    mark.textContent,
+  ]);
+  expect(marks).toEqual([
+    ['TAB', '\\x09'],
+    ['TAB', '\\t'],
+  ]);
+  expect(output.textContent).toContain('OK, 1 key: "a\\tb"');
+});
