@@ -4,7 +4,7 @@ import { ExitCode } from '../protocol/control/control.ts';
 import type { NodeConfig } from '../protocol/control/node-config.ts';
 import { secretsOf } from '../protocol/control/secrets.ts';
 import { openControlChannel } from './control/control-channel.ts';
-import { fail, killAtPoint, protocolOn, readConfig, say, serveNode } from './control/serve-parent.ts';
+import { fail, PROCESS_KILL_POINTS, protocolOn, readConfig, say, serveNode } from './control/serve-parent.ts';
 import { startNode } from './node.ts';
 import { installHostCodecs } from './process/host-codecs.ts';
 import { exitOnInternalError } from './process/internal-errors.ts';
@@ -49,7 +49,7 @@ async function main(): Promise<void> {
   const node = await startNode(config, {
     ...protocol.callbacks(isStepping && channel !== null),
     fatal: fail,
-    killAtPoint,
+    killPoints: PROCESS_KILL_POINTS,
     log: {
       info: (fields, message) => say('info', fields, message),
       warn: (fields, message) => say('warn', fields, message),

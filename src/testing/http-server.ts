@@ -23,7 +23,7 @@ export class TestbedServer {
         (answer) => reply(response, 200, answer),
         (error: Error) => {
           // Many clients show the status line of an error, but not its body.
-          response.statusMessage = error.message.replace(/[^ -~]/g, ' ');
+          response.statusMessage = error.message.replace(/\n.*/s, '').replace(/[^ -~]/g, ' ');
           reply(response, statusOf(error), { error: error.message });
         },
       );

@@ -1,13 +1,14 @@
 // The cluster that `startCluster` returns: the app's backend on temporary nodes, with a Redis Sentinel.
 import { type Client, createClient } from '../../engine/client/client.ts';
 import type { ClientOptions } from '../../engine/client/options.ts';
-import { KILL_POINTS } from '../../engine/protocol/control/kill-point.ts';
+import type { KillPoints } from '../backend/cluster/kill-points.ts';
 import type { Supervisor } from '../backend/cluster/supervisor.ts';
 import type { PanelHost } from '../backend/local-backend.ts';
 import type { LocalTlsSettings } from '../cluster/local/cluster-tls.ts';
 import type { LocalCluster } from '../cluster/local/local-cluster.ts';
 import { HOST, reservePort } from '../cluster/local/node-ports.ts';
 import { SentinelServer } from '../cluster/sentinel/sentinel-server.ts';
+import { killRequestOf } from './kill-options.ts';
 import {
   CORRUPT_RECORD,
   CUT_OFF,
@@ -30,6 +31,7 @@ import type {
   Affected,
   AnyTarget,
   ArmedKill,
+  KillOptions,
   KillPoint,
   Target,
   TestCluster,
@@ -195,17 +197,22 @@ export class RunningTestCluster implements TestCluster {
     return this.#inject(CUT_POWER, target);
   }
 
-  async killAt(point: KillPoint, options: { key?: string | undefined } = {}): Promise<ArmedKill> {
-    if (!KILL_POINTS.includes(point))
-      throw new RangeError(`unknown point ${JSON.stringify(point)}; valid points: ${KILL_POINTS.join(', ')}`);
-    // A misspelled option would select any write.
-    const isValid =
-      typeof options === 'object' && options !== null && Object.keys(options).every((name) => name === 'key');
-    const key = isValid ? options.key : '';
-    if (key !== undefined && (typeof key !== 'string' || key === ''))
-      throw new RangeError('the options of killAt must be { key }, with a string that is not empty');
-    const { killed } = await this.#inTurn(() => this.#supervisor.killPoints.arm(point, key ?? null));
+  async killAt(point: KillPoint, options: KillOptions = {}): Promise<ArmedKill> {
+    const request = killRequestOf(point, options);
+    const { killed } = await this.withKillPoints((killPoints) => killPoints.arm(request));
+    // A test that has timed out, or that does not await the kill, never shows this error.
+    killed.catch((error: Error) => process.emitWarning(error.message));
     return { killed };
+  }
+
+  /** Calls `act` after the pending calls. It is not part of the public interface. */
+  withKillPoints<T>(act: (killPoints: KillPoints) => T | Promise<T>): Promise<T> {
+    return this.#inTurn(async () => act(this.#supervisor.killPoints));
+  }
+
+  /** Does not wait for pending calls. It is not part of the public interface. */
+  disarmKill(reason: string): void {
+    this.#supervisor.killPoints.disarm(reason);
   }
 
   run(line: string): Promise<string> {

@@ -14,8 +14,19 @@ export type Affected<T extends AnyTarget> = T extends 'all' ? number[] : number;
 export type KillPoint = ControlKillPoint;
 export type DiskFaultName = NamedDiskFault;
 
+/** Selects a write by `key` or by `prefix`. With neither, any key outside `quorumlab:` counts. */
+export interface KillOptions {
+  key?: string | undefined;
+  prefix?: string | undefined;
+  /** The position of the write among the selected ones that follow the call. Default: 1. */
+  nth?: number | undefined;
+}
+
 export interface ArmedKill {
-  /** Resolves to the ID of the killed leader when its process has exited. Rejects if the kill is disarmed first. */
+  /**
+   * Resolves to the ID of the killed leader when its process has exited. If the kill is disarmed first, it rejects with
+   * the writes that the kill saw.
+   */
   killed: Promise<number>;
 }
 
@@ -53,7 +64,7 @@ export interface TestCluster {
    * `rediss://host:port`.
    */
   readonly sentinel: string;
-  /** Waits for a leader and resolves to its node ID. */
+  /** Waits for a leader and resolves to its node ID. It changes nothing in the cluster. */
   leader(): Promise<number>;
   /**
    * Creates a client that is closed when the cluster stops. Unless `options.tls` is set, the client of a TLS cluster
@@ -63,10 +74,10 @@ export interface TestCluster {
   /** Kills the node's process with SIGKILL. */
   kill<T extends AnyTarget = Target>(node?: T): Promise<Affected<T>>;
   /**
-   * Arms a SIGKILL of the leader at the next write of `key`, or without one of any key. Resolves when it is armed.
-   * `heal()` and another `killAt()` disarm it.
+   * Arms a SIGKILL of the leader at a write. Resolves when it is armed. `heal()`, `stop()` and another `killAt()`
+   * disarm it.
    */
-  killAt(point: KillPoint, options?: { key?: string | undefined }): Promise<ArmedKill>;
+  killAt(point: KillPoint, options?: KillOptions): Promise<ArmedKill>;
   /** Pauses the node's process. Its connections stay open, but it does not respond. */
   pause<T extends AnyTarget = Target>(node?: T): Promise<Affected<T>>;
   /** Starts the node. A node that is running is stopped gracefully first. */

@@ -1,5 +1,12 @@
 // The actions of `POST /clusters/ID/ACTION`. Each calls the test cluster's method of the same name, which checks its values.
-import type { AnyTarget, DiskFaultName, KillPoint, Target, TestCluster } from './test-cluster.ts';
+import type {
+  AnyTarget,
+  DiskFaultName,
+  KillOptions,
+  KillPoint,
+  Target,
+  TestCluster,
+} from './test-cluster.ts';
 
 export type Body = Readonly<Record<string, unknown>>;
 
@@ -60,9 +67,9 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   wipe: fault((cluster, target) => cluster.wipe(target as Target)),
   'cut-power': fault((cluster, target) => cluster.cutPower(target)),
   'kill-at': {
-    fields: ['point', 'key'],
-    async perform(cluster, { point, key }) {
-      const { killed } = await cluster.killAt(point as KillPoint, { key: key as string | undefined });
+    fields: ['point', 'key', 'prefix', 'nth'],
+    async perform(cluster, { point, ...options }) {
+      const { killed } = await cluster.killAt(point as KillPoint, options as KillOptions);
       kills.set(cluster, killed);
       return {};
     },

@@ -1,24 +1,77 @@
-// Lets exactly one of several armed nodes kill itself, and records which. A message could do neither: the next leader may
-// receive the client's retry before the parent has disarmed it, and SIGKILL discards the messages that are still queued.
+// Counts the writes of several armed nodes, lets exactly one of them kill itself, and records which. Messages cannot do this:
+// the next leader may receive the client's retry before the parent has updated it, and SIGKILL discards queued messages.
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { KillPointReport, KillToken } from '../../protocol/control/kill-point.ts';
+import type { KillPointReport, KillToken, SeenWrite, WriteTally } from '../../protocol/control/kill-point.ts';
 import { removeFile } from '../disk/remove-path.ts';
 
 function claimPath(directory: string, pid: number): string {
   return join(directory, `killed-${pid}.json`);
 }
 
+/** The file `count` has one byte for each selected write, and `listed` one line of JSON for each listed write. */
+function tallyPaths(tokenPath: string): { count: string; listed: string } {
+  return { count: `${tokenPath}.count`, listed: `${tokenPath}.jsonl` };
+}
+
+/** Returns the content of a file and deletes it. A missing file counts as empty. */
+function takeFile(path: string): string {
+  if (!existsSync(path)) return '';
+  const text = readFileSync(path, 'utf8');
+  removeFile(path);
+  return text;
+}
+
+/** Returns the size of the file after the append, or 0 if the parent has deleted it. */
+function append(path: string, text: string): number {
+  let file: number | undefined;
+  try {
+    file = openSync(path, constants.O_WRONLY | constants.O_APPEND);
+    writeSync(file, text);
+    return fstatSync(file).size;
+  } catch {
+    return 0;
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
+
 /** Creates a token. The parent process calls this. */
 export function createKillToken(directory: string): KillToken {
   const path = join(directory, `kill-${randomUUID()}`);
   mkdirSync(directory, { recursive: true });
-  writeFileSync(path, '');
+  const { count, listed } = tallyPaths(path);
+  for (const file of [path, count, listed]) writeFileSync(file, '');
   return {
     path,
     revoke: () => removeFile(path),
     isClaimedBy: (pid) => existsSync(claimPath(directory, pid)),
+    takeWrites() {
+      // The text after the last line break is empty, or a line that a node is still writing.
+      const lines = takeFile(listed).split('\n').slice(0, -1);
+      return { count: takeFile(count).length, listed: lines.map((line): SeenWrite => JSON.parse(line)) };
+    },
+  };
+}
+
+/** Returns the tally of a token. An armed node calls this. */
+export function tallyOf(tokenPath: string): WriteTally {
+  const { count, listed } = tallyPaths(tokenPath);
+  return {
+    count: () => append(count, '.'),
+    list: (write) => void append(listed, `${JSON.stringify(write)}\n`),
   };
 }
 
@@ -36,10 +89,7 @@ export function claimKillToken(tokenPath: string, report: KillPointReport): bool
 
 /** Returns and deletes the report of a process that has exited, if it had claimed a token. */
 export function takeKillReport(directory: string, pid: number): KillPointReport | undefined {
-  const path = claimPath(directory, pid);
-  if (!existsSync(path)) return undefined;
-  const text = readFileSync(path, 'utf8');
-  removeFile(path);
+  const text = takeFile(claimPath(directory, pid));
   // The file is empty if another signal ended the process between the two steps of its claim.
   return text === '' ? undefined : JSON.parse(text);
 }

@@ -2,12 +2,12 @@
 // messages of its parent process, and reports to it.
 import { printable } from '../../protocol/bytes/printable.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
-import type { KillPointReport, KillTrigger } from '../../protocol/control/kill-point.ts';
+import type { KillPointHost } from '../../protocol/control/kill-point.ts';
 import { ParentProtocol, type ServedNode } from '../../replica/runtime/parent-protocol.ts';
 import { FOREGROUND_CLOCK } from '../process/process-clock.ts';
 import { blockEventLoop } from './block-event-loop.ts';
 import type { ControlChannel } from './control-channel.ts';
-import { claimKillToken } from './kill-token.ts';
+import { claimKillToken, tallyOf } from './kill-token.ts';
 
 export type { ServedNode };
 
@@ -36,12 +36,14 @@ export function fail(code: number, message: string): void {
   setTimeout(() => process.exit(code), EXIT_GRACE_MS);
 }
 
-/** See `NodeHost.killAtPoint`. */
-export function killAtPoint({ tokenPath }: KillTrigger, report: KillPointReport): boolean {
-  if (tokenPath === undefined || !claimKillToken(tokenPath, report)) return false;
-  setTimeout(() => process.kill(process.pid, 'SIGKILL'), EXIT_GRACE_MS);
-  return true;
-}
+export const PROCESS_KILL_POINTS: KillPointHost = {
+  tallyOf,
+  kill(tokenPath, report) {
+    if (!claimKillToken(tokenPath, report)) return false;
+    setTimeout(() => process.kill(process.pid, 'SIGKILL'), EXIT_GRACE_MS);
+    return true;
+  },
+};
 
 /** Without a channel, the protocol discards its messages. */
 export function protocolOn(channel: ControlChannel | null): ParentProtocol {

@@ -11,10 +11,38 @@ export type KillPoint = (typeof KILL_POINTS)[number];
 /** Selects the write at which a leader kills itself. */
 export interface KillTrigger {
   point: KillPoint;
-  /** The key that the write must change, or the prefix of the keys that do not count. */
-  keys: { only: ByteString } | { exceptPrefix: ByteString };
-  /** A file that only one of the armed nodes can claim. Absent for nodes in memory. */
-  tokenPath?: string | undefined;
+  /** The key that a selected write may change, or a prefix of such a key. */
+  keys: { only: ByteString } | { prefix: ByteString };
+  /** Keys with this prefix are neither selected nor listed. */
+  ignoredPrefix: ByteString | null;
+  /** The position of the write among the selected ones, from 1. With Infinity, the leaders only count. */
+  nth: number;
+  /** Identifies the `KillToken` and its `WriteTally`. */
+  tokenPath: string;
+}
+
+/** A log entry that a leader appended while a kill was armed, and that may change a key. */
+export interface SeenWrite {
+  /** The position among the selected writes, or null if the write is not selected. */
+  nth: number | null;
+  index: number;
+  term: number;
+  /** The command, with long keys and values abridged. */
+  text: string;
+}
+
+export interface SeenWrites {
+  /** The number of selected writes. */
+  count: number;
+  /** The first selected writes, the first other writes, and each write at which the kill was due. */
+  listed: readonly SeenWrite[];
+}
+
+/** Collects the writes of all armed nodes, so that a new leader continues the count. Its calls are synchronous. */
+export interface WriteTally {
+  /** Counts a selected write and returns its position, or 0 if the parent has ended the count. */
+  count(): number;
+  list(write: SeenWrite): void;
 }
 
 /** The entry at which a leader killed itself. */
@@ -26,11 +54,20 @@ export interface KillPointReport {
   at: number;
 }
 
-/** The parent's handle of the file `KillTrigger.tokenPath`. */
+/** What an armed node needs from its platform. */
+export interface KillPointHost {
+  tallyOf(tokenPath: string): WriteTally;
+  /** Ends the process with SIGKILL once its last reports are sent. Returns false if the token is no longer valid. */
+  kill(tokenPath: string, report: KillPointReport): boolean;
+}
+
+/** The parent's handle of a file that only one of the armed nodes can claim. */
 export interface KillToken {
   readonly path: string;
   /** Deletes the file, so that no node can claim it. */
   revoke(): void;
   /** Returns whether the process has claimed the file. That is known before its exit is reported. */
   isClaimedBy(pid: number): boolean;
+  /** Ends the count, and returns the content of the tally. */
+  takeWrites(): SeenWrites;
 }

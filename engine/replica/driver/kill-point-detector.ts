@@ -1,47 +1,69 @@
-// Recognizes the Ready at which a leader has reached an armed kill point. Every message and reply leaves a node through a
-// Ready, so a driver that stops before that Ready has revealed nothing about it.
+// Counts a leader's writes, and recognizes the Ready at which it has reached an armed kill point. Every message and reply
+// leaves a node through a Ready, so a driver that stops before that Ready has revealed nothing about it.
 
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
 import { DecodeError } from '../../protocol/bytes/decode-error.ts';
-import type { KillPointReport, KillTrigger } from '../../protocol/control/kill-point.ts';
+import type { KillPointReport, KillTrigger, WriteTally } from '../../protocol/control/kill-point.ts';
 import { type Command, isRead } from '../../protocol/operations/command.ts';
 import { decodeProposal } from '../../protocol/operations/command-codec.ts';
+import { describeCommand } from '../../protocol/operations/command-text.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { Ready } from '../../raft/ready.ts';
 import { type Entry, EntryKind } from '../../raft/types.ts';
 
+/** Of the selected writes, and of the others, a node lists this many. It also lists the write at which it is killed. */
+const LISTED_MAX = 10;
+
 export class KillPointDetector {
   readonly #raft: Raft;
   readonly #trigger: KillTrigger;
-  /** The first matching entry that this node has appended as the leader of its current term. */
+  readonly #tally: WriteTally;
+  /** The entry at which this node is killed, if it remains the leader of that term. */
   #match: Pick<Entry, 'index' | 'term'> | undefined;
+  #othersListed = 0;
 
-  constructor(raft: Raft, trigger: KillTrigger) {
+  constructor(raft: Raft, trigger: KillTrigger, tally: WriteTally) {
     this.#raft = raft;
     this.#trigger = trigger;
+    this.#tally = tally;
   }
 
   /** Returns the entry if the node is at the kill point. Call this with every Ready, before any of it is executed. */
   inspect({ entries }: Ready): Omit<KillPointReport, 'at'> | null {
     const { role, currentTerm, commitIndex } = this.#raft;
-    const { point, keys } = this.#trigger;
+    const { point } = this.#trigger;
     if (role !== 'leader') return null;
+    // If the leader of the nth write was deposed before the kill point, the next selected write takes its place.
     if (this.#match?.term !== currentTerm)
-      this.#match = entries.find((entry) => entry.term === currentTerm && matches(entry, keys));
+      this.#match = entries.find((entry) => entry.term === currentTerm && this.#count(entry));
     if (this.#match === undefined) return null;
     const { index, term } = this.#match;
     return point === 'before-replication' || commitIndex >= index ? { point, index, term } : null;
   }
+
+  /** Adds the entry to the tally if it is a write, and returns whether the kill is due at it. */
+  #count(entry: Entry): boolean {
+    const command = commandOf(entry);
+    if (command === null) return false;
+    const { keys, ignoredPrefix } = this.#trigger;
+    const isVisible = (key: ByteString): boolean => ignoredPrefix === null || !key.startsWith(ignoredPrefix);
+    const isSelected = (key: ByteString): boolean =>
+      isVisible(key) && ('only' in keys ? key === keys.only : key.startsWith(keys.prefix));
+    if (!mayWrite(command, isVisible)) return false;
+    const nth = mayWrite(command, isSelected) ? this.#tally.count() : null;
+    const isDue = nth !== null && nth >= this.#trigger.nth;
+    if (isDue || (nth ?? ++this.#othersListed) <= LISTED_MAX)
+      this.#tally.list({ nth, index: entry.index, term: entry.term, text: describeCommand(command) });
+    return isDue;
+  }
 }
 
-function matches({ kind, data }: Entry, keys: KillTrigger['keys']): boolean {
-  if (kind !== EntryKind.command) return false;
-  const isSelected = (key: ByteString): boolean =>
-    'only' in keys ? key === keys.only : !key.startsWith(keys.exceptPrefix);
+function commandOf({ kind, data }: Entry): Command | null {
+  if (kind !== EntryKind.command) return null;
   try {
-    return mayWrite(decodeProposal(data).command, isSelected);
+    return decodeProposal(data).command;
   } catch (error) {
-    if (error instanceof DecodeError) return false;
+    if (error instanceof DecodeError) return null;
     throw error;
   }
 }

@@ -8,7 +8,7 @@ import type { NodeAction } from '../../protocol/control/control.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
 import type { EntriesRead } from '../../protocol/control/entry-view.ts';
 import { diskOperationName, type NodeFaults } from '../../protocol/control/faults.ts';
-import type { KillPointReport, KillTrigger } from '../../protocol/control/kill-point.ts';
+import type { KillPointHost, KillTrigger } from '../../protocol/control/kill-point.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus, OutsideClient } from '../../protocol/control/node-status.ts';
 import { members } from '../../raft/quorum.ts';
@@ -37,8 +37,8 @@ export interface NodeHost {
   onActive?(): void;
   /** If present, the node starts in step mode and hands its peer messages to this function. */
   hold?: HoldMessages | undefined;
-  /** Ends the process with SIGKILL once its last reports are sent. Returns false if the trigger is no longer valid. */
-  killAtPoint?(trigger: KillTrigger, report: KillPointReport): boolean;
+  /** Absent if the node has no parent that could arm a kill. */
+  killPoints?: KillPointHost;
 }
 
 /** A stop waits for the disk only so long. Everything that was acknowledged is synced already. */
@@ -307,14 +307,15 @@ export class RunningNode {
   /** Arms a kill point, or disarms it with null. */
   armKill(trigger: KillTrigger | null): void {
     this.#replica.inspectReadys(null);
-    if (trigger === null) return;
-    const detector = new KillPointDetector(this.#raft, trigger);
+    const { killPoints } = this.#host;
+    if (trigger === null || killPoints === undefined) return;
+    const detector = new KillPointDetector(this.#raft, trigger, killPoints.tallyOf(trigger.tokenPath));
     this.#replica.inspectReadys((ready) => {
       const entry = detector.inspect(ready);
       if (entry === null) return;
       this.armKill(null);
       const report = { ...entry, at: this.#platform.clock.wallTime() };
-      if (!this.#host.killAtPoint?.(trigger, report)) return;
+      if (!killPoints.kill(trigger.tokenPath, report)) return;
       // The ports stay open, so clients and peers see only the kill.
       this.#replica.silence();
       this.#platform.clock.soon(() => this.#host.onActive?.());

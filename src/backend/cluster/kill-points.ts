@@ -1,26 +1,42 @@
 // Arms a kill of the leader at an exact moment of a write. Every node is armed, because any of them may lead by then.
 
 import { byteStringFromText } from '../../../engine/protocol/bytes/byte-string.ts';
-import type { KillPoint, KillToken, KillTrigger } from '../../../engine/protocol/control/kill-point.ts';
+import type {
+  KillToken,
+  KillTrigger,
+  SeenWrite,
+  SeenWrites,
+} from '../../../engine/protocol/control/kill-point.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { APP_KEY_PREFIX } from '../../analysis/model/fault-result.ts';
 import { isResponsive } from '../../analysis/model/process-state.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
-import { shownKey } from '../../shared/console/quoting.ts';
+import {
+  armedText,
+  disarmedText,
+  type KillRequest,
+  seenWritesText,
+  type WriteSelection,
+} from './kill-point-text.ts';
 
 interface KillPointParts {
   nodes(): readonly ManagedNode[];
-  /** Absent for nodes in memory, which are disarmed before another can be elected. */
-  createToken: (() => KillToken) | undefined;
+  createToken(): KillToken;
   onRemark(text: string): void;
 }
 
+/** How a trigger ended, and the writes that the leaders had appended by then. */
+export type KillOutcome = SeenWrites &
+  (
+    | { hasFired: true; nodeId: NodeId; write: SeenWrite | undefined }
+    | { hasFired: false /** Why the trigger was disarmed. */; reason: string }
+  );
+
 interface Armed {
   trigger: KillTrigger;
-  token: KillToken | undefined;
-  resolve(nodeId: NodeId): void;
-  reject(error: Error): void;
+  token: KillToken;
+  end(outcome: KillOutcome): void;
 }
 
 export interface ArmedKill {
@@ -28,12 +44,9 @@ export interface ArmedKill {
   text: string;
   /** Resolves when the leader has exited. Rejects if the kill is disarmed first. */
   killed: Promise<NodeId>;
+  /** Resolves when `killed` settles. */
+  outcome: Promise<KillOutcome>;
 }
-
-const MOMENTS: Record<KillPoint, string> = {
-  'before-replication': 'before it replicates',
-  'after-commit': 'after it commits',
-};
 
 export class KillPoints {
   readonly #parts: KillPointParts;
@@ -43,27 +56,41 @@ export class KillPoints {
     this.#parts = parts;
   }
 
-  /** Replaces an armed kill. Without a key, it selects any write but those of the app's loads. Resolves when it is armed. */
-  async arm(point: KillPoint, key: string | null): Promise<ArmedKill> {
-    this.disarm('another kill was armed');
-    const dying = this.dyingNode();
-    if (dying !== undefined) return dying.gone().then(() => this.arm(point, key));
-    const token = this.#parts.createToken?.();
-    const keys = key === null ? { exceptPrefix: APP_KEY_PREFIX } : { only: byteStringFromText(key) };
-    const trigger: KillTrigger = { point, keys, tokenPath: token?.path };
-    const killed = new Promise<NodeId>((resolve, reject) => {
-      this.#armed = { trigger, token, resolve, reject };
+  /** Replaces an armed kill. Resolves when it is armed. */
+  async arm(request: KillRequest): Promise<ArmedKill> {
+    const { outcome } = await this.#arm(request);
+    const text = armedText(request);
+    this.#parts.onRemark(text);
+    const killed = outcome.then((ended) => {
+      if (ended.hasFired) return ended.nodeId;
+      const summary = disarmedText(request, ended.reason, ended);
+      this.#parts.onRemark(summary);
+      throw new Error(`${summary}${seenWritesText(ended)}`);
     });
     // A caller need not await the kill.
     killed.catch(() => undefined);
+    return { text, killed, outcome };
+  }
+
+  /** Replaces an armed kill with one that is never due, so that the writes are counted exactly as for `nth`. */
+  countWrites(selection: WriteSelection): Promise<Pick<ArmedKill, 'outcome'>> {
+    return this.#arm({ ...selection, point: 'before-replication', nth: Infinity });
+  }
+
+  async #arm(request: KillRequest): Promise<Pick<ArmedKill, 'outcome'>> {
+    this.disarm('another kill was armed');
+    const dying = this.dyingNode();
+    if (dying !== undefined) return dying.gone().then(() => this.#arm(request));
+    const token = this.#parts.createToken();
+    const trigger = triggerOf(request, token);
+    const outcome = new Promise<KillOutcome>((end) => {
+      this.#armed = { trigger, token, end };
+    });
     await this.#send(trigger).catch((error: Error) => {
       this.disarm(error.message);
       throw error;
     });
-    const write = key === null ? 'your next write' : `the next write of ${shownKey(key)}`;
-    const text = `The leader will be killed ${MOMENTS[point]} ${write}`;
-    this.#parts.onRemark(text);
-    return { text, killed };
+    return { outcome };
   }
 
   /** Returns the node that has reached the kill point and whose exit is pending. Its clients can notice the kill first. */
@@ -75,28 +102,32 @@ export class KillPoints {
   /** Does nothing unless a kill is armed and no node has reached it. `reason` completes the error of `killed`. */
   disarm(reason: string): void {
     // This comes first, so that no node can claim the token after the check.
-    this.#armed?.token?.revoke();
+    this.#armed?.token.revoke();
     if (this.dyingNode() !== undefined) return;
-    this.#take()?.reject(new Error(`The kill was disarmed before a write reached it, because ${reason}.`));
+    this.#end((seen) => ({ ...seen, hasFired: false, reason }));
   }
 
   /** Arms a node that has started, and completes the kill when a node has exited at the kill point. */
   processChanged({ nodeId, state, exit }: ProcessView): void {
     const node = this.#parts.nodes().find((each) => each.nodeId === nodeId);
     if (this.#armed === null || node === undefined) return;
-    if (state === 'crashed' && exit?.killPoint !== undefined) this.#take()?.resolve(nodeId);
-    // A node that has run before is armed already, and must keep the entry that it has matched.
-    else if (state === 'running' && node.status === null)
+    if (state === 'crashed' && exit?.killPoint !== undefined) {
+      const { index, term } = exit.killPoint;
+      const isFatal = (write: SeenWrite): boolean => write.index === index && write.term === term;
+      this.#end((seen) => ({ ...seen, hasFired: true, nodeId, write: seen.listed.find(isFatal) }));
+    } else if (state === 'running' && node.status === null) {
+      // A node that has run before is armed already, and must keep the entry that it has matched.
       node.armKill(this.#armed.trigger).catch(() => undefined);
+    }
   }
 
-  #take(): Armed | null {
+  #end(outcomeOf: (seen: SeenWrites) => KillOutcome): void {
     const armed = this.#armed;
-    if (armed === null) return null;
+    if (armed === null) return;
     this.#armed = null;
-    armed.token?.revoke();
+    armed.token.revoke();
     this.#send(null).catch(() => undefined);
-    return armed;
+    armed.end(outcomeOf(armed.token.takeWrites()));
   }
 
   /** Resolves when every responsive node has replied. A paused node reads the request when it is resumed. */
@@ -112,4 +143,11 @@ export class KillPoints {
     }
     await Promise.all(replies);
   }
+}
+
+/** The app's own keys count only if the key or the prefix names them. */
+function triggerOf({ point, key = null, prefix = '', nth = 1 }: KillRequest, token: KillToken): KillTrigger {
+  const keys = key === null ? { prefix: byteStringFromText(prefix) } : { only: byteStringFromText(key) };
+  const ignoredPrefix = (key ?? prefix).startsWith(APP_KEY_PREFIX) ? null : APP_KEY_PREFIX;
+  return { point, keys, ignoredPrefix, nth, tokenPath: token.path };
 }

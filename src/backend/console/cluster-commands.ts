@@ -96,7 +96,7 @@ export class ClusterCommands {
         if (command.target === null) return this.#killAll(eligibleNodes(command, view()));
         return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node('kill', id));
       case 'killAt': {
-        const { text } = await supervisor.killPoints.arm(command.point, command.key);
+        const { text } = await supervisor.killPoints.arm(command);
         return done(`${text}. Run "heal" to cancel`);
       }
       case 'dismiss':

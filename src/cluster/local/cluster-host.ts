@@ -101,8 +101,7 @@ export interface ClusterHost {
   /** Resolves when the nodes in memory have done all work that is due. Resolves immediately for processes. */
   idle(): Promise<void>;
   openReader(dataDir: string): DirectoryReader;
-  /** Absent in memory. */
-  readonly createKillToken?: (() => KillToken) | undefined;
+  readonly createKillToken: () => KillToken;
   /** Present only in a sandbox. The rules apply to running, paused and future nodes. */
   readonly setRules?: ((rules: SandboxRules, edits?: RuleEdits) => void) | undefined;
   /** The safety rules whose absence has changed a decision or lost an entry since the last reset. */

@@ -103,6 +103,7 @@ export function openMemoryCluster({
     openReader: (dataDir) => ({
       log: new LogPager(host.fileSystemOf(dataDir) ?? createMemoryFileSystem(), dataDir),
     }),
+    createKillToken: () => host.killTokens.create(),
     setRules: isSandbox ? setRules : undefined,
     bypassedRules,
   };

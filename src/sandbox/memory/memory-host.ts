@@ -16,6 +16,7 @@ import { repairClusterLogs } from '../../../engine/storage/repair-cluster-logs.t
 import { ClientNetwork } from './client-network.ts';
 import { SimulatedClock } from './clock.ts';
 import { MemoryDirectory } from './memory-directory.ts';
+import { MemoryKillTokens } from './memory-kill-tokens.ts';
 import { type MemoryLaunch, MemoryNode } from './memory-node.ts';
 import { MemoryProcess } from './memory-process.ts';
 import type { PeerNetwork } from './memory-transport.ts';
@@ -48,6 +49,7 @@ export interface MemoryHost {
   };
   /** The host's time, and timers on it. */
   readonly clock: Clock;
+  readonly killTokens: MemoryKillTokens;
   /** Connects to a client port. The stream emits `connect`, or `error` if no node listens there. */
   dial(address: string): SimulatedStream;
   /** Returns the names of the files in a data directory; none if it does not exist. */
@@ -79,6 +81,7 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
   const directories = new Map<string, MemoryDirectory>();
   const startCounts = new Map<number, number>();
   const nodes = new Set<MemoryNode>();
+  const killTokens = new MemoryKillTokens();
   const machine = { timePerMs: TIME_PER_MS, aheadMs: epochMs, errorMs: 0 };
   const clockOf = (process: MemoryProcess, name: string): Clock =>
     new SimulatedClock({ world: scheduler, process, machine, random: random.fork(name).next });
@@ -101,6 +104,7 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
       clients,
       peers,
       directory,
+      killTokens,
       variant: options.variantOf?.(directory),
       clockOf: (process) => clockOf(process, `node ${nodeId}, start ${starts}`),
       configure: (config) => configure(sizedForMemory(config)),
@@ -134,6 +138,7 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
   return {
     launcher: { launch, runTask },
     clock,
+    killTokens,
     dial: (address) => clients.dial(hostProcess, address),
     fileNames: (dataDir) => directories.get(dataDir)?.fileNames() ?? [],
     fileSystemOf: (dataDir) => directories.get(dataDir)?.fs,

@@ -12,6 +12,7 @@ import { type RunningNode, runNode } from '../../../engine/replica/runtime/runni
 import { joinPath } from '../../../engine/storage/files/file-system.ts';
 import type { ClientNetwork } from './client-network.ts';
 import type { MemoryDirectory } from './memory-directory.ts';
+import type { MemoryKillTokens } from './memory-kill-tokens.ts';
 import { MemoryProcess } from './memory-process.ts';
 import { MemoryTransport, type PeerNetwork } from './memory-transport.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -43,6 +44,7 @@ export interface MemoryNodeParts {
   clients: ClientNetwork;
   peers: PeerNetwork;
   directory: MemoryDirectory;
+  killTokens: MemoryKillTokens;
   variant: NodeVariant | undefined;
   clockOf(process: MemoryProcess): Clock;
   configure(config: NodeConfig): NodeConfig;
@@ -121,9 +123,12 @@ export class MemoryNode {
         ...this.#protocol.callbacks(stepping === true),
         fatal: (code, message) => this.#fail(code, message),
         log: { info: log, warn: log },
-        killAtPoint: (_trigger, report) => {
-          this.#clock.after(KILL_DELAY_MS, () => this.#exit(null, 'SIGKILL', report));
-          return true;
+        killPoints: {
+          tallyOf: (tokenPath) => this.#parts.killTokens.tallyOf(tokenPath),
+          kill: (_tokenPath, report) => {
+            this.#clock.after(KILL_DELAY_MS, () => this.#exit(null, 'SIGKILL', report));
+            return true;
+          },
         },
       },
       platform: this.#platform(config),

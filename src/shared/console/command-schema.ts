@@ -41,7 +41,12 @@ export const commandSchema: z.ZodType<ConsoleCommand> = z.lazy(() =>
     of(['undo', 'redo'], { moves: positive.max(MOVES_MAX).optional() }),
     of(['jump'], { move: z.int().min(0).max(MOVES_MAX) }),
     of(['kill'], { target: target.nullable() }),
-    of(['killAt'], { point: z.enum(KILL_POINTS), key: z.string().nullable() }),
+    of(['killAt'], {
+      point: z.enum(KILL_POINTS),
+      key: z.string().nullable(),
+      prefix: z.string().optional(),
+      nth: positive.optional(),
+    }),
     of(['pause', 'resume', 'stop', 'campaign', 'snapshot', 'wipe', 'timeout'], { target }),
     of(['restart'], { target, ifDown: flag }),
     of(['stepDown'], { target, successor: nodeId.nullable() }),

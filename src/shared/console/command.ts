@@ -71,8 +71,14 @@ export type ConsoleCommand =
   | { type: 'memberReplace'; target: NodeTarget; by: NodeId }
   /** In `kill`, `fault` and `faultClear`, a null `target` means every node on which the command works. */
   | { type: 'kill'; target: NodeTarget | null }
-  /** Arms a kill of the leader. `key` null: at the next write of any key but the app's own. */
-  | { type: 'killAt'; point: KillPoint; key: string | null }
+  /** Arms a kill of the leader. Without `key` and `prefix`, any key but the app's own counts. */
+  | {
+      type: 'killAt';
+      point: KillPoint;
+      key: string | null;
+      prefix?: string | undefined;
+      nth?: number | undefined;
+    }
   | { type: 'pause' | 'resume' | 'stop' | 'campaign' | 'snapshot' | 'wipe'; target: NodeTarget }
   /** `ifDown` leaves a running node alone. */
   | { type: 'restart'; target: NodeTarget; ifDown?: Flag }

@@ -122,7 +122,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     group: 'nodes',
     arguments: [targetOrAll, ...optionArguments(KILL_OPTIONS)],
     summary:
-      'Kill the process of a node, or of all nodes. A real process receives SIGKILL. With --at, the leader is killed at that point of the next write.',
+      'Kill the process of a node, or of all nodes. A real process receives SIGKILL. With --at, the leader is killed at that point of the next write, or of the nth.',
     examples: ['kill leader', 'kill n1', 'kill all', 'kill leader --at after-commit'],
   },
   {

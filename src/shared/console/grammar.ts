@@ -209,12 +209,16 @@ function parseKill(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   const { plain, options } = splitOptions(help, words, KILL_OPTIONS);
   checkCount(help, plain, 1, 1);
   const target = targetOrAll(help, plain[0]);
-  const { at: point, key = null } = options;
+  const { at: point, ...write } = options;
+  const [stray] = Object.keys(write);
   if (point === undefined)
-    return key === null ? { type: 'kill', target } : wrongArguments(help, '--key needs --at.');
+    return stray === undefined ? { type: 'kill', target } : wrongArguments(help, `--${stray} needs --at.`);
   if (target?.kind !== 'leader') refuse(`--at applies only to the leader. Write: kill leader --at ${point}`);
+  const { key = null, prefix } = write;
   if (key === '') wrongArguments(help, '--key expects a key.');
-  return { type: 'killAt', point, key };
+  if (prefix === '') wrongArguments(help, '--prefix expects a prefix.');
+  if (key !== null && prefix !== undefined) wrongArguments(help, 'Use either --key or --prefix.');
+  return { type: 'killAt', point, ...write, key };
 }
 
 function parseRepeat(help: CommandHelp, words: readonly Word[]): ConsoleCommand {

@@ -82,6 +82,8 @@ export const WATCH_OPTIONS = {
 export const KILL_OPTIONS = {
   at: oneOf(KILL_POINTS, 'kill the leader at this point of the next write, instead of now'),
   key: text('key', 'with --at, wait for a write of this key'),
+  prefix: text('prefix', 'with --at, wait for a write of a key that has this prefix'),
+  nth: whole('n', 'with --at, wait for the nth such write instead of the next', { min: 1 }),
 } satisfies OptionTable;
 
 export const LOAD_OPTIONS = {

@@ -75,6 +75,15 @@ test('the kill follows the leadership, also to a node that has restarted', async
   expect(await killed).toBeTypeOf('number');
 });
 
+test('a new leader continues the count of one that was killed', async () => {
+  const { killed } = await cluster.killAt('after-commit', { prefix: 'job:', nth: 2 });
+  await client.set('job:1', 1);
+  await cluster.restart(await cluster.kill());
+  await client.set('jobs', 1);
+  expect(await redis(await cluster.leader(), 'INCR', 'job:2')).toMatch(/^-/);
+  expect(await killed).toBeTypeOf('number');
+});
+
 /** Blocks this process until the connection closes, so the exit of the node has not been reported on return. */
 function writeFromChildProcess(nodeId, key) {
   const [host, port] = cluster.addressOf(nodeId).split(':');
@@ -101,8 +110,16 @@ test('heal and another kill disarm it, and a wrong argument arms nothing', async
   await expect(first.killed).rejects.toThrow('another kill was armed');
   await expect(second.killed).rejects.toThrow('the cluster was healed');
   await expect(cluster.killAt('afterCommit')).rejects.toThrow('before-replication, after-commit');
-  for (const options of ['k', { keys: 'k' }, { key: '' }, { key: 1 }])
-    await expect(cluster.killAt('after-commit', options)).rejects.toThrow('must be { key }');
+  for (const options of [
+    'k',
+    { keys: 'k' },
+    { key: '' },
+    { key: 1 },
+    { prefix: '' },
+    { nth: 0 },
+    { nth: '2' },
+  ])
+    await expect(cluster.killAt('after-commit', options)).rejects.toThrow(RangeError);
   await client.set('k', 1);
   expect(await cluster.run('status')).toContain('3 of 3');
 });
