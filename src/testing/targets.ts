@@ -4,7 +4,6 @@ import type { LocalCluster } from '../cluster/local/local-cluster.ts';
 import type { ManagedNode } from '../cluster/local/managed-node.ts';
 
 const LEADER_MS_MAX = 30_000;
-const STEP_DOWN_INTERVAL_MS = 200;
 const TARGETS = 'A target is "leader", "follower", "all" or a node ID.';
 const HEAL_FIRST = 'Heal the cluster first.';
 
@@ -29,19 +28,24 @@ export function requireState(nodes: readonly ManagedNode[], states: readonly str
   throw new Error(`${reason}. ${HEAL_FIRST}`);
 }
 
-/** Waits for a leader. A node whose faults keep it from leading does not count, whatever its last status reports. */
+/**
+ * Waits for a leader. A node that is paused or partitioned from the majority does not count, whatever its last status
+ * reports. A leader with a disk fault counts until the fault strikes.
+ */
 export async function waitForLeader(cluster: LocalCluster): Promise<ManagedNode> {
-  const electable = electableNodes(cluster.nodes);
-  const reported = (): ManagedNode | undefined =>
-    cluster.nodes.find(({ nodeId }) => nodeId === cluster.leader?.nodeId);
-  const isElected = (): boolean => electable.some((node) => node === reported());
-  // A leader notices its full disk only at its next write, and no client may be writing.
-  const timer = setInterval(() => {
-    const leader = reported();
-    if (leader !== undefined && !hasWorkingDisk(leader)) leader.act({ kind: 'stepDown' }).catch(() => {});
-  }, STEP_DOWN_INTERVAL_MS);
-  await cluster.until('a leader', isElected, LEADER_MS_MAX).finally(() => clearInterval(timer));
-  return reported() as ManagedNode;
+  const { nodes } = cluster;
+  const leader = (): ManagedNode | undefined =>
+    reachingMajority(nodes.filter(isServing), nodes.length).find(
+      ({ nodeId }) => nodeId === cluster.leader?.nodeId,
+    );
+  if (leader() === undefined) requireElectable(nodes);
+  let found: ManagedNode | undefined;
+  const isElected = (): boolean => {
+    found = leader();
+    return found !== undefined;
+  };
+  await cluster.until('a leader', isElected, LEADER_MS_MAX);
+  return found as ManagedNode;
 }
 
 /** Prefers a follower without faults. */
@@ -53,21 +57,24 @@ async function findFollower(cluster: LocalCluster): Promise<ManagedNode> {
   return follower;
 }
 
-/** Returns the nodes that work and reach a majority of working nodes. Throws if there is none. */
-function electableNodes(nodes: readonly ManagedNode[]): ManagedNode[] {
+function reachingMajority(nodes: readonly ManagedNode[], memberCount: number): ManagedNode[] {
+  return nodes.filter((node) => 2 * nodes.filter((other) => isConnected(node, other)).length > memberCount);
+}
+
+/** Throws unless a node can win an election, for which a majority must be connected and able to store its votes. */
+function requireElectable(nodes: readonly ManagedNode[]): void {
   const isIsolated = (node: ManagedNode): boolean =>
     nodes.length > 1 && nodes.every((other) => other === node || !isConnected(node, other));
-  const working = nodes.filter(
-    (node) => node.view.state === 'running' && hasWorkingDisk(node) && !isIsolated(node),
-  );
-  const electable = working.filter(
-    (node) => 2 * working.filter((other) => isConnected(node, other)).length > nodes.length,
-  );
-  if (electable.length > 0) return electable;
+  const working = nodes.filter((node) => isServing(node) && hasWorkingDisk(node) && !isIsolated(node));
+  if (reachingMajority(working, nodes.length).length > 0) return;
   const missing = nodes.filter((node) => !working.includes(node)).map(({ name }) => name);
   const cause =
     2 * working.length > nodes.length ? 'across the partition' : `without ${missing.join(' and ')}`;
   throw new Error(`No leader can be elected ${cause}. ${HEAL_FIRST}`);
+}
+
+function isServing({ view, diskFailure }: ManagedNode): boolean {
+  return view.state === 'running' && diskFailure === null;
 }
 
 function hasWorkingDisk({ faults }: ManagedNode): boolean {

@@ -51,18 +51,17 @@ describe('startCluster', () => {
     const client = cluster.client();
     expect(cluster.addresses).toHaveLength(3);
     let writes = 0;
-    // The disk first, while nothing is left to write that would show that it is full.
     for (const trouble of ['fillDisk', 'pause', 'cutOff', 'cutPower', 'kill'] as const) {
       const struck = await cluster[trouble]();
+      // A leader notices a full disk only when it writes.
+      expect((await client.incr('count')).value).toBe(BigInt(++writes));
       await eventually(`another one leads after ${trouble}`, async () => (await cluster.leader()) !== struck);
-      expect((await client.get('count')).value ?? 0).toBe(writes);
-      await client.set('count', ++writes);
       await cluster.heal();
     }
     await expect(cluster.slowDisk(Number.NaN)).rejects.toThrow('number of milliseconds');
     await cluster.slowDisk(5);
     await cluster.slowLinks(5, 1);
-    expect((await client.get('count')).value).toBe(writes);
+    expect(Number((await client.get('count')).value)).toBe(writes);
 
     // After `heal`, every node also has what was written a moment before.
     await cluster.heal();
@@ -76,6 +75,13 @@ describe('startCluster', () => {
       behind.close();
       expect([value, receipt.nodeId]).toEqual([round, follower]);
     }
+  });
+
+  test('leader() reports a leader whose disk fault has not struck', async () => {
+    const cluster = await start();
+    const leader = await cluster.leader();
+    await cluster.fillDisk('all');
+    expect(await cluster.leader()).toBe(leader);
   });
 
   test('what is asked for at once is done in turn, and nothing after the end', async () => {
@@ -179,7 +185,7 @@ describe('quorumlab testbed', () => {
     const { body: now } = await ask('GET', '/clusters/1');
     expect(now.leader).not.toBe(killed.body.node);
     expect((await ask('POST', '/clusters/1/heal', {})).status).toBe(200);
-    await ask('POST', '/clusters/1/kill-at', { point: 'after-commit', key: 'sold' });
+    await ask('POST', '/clusters/1/kill-at', { point: 'after-commit', prefix: 'so', nth: 1 });
     expect((await ask('POST', '/clusters/1/run', { line: 'incr sold' })).body).toEqual({ reply: '1' });
     expect((await ask('POST', '/clusters/1/killed', {})).body).toEqual({ node: expect.any(Number) });
     const lying = await ask('POST', '/clusters/1/disk-fault', { node: 'all', name: 'sync-lies' });
