@@ -1,34 +1,32 @@
-import { test as base, expect } from 'quorumlab/playwright';
+import { expect, test } from 'quorumlab/playwright';
 import { startShop } from './shop.mjs';
 
-const test = base.extend({
-  // Starts the shop on the test's cluster. The fixture buys a ticket and resolves to the page's message.
-  buy: async ({ cluster, page }, use) => {
-    const shop = await startShop(cluster.sentinel);
+/** Starts the shop on a cluster, buys a ticket, and resolves to the page's message. */
+async function buy(page, cluster) {
+  const shop = await startShop(cluster.sentinel);
+  try {
     await page.goto(shop.url);
-    await use(async () => {
-      await page.getByRole('button', { name: 'Buy a ticket' }).click();
-      await expect(page.getByRole('status')).not.toHaveText('Buying…', { timeout: 20_000 });
-      return page.getByRole('status').textContent();
-    });
+    await page.getByRole('button', { name: 'Buy a ticket' }).click();
+    await expect(page.getByRole('status')).not.toHaveText('Buying…', { timeout: 20_000 });
+    return await page.getByRole('status').textContent();
+  } finally {
     shop.stop();
-  },
-});
+  }
+}
 
-test('a customer buys a ticket', async ({ buy, quorumlab }) => {
-  expect(await buy()).toBe('You have seat 1. Sold: 1.');
+test('a customer buys a ticket', async ({ page, cluster, quorumlab }) => {
+  expect(await buy(page, cluster)).toBe('You have seat 1. Sold: 1.');
   expect(await quorumlab.run('exists seat:1 seat:2')).toBe('1');
 });
 
-test('a sold seat stays sold after a failover', async ({ buy, cluster }) => {
-  await buy();
+test('a sold seat stays sold after a failover', async ({ page, cluster }) => {
+  await buy(page, cluster);
   await cluster.kill();
-  expect(await buy()).toBe('You have seat 2. Sold: 2.');
+  expect(await buy(page, cluster)).toBe('You have seat 2. Sold: 2.');
 });
 
-test('a purchase whose reply is lost sells one ticket', async ({ buy, cluster }) => {
-  const { killed } = await cluster.killAt('after-commit', { key: 'seat:1' });
-  const message = await buy();
-  await killed;
-  expect(message).toBe('You have seat 1. Sold: 1.');
+test('a purchase sells one ticket, wherever the leader dies', async ({ page, everyKillPoint }) => {
+  await everyKillPoint(async (cluster) => {
+    expect(await buy(page, cluster)).toBe('You have seat 1. Sold: 1.');
+  });
 });

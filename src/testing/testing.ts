@@ -1,11 +1,26 @@
 // What `import … from 'quorumlab/testing'` offers: clusters for the tests of other software.
 // biome-ignore-all lint/performance/noBarrelFile: users of the package need one file to import from.
+import { runEveryKillPoint } from './every-kill-point.ts';
+import type {
+  KillPointBody,
+  KillPointOptions,
+  KillPointSummary,
+  RunnerOptions,
+} from './every-kill-point-types.ts';
 import { RunningTestCluster } from './running-test-cluster.ts';
 import type { TestCluster, TestClusterOptions } from './test-cluster.ts';
 
 export type {
+  KillPointBody,
+  KillPointError,
+  KillPointOptions,
+  KillPointSummary,
+  RunnerOptions,
+} from './every-kill-point-types.ts';
+export type {
   ArmedKill,
   DiskFaultName,
+  KillOptions,
   KillPoint,
   Target,
   TestCluster,
@@ -16,4 +31,15 @@ export type {
 /** Starts a local test cluster. Resolves when all nodes are running and a leader is elected. */
 export function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   return RunningTestCluster.start(options);
+}
+
+/**
+ * Runs the body once without a fault to count its writes, and then on a new cluster for each write and each kill point.
+ * Rejects with a `KillPointError` at the first run whose body fails or whose kill does not fire.
+ */
+export function everyKillPoint(
+  body: KillPointBody,
+  options: KillPointOptions & RunnerOptions = {},
+): Promise<KillPointSummary> {
+  return runEveryKillPoint(body, options);
 }

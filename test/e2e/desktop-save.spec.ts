@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { _electron as electron, expect } from '@playwright/test';
 import { resolveElectronRuntime } from '../../scripts/electron-runtime.mjs';
-import { closeDesktop } from '../../src/testing/playwright/desktop.ts';
-import { ignoreOtherWindows, test } from './fixtures.ts';
+import { closeDesktop, ignoreOtherWindows } from '../../src/testing/playwright/desktop.ts';
+import { test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
 
 test('with acceptDownloads, a saved recording arrives as a download and no dialog opens', async () => {

@@ -49,23 +49,7 @@ async function launchOn(dataDir: string, options: LaunchOptions = {}): Promise<D
   });
   await window.emulateMedia(DEFAULT_MEDIA);
   await window.setViewportSize(DEFAULT_VIEWPORT);
-  await ignoreOtherWindows({ app, window });
   return { app, window };
-}
-
-/**
- * The apps of parallel tests share a display. A new window takes the focus and the display's pointer, and either would
- * close this window's menus. Playwright's mouse does not use that pointer.
- */
-export async function ignoreOtherWindows({ app, window }: Desktop): Promise<void> {
-  await window.addInitScript(ignoreWindowBlur);
-  await window.evaluate(ignoreWindowBlur);
-  const native = await app.browserWindow(window);
-  await native.evaluate((browserWindow) => browserWindow.setIgnoreMouseEvents(true));
-}
-
-function ignoreWindowBlur(): void {
-  addEventListener('blur', (event) => event.target === window && event.stopImmediatePropagation(), true);
 }
 
 /** Steps and console only: a film, or a copy of the page at every step, costs more than the app itself. */

@@ -1,35 +1,62 @@
 // Opens the window for one test, in a browser or as the desktop app, and closes it afterward.
 import { resolve } from 'node:path';
-import { type Browser, expect, type Page, type TestInfo } from '@playwright/test';
+import {
+  type Browser,
+  expect,
+  type Page,
+  type PlaywrightTestOptions,
+  type PlaywrightWorkerOptions,
+  type TestInfo,
+} from '@playwright/test';
 import type { Bridge } from '../../shared/contract.ts';
 import { builtFiles } from '../built-files.ts';
 import { saveRecording } from '../save-recording.ts';
-import { attachReplay } from './attach-replay.ts';
-import { closeDesktop, launchDesktop } from './desktop.ts';
+import type { TestCluster } from '../test-cluster.ts';
+import { attachFailureFiles } from './attachments.ts';
+import { attachScreenshot, closeWithVideo, videoOptions } from './captures.ts';
+import { ClusterWindow } from './cluster-window.ts';
+import { closeDesktop, type DesktopLaunch, launchDesktop } from './desktop.ts';
 import type { DesktopOptions } from './fixture-types.ts';
 import { QuorumlabWindow } from './quorumlab-window.ts';
 
-type Use = (window: QuorumlabWindow) => Promise<void>;
+/** A test, and those of its options that Playwright does not apply to the window by itself. */
+export interface WindowTest
+  extends Pick<PlaywrightWorkerOptions, 'video' | 'screenshot'>,
+    Pick<PlaywrightTestOptions, 'isMobile' | 'contextOptions'> {
+  /** The context options that Electron supports. A browser's context receives all of them from Playwright. */
+  desktopContext: DesktopLaunch['context'];
+  testInfo: TestInfo;
+  use(window: ClusterWindow): Promise<void>;
+}
 
 const HEALTHY_MS_MAX = 60_000;
-/** A project's settings are meant for the user's own pages, and may emulate a phone. */
-const CONTEXT = { viewport: { width: 1440, height: 900 }, isMobile: false, javaScriptEnabled: true };
+/** A project that emulates a phone does so for the user's own pages. */
+const INSTEAD_OF_PHONE = { viewport: { width: 1440, height: 900 }, isMobile: false };
 
-export async function withBrowserWindow(browser: Browser, url: string, use: Use): Promise<void> {
-  const context = await browser.newContext(CONTEXT);
+export async function withBrowserWindow(
+  browser: Browser,
+  cluster: TestCluster,
+  { video, isMobile, testInfo, use }: WindowTest,
+): Promise<void> {
+  const url = await cluster.windowUrl();
+  const context = await browser.newContext({
+    javaScriptEnabled: true,
+    ...(isMobile && INSTEAD_OF_PHONE),
+    ...videoOptions(video, testInfo),
+  });
+  const page = await context.newPage();
   try {
-    const page = await context.newPage();
     await page.goto(url);
-    await use(await whenHealthy(page));
+    await untilHealthy(page);
+    await use(new ClusterWindow(page, cluster));
   } finally {
-    await context.close();
+    await closeWithVideo(page, () => context.close(), video, testInfo);
   }
 }
 
 export async function withDesktopWindow(
   options: DesktopOptions,
-  use: Use,
-  testInfo: TestInfo,
+  { video, screenshot, contextOptions, desktopContext, testInfo, use }: WindowTest,
 ): Promise<void> {
   const { electron, app: packaged, args = [], ...others } = options;
   if (Object.keys(others).length > 0 || (electron !== undefined && packaged !== undefined))
@@ -39,20 +66,24 @@ export async function withDesktopWindow(
     executablePath: packaged ?? electron,
     args: [...args, ...(packaged === undefined ? [packageDir] : []), '--ephemeral'],
     env: { QUORUMLAB_PORTS: 'any' },
-    acceptDownloads: true,
+    context: { ...desktopContext, ...videoOptions(video, testInfo) },
   });
   try {
-    await use(await whenHealthy(window));
-    await attachReplay(testInfo, 'app-replay', (path) => saveRecording(backendOf(window), path));
+    const { reducedMotion = null, forcedColors = null } = contextOptions;
+    await window.emulateMedia({ reducedMotion, forcedColors });
+    await untilHealthy(window);
+    const backend = backendOf(window);
+    const { nodes } = await backend.call('cluster:view', undefined);
+    await use(new ClusterWindow(window, { addresses: nodes.map(({ process }) => process.clientAddress) }));
+    await attachScreenshot(window, screenshot, testInfo);
+    await attachFailureFiles(testInfo, { saveRecording: (path) => saveRecording(backend, path) }, 'app');
   } finally {
-    await closeDesktop(app);
+    await closeWithVideo(window, () => closeDesktop(app), video, testInfo);
   }
 }
 
-async function whenHealthy(page: Page): Promise<QuorumlabWindow> {
-  const window = new QuorumlabWindow(page);
-  await expect(window.health).toHaveText('Healthy', { timeout: HEALTHY_MS_MAX });
-  return window;
+async function untilHealthy(page: Page): Promise<void> {
+  await expect(new QuorumlabWindow(page).health).toHaveText('Healthy', { timeout: HEALTHY_MS_MAX });
 }
 
 /** Calls the desktop app's backend through the bridge of its page. */

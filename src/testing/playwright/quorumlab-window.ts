@@ -4,6 +4,11 @@ import { expect, type Locator, type Page } from '@playwright/test';
 /** A command such as `heal` or `member add` waits for nodes to start. */
 const REPLY_MS_MAX = 60_000;
 
+/** Unlike `getByTestId`, this does not depend on the project's `testIdAttribute`. */
+function byTestId(page: Page, testId: string): Locator {
+  return page.locator(`[data-testid="${testId}"]`);
+}
+
 export class QuorumlabWindow {
   readonly page: Page;
   /** The state of the cluster. Its text is `Healthy` when there is no fault. */
@@ -13,13 +18,13 @@ export class QuorumlabWindow {
 
   constructor(page: Page) {
     this.page = page;
-    this.health = page.getByTestId('health');
-    this.result = page.getByTestId('experiment');
+    this.health = byTestId(page, 'health');
+    this.result = byTestId(page, 'experiment');
   }
 
   /** Returns the card of a node, which has the attributes `data-state`, `data-role` and `data-term`. */
   node(nodeId: number): Locator {
-    return this.page.getByTestId(`node-${nodeId}`);
+    return byTestId(this.page, `node-${nodeId}`);
   }
 
   /**
@@ -30,13 +35,13 @@ export class QuorumlabWindow {
     if (line.trim() === '' || /[\r\n]/.test(line))
       throw new TypeError(`run() needs one command on one line, not ${JSON.stringify(line)}`);
     const { page } = this;
-    const output = page.getByTestId('console-output');
+    const output = byTestId(page, 'console-output');
     if (!(await output.isVisible())) await page.getByRole('tab', { name: 'Console', exact: true }).click();
     await output.waitFor();
     // An entry with a negative ID continues a watch, and can follow any reply.
     const commands = output.locator('[data-entry]:not([data-entry^="-"])');
     const lastId = await commands.evaluateAll((entries) => entries.at(-1)?.getAttribute('data-entry') ?? '');
-    const prompt = page.getByTestId('console-input');
+    const prompt = byTestId(page, 'console-input');
     await prompt.fill(line);
     await prompt.press('Enter');
     // This command removes all entries, and has no reply.

@@ -1,4 +1,4 @@
-// The example as its README describes it: in a project of its own, with the packed tarball.
+// The example as its README describes it, and the fixtures' reports: in a project of its own, with the packed tarball.
 import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -38,9 +38,11 @@ async function results(project: string, ...args: string[]) {
   const env = Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^(PW_|PWTEST_|TEST_)/.test(name)),
   );
+  env.PLAYWRIGHT_BROWSERS_PATH = join(project, 'browsers');
   const command = [join(project, 'node_modules/@playwright/test/cli.js'), 'test', ...args];
   const { stdout } = await run(process.execPath, command, { cwd: project, env }).catch((error) => error);
-  return JSON.parse(stdout).suites[0].specs.map((spec) => spec.tests[0].results[0]);
+  const [{ specs, suites = [] }] = JSON.parse(stdout).suites;
+  return [...specs, ...suites.flatMap((suite) => suite.specs)].map((spec) => spec.tests[0].results[0]);
 }
 
 test('the third test finds the double purchase and leaves a replay, until the retry is corrected', async ({
@@ -49,11 +51,20 @@ test('the third test finds the double purchase and leaves a replay, until the re
 }) => {
   const before = await results(project);
   expect(before.map(({ status }) => status)).toEqual(['passed', 'passed', 'failed']);
-  expect(before[2].error.message).toContain('Sold: ');
+  expect(before[2].error.message).toContain('after-commit of write 1: set "seat:1"');
+  expect(before[2].errors[0].message).toContain('You have seat 2. Sold: 2.');
+  expect(before[2].steps.map(({ title, error }) => [title, error === undefined])).toEqual([
+    ['Run without a fault', true],
+    ['Kill the leader at write 1, before-replication', true],
+    ['Kill the leader at write 1, after-commit', false],
+  ]);
+  expect(before[1].steps).toMatchObject([
+    { title: 'cluster.kill()', steps: [{ title: expect.stringMatching(/^Affected n\d$/) }] },
+  ]);
   expect(before[0].attachments).toEqual([]);
 
   await page.goto(pathToFileURL(join(project, 'playwright-report/index.html')).href);
-  await page.getByRole('link', { name: 'a purchase whose reply is lost' }).click();
+  await page.getByRole('link', { name: 'a purchase sells one ticket' }).click();
   const link = await page
     .getByRole('link', { name: 'cluster-replay.html' })
     .first()
@@ -67,5 +78,44 @@ test('the third test finds the double purchase and leaves a replay, until the re
   const [, wrong, right] = /^-(.*)\n\+(.*)$/m.exec(await readFile(join(project, 'README.md'), 'utf8'));
   const shop = join(project, 'shop.mjs');
   await writeFile(shop, (await readFile(shop, 'utf8')).replace(wrong, right));
-  expect((await results(project, '--grep', 'reply is lost'))[0].status).toBe('passed');
+  expect((await results(project, '--grep', 'sells one ticket'))[0].status).toBe('passed');
+});
+
+const REPORTS_SPEC = `import { expect, test } from 'quorumlab/playwright';
+test.use({ video: 'retain-on-failure', testIdAttribute: 'data-qa', clusterOptions: { nodes: 1 } });
+test('passes', async ({ quorumlab }) => expect(await quorumlab.run('ping')).toBe('PONG'));
+test('fails', async ({ quorumlab }) => expect(await quorumlab.run('ping')).toBe('PING'));
+test('outlasts its timeout', async ({ everyKillPoint }) => {
+  test.setTimeout(1000);
+  const body = async (cluster) => {
+    await new Promise((resolve) => setTimeout(resolve, 1500));
+    expect.soft(await cluster.run('ping')).toBe('PING');
+  };
+  await everyKillPoint(body, { runTimeoutMs: 60_000 });
+});
+test.describe(() => {
+  test.use({ quorumlabDesktop: true });
+  test('has two clusters', async ({ cluster, quorumlab }) => {});
+});`;
+
+test("the fixtures follow the project's options, and report their failures", async ({ project }) => {
+  // A script stands in for Playwright's video encoder, which is a separate download.
+  const { browsers } = JSON.parse(
+    await readFile(join(ROOT, 'node_modules/playwright-core/browsers.json'), 'utf8'),
+  );
+  const encoder = join(project, `browsers/ffmpeg-${browsers.find(({ name }) => name === 'ffmpeg').revision}`);
+  await mkdir(encoder, { recursive: true });
+  await writeFile(join(encoder, 'ffmpeg-linux'), '#!/bin/sh\nfor last; do :; done\ncat > "$last"\n', {
+    mode: 0o755,
+  });
+  await writeFile(join(project, 'reports.spec.mjs'), REPORTS_SPEC);
+
+  const [passed, failed, slow, twoClusters] = await results(project, 'reports');
+  expect(passed).toMatchObject({ status: 'passed', attachments: [] });
+  expect(failed.attachments.map(({ name }) => name)).toEqual(
+    expect.arrayContaining(['video', 'cluster-replay.html']),
+  );
+  expect(slow.status).toBe('failed');
+  expect(slow.errors.at(-1).message).toContain('The body failed in the run without a fault');
+  expect(twoClusters.error.message).toContain('With the option quorumlabDesktop');
 });

@@ -1,0 +1,106 @@
+// One run of `everyKillPoint`: the body on a new cluster, with one armed kill or with none.
+import { mkdir, mkdtemp } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { printable } from '../../engine/protocol/bytes/printable.ts';
+import { disarmedText, type KillRequest, seenWritesText } from '../backend/cluster/kill-point-text.ts';
+import type { KillOutcome } from '../backend/cluster/kill-points.ts';
+import type {
+  KillPointBody,
+  KillPointError,
+  KillPointOptions,
+  RunnerOptions,
+} from './every-kill-point-types.ts';
+import { saveFailureFiles } from './failure-files.ts';
+import { RunningTestCluster } from './running-test-cluster.ts';
+
+export type PlannedKill = NonNullable<KillPointOptions['only']>;
+
+const RUN_TIMEOUT_MS_DEFAULT = 30_000;
+/** A longer timer would fire immediately. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+/** Rejects with a KillPointError if the body fails, or if there is a kill and it does not fire. */
+export async function runBody(
+  body: KillPointBody,
+  kill: PlannedKill | null,
+  options: KillPointOptions & RunnerOptions,
+): Promise<KillOutcome> {
+  const { key, prefix, clusterOptions = {}, runTimeoutMs = RUN_TIMEOUT_MS_DEFAULT } = options;
+  const request = kill && { key, prefix, ...kill };
+  const cluster = await RunningTestCluster.start(clusterOptions);
+  try {
+    const armed = await cluster.withKillPoints((killPoints) =>
+      request ? killPoints.arm(request) : killPoints.countWrites({ key, prefix }),
+    );
+    const failure = await failureOf(async () => body(cluster), runTimeoutMs);
+    cluster.disarmKill('the body ended');
+    const outcome = await armed.outcome;
+    if (failure === null && (request === null || outcome.hasFired)) return outcome;
+
+    const directory = await createDirectory(options, kill);
+    const attachments = await saveFailureFiles(cluster, directory, 'cluster');
+    const lines = [
+      describeFailure(request, outcome, failure !== null),
+      ...(kill
+        ? [`To repeat only this run, pass { only: { point: '${kill.point}', nth: ${kill.nth} } }.`]
+        : []),
+      ...attachments.map((file) => ('path' in file ? `See ${file.path}` : file.body)),
+    ];
+    const error = new Error(lines.join('\n'), failure ?? undefined);
+    if (failure?.cause instanceof Error) adoptFrames(error, failure.cause);
+    throw Object.assign(error, { attachments }) satisfies KillPointError;
+  } finally {
+    await cluster.stop();
+  }
+}
+
+/** Makes a test runner show the line of the body that failed. */
+function adoptFrames(error: Error, { stack = '' }: Error): void {
+  const frames = stack.match(/\n +at .*/g);
+  if (frames !== null) error.stack = `${String(error)}${frames.join('')}`;
+}
+
+/** Resolves to null if the body passes in time. */
+async function failureOf(
+  body: () => Promise<unknown>,
+  timeoutMs: number,
+): Promise<{ cause: unknown } | null> {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const timeout = new Promise<never>((_, reject) => {
+    const error = new Error(
+      `The body did not finish within ${timeoutMs} ms. To wait longer, set "runTimeoutMs".`,
+    );
+    if (timeoutMs > 0) timer = setTimeout(() => reject(error), Math.min(timeoutMs, TIMER_MS_MAX));
+  });
+  try {
+    await Promise.race([body(), timeout]);
+    return null;
+  } catch (cause) {
+    return { cause };
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** The name is unique, because parallel tests may share `outputDir`. */
+async function createDirectory(
+  { outputDir = 'test-results' }: RunnerOptions,
+  kill: PlannedKill | null,
+): Promise<string> {
+  await mkdir(outputDir, { recursive: true });
+  return mkdtemp(join(resolve(outputDir), kill ? `write-${kill.nth}-${kill.point}-` : 'no-fault-'));
+}
+
+function describeFailure(request: KillRequest | null, outcome: KillOutcome, hasBodyFailed: boolean): string {
+  if (request === null) return 'The body failed in the run without a fault.';
+  const { point, nth } = request;
+  if (outcome.hasFired) {
+    const { nodeId, write } = outcome;
+    const content = write === undefined ? '' : `: ${printable(write.text)}`;
+    return `The body failed after the leader, n${nodeId}, was killed at the point ${point} of write ${write?.nth ?? nth}${content}`;
+  }
+  const summary = hasBodyFailed
+    ? `The body failed before the kill at the point ${point} of write ${nth}.`
+    : `The point ${point} of write ${nth} was not tested. The body must await the same writes in every run.`;
+  return `${summary}\n${disarmedText(request, outcome.reason, outcome)}${seenWritesText(outcome)}`;
+}
