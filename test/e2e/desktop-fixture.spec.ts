@@ -12,7 +12,7 @@ test("a program runs against the app's nodes, in a window with the test's option
   expect(await redis.set('job:1', 'a')).toBe('OK');
   await expect(redis.set('job:2', 'b')).rejects.toThrow();
   redis.disconnect();
-  await expect(quorumlab.result).toContainText('was killed after it committed');
+  await expect(quorumlab.result).toContainText('took over');
   expect(await quorumlab.run('get job:2')).toBe('"b"');
   const emulated = await quorumlab.page.evaluate(() => [
     matchMedia('(prefers-color-scheme: dark)').matches,

@@ -24,7 +24,7 @@ stop when it exits.
   POST /clusters/1/kill         {"node":"leader"}  also pause, restart, cut-off, cut-power, fill-disk,
                                                    corrupt-record and wipe; slow-disk and slow-links with
                                                    "delay_ms", drop-messages with "percent", disk-fault with "name"
-  POST /clusters/1/kill-at      {"point":"after-commit","key":"sold"}  or "prefix" for "key"; also "nth"
+  POST /clusters/1/kill-at      {"point":"after-commit","key":"sold"}
   POST /clusters/1/killed       {}                 waits for that kill
   POST /clusters/1/run          {"line":"status"}  runs a console command
   POST /clusters/1/heal         {}                 removes all faults and restarts nodes that are down

@@ -4,7 +4,7 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'n
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
+import { promisify, stripVTControlCharacters } from 'node:util';
 import { test as base, expect } from '@playwright/test';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
@@ -52,7 +52,7 @@ test('the third test finds the double purchase and leaves a replay, until the re
   const before = await results(project);
   expect(before.map(({ status }) => status)).toEqual(['passed', 'passed', 'failed']);
   expect(before[2].error.message).toContain('after-commit of write 1: set "seat:1"');
-  expect(before[2].errors[0].message).toContain('You have seat 2. Sold: 2.');
+  expect(stripVTControlCharacters(before[2].error.cause.message)).toContain('You have seat 2. Sold: 2.');
   expect(before[2].steps.map(({ title, error }) => [title, error === undefined])).toEqual([
     ['Run without a fault', true],
     ['Kill the leader at write 1, before-replication', true],
