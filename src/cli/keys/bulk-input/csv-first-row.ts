@@ -10,8 +10,8 @@ const PERIOD =
 /** A number, IP address or UUID, a JSON literal, object or array, a URL, an email address, and an absolute path. */
 const LITERAL =
   /^[^\p{L}\d]*\d[^\p{L}]*$|^[\d.+-]+e[+-]?\d+$|^[\da-f]{8}(-[\da-f]{4}){3}-|^[\da-f]{0,4}(:[\da-f]{0,4}){2,7}$|^(true|false|null)$|^\{|^\[[^\p{L}]|:\/\/|\w@\w|^\/\S/u;
-/** A key such as user:1 or user:1:name. */
-const KEY_WITH_ID = /^\p{L}\S*(?<=\p{L}):\d+(:|$)/u;
+/** A key such as user:1. */
+const KEY_WITH_ID = /^\p{L}\S*(?<=\p{L}):\d+$/u;
 
 /** Thrown for a first row that may be a header or an item. */
 export class AmbiguousFirstRow extends UsageError {

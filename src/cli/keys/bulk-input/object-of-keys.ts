@@ -21,6 +21,8 @@ export function addField(list: ItemList, { line, name, value }: JsonField): void
       `the items are inside the field ${quotedName(name)}. Extract them with jq -c '.[${/^"\w+"$/.test(name) ? name : '"FIELD"'}][]'`,
     );
   if (ITEM_FIELD.test(name)) failAt(line, `an object of keys cannot have the field ${name}. ${ITEM_FORM}`);
+  if (name === '' && value === '')
+    failAt(line, 'invalid JSON: a comma has no field after it. Remove the comma');
   if (value === '') failAt(line, `invalid JSON: expected "name": value, but found ${quoted(name)}`);
   const item = readItem(`{"key":${name},"value":${value}}`);
   if (typeof item === 'string')
