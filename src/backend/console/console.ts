@@ -16,6 +16,7 @@ import {
   type SteppingCommand,
 } from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
+import { withTextComparisons } from '../../shared/console/comparisons.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
 import { NOT_WHEN_ATTACHED } from '../../shared/console/refusal.ts';
@@ -69,7 +70,7 @@ export class PanelConsole {
       const needless = needlessStart(command, this.#options.view());
       if (needless !== null) return needless;
       const isLinkFault = command.type === 'partition' || command.type === 'link';
-      const stored = isLinkFault ? { ...command, isStored: true as const } : command;
+      const stored = isLinkFault ? { ...command, isStored: true as const } : withTextComparisons(command);
       // Only drafts read `shownKeys`, and "quorumlab lesson --json" prints the whole reply.
       const { shownKeys: _shownKeys, ...reply } = await this.perform(stored, line);
       return reply;

@@ -34,3 +34,16 @@ test('a link compares JSON by its text', async () => {
     JSON.stringify((await host.call('cluster:view', undefined)).nodes[0].status.keyspace.preview),
   ).toContain('else1');
 });
+
+test('a lesson on a running cluster compares JSON by its text', async () => {
+  const { host, run } = await openCluster();
+  const text = JSON.stringify({
+    title: 'Old',
+    format: 2,
+    steps: [{ do: [WRITE, CONDITION] }, { say: 'Done.' }],
+  });
+  await host.call('lesson:start', { text, onOwnCluster: true });
+  await host.call('lesson:next', {});
+  await expect.poll(() => run('get branch'), { timeout: 20_000 }).not.toBe('(nil)');
+  expect(await run('get branch')).toBe('"else1"');
+});
