@@ -16,7 +16,7 @@ import type {
 import { operationResult } from '../protocol/json-lines/client-result.ts';
 import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../protocol/json-lines/client-value.ts';
 import { parseExactJson } from '../protocol/json-lines/exact-json.ts';
-import { isRead, type Operation } from '../protocol/operations/command.ts';
+import { isRead, type KeyOperationName, type Operation } from '../protocol/operations/command.ts';
 import type { CallOptions, Effect, Settled, Target, WriteTrace } from './call.ts';
 import type { BackupPage, BulkItem, Client } from './client-api.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
@@ -47,7 +47,7 @@ import { TRACE, type TracedOptions } from './write-trace.ts';
 const LOOKOUT_MS = 1000;
 const DEADLINE_MS = 5_000;
 
-export class ClusterClient implements Client {
+export class ClusterClient implements Client, Pick<Client, KeyOperationName> {
   readonly #dispatcher: Dispatcher;
   readonly #deadlineMs: () => number;
   readonly #writeEffect: Effect;

@@ -1,12 +1,13 @@
 // Maps the commands that talk to a running cluster to their modules. They are also built as one bundle: see client-main.ts.
 import type { Command } from 'commander';
+import { OTHER_KEY_COMMANDS } from '../shared/subcommands.ts';
 
 type AddCommands = (program: Command) => void;
 
 /** The names and aliases of the commands that a function adds, and the import of that function. */
 export type CommandLoader = readonly [names: readonly string[], load: () => Promise<AddCommands>];
 
-const KEY_COMMANDS = 'get set put delete del cas incr append getrange strlen expire ttl persist'.split(' ');
+const KEY_COMMANDS = ['get', 'set', 'put', 'delete', 'del', 'cas', ...OTHER_KEY_COMMANDS];
 
 export const CLIENT_LOADERS: readonly CommandLoader[] = [
   [['status'], async () => (await import('./cluster/status-command.ts')).addStatus],

@@ -1,23 +1,26 @@
 // Recognizes the command line's subcommands without loading them. A test compares these lists with the real program.
+import type { TransactionOperation } from '../../engine/protocol/json-lines/client-operation.ts';
+
+type OtherKeyCommand = Exclude<
+  TransactionOperation['command'],
+  'get' | 'set' | 'delete' | 'cas' | 'bulk_set'
+>;
+/** The key commands that the help lists last. An object lets the compiler check that none is missing. */
+export const OTHER_KEY_COMMANDS: readonly string[] = Object.keys({
+  incr: true,
+  append: true,
+  getrange: true,
+  strlen: true,
+  expire: true,
+  ttl: true,
+  persist: true,
+} satisfies Record<OtherKeyCommand, true>);
 
 /** The headings and their commands, in the order of the help. */
 export const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Visualize and learn:': ['panel', 'lesson', 'what-if', 'playground', 'attach', 'recording'],
   'Run a cluster:': ['cluster', 'serve', 'status', 'member', 'bench'],
-  'Read and write keys:': [
-    'get',
-    'set',
-    'delete',
-    'scan',
-    'watch',
-    'incr',
-    'append',
-    'getrange',
-    'strlen',
-    'expire',
-    'ttl',
-    'persist',
-  ],
+  'Read and write keys:': ['get', 'set', 'delete', 'scan', 'watch', ...OTHER_KEY_COMMANDS],
   'Transactions and retries:': ['cas', 'txn', 'bulk-set', 'session'],
   'Back up and repair:': ['backup', 'restore', 'recover', 'wal', 'snapshot'],
   'Test your software:': ['lab', 'testbed', 'check'],

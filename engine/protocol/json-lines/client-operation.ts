@@ -53,14 +53,13 @@ export type ExpireCommand = {
   onlyIf?: 'none' | 'some' | 'later' | 'earlier' | undefined;
 } & ExpiryOptions;
 
-/** An operation that takes a key and only string or integer arguments. */
+/** An operation that takes a key and only strings, integers or an expiry. */
 export type KeyOperation = {
-  [Name in KeyOperationName]: { command: Name; key: ClientKey } & {
-    [Argument in keyof ArgumentsOf<Name>]: Argument extends 'value'
-      ? ClientValue
-      : ArgumentsOf<Name>[Argument];
-  };
+  [Name in KeyOperationName]: { command: Name; key: ClientKey } & ClientArguments<ArgumentsOf<Name>>;
 }[KeyOperationName];
+type ClientArguments<Fields> = Omit<Fields, 'value' | 'expiry'> &
+  ('value' extends keyof Fields ? { value: ClientValue } : unknown) &
+  ('expiry' extends keyof Fields ? ExpiryOptions : unknown);
 
 /** One operation of a transaction. */
 export type TransactionOperation =
@@ -70,6 +69,8 @@ export type TransactionOperation =
   | CasCommand
   | IncrCommand
   | ExpireCommand;
+/** The operations that have parsers of their own. */
+export type OwnCommandName = Exclude<TransactionOperation['command'], KeyOperationName>;
 
 /** Compares a key's value or revision (0 for a missing key), or tests whether the key exists. `op` defaults to `=`. */
 export type TransactionCondition =

@@ -6,15 +6,18 @@ import {
   type Command,
   type ExpireCondition,
   type ExpiringItem,
+  type Expiry,
   type Guard,
   isKeyOperation,
   isRead,
+  KEY_OPERATION_NAMES,
   type KeyOperationName,
   type KeyValue,
   type Operand,
   type Operation,
   type Presence,
   type Relation,
+  SAFE_INTEGER,
   ValueKind,
 } from '../operations/command.ts';
 import { bytesOfBase64 } from '../operations/json-value.ts';
@@ -33,6 +36,7 @@ import {
   stringBytes,
   wordOf,
 } from './body.ts';
+import type { OwnCommandName } from './client-operation.ts';
 import { refuseStrayMembers } from './unknown-fields.ts';
 
 const SIGNED_DECIMAL = /^(?:0|-?[1-9][0-9]{0,18})$/;
@@ -144,9 +148,13 @@ function incrementOf(body: Body): string {
   return by;
 }
 
-function expireOf(body: Body, context: ParseContext): Operation {
+function requiredExpiryOf(body: Body): Expiry {
   const expiry = expiryOf(body);
-  if (expiry === null || expiry.type === 'keep') invalid('"ttl_ms" or "expires_at" is missing');
+  return expiry === null || expiry.type === 'keep' ? invalid('"ttl_ms" or "expires_at" is missing') : expiry;
+}
+
+function expireOf(body: Body, context: ParseContext): Operation {
+  const expiry = requiredExpiryOf(body);
   const conditions = {
     always: 'always',
     none: 'ifNone',
@@ -160,40 +168,33 @@ function expireOf(body: Body, context: ParseContext): Operation {
 }
 
 function keyOperationOf(name: KeyOperationName, body: Body, context: ParseContext): Operation {
-  const given = argumentsOf(name).map(({ name: member, range }): [string, unknown] => {
+  const given = argumentsOf(name).map(({ name: member, type }): [string, unknown] => {
     const value = body[member];
-    if (range === null) {
+    if (type === 'duration') return [member, requiredExpiryOf(body)];
+    if (type === 'text')
       return [member, storedOf(value, { name: member, encoding: body.encoding, context }).value];
-    }
-    const [min, max] = range;
-    const isInRange = typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
-    return [member, isInRange ? value : invalid(`"${member}" must be an integer from ${min} to ${max}`)];
+    return [member, Number.isSafeInteger(value) ? value : invalid(`"${member}" must be ${SAFE_INTEGER}`)];
   });
   return { type: name, key: keyOf(body, context), ...Object.fromEntries(given) } as Operation;
 }
 
+const PARSERS: Readonly<Record<OwnCommandName, (body: Body, context: ParseContext) => Operation>> = {
+  set: setOf,
+  bulk_set: bulkSetOf,
+  cas: casOf,
+  incr: (body, context) => ({ type: 'incr', key: keyOf(body, context), by: incrementOf(body) }),
+  expire: expireOf,
+};
+export const OPERATION_NAMES: readonly string[] = [...KEY_OPERATION_NAMES, ...Object.keys(PARSERS)];
+
 /** Null when `name` is no operation on keys. Throws a Refusal when a member of `body` is wrong. */
 export function operationOf(name: unknown, body: Body, context: ParseContext): Operation | null {
-  const operation = plainOperationOf(name, body, context);
-  if (operation !== null && !isRead(operation.type)) refuseStrayMembers(String(name), body);
+  if (typeof name !== 'string' || !OPERATION_NAMES.includes(name)) return null;
+  const operation = isKeyOperation(name)
+    ? keyOperationOf(name, body, context)
+    : PARSERS[name as OwnCommandName](body, context);
+  if (!isRead(operation.type)) refuseStrayMembers(name, body);
   return operation;
-}
-
-function plainOperationOf(name: unknown, body: Body, context: ParseContext): Operation | null {
-  switch (name) {
-    case 'set':
-      return setOf(body, context);
-    case 'bulk_set':
-      return bulkSetOf(body, context);
-    case 'cas':
-      return casOf(body, context);
-    case 'incr':
-      return { type: 'incr', key: keyOf(body, context), by: incrementOf(body) };
-    case 'expire':
-      return expireOf(body, context);
-    default:
-      return isKeyOperation(name) ? keyOperationOf(name, body, context) : null;
-  }
 }
 
 function transactionOperationOf(item: unknown, what: string, context: ParseContext): Operation {

@@ -1,12 +1,13 @@
 // Rejects a request with an unknown command, and suggests the command that was probably meant.
 import { Refusal } from './body.ts';
 import { isMisspelling, snakeCase } from './near-miss.ts';
+import { OPERATION_NAMES } from './operation.ts';
 
 const NAME_CHARACTERS_MAX = 64;
 
 export const COMMANDS: readonly string[] = [
-  ...'get set delete bulk_set incr cas append getrange strlen expire ttl persist txn scan'.split(' '),
-  ...'watch unwatch open_session auth backup bulk_load status ping'.split(' '),
+  ...OPERATION_NAMES,
+  ...'txn scan watch unwatch open_session auth backup bulk_load status ping'.split(' '),
   ...'list add promote remove replace update'.split(' ').map((verb) => `member_${verb}`),
 ];
 

@@ -1,6 +1,7 @@
 // Rejects near misses of real fields in requests, items and conditions. Other unknown fields are ignored.
 import { argumentsOf, isKeyOperation } from '../operations/command.ts';
 import { type Body, invalid } from './body.ts';
+import type { OwnCommandName } from './client-operation.ts';
 import { type FieldOwner, findNearMiss, intendedField } from './near-miss.ts';
 
 /** The fields that any request may have. */
@@ -9,7 +10,7 @@ const EXPIRY = ['ttl_ms', 'expires_at', 'keep_ttl'];
 const SET_OPTIONS = [...EXPIRY, 'only_if', 'return_previous'];
 
 /** Of the requests that have a parser of their own, and of their parts. An item may be one of a scan, with its revision. */
-const MEMBERS: Readonly<Record<string, readonly string[]>> = {
+const MEMBERS: Readonly<Record<string, readonly string[]> & Record<OwnCommandName, readonly string[]>> = {
   set: ['key', 'value', ...SET_OPTIONS],
   cas: ['key', 'expected', 'value', 'or_json', 'by_text'],
   incr: ['key', 'by'],
@@ -44,9 +45,8 @@ const OWNERS: readonly FieldOwner[] = ['incr', 'bulk_set', 'txn', 'condition', '
 const knownFields = new Map<string, readonly string[]>();
 
 function membersOf(name: string): readonly string[] {
-  return (
-    MEMBERS[name] ?? ['key', ...(isKeyOperation(name) ? argumentsOf(name) : []).map((each) => each.name)]
-  );
+  if (!isKeyOperation(name)) return MEMBERS[name] ?? ['key'];
+  return ['key', ...argumentsOf(name).flatMap((each) => (each.type === 'duration' ? EXPIRY : each.name))];
 }
 
 function knownFieldsOf(name: string): readonly string[] {

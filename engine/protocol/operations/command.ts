@@ -168,11 +168,11 @@ interface OperationEntry {
 }
 
 /**
- * On one key, perhaps with texts and whole numbers as further arguments: JSON lines, command line and console offer it by
- * its name, in these words.
+ * A key command: the JSON protocol, the client, the CLI and the console offer it under its name. After the key, it can take
+ * texts and integers, and last a duration, as the field `expiry`.
  */
 interface KeyOperationEntry extends OperationEntry {
-  layout: typeof key & Readonly<Record<string, typeof byteString | typeof signed>>;
+  layout: typeof key & Readonly<Record<string, typeof byteString | typeof signed | typeof expiry>>;
   summary: string;
   example: string;
 }
@@ -298,35 +298,38 @@ export type Operation = {
 }[keyof Entries];
 export type ReadOperation = Extract<Operation, { type: NamesOf<{ reads: true }> }>;
 export type KeyOperationName = NamesOf<{ summary: string }>;
+/** In a `default` branch, `satisfies` with this type makes the compiler reject a new key command. */
+export type OtherCommandName = Exclude<Command['type'], KeyOperationName>;
 
-function namesWith(property: keyof KeyOperationEntry): ReadonlySet<unknown> {
+function namesWith(property: keyof KeyOperationEntry): ReadonlySet<string> {
   return new Set(Object.entries(OPERATIONS).flatMap(([name, entry]) => (property in entry ? [name] : [])));
 }
 const READS = namesWith('reads');
-const OF_ONE_KEY = namesWith('summary');
+export const KEY_OPERATION_NAMES: ReadonlySet<string> = namesWith('summary');
 
 export function isRead(name: unknown): name is ReadOperation['type'] {
-  return READS.has(name);
+  return typeof name === 'string' && READS.has(name);
 }
 
 export function isKeyOperation(name: unknown): name is KeyOperationName {
-  return OF_ONE_KEY.has(name);
+  return typeof name === 'string' && KEY_OPERATION_NAMES.has(name);
 }
 
 /** The fields of an operation on a key, without the key. */
 export type ArgumentsOf<Name extends KeyOperationName> = Omit<FieldsOf<Entries[Name]['layout']>, 'key'>;
 
-/** Returns an operation's arguments after the key, in order. `range` is the range of an integer, or null for a string. */
+/** The range of an integer argument, for error messages. */
+export const SAFE_INTEGER: string = `an integer from ${Number.MIN_SAFE_INTEGER} to ${Number.MAX_SAFE_INTEGER}`;
+
+/** Returns an operation's arguments after the key, in order. */
 export function argumentsOf(
   name: KeyOperationName,
-): { name: string; range: readonly [number, number] | null }[] {
+): { name: string; type: 'text' | 'integer' | 'duration' }[] {
   const { key: _key, ...further } = OPERATIONS[name].layout;
-  return Object.entries(further).map(([field, codec]) => {
-    if (codec === byteString) return { name: field, range: null };
-    const [min, max] =
-      codec === varint ? [0, 2 ** 32 - 1] : [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER];
-    return { name: field, range: [min, max] };
-  });
+  return Object.entries<unknown>(further).map(([field, codec]) => ({
+    name: field,
+    type: codec === byteString ? 'text' : codec === expiry ? 'duration' : 'integer',
+  }));
 }
 
 export type Relation = '=' | '!=' | '<' | '>';

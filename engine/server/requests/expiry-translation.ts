@@ -27,17 +27,9 @@ export function inClusterTime(command: Command, datesAhead: number): Command {
 }
 
 function operationInClusterTime(command: Operation, datesAhead: number): Operation {
-  switch (command.type) {
-    case 'setWith':
-    case 'getex':
-    case 'expire':
-      return shifted(command, datesAhead);
-    case 'bulkSetWith':
-    case 'bulkLoad':
-      return { ...command, items: command.items.map((item) => shifted(item, datesAhead)) };
-    default:
-      return command;
-  }
+  if ('expiry' in command) return shifted(command, datesAhead);
+  if (command.type !== 'bulkSetWith' && command.type !== 'bulkLoad') return command;
+  return { ...command, items: command.items.map((item) => shifted(item, datesAhead)) };
 }
 
 /** Translates the times in a result into dates by the wall clocks. */

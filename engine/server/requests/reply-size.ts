@@ -2,7 +2,7 @@
 
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
-import type { Command } from '../../protocol/operations/command.ts';
+import type { Command, OtherCommandName } from '../../protocol/operations/command.ts';
 
 /** Taken for the size of a reply that may have any, such as a page of a scan. */
 export const ANY_REPLY_BYTES = 1024 * 1024;
@@ -27,6 +27,7 @@ function keysAnswered(command: Command): readonly ByteString[] {
     case 'getMany':
       return command.keys;
     default:
+      command.type satisfies OtherCommandName | 'delete' | 'append' | 'persist' | 'strlen' | 'ttl';
       return [];
   }
 }

@@ -4,7 +4,7 @@ import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
-import { isRead } from '../../../engine/protocol/operations/command.ts';
+import { isRead, KEY_OPERATION_NAMES } from '../../../engine/protocol/operations/command.ts';
 import type { WriteAttempt } from '../../analysis/incident/reports.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { AnsweredOperation } from './client-checker.ts';
@@ -12,9 +12,9 @@ import type { EndedOperation } from './slow-operations.ts';
 
 /** By method: whether it always has an entry of its own in the log. */
 const IS_WRITE: Readonly<Record<string, boolean>> = {
-  ...{ get: false, ttl: false, scanPage: false, txn: false },
-  ...{ set: true, delete: true, bulkSet: true, incr: true, cas: true, expire: true, persist: true },
-  bulkLoad: true,
+  ...Object.fromEntries([...KEY_OPERATION_NAMES].map((name) => [name, !isRead(name)])),
+  ...{ scanPage: false, txn: false },
+  ...{ set: true, bulkSet: true, bulkLoad: true, incr: true, cas: true, expire: true },
 };
 
 interface Answer {

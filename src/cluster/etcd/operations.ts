@@ -8,6 +8,7 @@ import {
   type KeyValue,
   type Operation,
   type OperationResult,
+  type OtherCommandName,
   type Relation,
   type StoredValue,
   ValueKind,
@@ -190,6 +191,7 @@ export function translate(operation: Operation, leaseFor: LeaseFor): Translation
     case 'ttl':
       throw new NotInEtcd('etcd does not support ttl in a transaction; send it as a separate request');
     default:
+      operation.type satisfies OtherCommandName | 'append' | 'getrange';
       throw new NotInEtcd(`etcd does not support ${operation.type}`);
   }
 }

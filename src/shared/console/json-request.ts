@@ -183,10 +183,11 @@ function operationOf(operation: Operation): TransactionOperation {
     default: {
       const { type, ...fields } = operation;
       if (!isKeyOperation(type)) refuse(`The console does not support the operation "${type}".`);
-      const decoded = Object.entries(fields).map(([name, value]) => [
-        name,
-        typeof value === 'string' ? decode(value) : value,
-      ]);
+      const decoded = Object.entries(fields).flatMap(([name, value]) =>
+        name === 'expiry'
+          ? Object.entries(expiryOf(value as Expiry))
+          : [[name, typeof value === 'string' ? decode(value) : value]],
+      );
       return { command: type, ...Object.fromEntries(decoded) } as KeyOperation;
     }
   }

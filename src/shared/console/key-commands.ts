@@ -18,7 +18,10 @@ const OF_ONE_KEY = Object.entries(OPERATIONS).flatMap(([name, entry]): CommandHe
   if (!isKeyOperation(name) || !('summary' in entry)) return [];
   const { summary, example } = entry;
   const aliases = name === 'delete' ? ['del'] : [];
-  const further = argumentsOf(name).map((argument) => ({ name: argument.name, kind: 'text' }) as const);
+  const further = argumentsOf(name).map(
+    (argument) =>
+      ({ name: argument.type === 'duration' ? 'duration' : argument.name, kind: 'text' }) as const,
+  );
   const all: ArgumentHelp[] = further.length === 0 ? [{ ...key, repeated: true }] : [key, ...further];
   return [{ name, aliases, group: 'keys', arguments: all, summary, examples: [example] }];
 });

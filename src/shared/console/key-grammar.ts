@@ -14,6 +14,7 @@ import {
   isKeyOperation,
   isRead,
   type KeyOperationName,
+  SAFE_INTEGER,
 } from '../../../engine/protocol/operations/command.ts';
 import { checkCount, locatedAt, Refusal, refuse, splitOptions, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, ConsoleCommand } from './command.ts';
@@ -94,19 +95,21 @@ function parseKeyOperation(
   words: readonly Word[],
 ): TransactionOperation[] {
   const further = argumentsOf(name);
-  checkCount(help, words, 1 + further.length, further.length === 0 ? Infinity : 1 + further.length);
+  // Several keys or a duration, such as `1h 30m`, take the remaining words.
+  const isOpenEnded = further.length === 0 || further.at(-1)?.type === 'duration';
+  checkCount(help, words, 1 + further.length, isOpenEnded ? Infinity : 1 + further.length);
   if (name === 'delete') rejectSqlDelete(words);
   if (further.length === 0) refuseWhatIsNoKey(help, words);
   if (further.length === 0) return words.map(({ text: key }) => ({ command: name, key }) as KeyOperation);
   const given = further.map((argument, at) => {
+    if (argument.type === 'duration') return ['ttlMs', durationOf(help, words.slice(at + 1))];
     const text = textOf(help, words[at + 1]);
-    if (argument.range === null) return [argument.name, text];
-    const number = /^-?\d+$/.test(text) ? Number(text) : Number.NaN;
-    const [min, max] = argument.range;
-    if (!(number >= min && number <= max)) {
-      wrongArguments(help, `"${text}" is not an integer from ${min} to ${max}.`);
-    }
-    return [argument.name, number];
+    if (argument.type === 'text') return [argument.name, text];
+    const isInteger = /^-?\d+$/.test(text) && Number.isSafeInteger(Number(text));
+    return [
+      argument.name,
+      isInteger ? Number(text) : wrongArguments(help, `"${text}" is not ${SAFE_INTEGER}.`),
+    ];
   });
   return [{ command: name, key: textOf(help, words[0]), ...Object.fromEntries(given) }];
 }

@@ -33,8 +33,12 @@ const EXPIRE_CONDITIONS: Readonly<Record<string, ExpireCommand['onlyIf']>> = {
   LT: 'earlier',
 };
 
-/** The commands that the console's own grammar lacks. */
-const TRANSLATIONS: Readonly<Record<string, [usage: string, example: string, translate: Translate]>> = {
+type Translation = [usage: string, example: string, translate: Translate];
+
+/** The commands that the console's own grammar lacks. An entry would hide a key command of the same name. */
+const TRANSLATIONS: Readonly<
+  Record<string, Translation> & Partial<Record<TransactionOperation['command'], never>>
+> = {
   setnx: ['key value', 'lock me', setWith({ onlyIf: 'absent' })],
   setex: ['key seconds value', 'lock 30 me', setWithTtl('seconds')],
   psetex: ['key milliseconds value', 'lock 30000 me', setWithTtl('milliseconds')],

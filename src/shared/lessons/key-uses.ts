@@ -75,6 +75,7 @@ function operationUses(operation: TransactionOperation): KeyUse[] {
       return use(key, { isNeeded: true, suffix: typeof value === 'string' ? value : undefined });
     }
     default:
+      operation.command satisfies 'get' | 'getrange' | 'strlen' | 'ttl' | 'incr' | 'cas';
       return use(operation.key, { isNeeded: true });
   }
 }
