@@ -101,6 +101,7 @@ const AREAS = {
       'src/shared',
       ...APPLICATION,
       'src/sandbox/given-logs',
+      'src/sandbox/log-emulation.ts',
       'src/sandbox/rule-language',
       'src/sandbox/search',
       'src/lab',

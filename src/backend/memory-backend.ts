@@ -2,6 +2,7 @@
 
 import { initialRules, legacyKind } from '../../engine/protocol/control/stepping.ts';
 import { openMemoryCluster } from '../cluster/local/memory-cluster.ts';
+import { LOG_OF_0_10, LOG_OF_0_11 } from '../sandbox/log-emulation.ts';
 import { SANDBOX_NODES } from '../shared/console/step-commands.ts';
 import { createClusterBackend, type PanelHost } from './cluster-backend.ts';
 import type { LessonSource } from './lessons/lesson-catalog.ts';
@@ -22,8 +23,8 @@ export async function createMemoryBackend(options: MemoryBackendOptions): Promis
   const { min, max } = SANDBOX_NODES;
   if (sandbox && !(Number.isInteger(nodes) && nodes >= min && nodes <= max))
     throw new Error(`A sandbox has ${min} to ${max} nodes.`);
-  const emulatedRelease = sandbox && (legacyKind(sandbox) === sandbox ? '0.10' : '0.11');
-  const cluster = openMemoryCluster({ nodes, isSandbox: sandbox !== undefined, emulatedRelease, seed });
+  const emulation = sandbox && (legacyKind(sandbox) === sandbox ? LOG_OF_0_10 : LOG_OF_0_11);
+  const cluster = openMemoryCluster({ nodes, isSandbox: sandbox !== undefined, emulation, seed });
   if (sandbox) cluster.setRules?.(initialRules(sandbox));
   return createClusterBackend(options, {
     cluster,

@@ -9,8 +9,7 @@ import { type BypassListener, sandboxRaftOptions, savedParts } from './rules.ts'
 import { isTakenBack, type PageCache, restartState, sandboxDisk } from './sandbox-disk.ts';
 import { previewState } from './state-preview.ts';
 
-interface SandboxHostOptions
-  extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime' | 'emulatedRelease'> {
+interface SandboxHostOptions extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime' | 'emulation'> {
   onBypass?: BypassListener;
   edits?: () => CompiledEdits;
 }

@@ -28,7 +28,8 @@ export async function corruptLog(
   const batch = batches.findLast((each) => each.includes(chosen)) ?? last;
   const batchEnd = Math.max(chosen, batch.at(-1) ?? 0);
   if (batchEnd <= snapshotIndex) return { ...done, batchEnd, outlook: 'covered' };
-  return { ...done, batchEnd, outlook: batch === last && fs.emulatedRelease === '0.10' ? 'torn' : undefined };
+  const isTorn = batch === last && fs.emulation?.assumesTornWrite;
+  return { ...done, batchEnd, outlook: isTorn ? 'torn' : undefined };
 }
 
 /** Returns the entry indexes of each batch, oldest first. */

@@ -63,7 +63,7 @@ const SETTLE_MS_MAX = 1000;
 
 class Faulty implements FaultyFileSystem {
   readonly inner: FileSystem;
-  readonly emulatedRelease: FileSystem['emulatedRelease'];
+  readonly emulation: FileSystem['emulation'];
   readonly random: Random;
   readonly ledger = new UnsyncedWrites();
   hasFlippedBit = false;
@@ -80,7 +80,7 @@ class Faulty implements FaultyFileSystem {
 
   constructor(inner: FileSystem, options: FaultyFileSystemOptions) {
     this.inner = inner;
-    this.emulatedRelease = inner.emulatedRelease;
+    this.emulation = inner.emulation;
     const { clock } = options;
     this.random = clock.random;
     this.#wait = (ms) => wait(clock, ms);

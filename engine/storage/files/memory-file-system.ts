@@ -154,21 +154,19 @@ export interface MemoryFileSystem extends FileSystem {
 
 export type AfterStep = (operation: FileSystemOperation, path: string) => void | Promise<void>;
 
-export function createMemoryFileSystem({
-  emulatedRelease,
-}: Pick<FileSystem, 'emulatedRelease'> = {}): MemoryFileSystem {
-  return new InMemory(new Map(), emulatedRelease);
+export function createMemoryFileSystem({ emulation }: Pick<FileSystem, 'emulation'> = {}): MemoryFileSystem {
+  return new InMemory(new Map(), emulation);
 }
 
 class InMemory implements MemoryFileSystem {
-  readonly emulatedRelease: FileSystem['emulatedRelease'];
+  readonly emulation: FileSystem['emulation'];
   #afterStep: AfterStep | null = null;
   readonly #folders: Map<string, Folder>;
   readonly #locked = new Set<string>();
 
-  constructor(folders: Map<string, Folder>, emulatedRelease: FileSystem['emulatedRelease']) {
+  constructor(folders: Map<string, Folder>, emulation: FileSystem['emulation']) {
     this.#folders = folders;
-    this.emulatedRelease = emulatedRelease;
+    this.emulation = emulation;
   }
 
   async open(path: string, mode: OpenMode): Promise<FileHandle> {
@@ -317,7 +315,7 @@ class InMemory implements MemoryFileSystem {
       survivor.durable = new Map(survivor.volatile);
       folders.set(path, survivor);
     }
-    return new InMemory(folders, this.emulatedRelease);
+    return new InMemory(folders, this.emulation);
   }
 
   #folder(path: string, operation: FileSystemOperation): Folder {

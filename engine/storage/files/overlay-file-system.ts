@@ -11,7 +11,7 @@ import { createMemoryFileSystem } from './memory-file-system.ts';
 
 /** A directory becomes visible at its first `mkdir`, with the files that the base has at that time. */
 export class OverlayFileSystem implements FileSystem {
-  readonly emulatedRelease: FileSystem['emulatedRelease'];
+  readonly emulation: FileSystem['emulation'];
   readonly #base: FileSystem;
   /** Holds every name. An unmodified file is an empty placeholder. */
   readonly #upper = createMemoryFileSystem();
@@ -21,7 +21,7 @@ export class OverlayFileSystem implements FileSystem {
 
   constructor(base: FileSystem) {
     this.#base = base;
-    this.emulatedRelease = base.emulatedRelease;
+    this.emulation = base.emulation;
   }
 
   async mkdir(folder: string): Promise<void> {

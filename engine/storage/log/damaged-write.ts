@@ -1,7 +1,7 @@
 // Examines the damaged end of a segment: whether it is torn, and which term, vote and indexes it can have held. [W7] [W8]
 import type { FileSystem } from '../files/file-system.ts';
 import { type ClosingMark, closesSegment } from './closing-mark.ts';
-import { type BatchFinding, examineFormat1Batch, readFormat1Head, writtenFormat } from './format-1.ts';
+import { type BatchFinding, examineFormat1Batch, readFormat1Head } from './format-1.ts';
 import { boundIndexes } from './lost-entries.ts';
 import {
   BATCH_HEAD_BYTES,
@@ -15,6 +15,7 @@ import {
   SEGMENT_HEADER_BYTES,
   sameBytes,
   trailerBytesOf,
+  writtenFormat,
 } from './segment-format.ts';
 import { findTrailerOf } from './segment-scan.ts';
 import { isTornBatch } from './torn-batch.ts';
@@ -34,7 +35,7 @@ export interface DamagedWrite {
 export type Preceding = Pick<DamagedWrite, 'head' | 'maxIndex'>;
 
 interface WrittenSegment {
-  disk: Pick<FileSystem, 'emulatedRelease'>;
+  disk: Pick<FileSystem, 'emulation'>;
   bytes: Uint8Array;
   sequence: number;
   /** Null matches any log. */
@@ -50,7 +51,7 @@ export function examineWrite(
   offsetBytes: number,
   preceding: Preceding,
 ): DamagedWrite {
-  if (segment.disk.emulatedRelease === '0.10')
+  if (segment.disk.emulation?.assumesTornWrite)
     return { isTorn: true, head: null, maxIndex: 0, isOneBatch: true };
   // A single byte among the zeros is a flipped bit in unused space, not a write.
   const lastUsed = lastNonZero(segment.bytes);

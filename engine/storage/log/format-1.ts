@@ -1,4 +1,4 @@
-// The last batch of a segment in log format 1, which releases up to 0.11 wrote and their sandboxes still write. Such a batch
+// The last batch of a segment in log format 1, which releases up to 0.11 wrote and all sandboxes still write. Such a batch
 // has no trailer, so its own zeros cannot be told from missing ones. A doubtful tear therefore counts as corruption. [W7] [W8]
 import { readU32 } from '../../protocol/bytes/little-endian.ts';
 import { FRAME_HEADER_BYTES } from '../../protocol/operations/entry-frame.ts';
@@ -9,8 +9,6 @@ import {
   BATCH_HEAD_BYTES,
   type BatchHead,
   isZero,
-  LOG_FORMAT_VERSION,
-  type LogFormat,
   lastNonZero,
   readBatchHead,
   readSegmentHeader,
@@ -23,7 +21,7 @@ import { entryDefect, frameLength } from './segment-scan.ts';
 const VERSION_OFFSET = 21;
 
 interface Format1Segment {
-  disk: Pick<FileSystem, 'emulatedRelease'>;
+  disk: Pick<FileSystem, 'emulation'>;
   bytes: Uint8Array;
   logId: Uint8Array | null;
 }
@@ -32,11 +30,6 @@ export interface BatchFinding {
   isTorn: boolean;
   /** The damage may extend over the next head, where it would only resemble a torn write. A trailer rules that out. */
   mayExtend: boolean;
-}
-
-/** Returns the format in which the log is written on this disk. */
-export function writtenFormat(disk: Pick<FileSystem, 'emulatedRelease'>): LogFormat {
-  return disk.emulatedRelease === undefined ? LOG_FORMAT_VERSION : 1;
 }
 
 /** Returns the head at `at`, also if one of its bits is flipped. */
@@ -60,8 +53,7 @@ export function examineFormat1Batch(
   // No client knows the log ID, so another occurrence remains of a later batch. [W4]
   const isFollowed = head === null && logId !== null && includes(bytes.subarray(entriesAt), logId);
   const usedBytes = lastNonZero(head === null ? bytes : bytes.subarray(0, end)) + 1;
-  // A simulated disk tears a write at any byte, and has no other damage than flipped bits.
-  let lacksData = usedBytes <= (disk.emulatedRelease ? record.end - 1 : record.at + VERSION_OFFSET);
+  let lacksData = usedBytes <= (disk.emulation?.tearsAtAnyByte ? record.end - 1 : record.at + VERSION_OFFSET);
   for (let sector = record.at - (record.at % SECTOR_BYTES); sector < record.end; sector += SECTOR_BYTES) {
     // Many batches end in a few zeros, as does the TTL of a `set`.
     const isLong = sector <= record.at || sector + FRAME_HEADER_BYTES <= end;
@@ -91,15 +83,4 @@ function includes(bytes: Uint8Array, part: Uint8Array): boolean {
   for (let at = bytes.indexOf(part[0] ?? 0); at >= 0; at = bytes.indexOf(part[0] ?? 0, at + 1))
     if (sameBytes(bytes.subarray(at, at + part.length), part)) return true;
   return false;
-}
-
-/** Erases a torn write in a sandbox of an earlier release, whose later faults depend on the offsets of its batches. */
-export async function eraseRange(fs: FileSystem, path: string, start: number, end: number): Promise<void> {
-  const handle = await fs.open(path, 'write');
-  try {
-    await handle.write(new Uint8Array(end - start), start);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }

@@ -8,7 +8,6 @@ import {
   joinPath,
   UNDO_SUFFIX,
 } from '../files/file-system.ts';
-import { eraseRange, writtenFormat } from './format-1.ts';
 import type { FoundLog } from './found-log.ts';
 import { FILES_OF_A_NODE } from './memory-mark.ts';
 import { noteNewest, readNote } from './newest-segments.ts';
@@ -21,6 +20,7 @@ import {
   segmentName,
   sequenceOfSegmentName,
   writeSegmentHeader,
+  writtenFormat,
 } from './segment-format.ts';
 import type { PreparedSegment, SegmentPoolOptions } from './segment-pool.ts';
 
@@ -43,8 +43,8 @@ export interface Tail extends Pick<OpenedLog, 'logId' | 'active' | 'nextBatch'> 
 }
 
 /**
- * Opens the newest segment. No byte of a segment is written twice, so the log continues in a new one after a torn write, after
- * corruption and after a segment in an older format. The segment is returned sealed if the writer must begin that one.
+ * Opens the newest segment. The log continues in a new one after corruption, after a segment in an older format, and after a
+ * torn write that no emulation erases. The segment is returned sealed if the writer must begin that one.
  */
 export async function openTail(options: ResumeOptions, found: FoundLog, refetchIndex: number): Promise<Tail> {
   const { fs, folder, mayWait } = options;
@@ -57,10 +57,10 @@ export async function openTail(options: ResumeOptions, found: FoundLog, refetchI
   const { logId, sequence, format } = header;
   const name = segmentName(sequence);
   const isTorn = usedBytes > positionBytes;
-  const erases = isTorn && !tail.isSealed && fs.emulatedRelease !== undefined;
-  if (erases) await eraseRange(fs, joinPath(folder, name), positionBytes, usedBytes);
+  const erase = isTorn && !tail.isSealed ? fs.emulation?.eraseTornWrite : undefined;
+  if (erase) await erase(fs, joinPath(folder, name), positionBytes, usedBytes);
   const handle = await rewriteLastWrite(options, lastWrite);
-  const isSealed = tail.isSealed || (isTorn && !erases) || format !== writtenFormat(fs);
+  const isSealed = tail.isSealed || (isTorn && !erase) || format !== writtenFormat(fs);
   if (isSealed && !mayWait) {
     await handle.close();
     return beginSegment(options, found, refetchIndex);

@@ -10,12 +10,17 @@ import {
   sealFrame,
 } from '../../protocol/operations/entry-frame.ts';
 import type { HardState } from '../../raft/types.ts';
+import type { FileSystem } from '../files/file-system.ts';
 import { SECTOR_BYTES } from '../files/torn-write.ts';
 
 /** The version of a segment and its batches. Batches of format 1 have no trailer. */
 export type LogFormat = 1 | 2;
 export const LOG_FORMAT_VERSION = 2;
 export const LOG_ID_BYTES = 8;
+
+export function writtenFormat(disk: Pick<FileSystem, 'emulation'>): LogFormat {
+  return disk.emulation?.format ?? LOG_FORMAT_VERSION;
+}
 
 /** `QLOGSEG`, which the format version follows as a digit. */
 const MAGIC = Uint8Array.of(0x51, 0x4c, 0x4f, 0x47, 0x53, 0x45, 0x47);

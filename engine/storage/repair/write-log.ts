@@ -1,7 +1,6 @@
 // Replaces a log atomically. Does not use the log store, which would wait for space on a full disk instead of failing.
 import { FRAME_HEADER_BYTES, sealFrame } from '../../protocol/operations/entry-frame.ts';
 import { createSynced, type FileSystem, joinPath, removeIfThere } from '../files/file-system.ts';
-import { writtenFormat } from '../log/format-1.ts';
 import { noteNewest } from '../log/newest-segments.ts';
 import {
   BATCH_HEAD_BYTES,
@@ -11,6 +10,7 @@ import {
   segmentName,
   sequenceOfSegmentName,
   writeSegmentHeader,
+  writtenFormat,
 } from '../log/segment-format.ts';
 import type { SurvivingLog } from '../surviving-log.ts';
 

@@ -38,8 +38,8 @@ interface MemoryClusterOptions {
   nodes: number;
   /** Runs sandbox nodes on a virtual clock. Otherwise, production nodes run in real time. */
   isSandbox: boolean;
-  /** See FileSystem.emulatedRelease. */
-  emulatedRelease?: FileSystem['emulatedRelease'];
+  /** See FileSystem.emulation. */
+  emulation?: FileSystem['emulation'];
   /** Seeds the random numbers of production nodes. A sandbox always uses the same seed. */
   seed?: number | undefined;
 }
@@ -53,7 +53,7 @@ interface MemoryCluster extends ClusterHost {
 export function openMemoryCluster({
   nodes,
   isSandbox,
-  emulatedRelease,
+  emulation,
   seed,
 }: MemoryClusterOptions): MemoryCluster {
   let rules = DEFAULT_RULES;
@@ -62,7 +62,7 @@ export function openMemoryCluster({
   const create = (): MemoryHost =>
     isSandbox
       ? createSandboxHost(() => rules, {
-          emulatedRelease,
+          emulation,
           edits: () => edits,
           onBypass: (rule) => bypassedRules.set(rule, rule in edits ? 'edited' : 'off'),
         })

@@ -11,7 +11,7 @@ export class MemoryDirectory implements DirectoryMarkers {
   readonly fs: MemoryFileSystem;
   #owner: NodeOwner | null = null;
 
-  constructor(disk: Pick<FileSystem, 'emulatedRelease'> = {}) {
+  constructor(disk: Pick<FileSystem, 'emulation'> = {}) {
     this.fs = createMemoryFileSystem(disk);
   }
 
@@ -44,7 +44,7 @@ export class MemoryDirectory implements DirectoryMarkers {
       close: () => call(() => file.close()),
     });
     return {
-      emulatedRelease: fs.emulatedRelease,
+      emulation: fs.emulation,
       open: (path, mode, options) => call(() => fs.open(path, mode, options).then(guarded)),
       rename: (from, to) => call(() => fs.rename(from, to)),
       unlink: (path) => call(() => fs.unlink(path)),

@@ -31,8 +31,8 @@ export interface MemoryHostOptions {
   epochMs?: number;
   /** If present, time follows this clock. Otherwise it is virtual. */
   realTime?: RealTime;
-  /** See FileSystem.emulatedRelease. */
-  emulatedRelease?: FileSystem['emulatedRelease'];
+  /** See FileSystem.emulation. */
+  emulation?: FileSystem['emulation'];
   /** Returns the variant for a process that starts in `directory`. Default: the production node. */
   variantOf?(directory: MemoryDirectory): NodeVariant;
   /** Called before a repair replaces the log in `directory`. */

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { verifyLog } from '../../../engine/storage/log/log-inspect.ts';
 import { readSegmentHeader, segmentName } from '../../../engine/storage/log/segment-format.ts';
+import { LOG_OF_0_10, LOG_OF_0_11 } from '../../../src/sandbox/log-emulation.ts';
 import {
   logEndingIn as anyLogEndingIn,
   damageShown,
@@ -164,8 +165,8 @@ describe('[W7] a tear needs no repair', () => {
     ['a sector in its middle', {}, fill(0, 1024, 1536)],
     ['its last sectors', {}, fill(0, 2048)],
     ['its last records', {}, fill(0, START + 72 + 8 * 224)],
-    ['any end, in a sandbox of 0.11', { emulatedRelease: '0.11' }, fill(0, START + 72 + 9 * 224 - 3)],
-    ['nothing but a bit, in a sandbox of 0.10', { emulatedRelease: '0.10' }, flip(START + 100)],
+    ['any end, in a sandbox of 0.11', { emulation: LOG_OF_0_11 }, fill(0, START + 72 + 9 * 224 - 3)],
+    ['nothing but a bit, in a sandbox of 0.10', { emulation: LOG_OF_0_10 }, flip(START + 100)],
   ])('if it lacks %s', async (_, disk, damage) => {
     const found = await verifyLog((await logEndingIn(nine, { disk }))(damage), FOLDER);
     expect(found).toMatchObject({ verdicts: [{ kind: 'tornTail' }], lastIndex: 3, lastDurableIndexKnown: 3 });

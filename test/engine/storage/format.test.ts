@@ -30,6 +30,7 @@ import {
 import { verifySnapshot } from '../../../engine/storage/snapshots/snapshot-reader.ts';
 import { SnapshotStore } from '../../../engine/storage/snapshots/snapshot-store.ts';
 import type { LogStore, Recovered } from '../../../engine/storage/types.ts';
+import { LOG_OF_0_11 } from '../../../src/sandbox/log-emulation.ts';
 import { checkProperty } from './check-property.ts';
 import { appended, batchOf, described, entries, entry } from './log-store-contract.ts';
 
@@ -63,10 +64,10 @@ async function matchesGolden(name: string, bytes: Uint8Array | null): Promise<vo
 
 describe('golden files', () => {
   it.each([
-    [1, '0.11'],
+    [1, LOG_OF_0_11],
     [2, undefined],
-  ])('[F1] log format %i is written byte for byte', async (format, emulatedRelease) => {
-    const fs = createMemoryFileSystem({ emulatedRelease });
+  ])('[F1] log format %i is written byte for byte', async (format, emulation) => {
+    const fs = createMemoryFileSystem({ emulation });
     const { store } = await open(fs);
     await appended(store, batchOf([], { currentTerm: 2, votedFor: 3, commitIndex: 0 }));
     await appended(

@@ -5,6 +5,7 @@ import { createMemoryFileSystem } from '../../../engine/storage/files/memory-fil
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
 import { LogPager } from '../../../engine/storage/log/log-pager.ts';
 import { segmentName } from '../../../engine/storage/log/segment-format.ts';
+import { LOG_OF_0_11 } from '../../../src/sandbox/log-emulation.ts';
 import { appended, batchOf, entries, entry } from './log-store-contract.ts';
 
 export const FOLDER = '/log';
@@ -24,7 +25,7 @@ export async function logEndingIn(
   last,
   { format = 2, hardState = VOTE, segmentBytes = 4096, sequence = 1, disk = {}, earlierBytes = 20 } = {},
 ) {
-  const fs = createMemoryFileSystem({ emulatedRelease: format === 1 ? '0.11' : undefined });
+  const fs = createMemoryFileSystem({ emulation: format === 1 ? LOG_OF_0_11 : undefined });
   const { store } = await open(fs, segmentBytes);
   await appended(store, batchOf([...entries({ from: 1, to: 2 }, 1, 20), entry(3, 1, earlierBytes)], EARLIER));
   await appended(store, batchOf(last, hardState));

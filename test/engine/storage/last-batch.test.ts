@@ -10,6 +10,7 @@ import { repairLog } from '../../../engine/storage/log/log-repair.ts';
 import { readNote } from '../../../engine/storage/log/newest-segments.ts';
 import { PIECE_BYTES, piecesOf } from '../../../engine/storage/log/pieces.ts';
 import { segmentName } from '../../../engine/storage/log/segment-format.ts';
+import { LOG_OF_0_11 } from '../../../src/sandbox/log-emulation.ts';
 import { SEED, seedsFrom, VOLUME } from '../../support/randomised.ts';
 import {
   damageShown,
@@ -224,10 +225,10 @@ it('[W7] the pieces of a long write end at sector boundaries', () => {
 
 describe.each([
   ['after a tear', undefined, (bytes) => bytes.fill(0, START + 100), '1:1 2:1 3:1'],
-  ['after the upgrade', '0.11', (bytes) => bytes, '1:1 2:1 3:1 4:5 5:5 6:5'],
-])('%s', (_, emulatedRelease, damage, kept) => {
+  ['after the upgrade', LOG_OF_0_11, (bytes) => bytes, '1:1 2:1 3:1 4:5 5:5 6:5'],
+])('%s', (_, emulation, damage, kept) => {
   async function killedLog() {
-    const written = createMemoryFileSystem({ emulatedRelease });
+    const written = createMemoryFileSystem({ emulation });
     const { store } = await open(written);
     await appended(store, batchOf(entries({ from: 1, to: 3 }, 1, 20), EARLIER));
     await appended(store, batchOf(three, VOTE));

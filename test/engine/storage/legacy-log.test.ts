@@ -9,6 +9,7 @@ import {
 } from '../../../engine/storage/files/memory-file-system.ts';
 import { seededRandom } from '../../../engine/storage/files/seeded-random.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
+import { LOG_OF_0_11 } from '../../../src/sandbox/log-emulation.ts';
 import { appended, batchOf } from './log-store-contract.ts';
 
 function open(fs: MemoryFileSystem) {
@@ -34,7 +35,7 @@ function append(
 
 /** Release d06619e wrote segments in format 1, but no `newest-segments` file. */
 async function logOf(entries: ReturnType<typeof append>[], { isLegacy = true, format = 1 } = {}) {
-  const written = createMemoryFileSystem({ emulatedRelease: format === 1 ? '0.11' : undefined });
+  const written = createMemoryFileSystem({ emulation: format === 1 ? LOG_OF_0_11 : undefined });
   const { store } = await open(written);
   await appended(store, batchOf(entries, { currentTerm: 2, votedFor: 1, commitIndex: 1 }));
   await store.close();

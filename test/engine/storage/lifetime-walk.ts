@@ -9,6 +9,7 @@ import { verifyLog } from '../../../engine/storage/log/log-inspect.ts';
 import { readMarker } from '../../../engine/storage/number-marker.ts';
 import { readSurvivingLog } from '../../../engine/storage/surviving-log.ts';
 import type { Recovered } from '../../../engine/storage/types.ts';
+import { LOG_OF_0_11 } from '../../../src/sandbox/log-emulation.ts';
 import { damaged } from './file-damage.ts';
 import { FOLDER, type Image, Lifetime, logOf, type Model, matchIndexOf, open } from './lifetime.ts';
 import { commandEntry } from './written-commands.ts';
@@ -73,8 +74,8 @@ async function check({ fs, model }: Image, random: Random): Promise<void> {
   if (range[1] > range[0]) assert.ok(surviving.damage.length > 0, 'recover reports no damage');
 }
 
-async function emptyImage(random: Random, emulatedRelease = undefined): Promise<Image> {
-  const fs = createMemoryFileSystem({ emulatedRelease });
+async function emptyImage(random: Random, emulation = undefined): Promise<Image> {
+  const fs = createMemoryFileSystem({ emulation });
   await fs.mkdir(FOLDER);
   const model: Model = {
     logs: [{ terms: [], refetchIndex: 0 }],
@@ -89,7 +90,7 @@ async function emptyImage(random: Random, emulatedRelease = undefined): Promise<
 
 /** Returns a directory in log format 1 after a stop or a kill. format-1.test.ts covers its tears. */
 async function oldImage(random: Random): Promise<Image> {
-  const lifetime = new Lifetime(await emptyImage(random, '0.11'), random);
+  const lifetime = new Lifetime(await emptyImage(random, LOG_OF_0_11), random);
   await lifetime.serve();
   const image = random.pick(lifetime.images.filter(({ steps }) => !steps.at(-1).startsWith('power cut')));
   const fs = createMemoryFileSystem();
