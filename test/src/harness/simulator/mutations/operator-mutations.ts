@@ -71,7 +71,7 @@ export const OPERATOR_MUTATIONS: readonly Mutation[] = [
         to: 'if (false);',
       },
     ],
-    detections: [{ ...PROCEDURES, checker: 'catch-up', seed: 134 }],
+    detections: [{ ...PROCEDURES, checker: 'catch-up', seed: 436 }],
   },
   {
     name: 'a follower does not fence itself',
