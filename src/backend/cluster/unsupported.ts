@@ -3,6 +3,7 @@
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { engineRefusal } from '../../shared/console/refusal.ts';
+import { isDiskSubjectId } from '../../shared/disk-subjects.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 
 /** Null when the lesson can be taken. */
@@ -10,7 +11,8 @@ export function lessonRefusal(engine: ClusterEngine, { steps, timeouts, sandbox 
   const { unsupported } = PROFILES[engine];
   if (unsupported.steps !== undefined && sandbox) return unsupported.steps;
   if (unsupported.timeouts !== undefined && Object.keys(timeouts).length > 0) return unsupported.timeouts;
-  if (unsupported.disks !== undefined && steps.some(({ show }) => show === 'disk')) return unsupported.disks;
+  if (unsupported.disks !== undefined && steps.some(({ show }) => isDiskSubjectId(show)))
+    return unsupported.disks;
   for (const line of steps.flatMap((step) => step.do)) {
     // Whom a $name means does not matter here.
     const parsed = parseConsoleLine(line.replace(/\$[a-z]+/g, 'n1'));

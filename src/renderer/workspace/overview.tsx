@@ -9,6 +9,7 @@ import { useInterface, useIsSandbox, useMode, usePanel, useView } from '../hooks
 import { useHasLogs } from '../hooks/use-logs.ts';
 import { useSize } from '../hooks/use-size.ts';
 import { showComparison } from '../store/interface-store.ts';
+import { SubjectButtons } from './subject-buttons.tsx';
 
 const CompareView = deferred('CompareView');
 const ElectionActions = deferred('ElectionActions');
@@ -92,20 +93,7 @@ export function OverviewActions() {
           {content === 'comparison' ? 'Back to the election' : 'Compare'}
         </Button>
       ) : null}
-      {subjects.length > 1 ? (
-        <fieldset className="segments" aria-label="Subject">
-          {subjects.map((subject) => (
-            <button
-              key={subject}
-              type="button"
-              aria-pressed={subject === content}
-              onClick={() => choose(subject)}
-            >
-              {LABELS[subject]}
-            </button>
-          ))}
-        </fieldset>
-      ) : null}
+      <SubjectButtons subjects={subjects} current={content} labelOf={(id) => LABELS[id]} onChoose={choose} />
     </>
   );
 }

@@ -1,7 +1,7 @@
 // The tabs below the stage, and the content of the current tab.
 import { Tabs } from 'radix-ui';
 import { type ComponentType, createElement } from 'react';
-import { hasDiskFiles } from '../../shared/mode.ts';
+import { DISK_SUBJECTS } from '../../shared/disk-subjects.ts';
 import { Button } from '../components/button.tsx';
 import { deferred } from '../components/deferred.tsx';
 import { DrawingGuard } from '../components/drawing-guard.tsx';
@@ -9,11 +9,10 @@ import { Figure } from '../components/figure.tsx';
 import { useActions, useInterface, useMode, usePanel, useView } from '../hooks/panel-context.tsx';
 import { useOpenLesson } from '../hooks/use-open-lesson.ts';
 import { openTab, type Tab } from '../store/interface-store.ts';
+import { DiskActions, DiskTab } from './disk-tab.tsx';
 import { Overview, OverviewActions } from './overview.tsx';
 import { useTabs } from './use-tabs.ts';
 
-const DiskPanel = deferred('DiskPanel');
-const LogPanel = deferred('LogPanel');
 const RulesPopover = deferred('RulesPopover');
 const BODIES: Record<Tab, ComponentType> = {
   overview: Overview,
@@ -28,7 +27,9 @@ export function TabPanel() {
   const tabs = useTabs();
   const shown = useInterface(({ tab }) => (tabs.some(({ id }) => id === tab) ? tab : 'overview'));
   const isChosen = useInterface(({ tabSource }) => tabSource === 'user');
-  const figureName = tabs.find(({ id }) => id === shown && id !== 'overview')?.label ?? 'Drawing';
+  const diskSubject = useInterface((state) => DISK_SUBJECTS[state.diskSubject].label);
+  const tabName = tabs.find(({ id }) => id === shown && id !== 'overview')?.label ?? 'Drawing';
+  const figureName = shown === 'disk' ? diskSubject : tabName;
   return (
     <Tabs.Root
       value={shown}
@@ -53,6 +54,7 @@ export function TabPanel() {
           ))}
         </Tabs.List>
         {shown === 'overview' ? <OverviewActions /> : null}
+        {shown === 'disk' ? <DiskActions /> : null}
         <SandboxAction />
       </div>
       <Tabs.Content value={shown} className="relative min-h-0 flex-1" tabIndex={-1}>
@@ -62,12 +64,6 @@ export function TabPanel() {
       </Tabs.Content>
     </Tabs.Root>
   );
-}
-
-/** Shows the nodes' files, or their log entries where there are no files. */
-function DiskTab() {
-  const mode = useMode();
-  return hasDiskFiles(mode) && mode.time !== 'past' ? <DiskPanel /> : <LogPanel />;
 }
 
 function SandboxAction() {

@@ -140,5 +140,5 @@ export async function diskRequestOf(
 export function showFault(ui: InterfaceStore, diskRequest: DiskRequest | null): void {
   const { tabSource, isComparing } = ui.getState();
   if (tabSource !== 'automatic' || isComparing) return;
-  ui.setState(diskRequest ? { tab: 'disk', diskRequest } : { tab: 'overview' });
+  ui.setState(diskRequest ? { tab: 'disk', diskSubject: 'disk', diskRequest } : { tab: 'overview' });
 }

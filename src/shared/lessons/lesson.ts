@@ -6,6 +6,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Choice } from '../../analysis/model/choice.ts';
 import type { LessonPart } from '../../analysis/model/lesson-view.ts';
 import { CHART_IDS } from '../charts.ts';
+import { DISK_SUBJECT_IDS } from '../disk-subjects.ts';
 
 /** The values of `show`, besides the name of a node. */
 export const VIEWS = [
@@ -13,7 +14,7 @@ export const VIEWS = [
   'console',
   'keys',
   'log',
-  'disk',
+  ...DISK_SUBJECT_IDS,
   'messages',
   'members',
   'metrics',

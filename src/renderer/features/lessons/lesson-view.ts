@@ -4,6 +4,7 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { LessonView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
 import { isChartId } from '../../../shared/charts.ts';
+import { DISK_SUBJECTS, isDiskSubjectId } from '../../../shared/disk-subjects.ts';
 import { usePanel, useView } from '../../hooks/panel-context.tsx';
 import {
   closeInspector,
@@ -14,9 +15,6 @@ import {
 
 /** Outlives the panel, which is mounted again when Present mode changes, so that a closed view stays closed. */
 const lastShownAt = new WeakMap<InterfaceStore, number>();
-
-/** The views that fill the window in Present, besides the charts. */
-const ENLARGED: Partial<Record<string, FigureId>> = { nodes: 'nodes', election: 'drawing' };
 
 export function useStepView({ show, lines }: LessonView): void {
   const { ui } = usePanel();
@@ -37,13 +35,20 @@ export function useStepView({ show, lines }: LessonView): void {
   }, [index, term, ui]);
 }
 
+/** Returns the figure that fills the window in Present while a view is shown. */
+function enlargedBy(name: string): FigureId | null {
+  if (isChartId(name) || name === 'nodes') return name;
+  const isDrawing = isDiskSubjectId(name) ? DISK_SUBJECTS[name].fillsWindow : name === 'election';
+  return isDrawing ? 'drawing' : null;
+}
+
 /** A view that is neither a node nor a tab shows the Overview. `members` adds the detail of `memberId`. */
 function openView(ui: InterfaceStore, name: string, memberId: NodeId | null): void {
   closeInspector(ui);
-  ui.setState({ enlarged: isChartId(name) ? name : (ENLARGED[name] ?? null) });
+  ui.setState({ enlarged: enlargedBy(name) });
+  if (name === 'disk') ui.setState({ diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });
   if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });
-  else if (name === 'disk')
-    ui.setState({ tab: name, diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });
+  else if (isDiskSubjectId(name)) ui.setState({ tab: 'disk', diskSubject: name });
   else if (name === 'keys' || name === 'console' || name === 'messages') ui.setState({ tab: name });
   else
     ui.setState({ ...DEFAULT_TAB, chosenSubject: null, selectedNode: name === 'members' ? memberId : null });
