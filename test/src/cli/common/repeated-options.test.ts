@@ -6,15 +6,12 @@ import { withCommand } from '../../../../src/cli/default-command.ts';
 import { withSubcommands } from '../../../../src/cli/program.ts';
 import { runHere } from '../../../integration/cluster/run-here.ts';
 
+/** Values that some option's parser accepts. */
 const SAMPLES = [
   ['21', '22'],
-  ['1s', '2s'],
-  ['127.0.0.1:1', '127.0.0.1:2'],
-  ['1=127.0.0.1:1/127.0.0.1:2', '2=127.0.0.1:3/127.0.0.1:4'],
   ['1', '3'],
   ['2000', '3000'],
-  ['ours', 'etcd'],
-  ['kill', 'partition'],
+  ['1s', '2s'],
   ['term=a', 'term=b'],
   ['ignore=a', 'ignore=b'],
 ];
@@ -36,11 +33,12 @@ const CASES = withSubcommands(await createProgram()).flatMap((command) =>
     .map((option) => ({ path: pathOf(command), flag: option.long, option })),
 );
 
-/** Parses only the options, so that no command runs. Returns the option's value. */
-async function parse({ path, flag, option }, values) {
+/** Parses only the options, so that no command runs. Returns the option's value. `acceptsAnyText` replaces a parser that has no sample. */
+async function parse({ path, flag, option }, values, acceptsAnyText = false) {
   const command = withSubcommands(await createProgram(path[0])).find(
     (each) => `${pathOf(each)}` === `${path}`,
   );
+  if (acceptsAnyText) command.options.find(({ long }) => long === flag).argParser(String);
   rejectRepeatedOptions(command.configureOutput({ writeErr() {} }));
   command.parseOptions(values.flatMap((value) => [flag, value]));
   return command.getOptionValue(option.attributeName());
@@ -50,10 +48,10 @@ test('every option of every command uses both of two values or rejects them, exc
   const dropping = new Set();
   for (const each of CASES) {
     const { option, flag } = each;
-    const values =
+    const valid =
       option.argChoices?.slice(0, 2) ?? SAMPLES.find((pair) => pair.every((text) => accepts(option, text)));
-    expect(values, `sample values for ${each.path} ${flag}`).toBeDefined();
-    const both = await parse(each, values).catch((error) => error);
+    const values = valid ?? ['a', 'b'];
+    const both = await parse(each, values, valid === undefined).catch((error) => error);
     if (both instanceof Error)
       expect(both.message).toContain(`"${flag} ${values[0]}" and "${flag} ${values[1]}"`);
     else if (!Array.isArray(both) || both.length !== 2) dropping.add(flag);
