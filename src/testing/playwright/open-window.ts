@@ -13,15 +13,15 @@ import { builtFiles } from '../built-files.ts';
 import { saveRecording } from '../save-recording.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import { attachFailureFiles } from './attachments.ts';
-import { attachScreenshot, closeWithVideo, videoOptions } from './captures.ts';
 import { ClusterWindow } from './cluster-window.ts';
 import { closeDesktop, type DesktopLaunch, launchDesktop } from './desktop.ts';
 import type { DesktopOptions } from './fixture-types.ts';
 import { QuorumlabWindow } from './quorumlab-window.ts';
+import { closeWithVideo, videoOptions } from './video.ts';
 
 /** A test, and those of its options that Playwright does not apply to the window by itself. */
 export interface WindowTest
-  extends Pick<PlaywrightWorkerOptions, 'video' | 'screenshot'>,
+  extends Pick<PlaywrightWorkerOptions, 'video'>,
     Pick<PlaywrightTestOptions, 'isMobile' | 'contextOptions'> {
   /** The context options that Electron supports. A browser's context receives all of them from Playwright. */
   desktopContext: DesktopLaunch['context'];
@@ -56,7 +56,7 @@ export async function withBrowserWindow(
 
 export async function withDesktopWindow(
   options: DesktopOptions,
-  { video, screenshot, contextOptions, desktopContext, testInfo, use }: WindowTest,
+  { video, contextOptions, desktopContext, testInfo, use }: WindowTest,
 ): Promise<void> {
   const { electron, app: packaged, args = [], ...others } = options;
   if (Object.keys(others).length > 0 || (electron !== undefined && packaged !== undefined))
@@ -75,7 +75,6 @@ export async function withDesktopWindow(
     const backend = backendOf(window);
     const { nodes } = await backend.call('cluster:view', undefined);
     await use(new ClusterWindow(window, { addresses: nodes.map(({ process }) => process.clientAddress) }));
-    await attachScreenshot(window, screenshot, testInfo);
     await attachFailureFiles(testInfo, { saveRecording: (path) => saveRecording(backend, path) }, 'app');
   } finally {
     await closeWithVideo(window, () => closeDesktop(app), video, testInfo);

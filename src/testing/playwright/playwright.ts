@@ -79,22 +79,12 @@ export const test: TestType<
   ],
   _quorumlabOptions: [
     (
-      {
-        video,
-        screenshot,
-        isMobile,
-        contextOptions,
-        acceptDownloads,
-        bypassCSP,
-        colorScheme,
-        locale,
-        timezoneId,
-      },
+      { video, isMobile, contextOptions, acceptDownloads, bypassCSP, colorScheme, locale, timezoneId },
       use,
     ) => {
       const emulated = { colorScheme, ...(locale && { locale }), ...(timezoneId && { timezoneId }) };
       const desktopContext = { acceptDownloads, bypassCSP, ...emulated };
-      return use({ video, screenshot, isMobile, contextOptions, desktopContext });
+      return use({ video, isMobile, contextOptions, desktopContext });
     },
     { box: true },
   ],

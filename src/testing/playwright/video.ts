@@ -1,4 +1,4 @@
-// Applies Playwright's options `video` and `screenshot`, which Playwright applies only to the contexts that it knows.
+// Applies Playwright's option `video`, which Playwright itself applies only to its fixture `context`.
 import type { BrowserContextOptions, Page, PlaywrightWorkerOptions, TestInfo } from '@playwright/test';
 import { removeFile } from '../../../engine/node/disk/remove-path.ts';
 import { attach, hasFailed } from './attachments.ts';
@@ -53,18 +53,4 @@ export async function closeWithVideo(
   if (keepsPassed || hasFailed(testInfo))
     attach(testInfo, [{ name: 'video', contentType: 'video/webm', path }]);
   else removeFile(path);
-}
-
-export async function attachScreenshot(
-  page: Page,
-  screenshot: PlaywrightWorkerOptions['screenshot'],
-  testInfo: TestInfo,
-): Promise<void> {
-  const { mode, ...options } = typeof screenshot === 'string' ? { mode: screenshot } : screenshot;
-  const isForFailure = mode === 'only-on-failure' || (mode === 'on-first-failure' && testInfo.retry === 0);
-  if (mode !== 'on' && !(isForFailure && hasFailed(testInfo))) return;
-  const path = testInfo.outputPath('window.png');
-  // A page that has crashed has no screenshot.
-  const image = await page.screenshot({ ...options, path, timeout: 5000 }).catch(() => null);
-  if (image !== null) attach(testInfo, [{ name: 'screenshot', contentType: 'image/png', path }]);
 }
