@@ -19,6 +19,16 @@ test('Heal all shows its reply only if a condition remains', async () => {
   expect(ui.getState().consoleEntries.map(({ reply }) => reply?.lines[0]?.text)).toEqual(['note']);
 });
 
+test('a rejected Repair leaves its commands in the console', async () => {
+  const { actions, bridge, ui } = await openPanel(null);
+  const lines = [{ tone: 'error', text: 'quorumlab recover n1 n2' }] as const;
+  vi.spyOn(bridge, 'call').mockResolvedValueOnce({ ok: false, code: 'FAILED', lines, receipt: null });
+  onTestFinished(() => void toast.dismiss());
+  await actions.perform({ type: 'repair' });
+  ui.getState().warning.onConfirm();
+  await expect.poll(() => ui.getState().consoleEntries.map(({ reply }) => reply?.lines)).toEqual([lines]);
+});
+
 test('a slow command shows a notice until its reply arrives', async () => {
   const { actions, bridge } = await openPanel(null);
   let resolveReply = (_: ConsoleReply) => {};
