@@ -120,7 +120,7 @@ describe('peer frames', () => {
     expect(greeted().push(encode(message))).toMatchObject([message]);
   });
 
-  it('golden: version 8 on the wire', () => {
+  it('golden: version 9 on the wire', () => {
     const head = '01000000' + '02000000' + '030000000000';
     const asked = { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 0, lastLogTerm: 0 } as const;
     const committed = {
@@ -332,9 +332,9 @@ describe('peer frames', () => {
 });
 
 describe('the handshake', () => {
-  it('golden: version 8', () => {
+  it('golden: version 9', () => {
     const bytes = encodeHandshake(HELLO);
-    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a08002600');
+    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a09002600');
     expect(Buffer.from(bytes.subarray(16)).toString('hex')).toBe(
       '01000000' + '02000000' + '04' + '00' + '0000' + '060504030201' + '64656d6f',
     );
@@ -355,7 +355,11 @@ describe('the handshake', () => {
       const bytes = encodeHandshake(fields);
       expect(bytes.length).toBeLessThanOrEqual(HANDSHAKE_BYTES_MAX);
       const reading = readHandshake(Uint8Array.from([...bytes, 1, 2, 3]));
-      expect(reading).toEqual({ status: 'whole', bytes: bytes.length, handshake: { ...fields, version: 8 } });
+      expect(reading).toEqual({
+        status: 'whole',
+        bytes: bytes.length,
+        handshake: { ...fields, version: PEER_VERSION },
+      });
       for (let length = 0; length < bytes.length; length++) {
         expect(readHandshake(bytes.subarray(0, length)).status).toBe('incomplete');
       }
@@ -377,7 +381,7 @@ describe('the handshake', () => {
       expect.objectContaining({ code: 'magic' }),
     );
     const later = Uint8Array.from(encodeHandshake(HELLO));
-    later[8] = 9;
+    later[8] = PEER_VERSION + 1;
     expect(() => new PeerDecoder().push(later)).toThrow(
       expect.objectContaining({ code: 'version', from: 1 }),
     );
