@@ -86,7 +86,7 @@ async function pauseAndStop() {
   await quorumlab(['lesson', 'pause.yaml', '--recording', 'pause.tape.jsonl']);
   await quorumlab(['recording', 'check', 'pause.tape.jsonl']);
   const recording = readFileSync('pause.tape.jsonl', 'utf8');
-  assert.match(recording, /Paused n2/);
+  assert.match(recording, /"kind":"pause"/);
   assert.doesNotMatch(recording, /did not stop within|exited with code/);
 }
 

@@ -62,7 +62,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
   if (!options.sandbox) parts.experiment.clean(started);
   void started.then(() => {
     cluster.onNote((text) => {
-      parts.recorder.notice(text, null);
+      parts.recorder.notice(text, null, { isNotable: true });
       options.printNote?.(text);
     });
     return parts.changes.announceMoved(cluster.moved());

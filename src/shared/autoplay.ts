@@ -11,7 +11,7 @@ export interface AutoplayTally {
   leadersKilled: number;
   acknowledged: number;
   lost: number;
-  /** The number of incidents whose cluster did not recover far enough to read its writes back. */
+  /** The number of acknowledged writes that were not read back after a fault. */
   unverified: number;
 }
 

@@ -29,8 +29,14 @@ function onEach(
   };
 }
 
-export const KILL = onEach(['running', 'paused', 'starting'], (supervisor, id) => supervisor.kill(id));
-export const PAUSE = onEach(RUNNING, (supervisor, id) => supervisor.pause(id));
+export const KILL: NodeFault = {
+  states: ['running', 'paused', 'starting'],
+  inject: (supervisor, nodeIds) => supervisor.kill(...nodeIds),
+};
+export const PAUSE: NodeFault = {
+  states: RUNNING,
+  inject: (supervisor, nodeIds) => supervisor.pause(...nodeIds),
+};
 export const RESTART = onEach(ANY_STATE, (supervisor, id) => supervisor.restart(id));
 export const CORRUPT_RECORD = onEach(ANY_STATE, (supervisor, id) => supervisor.corruptRecord(id, {}));
 
@@ -60,7 +66,10 @@ export function diskFault(name: string, delayMs?: number): NodeFault {
     const names = Object.keys(NAMED_DISK_FAULTS).join(', ');
     throw new RangeError(`unknown disk fault ${JSON.stringify(name)}; valid faults: ${names}`);
   }
-  return onEach(RUNNING, ({ faults }, id) => faults.applyDisk(id, namedDiskFault(name, delayMs)));
+  return {
+    states: RUNNING,
+    inject: ({ faults }, nodeIds) => faults.applyDisk(nodeIds, namedDiskFault(name, delayMs)),
+  };
 }
 
 export function slowDisk(delayMs: number): NodeFault {
@@ -82,10 +91,15 @@ function linkFault(effect: LinkEffect): NodeFault {
   return {
     states: RUNNING,
     async inject({ faults, nodeIds: members }, nodeIds) {
-      for (const nodeId of nodeIds) {
-        for (const peer of members.filter((id) => id > nodeId || !nodeIds.includes(id)))
-          await faults.applyLink(nodeId, { id: `${effect.kind}-n${peer}`, peer, direction: 'both', effect });
-      }
+      const links = nodeIds.flatMap((nodeId) =>
+        members
+          .filter((id) => id > nodeId || !nodeIds.includes(id))
+          .map((peer) => ({
+            nodeId,
+            fault: { id: `${effect.kind}-n${peer}`, peer, direction: 'both', effect } as const,
+          })),
+      );
+      if (links.length > 0) await faults.applyLinks(links);
     },
   };
 }

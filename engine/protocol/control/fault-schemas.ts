@@ -39,6 +39,7 @@ export const diskFault = z.strictObject({
   pathContains: z.string().max(1000).optional(),
   countMax: z.int().min(1).optional(),
   probability: z.number().min(0).max(1).optional(),
+  actionId: z.int().optional(),
 }) satisfies z.ZodType<DiskFault>;
 
 export const linkFault = z.strictObject({
@@ -46,4 +47,5 @@ export const linkFault = z.strictObject({
   peer: z.int().min(1).max(1_000_000),
   direction: z.enum(['inbound', 'outbound', 'both']),
   effect: linkEffect,
+  actionId: z.int().optional(),
 }) satisfies z.ZodType<LinkFault>;

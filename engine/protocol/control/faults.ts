@@ -117,6 +117,8 @@ export interface DiskFault {
   countMax?: number | undefined;
   /** The probability that a call is affected, from 0 to 1. The default is 1. */
   probability?: number | undefined;
+  /** The action that has injected the fault. The node only reports it back. */
+  actionId?: number | undefined;
 }
 
 /** The suffix of a snapshot file that a node is writing. */
@@ -305,6 +307,8 @@ export interface LinkFault {
   peer: NodeId;
   direction: 'inbound' | 'outbound' | 'both';
   effect: LinkEffect;
+  /** The action that has injected the fault. The node only reports it back. */
+  actionId?: number | undefined;
 }
 
 function linkFactsOf({ kind }: LinkEffect): LinkEffectFacts<LinkEffect> {

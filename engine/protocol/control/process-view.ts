@@ -47,6 +47,8 @@ export interface ProcessView {
   clientAddress: string;
   peerAddress: string;
   dataDir: string;
+  /** The action because of which the process is paused or has exited. */
+  actionId?: number;
   /** Set for a remote node, whose peer links may be down even if it responds here. */
   isElsewhere?: true;
   /** Set for a node in memory. Its pid is 0, and no other program can reach its addresses. */

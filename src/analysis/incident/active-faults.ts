@@ -16,7 +16,7 @@ export interface TrackedFault {
   /** The node's status when the fault was injected. */
   before: NodeStatus | null | undefined;
   wasSeen: boolean;
-  /** Whether a command has removed the disk fault. */
+  /** Whether an action has removed the disk fault. */
   isRemoved?: true;
   /** When the node used up a one-time fault that can end its process. */
   usedUpAt?: number;
@@ -108,18 +108,24 @@ export function isReplaced(old: FaultAction, next: FaultAction): boolean {
 }
 
 /** Returns whether the account still has a cut of the partition, and updates its `remainingCuts`. */
-export function followPartition(fault: InjectedFault & { kind: 'partition' }, view: ClusterView): boolean {
-  const parts = view.faults?.find(({ partition }) => partition?.at === fault.at)?.parts.filter(isCutPart);
+export function followPartition(
+  fault: InjectedFault & { kind: 'partition' },
+  view: ClusterView,
+  appliedAt: number,
+): boolean {
+  const parts = view.faults?.find(({ actionId }) => actionId === fault.actionId)?.parts.filter(isCutPart);
+  // A node's reply can arrive before its report of the cut.
+  if (parts === undefined)
+    return view.nodes.some(
+      ({ process, status }) => effectiveState(process) === 'running' && (status?.at ?? 0) <= appliedAt,
+    );
   const members = view.nodes.map(({ process }) => process.nodeId);
   const links = linksAcross(fault.groups.map((side) => side.filter((id) => members.includes(id))));
-  // A node's reply can arrive before its report of the cut.
-  if (parts?.length === 0) return links.some(([a, b]) => isCut(view, a, b));
   const cuts = [
-    ...new Map(parts?.filter(isOpen).map((part) => [String(endsOf(part)), endsOf(part)])).values(),
+    ...new Map(parts.filter(isOpen).map((part) => [String(endsOf(part)), endsOf(part)])).values(),
   ];
   const hasHealed =
-    parts?.some((part) => !isOpen(part)) &&
-    (links.length === 0 || links.some(([a, b]) => !isCut(view, a, b)));
+    parts.some((part) => !isOpen(part)) && (links.length === 0 || links.some(([a, b]) => !isCut(view, a, b)));
   if (hasHealed && cuts.length > 0) fault.remainingCuts = cuts.sort((a, b) => a[0] - b[0] || a[1] - b[1]);
   else delete fault.remainingCuts;
   return cuts.length > 0;

@@ -117,10 +117,6 @@ export class Incident {
     return tracked !== undefined;
   }
 
-  removed(faultId: number): void {
-    for (const tracked of this.#faults) if (tracked.faultId === faultId) tracked.isRemoved = true;
-  }
-
   #apply(
     tracked: TrackedFault,
     { index, place, batchEnd, outlook, oldFiles, powerCut }: FaultOutcome,
@@ -154,6 +150,8 @@ export class Incident {
     if (item.type === 'event') this.takeEvent(item.event);
     for (const tracked of this.#faults) {
       const { fault, before } = tracked;
+      if (item.type === 'clusterAction' && item.action.ends?.includes(fault.actionId ?? 0))
+        tracked.isRemoved = true;
       const place = findPlace(fault, before?.injectedPlaces, item);
       const status = item.type === 'status' && item.status.nodeId === fault.nodeId ? item.status : null;
       if (place && !fault.place && place === status?.injectedPlaces?.bitFlip)
@@ -408,7 +406,7 @@ export class Incident {
     const { fault, appliedAt } = tracked;
     if (appliedAt === null) return true;
     if (fault.kind === 'failover') return view.failovers.at(-1)?.gapMs === null;
-    if (fault.kind === 'partition') return followPartition(fault, view);
+    if (fault.kind === 'partition') return followPartition(fault, view, appliedAt);
     const node = nodeIn(view, fault.nodeId);
     if (node === undefined) return false;
     if (fault.kind === 'corrupt') return fault.outlook !== 'covered' && node.process.damage !== undefined;

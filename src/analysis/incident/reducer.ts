@@ -113,16 +113,11 @@ export class IncidentReducer {
         break;
       case 'fault':
         this.#failovers.takeFault(report.action);
-        if (report.action.kind === 'partition')
-          this.#record({ type: 'partitionBegun', at: this.#now, groups: report.action.groups }, {});
         if (!this.#begin(report.faultId, report.action)) return;
         break;
       case 'injected':
         this.#settle(report.faultId, report.outcome);
         break;
-      case 'removed':
-        current?.incident.removed(report.faultId);
-        return;
       case 'truncated':
         this.#truncate(report.lastIndex);
         break;

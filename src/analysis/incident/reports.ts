@@ -52,8 +52,6 @@ export type Report =
   | { type: 'fault'; faultId: number; action: FaultAction }
   /** The injection has ended. `outcome` is null if it was rejected. */
   | { type: 'injected'; faultId: number; outcome: FaultOutcome | null }
-  /** A command has removed a disk fault, so its disappearance does not show that it was triggered. */
-  | { type: 'removed'; faultId: number }
   /** Repair has discarded the entries after `lastIndex`. Its snapshot hides that from a read-back. */
   | { type: 'truncated'; lastIndex: number }
   /** A writer is about to remove its keys, so the read-back cannot wait. */

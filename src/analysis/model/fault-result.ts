@@ -59,6 +59,8 @@ export const OBSERVATIONS_MAX = 60;
 /** What happened to a node. A power cut of all nodes is one fault for each node. */
 export type FaultAction = {
   nodeId: NodeId;
+  /** Absent if no action explains the fault, and in older recordings. */
+  actionId?: number | undefined;
   /** Set if no command explains the fault: the node stopped reporting (kind `pause`), or exited (kind `kill`). */
   observed?: 'silence' | { code: number | null; signal: string | null };
   /** Set if the exit was a leader's SIGKILL of itself at an armed kill point. */

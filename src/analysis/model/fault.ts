@@ -5,24 +5,20 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 /** One fault of one node, from the report that lists it until the report or exit that ends it. */
 export type FaultPart = { nodeId: NodeId; from: number; to: number | null } & (
   | { kind: 'disk'; fault: DiskFault }
-  /** `isDuplicate`: an earlier fault has left this cut, and the other end of the link applies one too. */
-  | { kind: 'link'; fault: LinkFault; isDuplicate?: true | undefined }
+  | { kind: 'link'; fault: LinkFault }
 );
 
 export type LinkPart = FaultPart & { kind: 'link' };
 
-/** The command that is about to cut the links between `groups`. */
-export interface PartitionCommand {
-  at: number;
-  groups: readonly (readonly NodeId[])[];
-}
-
-/** The parts that began together, such as the cuts of one partition. It lasts while any of them does. */
+/** The parts of one action, such as the cuts of a partition. It lasts while any of them does. */
 export interface Fault {
   id: number;
-  /** Oldest first. Empty until a node reports the first cut of a partition. */
+  /** Absent in a third-party recording. */
+  actionId?: number | undefined;
+  /** Oldest first. */
   parts: readonly FaultPart[];
-  partition?: PartitionCommand;
+  /** The last action that has removed or replaced a part. */
+  endedBy?: number;
 }
 
 export function isOpen({ to }: FaultPart): boolean {
@@ -36,6 +32,10 @@ export function endOf({ parts }: Fault): number | null {
 
 export function endsOf({ nodeId, fault }: LinkPart): [NodeId, NodeId] {
   return [Math.min(nodeId, fault.peer), Math.max(nodeId, fault.peer)];
+}
+
+export function involves(part: FaultPart, nodeId: NodeId): boolean {
+  return part.nodeId === nodeId || (part.kind === 'link' && part.fault.peer === nodeId);
 }
 
 export function isCutPart(part: FaultPart): part is LinkPart {

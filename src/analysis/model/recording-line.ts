@@ -187,8 +187,8 @@ export interface TapeLine extends NodeState {
   violation?: string;
   /** What a person did. */
   action?: string;
-  /** The node to which the action has cut the link from `n`. */
-  cutPeer?: number | undefined;
+  /** Events lists `action` in a row of its own. */
+  notable?: boolean | undefined;
   /** Lines that were thrown away because they came too fast. */
   dropped?: number;
   /** The test process did not run for this many milliseconds before `t`. */
@@ -215,7 +215,7 @@ const PLAIN_ITEMS = Object.entries({
   failover: 'failover',
   experiment: 'experiment',
   faultResult: 'faultResult',
-  partitionBegun: 'groups',
+  clusterAction: 'action',
   outages: 'outages',
   dataLoss: 'dataLoss',
   typedWrite: 'write',
@@ -297,8 +297,9 @@ function saidMoment(item: ClusterItem): number | null {
       return item.process.at;
     case 'userAction':
     case 'cluster':
-    case 'partitionBegun':
       return item.at;
+    case 'clusterAction':
+      return item.action.outcome === 'running' ? item.action.at : null;
     case 'lesson':
       return item.lesson?.at ?? null;
     case 'operations':

@@ -102,6 +102,11 @@ function readTypedWrite(value: unknown): unknown {
   return isRecord(value) && isTypedWrite(value.write) ? value : undefined;
 }
 
+function readAction(value: unknown): unknown {
+  const { id, kind, nodeIds } = isRecord(value) && isRecord(value.action) ? value.action : ({} as Fields);
+  return Number.isSafeInteger(id) && isText(kind) && Array.isArray(nodeIds) ? value : undefined;
+}
+
 const READERS = Object.entries<(value: unknown) => unknown>({
   answer: (value) => (isId(value) ? value : undefined),
   saved: readSaved,
@@ -112,6 +117,7 @@ const READERS = Object.entries<(value: unknown) => unknown>({
   start: readStart,
   wait: readWait,
   typedWrite: readTypedWrite,
+  clusterAction: readAction,
   fields: readFields,
   commands: (value) => (isPairs(value, Number.isSafeInteger, isText) ? value : undefined),
   entryHashes: (value) => (isPairs(value, Number.isSafeInteger, isId) ? value : undefined),

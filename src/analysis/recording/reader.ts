@@ -91,6 +91,7 @@ export class TapeReader {
     }
     // What clients did is no part of the picture.
     if (line.process !== undefined) return [];
+    this.#upgrade.takeLine(line);
     const plain = plainItemOf(line);
     if (plain !== null) return this.#upgrade.take(plain, at);
     const nodeId = line.n === undefined ? null : this.nodeId(line.n);
@@ -106,7 +107,7 @@ export class TapeReader {
   #told(line: TapeLine, nodeId: NodeId | null, at: number): ClusterItem[] {
     const messages = this.#messages.items(line, at, (name) => this.nodeId(name));
     const cause = isDisconnection(line) ? null : causeIn(line, nodeId, at);
-    const items = cause === null ? messages : [cause, ...messages];
+    const items = cause === null ? messages : [...this.#upgrade.take(cause, at), ...messages];
     if (nodeId === null) return [...items, ...this.#votesIn(messages, at)];
     const isAtReceiver = line.recv !== undefined || line.answer !== undefined;
     const call = isAtReceiver ? messages.find((item) => item.type === 'call')?.call : undefined;
@@ -308,12 +309,12 @@ export class TapeReader {
 const RAFT_FIELDS = ['role', 'term', 'vote', 'commit', 'applied', 'first', 'last', 'log'] as const;
 
 function causeIn(
-  { action, cutPeer, violation, fault, over }: TapeLine,
+  { action, notable, violation, fault, over }: TapeLine,
   nodeId: NodeId | null,
   at: number,
 ): ClusterItem | null {
   const told = { type: 'userAction', at, nodeId } as const;
-  if (action !== undefined) return { ...told, text: action, cutPeer };
+  if (action !== undefined) return { ...told, text: action, ...(notable === true && { isNotable: true }) };
   if (violation !== undefined) return { ...told, text: `Violation: ${violation}` };
   if (fault === undefined) return null;
   return {

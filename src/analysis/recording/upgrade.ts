@@ -9,11 +9,12 @@ import { foreignStatus } from '../model/external-nodes.ts';
 import type { FaultResult } from '../model/fault-result.ts';
 import type { LessonView } from '../model/lesson-view.ts';
 import { isDown } from '../model/process-state.ts';
-import { withChanges } from '../model/recording-line.ts';
+import { type TapeLine, withChanges } from '../model/recording-line.ts';
 import { type AnswerResult, gradeChoice } from '../model/work-summary.ts';
 import { withOutageLengths } from '../reducer/failover-outages.ts';
 import { initialView } from '../reducer/reduce.ts';
 import { departureOf, withAccount } from '../timeline/fault-account.ts';
+import { OldActions, type OldPartition, withInferredActions } from './old-actions.ts';
 import { FailoverIncidents } from './old-failovers.ts';
 import { addCause } from './old-reasons.ts';
 import { OldResults } from './old-results.ts';
@@ -40,13 +41,9 @@ const EMPTY_SAMPLE: RateSample = {
 /** Upgrades the event and the frame of a line in place. Throws if the frame is not a cluster view. */
 export function upgradeLine(line: Fields): void {
   addCause(line.event);
-  addCutPeer(line, line.action);
   if (line.frame === undefined) return;
   const view = { ...EMPTY, ...(line.frame as ClusterView) };
-  for (const item of Array.isArray(view.feed) ? view.feed : []) {
-    addCause(item?.event);
-    addCutPeer(item, item?.text);
-  }
+  for (const item of Array.isArray(view.feed) ? view.feed : []) addCause(item?.event);
   view.nodes = view.nodes.map((node) => {
     const complete = (status: NodeStatus | null): NodeStatus | null =>
       status ? withChanges(foreignStatus(status.nodeId, node.process, []), status) : null;
@@ -58,11 +55,14 @@ export function upgradeLine(line: Fields): void {
   if (view.writes !== undefined)
     view.writes = Array.isArray(view.writes) ? view.writes.filter(isTypedWrite) : [];
   if (view.faults === undefined) Object.assign(view, accountOf(view));
+  Object.assign(view, withInferredActions(view));
   line.frame = { ...view, ...withOutageLengths(view) };
 }
 
 /** A frame once had only the nodes' reports of faults. */
-function accountOf({ feed, nodes }: ClusterView): Pick<ClusterView, 'faults' | 'feed'> {
+function accountOf({ feed: reports, nodes }: ClusterView): Pick<ClusterView, 'faults' | 'feed'> {
+  const actions = new OldActions();
+  const feed = reports.map((item) => actions.takeFeedItem(item));
   const { faults } = withAccount(feed);
   if (faults.length === 0) return { feed };
   const lasts = new Map(feed.flatMap((item) => (item.source === 'process' ? [[item.nodeId, item.at]] : [])));
@@ -71,12 +71,6 @@ function accountOf({ feed, nodes }: ClusterView): Pick<ClusterView, 'faults' | '
     .flatMap(([nodeId, at]) => departureOf(faults, nodeId, at))
     .map((item, position): FeedItem => ({ ...item, id: (feed.at(-1)?.id ?? 0) + position + 1 }));
   return withAccount([...feed, ...departures]);
-}
-
-/** A cut was once recorded only as the text of its action. */
-function addCutPeer(action: Fields, text: unknown): void {
-  const cut = typeof text === 'string' && /^Link n\d+ – n(\d+) cut$/.exec(text);
-  if (cut) action.cutPeer ??= Number(cut[1]);
 }
 
 /** The answers of a finished lesson were once listed only in its transcript. */
@@ -116,10 +110,12 @@ export class ItemUpgrade {
   readonly #statuses = new Map<NodeId, NodeStatus>();
   readonly #failovers = new FailoverIncidents();
   readonly #results = new OldResults();
+  readonly #actions = new OldActions();
   #damage: readonly OldDamage[] = [];
 
   /** Returns the items that complete the frame. */
   continueFrom(frame: ClusterView): ClusterItem[] {
+    this.#actions.continueFrom(frame);
     for (const { process, status } of frame.nodes) {
       // An old frame lacks the silence that has been inferred.
       if (this.#processes.get(process.nodeId)?.silentSince === undefined)
@@ -135,9 +131,15 @@ export class ItemUpgrade {
     );
   }
 
+  /** Reads the lines that no longer have an item. */
+  takeLine({ partitionBegun }: TapeLine & { partitionBegun?: OldPartition }): void {
+    if (Array.isArray(partitionBegun?.groups)) this.#actions.beginPartition(partitionBegun);
+  }
+
   /** `at` is the time of the item's line. */
   take(item: ClusterItem, at: number): ClusterItem[] {
-    return this.#conclude([...this.#upgrade(item), ...this.#failovers.take(item, at)], at);
+    const upgraded = this.#upgrade(item).flatMap((each) => this.#actions.take(each, at));
+    return this.#conclude([...upgraded, ...this.#failovers.take(item, at)], at);
   }
 
   #conclude(items: readonly ClusterItem[], at: number): ClusterItem[] {

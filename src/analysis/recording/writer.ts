@@ -94,7 +94,7 @@ export class TapeWriter {
         return { ...this.#about(process.nodeId, at), ...lifeOf(process), nodeProcess: process };
       }
       case 'userAction':
-        return { ...this.#about(item.nodeId, at), action: item.text, cutPeer: item.cutPeer };
+        return { ...this.#about(item.nodeId, at), action: item.text, notable: item.isNotable };
       case 'typedWrite':
         return Object.assign(this.#about(null, at), { typedWrite: { write: withoutValue(item.write) } });
       case 'lesson':

@@ -25,6 +25,11 @@ export class BoundedList<T> {
     this.#copy.push(item);
   }
 
+  replace(position: number, item: T): void {
+    this.#copy ??= [...this.#items];
+    this.#copy[position] = item;
+  }
+
   /** So far, perhaps more than `done` leaves. */
   get items(): readonly T[] {
     return this.#copy ?? this.#items;

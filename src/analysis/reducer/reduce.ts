@@ -6,6 +6,7 @@ import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
+import { type Action, onlyNodeOf } from '../model/action.ts';
 import type {
   ClusterBatch,
   ClusterItem,
@@ -21,7 +22,7 @@ import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
 import { isUnresponsive } from '../model/process-state.ts';
 import { withResult } from '../model/result-history.ts';
 import { withWrite } from '../model/typed-write.ts';
-import { accountFor, departureOf, withNewFault } from '../timeline/fault-account.ts';
+import { accountFor, departureOf } from '../timeline/fault-account.ts';
 import { BoundedList, NodeList } from './draft-lists.ts';
 import { withOutageLengths } from './failover-outages.ts';
 import { isReplayedChange } from './replayed-change.ts';
@@ -140,8 +141,8 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       draft.faultResult = item.faultResult ?? undefined;
       draft.results = withResult(draft.results ?? [], item.faultResult);
       break;
-    case 'partitionBegun':
-      draft.faults = withNewFault(draft.faults ?? [], { partition: { at: item.at, groups: item.groups } });
+    case 'clusterAction':
+      applyAction(draft, item.action);
       break;
     case 'outages':
       draft.outages = item.outages;
@@ -186,6 +187,15 @@ function applyItem(draft: Draft, item: ClusterItem): void {
   }
 }
 
+function applyAction(draft: Draft, action: Action): void {
+  const { items } = draft.feed;
+  const position = items.findLastIndex((item) => item.source === 'action' && item.action.id === action.id);
+  const begun = items[position];
+  if (action.outcome === 'running')
+    feed(draft, { at: action.at, source: 'action', nodeId: onlyNodeOf(action), action });
+  else if (begun?.source === 'action') draft.feed.replace(position, { ...begun, action });
+}
+
 function applyDeparture(draft: Draft, nodeId: NodeId): void {
   const at = draft.feed.items.at(-1)?.at ?? draft.at;
   draft.nodes.set(nodeId, null);
@@ -222,7 +232,7 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
       isAlive(node.process) ? { ...node, lastWords: null } : nodeOf(node.process),
     );
   // The last action explains why there is a new cluster.
-  const actions = draft.feed.done().filter(({ source }) => source === 'userAction');
+  const actions = draft.feed.done().filter(({ source }) => source === 'action' || source === 'userAction');
   draft.feed.clear(actions.slice(-1).map(({ faults: _faults, ...action }) => action));
 }
 

@@ -284,7 +284,7 @@ function noticedAt({ how, at }: LeaderEnd, campaigns: readonly Campaign[], major
 function killedAt(end: LeaderEnd, cause: Episode | null): number | undefined {
   if (end.how !== 'died' || end.exitCause !== 'killed' || end.killPoint) return undefined;
   return cause?.items.findLast(
-    ({ source, at }) => source === 'userAction' && at <= end.at && end.at - at < LATE_MS,
+    (item) => item.source === 'action' && item.action.kind === 'kill' && item.at <= end.at,
   )?.at;
 }
 

@@ -4,7 +4,7 @@ import { durationsOf, type NodeTiming } from '../../../engine/protocol/control/d
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
-import type { FaultPart } from '../model/fault.ts';
+import type { Fault } from '../model/fault.ts';
 
 export type EpisodeKind = 'election' | 'outage' | 'fault' | 'members' | 'other';
 
@@ -40,15 +40,15 @@ export interface ElectionDraft extends Draft {
 
 export interface OutageDraft extends Draft {
   begin: 'start' | 'end' | 'pause';
+  /** The action that has paused or ended its nodes, if one has. */
+  actionId: number | undefined;
   /** When the last of its nodes went. */
   grownAt: number;
   /** Those that are not back yet, and whether their process runs again. */
   missing: Map<NodeId, 'down' | 'runs'>;
 }
 
-export interface FaultDraft extends Draft {
-  parts: readonly FaultPart[];
-}
+export interface FaultDraft extends Draft, Omit<Fault, 'id'> {}
 
 export function hasDiskFault({ parts }: FaultDraft, nodeId: NodeId): boolean {
   return parts.some((part) => part.kind === 'disk' && part.nodeId === nodeId);
@@ -168,6 +168,7 @@ export function nearestDraft(item: FeedItem, drafts: readonly Draft[]): Draft | 
 /** The nodes that an item is about. Empty: the whole cluster. Null: the item belongs to no episode. */
 function nodesOf(item: FeedItem): readonly NodeId[] | null {
   if (item.source === 'failover') return [item.failover.fromLeader];
+  if (item.source === 'action') return item.action.nodeIds;
   // What another program calls a fault has a row of its own.
   if (item.source === 'userAction' && item.isFault) return null;
   if (item.nodeId === null) return [];

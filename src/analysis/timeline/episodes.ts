@@ -6,7 +6,7 @@ import type { NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
-import { type FaultPart, faultsIn } from '../model/fault.ts';
+import { type FaultPart, faultsIn, isCutPart, isRecordedCut } from '../model/fault.ts';
 import type { WonElection } from '../model/fault-result.ts';
 import {
   beginsTerm,
@@ -48,14 +48,12 @@ export interface Episode {
   linkTroubles: readonly LinkTrouble[];
   /** Only for a fault: the disk and link faults that began with it. */
   faults: readonly (NodeFaults & { nodeId: NodeId })[];
-  /** Set if commands ended all of the episode's disk faults. */
+  /** Set if an action has removed the fault before it could end a process. */
   wasRemoved?: true;
 }
 
 /** What was done to a node longer before its end did not bring that about. */
 const KILL_MS_MAX = 400;
-/** A command is listed within this time of its effect on the node. */
-const REPLY_MS_MAX = 1500;
 
 /** In the order in which they began. */
 export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
@@ -68,7 +66,7 @@ export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
   const finished = new Map<Draft, Episode>();
   const finish = (of: Draft): Episode => {
     const known = finished.get(of) ?? episodeOf(of, of.cause === null ? null : finish(of.cause), troubles);
-    if (wasRemoved(known, items)) known.wasRemoved = true;
+    if ('endedBy' in of && of.endedBy !== undefined && !hasStruck(known, items)) known.wasRemoved = true;
     finished.set(of, known);
     return known;
   };
@@ -98,21 +96,15 @@ export function episodeOfWin(
     .sort((left, right) => Math.abs((left.to ?? 0) - at) - Math.abs((right.to ?? 0) - at))[0];
 }
 
-/** A node reports a removed fault as it reports one that has struck, so only the listed command proves a removal. */
-function wasRemoved({ faults, from, to }: Episode, items: readonly FeedItem[]): boolean {
-  const nodeIds = faults.flatMap(({ nodeId, disk }) => (disk.length > 0 ? nodeId : []));
-  if (to === null || nodeIds.length === 0) return false;
-  const during = items.filter(
-    ({ nodeId, at }) => nodeIds.includes(nodeId ?? 0) && at >= from && at < to + REPLY_MS_MAX,
-  );
-  if (during.some((item) => item.source === 'process' && item.process.state === 'crashed' && item.at <= to))
-    return false;
-  if (during.some((item) => item.source === 'node' && item.event.type === 'diskFailed')) return false;
-  return during.some(
+/** A disk fault can strike while its removal is on the way to the node. */
+function hasStruck({ nodes, from, to }: Episode, items: readonly FeedItem[]): boolean {
+  const isFailure = (item: FeedItem): boolean =>
+    item.source === 'node'
+      ? item.event.type === 'diskFailed'
+      : item.source === 'process' && item.process.state === 'crashed';
+  return items.some(
     (item) =>
-      item.source === 'userAction' &&
-      item.at > to - REPLY_MS_MAX &&
-      /^Removed (all|the) fault/.test(item.text),
+      nodes.includes(item.nodeId ?? 0) && from <= item.at && item.at <= (to ?? item.at) && isFailure(item),
   );
 }
 
@@ -155,7 +147,7 @@ function episodeOf(
   troubles: readonly LinkTrouble[],
 ): Episode {
   const { kind, nodes, to, items } = of;
-  const inOrder = items.sort((left, right) => left.at - right.at);
+  const inOrder = items.sort((left, right) => left.at - right.at || left.id - right.id);
   // The time of a failover is that of the last acknowledged write, which was before the episode began.
   const earliest = kind === 'outage' ? of.from - KILL_MS_MAX : Number.NEGATIVE_INFINITY;
   const first = inOrder.find(({ source, at }) => source !== 'failover' && at >= earliest);
@@ -169,7 +161,7 @@ function episodeOf(
     from: isLate ? cause.from : from,
     to,
     items: inOrder,
-    faults: 'parts' in of ? of.parts.flatMap(nodeFaultsOf) : [],
+    faults: 'parts' in of ? of.parts.filter((part) => !isDuplicate(part, of.parts)).map(nodeFaultsOf) : [],
     causedAt: ('winner' in of ? of.causedAt : undefined) ?? cause?.from,
     ...('winner' in of && of.isOvertaken && { isOvertaken: true }),
     linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),
@@ -183,10 +175,17 @@ function isGivenUp(item: FeedItem): boolean {
   return beginsTerm(item) && item.source === 'node' && 'reason' in item.event && item.event.reason !== '';
 }
 
-function nodeFaultsOf(part: FaultPart): Episode['faults'] {
-  const { nodeId } = part;
-  if (part.kind === 'disk') return [{ nodeId, disk: [part.fault], links: [] }];
-  return part.isDuplicate ? [] : [{ nodeId, disk: [], links: [part.fault] }];
+function nodeFaultsOf({ nodeId, kind, fault }: FaultPart): Episode['faults'][number] {
+  return kind === 'disk' ? { nodeId, disk: [fault], links: [] } : { nodeId, disk: [], links: [fault] };
+}
+
+/** An action that cuts a link also takes over the cut at its other end. The end with more cuts stands for the link. */
+function isDuplicate(part: FaultPart, parts: readonly FaultPart[]): boolean {
+  if (!isCutPart(part) || isRecordedCut(part.fault)) return false;
+  const { nodeId, fault } = part;
+  const cutsOf = (id: NodeId) => parts.filter(isCutPart).filter((other) => other.nodeId === id);
+  const lead = cutsOf(fault.peer).length - cutsOf(nodeId).length || nodeId - fault.peer;
+  return lead > 0 && cutsOf(fault.peer).some((other) => other.fault.peer === nodeId);
 }
 
 /** Who led before the first item, if one of the items tells it. */

@@ -1,22 +1,15 @@
-// Decides when a disk or link fault begins, what it affects and when it ends. The result, the episodes and the chart
-// markers read this account. It needs only the nodes' reports, so step mode and every recording have it too.
+// Follows the disk and link faults that the nodes report, and groups them by the action that has injected them. The
+// result, the episodes and the chart markers read this account.
 import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Action } from '../model/action.ts';
 import type { FeedItem } from '../model/cluster-view.ts';
-import {
-  endsOf,
-  type Fault,
-  type FaultPart,
-  isCutPart,
-  isOpen,
-  isRecordedCut,
-  type LinkPart,
-} from '../model/fault.ts';
+import { endOf, type Fault, type FaultPart, involves, isOpen } from '../model/fault.ts';
 
-/** One command reaches all of its nodes within this time, and the next node within a fifth of it. */
-const COMMAND_MS = 1500;
+/** The newest faults stay after their end, because another node of the same action can report later. */
+const RECENT_FAULTS = 8;
 
-/** The faults that last and the newest one, oldest first. */
+/** The faults that last and the newest ones, oldest first. */
 type Account = readonly Fault[];
 
 /** Returns the account after the item, and the item with the faults that it has changed. */
@@ -25,7 +18,9 @@ export function accountFor(before: Account, item: FeedItem): { faults: Account; 
   const changed = after.filter((fault) => !before.includes(fault));
   if (changed.length === 0) return { faults: before, item };
   return {
-    faults: after.filter((fault) => fault === after.at(-1) || fault.parts.some(isOpen)),
+    faults: after.filter(
+      ({ parts }, position) => position >= after.length - RECENT_FAULTS || parts.some(isOpen),
+    ),
     item: { ...item, faults: changed },
   };
 }
@@ -41,10 +36,6 @@ export function withAccount(items: readonly FeedItem[]): { faults: Account; feed
   return { faults, feed };
 }
 
-export function withNewFault(faults: Account, fields: Pick<Fault, 'partition'> = {}): Account {
-  return [...faults, { id: (faults.at(-1)?.id ?? 0) + 1, parts: [], ...fields }];
-}
-
 /** Returns the item that ends the faults of a removed node, or none if it has no fault. */
 export function departureOf(
   faults: Account,
@@ -58,6 +49,7 @@ export function departureOf(
 }
 
 function accountAfter(faults: Account, item: FeedItem): Account {
+  if (item.source === 'action') return withRemoval(faults, item.action);
   const { at, nodeId } = item;
   if (nodeId === null) return faults;
   if (item.source === 'node')
@@ -65,9 +57,16 @@ function accountAfter(faults: Account, item: FeedItem): Account {
   // Only the link faults that the app applies again at the next start outlast a process.
   if (item.source === 'process' && ['crashed', 'stopped', 'starting'].includes(item.process.state))
     return withReport(faults, item, { disk: [], links: item.process.links ?? [] });
-  if (item.source !== 'userAction') return faults;
-  if (item.hasLeft) return withEnds(faults, at, (part) => involves(part, nodeId));
-  return item.cutPeer === undefined ? faults : withRepeatedCut(faults, at, nodeId, item.cutPeer);
+  return item.source === 'userAction' && item.hasLeft
+    ? withEnds(faults, at, (part) => involves(part, nodeId))
+    : faults;
+}
+
+/** The backend does not know that a node has used up a one-time fault, so `ends` can name a fault that is over. */
+function withRemoval(faults: Account, { id, at, ends = [] }: Action): Account {
+  return faults.map((fault) =>
+    ends.includes(fault.actionId ?? 0) && (endOf(fault) ?? at) >= at ? { ...fault, endedBy: id } : fault,
+  );
 }
 
 function withReport(before: Account, item: FeedItem & { nodeId: NodeId }, listed: NodeFaults): Account {
@@ -76,58 +75,27 @@ function withReport(before: Account, item: FeedItem & { nodeId: NodeId }, listed
     ...listed.disk.map((fault) => ({ kind: 'disk', fault, nodeId, from: at, to: null }) as const),
     ...listed.links.map((fault) => ({ kind: 'link', fault, nodeId, from: at, to: null }) as const),
   ];
-  const known = before.flatMap(({ parts }) => parts.filter(isOpen)).map(keyOf);
+  // A node lists a disk fault that it has used up again when its other faults change.
+  const known = before
+    .flatMap(({ parts, actionId }) =>
+      parts.filter((part) => isOpen(part) || (actionId && part.kind === 'disk')),
+    )
+    .map(keyOf);
   const isGone = (part: FaultPart): boolean =>
     part.nodeId === nodeId && !reported.some((other) => keyOf(other) === keyOf(part));
   return reported
     .filter((part) => !known.includes(keyOf(part)))
-    .reduce(
-      (faults, part) => withPart(faults, part, homeOf(faults, part, item.source === 'process')),
-      withEnds(before, at, isGone),
-    );
+    .reduce(withPart, withEnds(before, at, isGone));
 }
 
-/** A node reports nothing if a command cuts a link that is already cut. That cut passes to the new fault. */
-function withRepeatedCut(before: Account, at: number, nodeId: NodeId, peer: NodeId): Account {
-  const cuts = before
-    .flatMap(({ parts }) => parts.filter(isCutPart))
-    .filter((part) => isOpen(part) && involves(part, nodeId) && involves(part, peer));
-  return cuts.reduce((faults, old) => {
-    const part: LinkPart = { ...old, from: at, isDuplicate: old.nodeId === nodeId ? undefined : true };
-    const owner = faults.find(({ parts }) => parts.includes(old));
-    const home = homeOf(faults, part);
-    const keepsCut =
-      owner === home || !owner?.parts.every(isCutPart) || (owner.partition && !home?.partition);
-    if (keepsCut) return faults;
-    const rest = withEnds(faults, at, (other) => other === old);
-    return withPart(rest, part, home);
-  }, before);
-}
-
-/** Returns the fault to which a new part belongs, or undefined if it begins another one. */
-function homeOf(faults: Account, part: FaultPart, isAtLaunch = false): Fault | undefined {
-  // A node that is added during a partition starts on one of its sides.
-  if (isAtLaunch && isCutPart(part))
-    return faults.findLast(({ partition }) => partition?.groups.flat().includes(part.fault.peer));
-  const last = faults.at(-1);
-  if (last === undefined) return undefined;
-  if (last.partition) {
-    if (!isCutPart(part)) return undefined;
-    const sides = endsOf(part).map((id) => last.partition?.groups.findIndex((side) => side.includes(id)));
-    const wasHealed = last.parts.some((other) => !isOpen(other) && keyOf(other) === keyOf(part));
-    return sides[0] !== sides[1] && !sides.includes(-1) && !wasHealed ? last : undefined;
-  }
-  const [sinceFirstMs = 0, sinceLastMs = 0] = [0, -1].map((n) => part.from - (last.parts.at(n)?.from ?? 0));
-  // A third-party test changes its partitions many times a second, each of them in one step.
-  if (part.kind === 'link' && isRecordedCut(part.fault)) return sinceLastMs < 1 ? last : undefined;
-  const isGrowing = sinceLastMs < COMMAND_MS / 5 || (sinceFirstMs < COMMAND_MS && last.parts.every(isOpen));
-  return isGrowing ? last : undefined;
-}
-
-function withPart(before: Account, part: FaultPart, home: Fault | undefined): Account {
-  const faults = home === undefined ? withNewFault(before) : before;
-  const id = (home ?? faults.at(-1))?.id;
-  return faults.map((fault) => (fault.id === id ? { ...fault, parts: [...fault.parts, part] } : fault));
+function withPart(faults: Account, part: FaultPart): Account {
+  const { actionId } = part.fault;
+  // A third-party recording has no actions, but changes its partitions in one step.
+  const home = faults.findLast(
+    (fault) => fault.actionId === actionId && (actionId !== undefined || fault.parts[0]?.from === part.from),
+  );
+  if (home === undefined) return [...faults, { id: (faults.at(-1)?.id ?? 0) + 1, actionId, parts: [part] }];
+  return faults.map((fault) => (fault === home ? { ...fault, parts: [...fault.parts, part] } : fault));
 }
 
 function withEnds(faults: Account, at: number, ends: (part: FaultPart) => boolean): Account {
@@ -139,11 +107,6 @@ function withEnds(faults: Account, at: number, ends: (part: FaultPart) => boolea
   );
 }
 
-function involves(part: FaultPart, nodeId: NodeId): boolean {
-  return part.nodeId === nodeId || (part.kind === 'link' && part.fault.peer === nodeId);
-}
-
-/** A fault with the ID of an active one replaces it, so the effect is part of the key. */
 function keyOf({ nodeId, fault }: FaultPart): string {
-  return `${nodeId} ${fault.id} ${JSON.stringify(fault.effect)}`;
+  return `${nodeId} ${fault.id} ${fault.actionId}`;
 }

@@ -26,7 +26,7 @@ import {
 
 /** Starts of nodes that are closer together belong to one episode. */
 const STARTS_APART_MS = 5000;
-/** Nodes that exit or pause within this time of each other belong to one episode. */
+/** Nodes that exit or pause without an action within this time of each other belong to one episode. */
 const TOGETHER_MS = 500;
 
 type NodeItem = FeedItem & { source: 'node' };
@@ -90,7 +90,8 @@ export class FeedReader {
     for (const election of this.#elections.all) this.#explain(election, loose);
     for (const item of loose) {
       const election = item.source === 'failover' ? this.#elections.ofGap(item.failover, item.at) : null;
-      const home = election ?? this.#faultOfAlarm(item) ?? nearestDraft(item, this.#all);
+      const home =
+        election ?? this.#effectOf(item) ?? this.#faultOfAlarm(item) ?? nearestDraft(item, this.#all);
       (home ?? this.#ownEpisode(item)).items.push(item);
     }
     return this.#all.filter(({ items }) => items.length > 0);
@@ -146,7 +147,7 @@ export class FeedReader {
     }
     // One that has left while it was paused is woken only to be stopped.
     if (state === 'running' && open === undefined && this.#configured?.has(nodeId) === false) return null;
-    const outage = open ?? this.#outage(begin, at);
+    const outage = open ?? this.#outage(begin, at, process.actionId);
     outage.nodes.add(nodeId);
     outage.missing.set(nodeId, state === 'running' ? 'runs' : 'down');
     outage.to = null;
@@ -173,12 +174,15 @@ export class FeedReader {
     if (outage !== undefined && ranAt !== undefined) returned(outage, nodeId, ranAt);
   }
 
-  #outage(begin: OutageDraft['begin'], at: number): OutageDraft {
-    const last = this.#outages.at(-1);
+  #outage(begin: OutageDraft['begin'], at: number, actionId: number | undefined): OutageDraft {
+    const last = this.#outages.findLast((outage) => actionId === undefined || outage.actionId === actionId);
     const isTogether = ({ from, to, grownAt }: OutageDraft) =>
-      begin === 'start' ? at - from < STARTS_APART_MS : to === null && at - grownAt < TOGETHER_MS;
-    if (last?.begin === begin && isTogether(last)) return Object.assign(last, { grownAt: at });
-    const outage = { ...draft('outage', at), begin, grownAt: at, missing: new Map() };
+      begin === 'start'
+        ? at - from < STARTS_APART_MS
+        : to === null && (actionId !== undefined || at - grownAt < TOGETHER_MS);
+    if (last?.begin === begin && last.actionId === actionId && isTogether(last))
+      return Object.assign(last, { grownAt: at });
+    const outage = { ...draft('outage', at), begin, actionId, grownAt: at, missing: new Map() };
     this.#all.push(outage);
     this.#outages.push(outage);
     return outage;
@@ -266,6 +270,14 @@ export class FeedReader {
     return this.#faults.findLast((fault) => isNear(fault, from) && hasDiskFault(fault, nodeId)) ?? null;
   }
 
+  /** Returns the episode that an action has begun, or else the fault that it has ended. */
+  #effectOf(item: FeedItem): Draft | undefined {
+    if (item.source !== 'action') return undefined;
+    const isCaused = ({ actionId }: FaultDraft | OutageDraft): boolean => actionId === item.action.id;
+    const caused = this.#faults.find(isCaused) ?? this.#outages.find(isCaused);
+    return caused ?? this.#faultsById.get(item.faults?.at(-1)?.id ?? 0);
+  }
+
   /** An alarm about a disk belongs to the fault on that disk, whatever else is nearer in time. */
   #faultOfAlarm(item: FeedItem): Draft | undefined {
     if (item.source !== 'node' || !isAboutDisk(item.event)) return undefined;
@@ -319,11 +331,18 @@ export class FeedReader {
 }
 
 function faultDraft(fault: Fault): FaultDraft {
-  const { parts } = fault;
+  const { parts, actionId, endedBy } = fault;
   const nodes = new Set(
     parts.flatMap((part) => (part.kind === 'link' ? [part.nodeId, ...endsOf(part)] : part.nodeId)),
   );
-  return { ...draft('fault', Math.min(...parts.map(({ from }) => from))), to: endOf(fault), nodes, parts };
+  return {
+    ...draft('fault', Math.min(...parts.map(({ from }) => from))),
+    to: endOf(fault),
+    nodes,
+    parts,
+    actionId,
+    ...(endedBy !== undefined && { endedBy }),
+  };
 }
 
 function returned(outage: OutageDraft, nodeId: NodeId, at: number): void {
@@ -332,6 +351,7 @@ function returned(outage: OutageDraft, nodeId: NodeId, at: number): void {
 }
 
 function kindOf(item: FeedItem): string {
+  if (item.source === 'action') return `action ${item.id}`;
   if (item.source === 'userAction') return item.text;
   return item.source === 'node' ? `${item.nodeId} ${item.event.type}` : item.source;
 }

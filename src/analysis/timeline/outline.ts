@@ -5,6 +5,7 @@ import { durationsOf, type NodeTiming, nodeTimingOf } from '../../../engine/prot
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
+import { type Action, onlyNodeOf } from '../model/action.ts';
 import type { ClientOperation, ClusterItem, ClusterView, FailoverGap } from '../model/cluster-view.ts';
 import type { Outage } from '../model/fault-result.ts';
 import type { FindingView } from '../model/finding-view.ts';
@@ -28,6 +29,7 @@ export interface OutlineSpan {
 export type OutlineMark = { at: number; kind: MarkKind } & (
   | { source: 'node'; nodeId: NodeId; event: NodeEvent['event'] }
   | { source: 'process'; nodeId: NodeId; process: ProcessView }
+  | { source: 'action'; nodeId: NodeId | null; action: Action }
   | { source: 'userAction'; nodeId: NodeId | null; text: string; ends?: string }
 );
 export const MARK_KINDS = ['election', 'process', 'fault', 'log', 'members', 'you', 'finding'] as const;
@@ -185,7 +187,8 @@ export class OutlineBuilder {
         text: item.text,
         ...(item.ends !== undefined && { ends: item.ends }),
       });
-    } else if (item.type === 'nodeGone') this.#gone(item.nodeId, at);
+    } else if (item.type === 'clusterAction') this.#action(item.action, at);
+    else if (item.type === 'nodeGone') this.#gone(item.nodeId, at);
     else if (item.type === 'failover') this.#gap(item.failover);
     else if (item.type === 'outages') this.#mergeOutages(item.outages);
     else if (item.type === 'judgement') this.addFindings(item.judgement.findings ?? []);
@@ -194,6 +197,17 @@ export class OutlineBuilder {
       this.#gaps = this.#gaps.map((gap) => ({ ...gap, to: gap.to ?? at - 1 }));
       this.#endOutages(at - 1);
     }
+  }
+
+  #action(action: Action, at: number): void {
+    const position = this.#marks.findLastIndex(
+      (mark) => mark.source === 'action' && mark.action.id === action.id,
+    );
+    const begun = this.#marks[position];
+    if (action.outcome === 'running')
+      this.#mark({ at, kind: 'you', source: 'action', nodeId: onlyNodeOf(action), action });
+    else if (begun?.source === 'action') this.#marks[position] = { ...begun, action };
+    this.#version += 1;
   }
 
   /** A view lists only the newest outages of the current cluster, so earlier ones are kept. */

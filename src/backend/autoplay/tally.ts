@@ -1,4 +1,5 @@
-// Adds up the results of the clusters that autoplay has shown, one cluster after another.
+// Adds up the actions and results of the clusters that autoplay has shown, one cluster after another.
+import { type Action, isFaultAction } from '../../analysis/model/action.ts';
 import type { ClusterItem } from '../../analysis/model/cluster-view.ts';
 import type { FaultResult } from '../../analysis/model/fault-result.ts';
 import type { AutoplayTally } from '../../shared/autoplay.ts';
@@ -6,43 +7,63 @@ import type { PanelHost } from '../cluster-backend.ts';
 
 type Observers = PanelHost['observers'];
 
-const ZERO: AutoplayTally = { faults: 0, leadersKilled: 0, acknowledged: 0, lost: 0, unverified: 0 };
+const KILLS: readonly Action['kind'][] = ['kill', 'killAt', 'powerCut'];
+
+interface Cluster {
+  observers: Observers;
+  unsubscribe: () => void;
+  /** The count in its `dataLoss`, which grows until a visitor dismisses it. */
+  shownLost: number;
+  /** The number of its writes that had been acknowledged at its last read-back. */
+  verified: number;
+  /** Whether a fault has followed that read-back. A sandbox reads no write back. */
+  isAtRisk: boolean;
+}
 
 export class Tally {
-  /** The totals, except for `#result` and the acknowledged writes of the current cluster. */
-  #closed = ZERO;
-  #cluster: { observers: Observers; unsubscribe: () => void } | null = null;
-  /** The latest incident of the current cluster, which can still change. */
-  #result: FaultResult | null = null;
-  /** The count in the current cluster's `dataLoss`, which grows until a visitor dismisses it. */
-  #shownLost = 0;
+  /** The totals, except for the acknowledged and unverified writes of the current cluster. */
+  readonly #totals: AutoplayTally = { faults: 0, leadersKilled: 0, acknowledged: 0, lost: 0, unverified: 0 };
+  #cluster: Cluster | null = null;
 
   get totals(): AutoplayTally {
-    const acknowledged = this.#cluster?.observers.faults.acknowledgedWrites ?? 0;
-    return sum(this.#closed, { ...countFaults(this.#result), acknowledged });
+    const current = this.#cluster?.observers.faults.acknowledgedWrites ?? 0;
+    return { ...this.#totals, acknowledged: this.#totals.acknowledged + current };
   }
 
-  /** Concludes the current cluster, and counts the results of the next one from now on. */
+  /** Concludes the current cluster, and counts the next one from now on. */
   follow(observers: Observers): void {
-    this.#cluster?.unsubscribe();
-    this.#closed = sum(this.totals, { unverified: Number(isUnverified(this.#result)) });
-    this.#result = null;
-    this.#shownLost = 0;
-    const unsubscribe = observers.recorder.subscribe(({ items }) => {
-      for (const item of items) this.#take(item);
+    if (this.#cluster !== null) this.#conclude(this.#cluster);
+    const { recorder } = observers;
+    const unsubscribe = recorder.subscribe(({ items }) => {
+      // A sandbox repeats its moves for an undo.
+      if (!recorder.isHeld) for (const item of items) this.#take(item, cluster);
     });
-    this.#cluster = { observers, unsubscribe };
+    const cluster = { observers, unsubscribe, shownLost: 0, verified: 0, isAtRisk: false };
+    this.#cluster = cluster;
   }
 
-  #take(item: ClusterItem): void {
-    if (item.type === 'faultResult' && item.faultResult !== null) {
-      if (item.faultResult.id !== this.#result?.id)
-        this.#closed = sum(this.#closed, countFaults(this.#result));
-      this.#result = item.faultResult;
+  #conclude({ observers, unsubscribe, verified, isAtRisk }: Cluster): void {
+    const { acknowledgedWrites } = observers.faults;
+    unsubscribe();
+    this.#totals.acknowledged += acknowledgedWrites;
+    if (isAtRisk) this.#totals.unverified += acknowledgedWrites - verified;
+  }
+
+  #take(item: ClusterItem, cluster: Cluster): void {
+    if (item.type === 'clusterAction') {
+      const { action } = item;
+      if (!isFaultAction(action) || action.outcome !== 'done') return;
+      this.#totals.faults += 1;
+      if (KILLS.includes(action.kind) && action.nodeIds.includes(action.leaderId ?? 0))
+        this.#totals.leadersKilled += 1;
+      cluster.isAtRisk ||= cluster.observers.recorder.view().step !== undefined;
+    } else if (item.type === 'faultResult' && item.faultResult !== null) {
+      cluster.isAtRisk = isUnverified(item.faultResult);
+      if (!cluster.isAtRisk) cluster.verified = cluster.observers.faults.acknowledgedWrites;
     } else if (item.type === 'dataLoss') {
       const lost = item.dataLoss?.writes?.lost ?? 0;
-      this.#closed = sum(this.#closed, { lost: Math.max(0, lost - this.#shownLost) });
-      this.#shownLost = lost;
+      this.#totals.lost += Math.max(0, lost - cluster.shownLost);
+      cluster.shownLost = lost;
     }
   }
 }
@@ -51,22 +72,4 @@ export class Tally {
 export function isUnverified(result: FaultResult | null | undefined): boolean {
   const loss = result?.verdict.loss;
   return loss?.kind === 'pending' || (loss?.kind === 'notChecked' && loss.reason === 'readFailed');
-}
-
-function countFaults(result: FaultResult | null): Partial<AutoplayTally> {
-  const faults = result?.faults.filter((fault) => fault.kind !== 'failover' && !isRepair(fault)) ?? [];
-  const killed = faults.filter(
-    ({ kind, wasLeader }) => wasLeader && (kind === 'kill' || kind === 'powerCut'),
-  );
-  return { faults: faults.length, leadersKilled: killed.length };
-}
-
-function isRepair(fault: FaultResult['faults'][number]): boolean {
-  return fault.kind === 'wipe' && fault.hadDiverged === true;
-}
-
-function sum(total: AutoplayTally, more: Partial<AutoplayTally>): AutoplayTally {
-  const result = { ...total };
-  for (const [name, count] of Object.entries(more)) result[name as keyof AutoplayTally] += count;
-  return result;
 }

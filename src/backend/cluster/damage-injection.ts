@@ -1,12 +1,12 @@
 // Damages a node's files on request: corrupts a log record, or empties the data directory.
 
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
-import { describeOutlook } from '../../analysis/model/covered-damage.ts';
 import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
 import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
 import type { ManagedNode } from '../../cluster/local/managed-node.ts';
+import type { ActionLog } from './action-log.ts';
 import type { DamageTracker } from './damage-tracker.ts';
-import type { FaultInjection, FaultListener } from './fault-injection.ts';
+import type { FaultInjection } from './fault-injection.ts';
 import type { NodeChanges } from './node-changes.ts';
 
 interface InjectionParts {
@@ -14,7 +14,7 @@ interface InjectionParts {
   damage: DamageTracker;
   faults: FaultInjection;
   changes: NodeChanges;
-  listener: FaultListener;
+  actions: ActionLog;
 }
 
 function placeOf({ file, offsetBytes }: CorruptedRecord): DiskPlace {
@@ -30,7 +30,7 @@ export class DamageInjection {
   }
 
   async corruptRecord(node: ManagedNode, index: number | undefined, seed: number): Promise<CorruptedRecord> {
-    const { damage, faults, changes, listener } = this.#parts;
+    const { damage, faults, changes, actions } = this.#parts;
     const { nodeId, name } = node;
     const flip = () =>
       changes.run(nodeId, async (mustGoOn) => {
@@ -39,24 +39,25 @@ export class DamageInjection {
         damage.corrupted(nodeId, flipped);
         return flipped;
       });
-    const record = await faults
-      .run({ kind: 'corrupt', nodeId, index: index ?? 0 }, flip, (done) => ({
+    const request = { kind: 'corrupt', nodeIds: [nodeId] } as const;
+    const inject = (actionId: number): Promise<CorruptedRecord> =>
+      faults.run({ kind: 'corrupt', nodeId, actionId, index: index ?? 0 }, flip, (done) => ({
         ...done,
         place: placeOf(done),
+      }));
+    return actions
+      .run(request, inject, ({ batchEnd: _, ...record }) => ({
+        ...request,
+        record: { ...record, wasRunning: node.alive },
       }))
       .catch((error: Error) => {
         throw new Error(`Could not corrupt a record on ${name}: ${error.message}`);
       });
-    const where = `bit ${record.bit} at offset ${record.offsetBytes} of ${record.file}`;
-    const outlook = record.outlook && `. ${describeOutlook(record.outlook, name)}`;
-    const when = outlook ?? (node.alive ? '; the node will detect it at its next start' : '');
-    listener.onRemark(`Corrupted entry ${record.index} on ${name}'s disk (${where})${when}`, nodeId);
-    return record;
   }
 
   async wipe(node: ManagedNode): Promise<void> {
-    const { cluster, damage, faults, changes, listener } = this.#parts;
-    const { nodeId, name } = node;
+    const { cluster, damage, faults, changes, actions } = this.#parts;
+    const { nodeId } = node;
     this.#requireIntactMajority(node);
     this.#beingWiped.add(node);
     const wipe = () =>
@@ -67,9 +68,12 @@ export class DamageInjection {
         cluster.folder.wipe(nodeId);
         node.noteWiped();
         damage.wiped(nodeId);
-        listener.onRemark(`Wiped the data directory of ${name}`, nodeId);
       });
-    await faults.run({ kind: 'wipe', nodeId }, wipe).finally(() => this.#beingWiped.delete(node));
+    await actions
+      .run({ kind: 'wipe', nodeIds: [nodeId] }, (actionId) =>
+        faults.run({ kind: 'wipe', nodeId, actionId }, wipe),
+      )
+      .finally(() => this.#beingWiped.delete(node));
   }
 
   /** Throws unless a majority keeps its data when `node` is wiped. */

@@ -83,7 +83,7 @@ export class DamageRepair {
       (each) => ` Discarded a diverged history: ${describeDiscarded(each, nameOf)}.`,
     );
     const report = `Merged the logs of all nodes.${diverged.join('')} ${outcome}${kept}`;
-    listener.onRemark(report, null);
+    listener.onRemark(report, null, { isNotable: true });
     return report;
   }
 
@@ -148,7 +148,7 @@ export class DamageRepair {
       node.noteWiped();
       const report = `Discarded the diverged log of ${name}${link ? `; ${link}` : ''}${copy === null ? '' : `; a copy is in ${copy}`}`;
       this.discardedLogs = [...this.discardedLogs, report];
-      listener.onRemark(report, nodeId);
+      listener.onRemark(report, nodeId, { isNotable: true });
       return copy;
     };
     await supervisor.restart(nodeId, async () => {

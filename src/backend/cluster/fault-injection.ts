@@ -1,31 +1,36 @@
-// Applies and removes the disk and link faults of the supervisor's nodes, and reports every fault that is injected.
+// Applies and removes the disk and link faults of the supervisor's nodes, and reports every fault that is injected. An
+// action sends its requests to all of its nodes before it waits for any. Each node therefore executes the actions in their
+// order, and a stuck node delays no other.
 
 import { ExitCode } from '../../../engine/protocol/control/control.ts';
-import {
-  type DiskFault,
-  diskFaultWords,
-  type LinkFault,
-  NO_FAULTS,
-  type NodeFaults,
-} from '../../../engine/protocol/control/faults.ts';
+import type { DiskFault, LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { FaultOutcome } from '../../analysis/incident/reports.ts';
+import type { Action, ActionRequest, PlacedLink } from '../../analysis/model/action.ts';
 import type { FaultAction } from '../../analysis/model/fault-result.ts';
-import type { Injection } from '../../cluster/failover/fault-tracker.ts';
-import type { ManagedNode } from '../../cluster/local/managed-node.ts';
-import { linkWords } from './action-text.ts';
+import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/managed-node.ts';
+import type { ActionLog } from './action-log.ts';
 import { throwFailures } from './error-text.ts';
-import { atOtherEnd, cutLink, cutsBetween, fromRunningEnd, mustHaveOwnEnd, sidesOf } from './link-faults.ts';
+import {
+  atOtherEnd,
+  canApplyFault,
+  cutLink,
+  cutsBetween,
+  fromRunningEnd,
+  mustHaveOwnEnd,
+  sidesOf,
+} from './link-faults.ts';
 import type { NetworkFaults } from './network-faults.ts';
-import { paced, type Timing, withPace } from './timing.ts';
+import { paced, type Timing, withoutPace, withPace } from './timing.ts';
 
-export interface FaultListener {
-  /** `cutPeer` is set if the link from the node to that peer has been cut in both directions. */
-  onRemark(text: string, nodeId: NodeId | null, cutPeer?: NodeId): void;
+export interface FaultListener extends Pick<ManagedNodeListener, 'onRemark'> {
+  /** Called when an action begins, and again when it ends. */
+  onAction?(action: Action): void;
   /** Called when Repair has lost entries, and has kept those up to `lastIndex`. */
   onTruncated?(lastIndex: number): void;
   /** Called right before a fault is injected, or when one is observed. `outcome` rejects if the fault is refused. */
-  onFault?(action: FaultAction, outcome: Promise<Injection>): void;
+  onFault?(action: FaultAction, outcome: Promise<FaultOutcome>): void;
 }
 
 interface Members {
@@ -33,12 +38,23 @@ interface Members {
   readonly outsiders: readonly NodeId[];
   readonly timing: Timing;
   readonly network: NetworkFaults;
+  readonly actions: ActionLog;
   readonly isSandbox: boolean;
   processes(): ProcessView[];
 }
 
-function powerCutText(seed: number | null): string {
-  return seed === null ? 'unsynced data is discarded' : `seed ${seed}`;
+/** Selects faults. `nodeId` is the node that applies the fault. */
+export type FaultFilter = (nodeId: NodeId, fault: DiskFault | LinkFault) => boolean;
+
+/** What an action changes on one node. A new fault replaces an active one with the same ID. */
+interface Change {
+  disk?: readonly DiskFault[];
+  links?: readonly LinkFault[];
+  removes?: FaultFilter;
+  /** Selects the link faults that pass to the action. */
+  takesOver?: FaultFilter;
+  /** The new link faults end with the process, because the stored lines of lessons depend on that. */
+  isStored?: boolean;
 }
 
 export class FaultInjection {
@@ -54,9 +70,9 @@ export class FaultInjection {
   }
 
   /** Runs `work`, which injects the fault, and reports the fault and its outcome. */
-  run<T>(action: FaultAction, work: () => Promise<T>, learn?: (result: T) => Injection): Promise<T> {
-    let settle: (outcome: Promise<Injection>) => void = () => {};
-    const outcome = new Promise<Injection>((resolve) => {
+  run<T>(action: FaultAction, work: () => Promise<T>, learn?: (result: T) => FaultOutcome): Promise<T> {
+    let settle: (outcome: Promise<FaultOutcome>) => void = () => {};
+    const outcome = new Promise<FaultOutcome>((resolve) => {
       settle = resolve;
     });
     // The caller receives the error.
@@ -73,7 +89,10 @@ export class FaultInjection {
   }
 
   /** Reports a silence, or an exit that no command or injected fault explains. `before` is the previous report. */
-  observe({ nodeId, state, exit, silentSince }: ProcessView, before: ProcessView | undefined): void {
+  observe(
+    { nodeId, state, exit, silentSince, actionId }: ProcessView,
+    before: ProcessView | undefined,
+  ): void {
     if (before === undefined || !this.#members.nodeIds.includes(nodeId)) return;
     if (silentSince !== undefined && before.silentSince === undefined) {
       this.#listener.onFault?.({ kind: 'pause', nodeId, observed: 'silence' }, Promise.resolve({}));
@@ -89,7 +108,7 @@ export class FaultInjection {
       kind: 'kill',
       nodeId,
       observed: { code, signal },
-      ...(killPoint && { killPoint }),
+      ...(killPoint && { killPoint, actionId }),
     };
     this.#listener.onFault?.(action, Promise.resolve({}));
   }
@@ -97,88 +116,107 @@ export class FaultInjection {
   /** `seed` selects the unsynced writes that are kept or torn. Null discards all of them. */
   cutPower(node: ManagedNode, seed: number | null): Promise<void> {
     node.mustAnswer();
-    this.#listener.onRemark(`Cut the power of ${node.name} (${powerCutText(seed)})`, node.nodeId);
-    return this.#cutPower(node, seed);
+    const request = { kind: 'powerCut', nodeIds: [node.nodeId], seed } as const;
+    return this.#members.actions.run(request, (actionId) => this.#cutPower(node, seed, actionId));
   }
 
   /** A paused node is resumed so that it can discard its data. With a seed, it is killed and keeps all of it, as an unresponsive node does. */
   async cutPowerOfAll(nodes: readonly ManagedNode[], seed: number | null): Promise<void> {
     if (nodes.length === 0) throw new Error('No node is running.');
-    const names = nodes.map(({ name }) => name).join(', ');
-    this.#listener.onRemark(`Cut the power of ${names} simultaneously (${powerCutText(seed)})`, null);
-    const cuts = nodes.map(async (node) => {
-      if (seed === null && node.view.state === 'paused') node.resume();
-      if (node.view.state === 'running' && node.view.silentSince === undefined)
-        return this.#cutPower(node, seed === null ? null : seed + node.nodeId);
-      return this.run({ kind: 'kill', nodeId: node.nodeId }, () => {
-        node.kill();
-        return node.gone();
-      });
-    });
-    throwFailures(await Promise.allSettled(cuts));
+    const nodeIds = nodes.map(({ nodeId }) => nodeId);
+    await this.#members.actions.run({ kind: 'powerCut', nodeIds, seed }, (actionId) =>
+      onEach(nodes, async (node) => {
+        if (seed === null && node.view.state === 'paused') node.resume();
+        if (node.view.state === 'running' && node.view.silentSince === undefined)
+          return this.#cutPower(node, seed === null ? null : seed + node.nodeId, actionId);
+        return this.#kill(node, actionId);
+      }),
+    );
   }
 
-  #cutPower(node: ManagedNode, seed: number | null): Promise<void> {
-    const learn = (): Injection => ({ powerCut: node.lastPowerCut });
-    return this.run({ kind: 'powerCut', nodeId: node.nodeId }, () => node.cutPower(seed), learn);
+  /** Resolves when the processes have exited. */
+  kill(nodeIds: readonly NodeId[]): Promise<void> {
+    const nodes = nodeIds.map(this.#node);
+    for (const node of nodes) node.mustBeAlive();
+    const pids = nodes.map(({ view }) => view.pid);
+    const request = { kind: 'kill', nodeIds, pids, isSimulated: nodes[0]?.view.isSimulated } as const;
+    return this.#members.actions.run(request, (actionId) =>
+      onEach(nodes, (node) => this.#kill(node, actionId)),
+    );
+  }
+
+  async pause(nodeIds: readonly NodeId[]): Promise<void> {
+    const nodes = nodeIds.map(this.#node);
+    const bySignal = nodes.some(({ pausesBySignal }) => pausesBySignal);
+    await this.#members.actions.run({ kind: 'pause', nodeIds, bySignal }, (actionId) =>
+      onEach(nodes, (node) =>
+        this.run({ kind: 'pause', nodeId: node.nodeId, actionId }, () => {
+          node.pause();
+          return node.untilPaused();
+        }),
+      ),
+    );
+  }
+
+  stop(nodeId: NodeId): Promise<void> {
+    const node = this.#node(nodeId);
+    node.mustBeAlive();
+    return this.#members.actions.run({ kind: 'stop', nodeIds: [nodeId] }, (actionId) =>
+      this.run({ kind: 'stop', nodeId, actionId }, () => node.stop()),
+    );
+  }
+
+  #kill(node: ManagedNode, actionId: number): Promise<void> {
+    return this.run({ kind: 'kill', nodeId: node.nodeId, actionId }, () => {
+      node.kill();
+      return node.gone();
+    });
+  }
+
+  #cutPower(node: ManagedNode, seed: number | null, actionId: number): Promise<void> {
+    const learn = (): FaultOutcome => ({ powerCut: node.lastPowerCut });
+    return this.run({ kind: 'powerCut', nodeId: node.nodeId, actionId }, () => node.cutPower(seed), learn);
   }
 
   /** Replaces an active fault with the same ID. */
-  async applyDisk(nodeId: NodeId, fault: DiskFault): Promise<void> {
-    const node = this.#node(nodeId);
-    const disk = [...node.faults.disk.filter(({ id }) => id !== fault.id), fault];
-    node.mustAnswer();
-    const apply = (): Promise<void> =>
-      node.setFaults({ ...node.faults, disk }).catch((error: unknown) => {
-        // A node's only fault can end the process before its reply is delivered.
-        if (disk.length > 1 || !node.diskFailure?.isInjected) throw error;
-      });
-    const isRemoved = (): boolean => node.alive && !node.faults.disk.includes(fault);
-    await this.run({ kind: 'disk', nodeId, fault }, apply, () => ({ isRemoved }));
-    this.#listener.onRemark(`Disk fault on n${nodeId}: ${diskFaultWords(fault)}`, nodeId);
+  async applyDisk(targets: NodeId | readonly NodeId[], asked: DiskFault): Promise<void> {
+    const nodeIds = [targets].flat();
+    const nodes = nodeIds.map(this.#node);
+    for (const node of nodes) node.mustAnswer();
+    const ends = this.actionsOf((nodeId, { id }) => nodeIds.includes(nodeId) && id === asked.id);
+    await this.#members.actions.run({ kind: 'disk', nodeIds, fault: asked, ends }, (actionId) =>
+      onEach(nodes, (node) => {
+        const fault = { ...asked, actionId };
+        const isOnlyFault = node.faults.disk.every(({ id }) => id === fault.id);
+        const apply = (): Promise<void> =>
+          this.#change(node, { disk: [fault] }, actionId).catch((error: unknown) => {
+            // A node's only fault can end the process before its reply is delivered.
+            if (!isOnlyFault || !node.diskFailure?.isInjected) throw error;
+          });
+        return this.run({ kind: 'disk', nodeId: node.nodeId, actionId, fault }, apply);
+      }),
+    );
   }
 
-  /** Replaces an active fault with the same ID. In a slowed cluster, its delay is slowed too. */
-  async applyLink(from: NodeId, asked: LinkFault, isStored = false): Promise<void> {
-    const { nodeId, fault } = this.#atOwnEnd(from, asked);
-    await this.run({ kind: 'link', nodeId, fault }, () => this.#setLink(nodeId, fault, isStored));
+  /** Replaces active faults with the same IDs. In a slowed cluster, a delay is slowed too. */
+  async applyLinks(asked: readonly PlacedLink[], isStored = false): Promise<void> {
+    const own = asked.map(({ nodeId, fault }) => this.#atOwnEnd(nodeId, fault));
+    const { timing } = this.#members;
+    const links = own.map(({ nodeId, fault }) => ({
+      nodeId,
+      fault: { ...fault, effect: paced(fault.effect, timing) },
+    }));
+    const nodeIds = [...new Set(links.map(({ nodeId }) => nodeId))];
+    await this.#setLinks({ kind: 'link', nodeIds, links }, links, { isStored }, (actionId, done) =>
+      Promise.all(own.map((link) => this.run({ kind: 'link', ...link, actionId }, done))),
+    );
   }
 
-  async remove(nodeId: NodeId, faultId: string): Promise<void> {
-    const node = this.#node(nodeId);
-    const disk = node.faults.disk.filter(({ id }) => id !== faultId);
-    const links = node.faults.links.filter(({ id }) => id !== faultId);
-    if (disk.length + links.length === node.faults.disk.length + node.faults.links.length) {
-      throw new Error(`n${nodeId} has no active fault "${faultId}".`);
-    }
-    if (node.alive) await node.setFaults({ disk, links });
-    this.#members.network.remove(nodeId, faultId);
-    this.#listener.onRemark(`Removed the fault ${faultId} from n${nodeId}`, nodeId);
-  }
-
-  /** Removes all faults of the node. */
-  async clear(nodeId: NodeId): Promise<void> {
-    const node = this.#node(nodeId);
-    const hasOnlyLastingFaults = !node.alive && node.faults.links.length > 0;
-    if (!hasOnlyLastingFaults) await node.setFaults(this.#withPace(node, NO_FAULTS));
-    this.#members.network.remove(nodeId);
-    this.#listener.onRemark(`Removed all faults from n${nodeId}`, nodeId);
-  }
-
-  /** Applies the link delays of a slowed cluster. A new process has none yet, and the others have none for a new member. */
-  async applyPace(): Promise<void> {
-    if (this.#members.timing.pace === 1) return;
-    const running = this.#members.nodeIds.map(this.#node).filter(({ view }) => view.state === 'running');
-    await Promise.allSettled(running.map((node) => node.setFaults(this.#withPace(node, node.faults))));
-  }
-
-  #withPace({ nodeId }: ManagedNode, faults: NodeFaults): NodeFaults {
-    const { timing, nodeIds } = this.#members;
-    return withPace(faults, timing, { nodeId, nodeIds });
-  }
-
-  /** Cuts every link between nodes of different groups. Nodes in no group keep all their links. */
-  async partition(groups: readonly (readonly NodeId[])[], isStored = false): Promise<void> {
+  /** Cuts every link between nodes of different groups, and removes the faults that `removes` selects. */
+  async partition(
+    groups: readonly (readonly NodeId[])[],
+    options: Pick<Change, 'isStored' | 'removes'> = {},
+  ): Promise<void> {
     for (const nodeId of groups.flat()) this.mustBeKnown(nodeId);
     const { nodeIds, outsiders } = this.#members;
     const all = [...nodeIds, ...outsiders];
@@ -187,9 +225,148 @@ export class FaultInjection {
       .map(({ nodeId, peer }) => this.#atOwnEnd(nodeId, cutLink(peer)));
     const sides = sidesOf(groups, all);
     const [first = 0] = sides.toSorted((a, b) => a.length - b.length).flat();
-    await this.run({ kind: 'partition', nodeId: first, groups: sides }, async () => {
-      for (const { nodeId, fault } of cuts) await this.#setLink(nodeId, fault, isStored);
+    await this.#setLinks(
+      { kind: 'partition', nodeIds: sides.flat(), groups: sides },
+      cuts,
+      options,
+      (actionId, done) => this.run({ kind: 'partition', nodeId: first, actionId, groups: sides }, done),
+    );
+  }
+
+  /** Runs an action that adds `links`. `track` reports its faults, and calls `apply` to inject them. */
+  async #setLinks(
+    request: ActionRequest,
+    links: readonly PlacedLink[],
+    { isStored = false, removes = () => false }: Pick<Change, 'isStored' | 'removes'>,
+    track: (actionId: number, apply: () => Promise<void>) => Promise<unknown>,
+  ): Promise<void> {
+    for (const { nodeId, fault } of links) {
+      if (fault.peer === nodeId) throw new Error('A link fault needs two different nodes.');
+      this.mustBeKnown(fault.peer);
+      this.#node(nodeId).mustAnswer();
+    }
+    const { actions, nodeIds } = this.#members;
+    const processes = this.#members.processes();
+    // A cut at the other end of a link that is cut again must not keep the earlier fault in effect.
+    const takesOver: FaultFilter = (nodeId, old) =>
+      isFullCut(old) &&
+      (canApplyFault(processes, nodeId) || !this.#node(nodeId).alive) &&
+      links.some(({ nodeId: end, fault }) => isFullCut(fault) && end === old.peer && fault.peer === nodeId);
+    const affects: FaultFilter = (nodeId, old) =>
+      removes(nodeId, old) ||
+      takesOver(nodeId, old) ||
+      links.some((link) => link.nodeId === nodeId && link.fault.id === old.id);
+    const nodes = nodeIds
+      .filter((id) => links.some(({ nodeId }) => nodeId === id) || this.#faultsOf(id, affects).length > 0)
+      .map(this.#node);
+    await actions.run({ ...request, ends: this.actionsOf(affects) }, (actionId) => {
+      const change = (node: ManagedNode): Promise<void> => {
+        const own = links.flatMap(({ nodeId, fault }) =>
+          nodeId === node.nodeId ? { ...fault, actionId } : [],
+        );
+        return this.#change(node, { links: own, removes, takesOver, isStored }, actionId);
+      };
+      let applied: Promise<void> | undefined;
+      return track(actionId, () => {
+        applied ??= onEach(nodes, change);
+        return applied;
+      });
     });
+  }
+
+  async remove(targets: NodeId | readonly NodeId[], faultId: string): Promise<void> {
+    const nodeIds = [targets].flat();
+    const removes: FaultFilter = (_, { id }) => id === faultId;
+    for (const nodeId of nodeIds) {
+      if (this.#faultsOf(nodeId, removes).length === 0)
+        throw new Error(`n${nodeId} has no active fault "${faultId}".`);
+    }
+    await this.#clear({ kind: 'clear', nodeIds, scope: 'all', faultId }, removes);
+  }
+
+  /** Removes all faults of the nodes, or only those of their disks. */
+  async clear(targets: NodeId | readonly NodeId[], scope: 'all' | 'disk' = 'all'): Promise<void> {
+    const nodeIds = [targets].flat();
+    const removes: FaultFilter = (_, fault) => scope === 'all' || !('peer' in fault);
+    for (const node of nodeIds.map(this.#node)) {
+      // A node that is down can still have the link faults with which it will start.
+      if (scope === 'all' && (node.alive || node.faults.links.length === 0)) node.mustAnswer();
+    }
+    await this.#clear({ kind: 'clear', nodeIds, scope }, removes);
+  }
+
+  /** Resolves to the number of link faults that were removed. */
+  async clearLinks(removes: FaultFilter): Promise<number> {
+    const faults = this.#members.nodeIds.flatMap((nodeId) =>
+      this.#faultsOf(nodeId, removes).map(() => nodeId),
+    );
+    if (faults.length > 0)
+      await this.#clear({ kind: 'clear', nodeIds: [...new Set(faults)], scope: 'links' }, removes);
+    return faults.length;
+  }
+
+  #clear(request: ActionRequest, removes: FaultFilter): Promise<void> {
+    const { nodeIds } = request;
+    const ends = this.actionsOf((nodeId, fault) => nodeIds.includes(nodeId) && removes(nodeId, fault));
+    return this.#members.actions.run({ ...request, ends }, (actionId) =>
+      onEach(nodeIds.map(this.#node), (node) => this.#removeFrom(node, removes, actionId)),
+    );
+  }
+
+  /** Removes the faults that actions before `actionId` have injected into the node. */
+  removeEarlier(node: ManagedNode, actionId: number): Promise<void> {
+    return this.#removeFrom(node, (_, fault) => (fault.actionId ?? 0) < actionId, actionId);
+  }
+
+  async #removeFrom(node: ManagedNode, removes: FaultFilter, actionId: number): Promise<void> {
+    if (this.#faultsOf(node.nodeId, removes).length > 0) await this.#change(node, { removes }, actionId);
+  }
+
+  /** Returns the IDs of the actions that have injected the selected faults. */
+  actionsOf(matches: FaultFilter): number[] {
+    const faults = this.#members.nodeIds.flatMap((nodeId) => this.#faultsOf(nodeId, matches));
+    return [...new Set(faults.flatMap(({ actionId }) => actionId ?? []))];
+  }
+
+  #faultsOf(nodeId: NodeId, matches: FaultFilter): (DiskFault | LinkFault)[] {
+    const { disk, links } = withoutPace(this.#node(nodeId).faults);
+    return [...disk, ...links].filter((fault) => matches(nodeId, fault));
+  }
+
+  /** Sends the node's new faults and updates its lasting ones before it returns. */
+  async #change(node: ManagedNode, change: Change, actionId: number): Promise<void> {
+    const { disk = [], links = [], removes = () => false, takesOver = () => false, isStored } = change;
+    const { network, isSandbox } = this.#members;
+    const { nodeId, alive, faults: before } = node;
+    if (alive) node.mustAnswer();
+    const removed = this.#faultsOf(nodeId, removes);
+    const stays = (old: DiskFault | LinkFault, added: readonly { id: string }[]): boolean =>
+      !removed.includes(old) && !added.some(({ id }) => id === old.id);
+    const kept = before.links
+      .filter((old) => stays(old, links))
+      .map((old) => (takesOver(nodeId, old) ? { ...old, actionId } : old));
+    network.remove(nodeId, (old) => removes(nodeId, old) || links.some(({ id }) => id === old.id));
+    network.reassign(nodeId, (old) => takesOver(nodeId, old), actionId);
+    if (!alive) return;
+    if (!isStored && !isSandbox) for (const fault of links) network.add(nodeId, fault);
+    const faults = {
+      disk: [...before.disk.filter((old) => stays(old, disk)), ...disk],
+      links: [...kept, ...links],
+    };
+    await node.setFaults(faults).catch((error: unknown) => {
+      network.remove(nodeId, (fault) => links.includes(fault));
+      throw error;
+    });
+  }
+
+  /** Applies the link delays of a slowed cluster. A new process has none yet, and the others have none for a new member. */
+  async applyPace(): Promise<void> {
+    const { timing, nodeIds } = this.#members;
+    if (timing.pace === 1) return;
+    const running = nodeIds.map(this.#node).filter(({ view }) => view.state === 'running');
+    await Promise.allSettled(
+      running.map((node) => node.setFaults(withPace(node.faults, timing, { nodeId: node.nodeId, nodeIds }))),
+    );
   }
 
   /** Places a new unmanaged member on the largest side of a partition. The managed nodes apply the cuts. */
@@ -197,9 +374,11 @@ export class FaultInjection {
     const { network, nodeIds, outsiders } = this.#members;
     const others = network.outsideLargestSide([...nodeIds, ...outsiders.filter((id) => id !== peer)]);
     for (const nodeId of others.filter((id) => nodeIds.includes(id))) {
-      network.add(nodeId, cutLink(peer));
-      // A node that is down receives the cut at its launch.
-      await this.#setLink(nodeId, cutLink(peer), false).catch(() => undefined);
+      const cut = { ...cutLink(peer), actionId: network.cutBy(nodeId) };
+      const applied = this.#change(this.#node(nodeId), { links: [{ ...cut }] }, cut.actionId);
+      // A node that is down or cannot reply receives the cut at its launch.
+      network.add(nodeId, cut);
+      await applied.catch(() => undefined);
     }
   }
 
@@ -208,24 +387,22 @@ export class FaultInjection {
   }
 
   /** A link of a node that the app does not manage gets its fault at the other end. */
-  #atOwnEnd(nodeId: NodeId, fault: LinkFault): { nodeId: NodeId; fault: LinkFault } {
+  #atOwnEnd(nodeId: NodeId, fault: LinkFault): PlacedLink {
     const { outsiders } = this.#members;
     if (!outsiders.includes(nodeId)) return { nodeId, fault };
     mustHaveOwnEnd(nodeId, fault.peer, outsiders);
     return { nodeId: fault.peer, fault: atOtherEnd(nodeId, fault) };
   }
+}
 
-  /** The fault of a lesson's line (`isStored`) or of a sandbox ends with the process, because stored lines depend on that. */
-  async #setLink(nodeId: NodeId, asked: LinkFault, isStored: boolean): Promise<void> {
-    const node = this.#node(nodeId);
-    const fault = { ...asked, effect: paced(asked.effect, this.#members.timing) };
-    if (fault.peer === nodeId) throw new Error('A link fault needs two different nodes.');
-    this.mustBeKnown(fault.peer);
-    const links = [...node.faults.links.filter(({ id }) => id !== fault.id), fault];
-    await node.setFaults({ ...node.faults, links });
-    if (isStored || this.#members.isSandbox) this.#members.network.remove(nodeId, fault.id);
-    else this.#members.network.add(nodeId, fault);
-    const isCut = fault.effect.kind === 'cut' && fault.direction === 'both';
-    this.#listener.onRemark(`Link ${linkWords(nodeId, fault)}`, nodeId, isCut ? fault.peer : undefined);
-  }
+/** Starts `work` on all nodes before it waits for any, and rejects with all failures. */
+async function onEach(
+  nodes: readonly ManagedNode[],
+  work: (node: ManagedNode) => Promise<unknown>,
+): Promise<void> {
+  throwFailures(await Promise.allSettled(nodes.map(async (node) => work(node))));
+}
+
+function isFullCut(fault: DiskFault | LinkFault): fault is LinkFault {
+  return 'peer' in fault && fault.effect.kind === 'cut' && fault.direction === 'both';
 }

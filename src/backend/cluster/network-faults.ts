@@ -8,12 +8,12 @@ type EndFault = (nodeId: NodeId, faultId: string) => Promise<void>;
 export class NetworkFaults {
   readonly #byNode = new Map<NodeId, readonly LinkFault[]>();
   readonly #obsolete = new WeakSet<LinkFault>();
-  readonly #onRemoved: (nodeId: NodeId) => void;
+  readonly #onChanged: (nodeId: NodeId) => void;
   readonly #end: EndFault;
 
-  constructor(onRemoved: (nodeId: NodeId) => void, end: EndFault) {
+  constructor(onChanged: (nodeId: NodeId) => void, end: EndFault) {
     this.#end = end;
-    this.#onRemoved = onRemoved;
+    this.#onChanged = onChanged;
   }
 
   of(nodeId: NodeId): readonly LinkFault[] {
@@ -25,12 +25,24 @@ export class NetworkFaults {
     this.#byNode.set(nodeId, [...this.of(nodeId).filter(({ id }) => id !== fault.id), fault]);
   }
 
-  /** Without `faultId`, removes all faults that the node applies. */
-  remove(nodeId: NodeId, faultId?: string): void {
-    const kept = this.of(nodeId).filter(({ id }) => faultId !== undefined && id !== faultId);
-    if (kept.length === this.of(nodeId).length) return;
-    this.#byNode.set(nodeId, kept);
-    this.#onRemoved(nodeId);
+  /** Removes the node's faults that match, by default all of them. */
+  remove(nodeId: NodeId, matches: (fault: LinkFault) => boolean = () => true): void {
+    if (!this.of(nodeId).some(matches)) return;
+    this.#byNode.set(
+      nodeId,
+      this.of(nodeId).filter((fault) => !matches(fault)),
+    );
+    this.#onChanged(nodeId);
+  }
+
+  /** Assigns the node's faults that match to another action. */
+  reassign(nodeId: NodeId, matches: (fault: LinkFault) => boolean, actionId: number): void {
+    if (!this.of(nodeId).some(matches)) return;
+    this.#byNode.set(
+      nodeId,
+      this.of(nodeId).map((fault) => (matches(fault) ? { ...fault, actionId } : fault)),
+    );
+    this.#onChanged(nodeId);
   }
 
   /** Ends the faults on the links to a removed member. A paused or starting node keeps its own until `endObsolete`. */
@@ -47,7 +59,18 @@ export class NetworkFaults {
 
   /** Places a new node on the largest side of a partition, so that it does not connect the sides. */
   join(nodeId: NodeId, members: readonly NodeId[]): void {
-    this.#byNode.set(nodeId, this.outsideLargestSide(members).map(cutLink));
+    this.#byNode.set(
+      nodeId,
+      this.outsideLargestSide(members).map((peer) => ({ ...cutLink(peer), actionId: this.cutBy(peer) })),
+    );
+  }
+
+  /** Returns the ID of the last action that has cut a link of the node. */
+  cutBy(nodeId: NodeId): number {
+    const cuts = [...this.#byNode].flatMap(([id, faults]) =>
+      faults.filter(({ peer, effect }) => effect.kind === 'cut' && (id === nodeId || peer === nodeId)),
+    );
+    return Math.max(0, ...cuts.map(({ actionId = 0 }) => actionId));
   }
 
   outsideLargestSide(members: readonly NodeId[]): NodeId[] {

@@ -40,6 +40,10 @@ export class NodeChanges {
     };
   }
 
+  isRunning(nodeId: NodeId): boolean {
+    return this.#running.has(nodeId);
+  }
+
   /** Resolves when no change of this node is under way, also when it has failed. */
   async settled(nodeId: NodeId): Promise<void> {
     await this.#running.get(nodeId)?.catch(() => undefined);

@@ -1,4 +1,4 @@
-// Starts and stops the panel's nodes, makes and ends faults, and reports each user action to the feed.
+// Starts and stops the panel's nodes, makes and ends faults, and records each of these actions.
 
 import { ExitCode, type NodeAction } from '../../../engine/protocol/control/control.ts';
 import { DEFAULT_TIMING, timingError } from '../../../engine/protocol/control/election-timing.ts';
@@ -13,23 +13,25 @@ import {
 } from '../../../engine/protocol/control/process-view.ts';
 import type { RuleEdits, SandboxRules } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ActionRequest } from '../../analysis/model/action.ts';
 import type { ClusterHost, NodePorts } from '../../cluster/local/cluster-host.ts';
 import type { CorruptedRecord } from '../../cluster/local/corrupt-record.ts';
 import { LocalCluster, type LocalClusterOptions } from '../../cluster/local/local-cluster.ts';
 import type { ManagedNode, ManagedNodeListener } from '../../cluster/local/managed-node.ts';
 import { Stepper } from '../../cluster/local/stepper.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
-import { actionWords, resumeWords } from './action-text.ts';
+import { ActionLog } from './action-log.ts';
 import { DamageInjection } from './damage-injection.ts';
 import { DamageRepair } from './damage-repair.ts';
 import { DamageTracker } from './damage-tracker.ts';
 import { throwFailures } from './error-text.ts';
 import { FaultInjection, type FaultListener } from './fault-injection.ts';
+import { healNode } from './heal-node.ts';
 import { KillPoints } from './kill-points.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
-import { type Timing, timingWords, USUAL_TIMING, withoutPace, withTiming } from './timing.ts';
+import { type Timing, USUAL_TIMING, withoutPace, withTiming } from './timing.ts';
 
 export interface SupervisorOptions
   extends Omit<LocalClusterOptions, 'settings'>,
@@ -62,6 +64,10 @@ export class Supervisor {
     (nodeId) => this.#reportHealed(this.#node(nodeId)),
     (nodeId, faultId) => this.faults.remove(nodeId, faultId),
   );
+  readonly actions = new ActionLog(
+    () => this.#cluster.leaderId || undefined,
+    (action) => this.#options.listener.onAction?.(action),
+  );
   readonly faults: FaultInjection;
   readonly killPoints: KillPoints;
   /** Whether all nodes are being restarted for a reset, a repair or a change of timing. */
@@ -75,12 +81,12 @@ export class Supervisor {
       cluster: () => this.#cluster,
       isOn: options.setRules !== undefined,
       refusal: () => this.#unmanagedReason('its messages cannot be held'),
-      onRemark: (text) => this.#tell(text, null),
+      onRemark: (text) => options.listener.onRemark(text, null),
     });
     this.killPoints = new KillPoints({
       nodes: () => this.#nodes,
       createToken: options.createKillToken,
-      onRemark: (text) => this.#tell(text, null),
+      onRemark: (text) => options.listener.onRemark(text, null),
     });
     const settings = (nodeId: NodeId): object => ({
       ...panelSettings(nodeId, this.#timing, this.stepper),
@@ -88,6 +94,7 @@ export class Supervisor {
     });
     const onProcess = (process: ProcessView): void => {
       if (process.state === 'starting') this.#damage.starting(process.nodeId);
+      this.actions.recordKillPoint(process);
       this.stepper.processChanged(process);
       this.#report(process);
       this.killPoints.processChanged(process);
@@ -113,7 +120,12 @@ export class Supervisor {
       },
     });
     const parts = { cluster: this.#cluster, damage: this.#damage, listener: options.listener };
-    this.#injection = new DamageInjection({ ...parts, faults: this.faults, changes: this.#changes });
+    this.#injection = new DamageInjection({
+      ...parts,
+      faults: this.faults,
+      changes: this.#changes,
+      actions: this.actions,
+    });
     this.#repair = new DamageRepair({ ...parts, launcher: options.launcher, supervisor: this });
   }
 
@@ -189,40 +201,24 @@ export class Supervisor {
     });
   }
 
-  /** Resolves once the process is known to be dead. The signal is sent before this returns. */
-  kill(nodeId: NodeId): Promise<void> {
-    const node = this.#node(nodeId);
-    const kill = (): Promise<void> => {
-      // Before its death, whose time is that of the signal.
-      const { pid, isSimulated } = node.view;
-      const target = pid === 0 ? node.name : `${node.name} (PID ${pid})`;
-      const text = isSimulated ? `Killed ${node.name} (simulated)` : `SIGKILL sent to ${target}`;
-      if (node.alive) this.#tell(text, nodeId);
-      node.kill();
-      return node.gone().then(() => this.#quiesce());
-    };
-    return node.alive ? this.faults.run({ kind: 'kill', nodeId }, kill) : kill();
+  /** Resolves once the processes are known to be dead. The signals are sent before this returns. */
+  async kill(...nodeIds: NodeId[]): Promise<void> {
+    await this.faults.kill(nodeIds);
+    await this.#quiesce();
   }
 
-  pause(nodeId: NodeId): Promise<void> {
-    const node = this.#node(nodeId);
-    return this.faults.run({ kind: 'pause', nodeId }, () => {
-      node.pause();
-      this.#tell(`Paused ${node.name}${node.pausesBySignal ? ' (SIGSTOP)' : ''}`, nodeId);
-      return node.untilPaused();
-    });
+  pause(...nodeIds: NodeId[]): Promise<void> {
+    return this.faults.pause(nodeIds);
   }
 
   resume(nodeId: NodeId): void {
     const node = this.#node(nodeId);
     node.resume();
-    this.#tell(resumeWords(node), nodeId);
+    this.actions.record({ kind: 'resume', nodeIds: [nodeId], bySignal: node.pausesBySignal });
   }
 
   async stop(nodeId: NodeId): Promise<void> {
-    const node = this.#node(nodeId);
-    this.#tell(`Stopping ${node.name}`, nodeId);
-    await (node.alive ? this.faults.run({ kind: 'stop', nodeId }, () => node.stop()) : node.stop());
+    await this.faults.stop(nodeId);
     await this.#quiesce();
   }
 
@@ -230,13 +226,14 @@ export class Supervisor {
   async restart(nodeId: NodeId, whileStopped?: () => Promise<void>): Promise<void> {
     const node = this.#node(nodeId);
     this.mustNotReset();
-    await this.#changes.run(nodeId, async (mustGoOn) => {
-      this.#tell(`${node.alive ? 'Restarting' : 'Starting'} ${node.name}`, nodeId);
-      if (node.alive) await node.stop();
-      mustGoOn();
-      if (whileStopped !== undefined) await whileStopped().then(mustGoOn);
-      await this.#start(node);
-    });
+    await this.#changes.run(nodeId, (mustGoOn) =>
+      this.actions.run({ kind: 'restart', nodeIds: [nodeId], wasRunning: node.alive }, async () => {
+        if (node.alive) await node.stop();
+        mustGoOn();
+        if (whileStopped !== undefined) await whileStopped().then(mustGoOn);
+        await this.#start(node);
+      }),
+    );
   }
 
   /** `seed` selects the unsynced writes that survive; with `discard`, none does. Resolves when the process has exited. */
@@ -270,14 +267,13 @@ export class Supervisor {
     return this.#node(nodeId).readEntries(from, count);
   }
 
-  async act(nodeId: NodeId, action: NodeAction): Promise<void> {
-    if (action.kind === 'stepDown' && action.target !== undefined) this.faults.mustBeKnown(action.target);
+  async act(nodeId: NodeId, action: Exclude<NodeAction, { kind: 'powerCut' }>): Promise<void> {
+    const successor = action.kind === 'stepDown' ? action.target : undefined;
+    if (successor !== undefined) this.faults.mustBeKnown(successor);
     const node = this.#node(nodeId);
-    // A snapshot is answered when it is taken, and the events would have it before it was asked for.
-    const isLong = action.kind === 'snapshot' && node.alive;
-    if (isLong) this.#tell(actionWords(action, nodeId), nodeId);
-    await node.act(action);
-    if (!isLong) this.#tell(actionWords(action, nodeId), nodeId);
+    node.mustAnswer();
+    const request = { kind: action.kind, nodeIds: [nodeId], ...(successor !== undefined && { successor }) };
+    await this.actions.run(request, () => node.act(action));
     await this.#quiesce();
   }
 
@@ -286,24 +282,26 @@ export class Supervisor {
   }
 
   /**
-   * Removes all faults, resumes paused nodes and starts dead ones. The error lists what could not be healed. Leaves step
-   * mode, except in a sandbox. With `repair`, it then repairs damaged nodes one at a time.
+   * Ends the faults of all earlier actions: it removes them, resumes paused nodes and starts dead ones. The error lists
+   * what could not be healed. Leaves step mode, except in a sandbox. With `repair`, it then repairs damaged nodes one at a time.
    */
   async heal({ repair = false } = {}): Promise<void> {
     this.mustNotReset();
-    this.#tell('Heal all', null);
-    this.killPoints.disarm('the cluster was healed');
-    for (const node of this.#nodes) node.wake();
-    if (this.stepper.isOn && !this.isSandbox) await this.stepper.leave();
-    const healing: Promise<void>[] = [];
-    for (const node of this.#nodes) {
-      healing.push(this.#healNode(node));
-      // A start sends messages, whose order must not depend on which process is faster.
-      if (this.stepper.isOn) await Promise.allSettled(healing);
-    }
-    await this.#quiesce();
-    throwFailures(await Promise.allSettled(healing));
-    if (repair) await this.#repair.fromLeader();
+    const ends = this.faults.actionsOf(() => true);
+    await this.actions.run({ kind: 'heal', nodeIds: [], repair, ends }, async (actionId) => {
+      this.killPoints.disarm('the cluster was healed');
+      for (const node of this.#nodes) node.wake();
+      if (this.stepper.isOn && !this.isSandbox) await this.stepper.leave();
+      const healing: Promise<void>[] = [];
+      for (const node of this.#nodes) {
+        healing.push(this.#healNode(node, actionId));
+        // A start sends messages, whose order must not depend on which process is faster.
+        if (this.stepper.isOn) await Promise.allSettled(healing);
+      }
+      await this.#quiesce();
+      throwFailures(await Promise.allSettled(healing));
+      if (repair) await this.#repair.fromLeader();
+    });
   }
 
   /** See DamageRepair.discardedLogs. */
@@ -321,9 +319,9 @@ export class Supervisor {
     const alive = this.#nodes.filter((node) => node.alive);
     // If a node cannot save its state, the repair uses the files that it has.
     await Promise.allSettled(
-      alive.map((node) => this.#healNode(node).then(() => this.#repair.saveState(node))),
+      alive.map((node) => this.#healNode(node, Infinity).then(() => this.#repair.saveState(node))),
     );
-    return this.#startAnew('Repair: restarting all nodes', 'to repair the logs', () =>
+    return this.#startAnew({ kind: 'repair', nodeIds: this.nodeIds }, 'to repair the logs', () =>
       this.#repair.fromMostCompleteLog(),
     );
   }
@@ -331,7 +329,7 @@ export class Supervisor {
   /** Starts a new, empty cluster on the same ports. With `keep`, resolves to the path of a copy of the old files, if any. */
   reset({ keep = false } = {}): Promise<string | null> {
     const { folder, listener } = this.#options;
-    return this.#startAnew('Reset: deleting all data', RESET_RESTART, async () => {
+    return this.#startAnew({ kind: 'reset', nodeIds: this.nodeIds }, RESET_RESTART, async () => {
       const copy = keep ? await folder.keepCopy() : null;
       this.#timing = USUAL_TIMING;
       this.killPoints.disarm('the cluster was reset');
@@ -339,7 +337,7 @@ export class Supervisor {
       this.#backToFounders();
       for (const nodeId of this.nodeIds) this.#damage.clear(nodeId);
       listener.onCluster(folder.clusterId);
-      if (copy !== null) this.#tell(`The files of the previous cluster are in ${copy}`, null);
+      if (copy !== null) listener.onRemark(`The files of the previous cluster are in ${copy}`, null);
       return copy;
     });
   }
@@ -356,22 +354,29 @@ export class Supervisor {
   /** Restarts all nodes: they read their timing only at the start, and one that is faster would depose every leader. */
   async setTiming(timing: Timing): Promise<void> {
     this.checkTiming(timing);
-    return this.#startAnew(timingWords(timing), TIMING_RESTART, async () => {
+    const { pace, timeouts, election } = timing;
+    const request = { kind: 'timing', nodeIds: this.nodeIds, pace, timeouts, election } as const;
+    return this.#startAnew(request, TIMING_RESTART, async () => {
       this.#timing = timing;
     });
   }
 
-  async #startAnew<Result>(why: string, purpose: string, prepare: () => Promise<Result>): Promise<Result> {
+  async #startAnew<Result>(
+    request: ActionRequest,
+    purpose: string,
+    prepare: () => Promise<Result>,
+  ): Promise<Result> {
     this.mustNotReset();
     if (purpose !== RESET_RESTART) for (const node of this.#nodes) this.#cluster.requireStartable(node);
     this.isResetting = true;
     try {
-      this.#tell(why, null);
-      this.#changes.end();
-      await this.#cluster.kill(purpose);
-      for (const nodeId of this.nodeIds) this.network.remove(nodeId);
-      // Nodes whose data is untouched also start if `prepare` fails, unless `stopAll` has canceled the restart.
-      return await prepare().finally(() => this.isResetting && this.startAll());
+      return await this.actions.run({ ...request, ends: this.faults.actionsOf(() => true) }, async () => {
+        this.#changes.end();
+        await this.#cluster.kill(purpose);
+        for (const nodeId of this.nodeIds) this.network.remove(nodeId);
+        // Nodes whose data is untouched also start if `prepare` fails, unless `stopAll` has canceled the restart.
+        return prepare().finally(() => this.isResetting && this.startAll());
+      });
     } finally {
       this.isResetting = false;
     }
@@ -435,22 +440,13 @@ export class Supervisor {
     }
   }
 
-  async #healNode(node: ManagedNode): Promise<void> {
-    // Whatever is being done with it ends first: only then can be seen what is left to heal.
-    await this.#changes.settled(node.nodeId);
-    if (node.ending || node === this.killPoints.dyingNode()) await node.gone();
-    if (!node.alive) {
-      this.network.remove(node.nodeId);
-      return this.restart(node.nodeId);
-    }
-    if (node.view.state === 'paused') this.resume(node.nodeId);
-    const { disk, links } = withoutPace(node.faults);
-    if (disk.length + links.length === 0) return;
-    await this.faults.clear(node.nodeId).catch((error: unknown) => {
-      if (node.diskFailure === null) throw error;
-    });
-    // A disk fault can strike just before it is removed.
-    if (node.diskFailure !== null) await node.gone().then(() => this.#healNode(node));
+  #healNode(node: ManagedNode, actionId: number): Promise<void> {
+    const { actions, faults, killPoints } = this;
+    const start = async (): Promise<void> => {
+      this.mustNotReset();
+      await this.#changes.run(node.nodeId, () => this.#start(node));
+    };
+    return healNode({ actions, faults, killPoints, changes: this.#changes, start }, node, actionId);
   }
 
   /** Returns null if this app manages every member. */
@@ -470,7 +466,7 @@ export class Supervisor {
     return { ...process, ...(damage && { damage }), ...(links.length > 0 && { links }) };
   }
 
-  /** Reports the removal of a link fault for a node that is down, and so cannot report it. */
+  /** Reports a change of the link faults for a node that is down, and so cannot report it. */
   #reportHealed({ alive, nodeId, faults, view }: ManagedNode): void {
     if (alive) return;
     const event = { type: 'faultsChanged', faults } as const;
@@ -479,10 +475,8 @@ export class Supervisor {
   }
 
   #report(process: ProcessView): void {
-    this.#options.listener.onProcess(this.#withFaults(withTiming(process, this.#timing)));
-  }
-
-  #tell(text: string, nodeId: NodeId | null): void {
-    this.#options.listener.onRemark(text, nodeId);
+    const isEnding = this.#nodes.some(({ nodeId, ending }) => ending && nodeId === process.nodeId);
+    const report = this.actions.withCause(withTiming(process, this.#timing), isEnding);
+    this.#options.listener.onProcess(this.#withFaults(report));
   }
 }

@@ -4,7 +4,6 @@
 import { durationsOf, type NodeTiming } from '../../../engine/protocol/control/durations.ts';
 import {
   DEFAULT_TIMING,
-  describeTiming,
   type ElectionTiming,
   GRACE_PERIOD_MS,
 } from '../../../engine/protocol/control/election-timing.ts';
@@ -98,15 +97,4 @@ export function withoutPace(faults: NodeFaults): NodeFaults {
 
 export function statusWithoutPace(status: NodeStatus): NodeStatus {
   return { ...status, faults: withoutPace(status.faults) };
-}
-
-export function timingWords({ pace, timeouts, election }: Timing): string {
-  const own = Object.entries(timeouts).map(([id, ms]) => `the election timeout of n${id} is ${ms * pace} ms`);
-  const speed =
-    pace === 1 ? 'in real time' : `${pace} times slower, with a message delay of ${messageDelayMs(pace)} ms`;
-  return [
-    `Restarting all nodes to run ${speed}`,
-    ...(election ? [describeTiming(election)] : []),
-    ...own,
-  ].join('; ');
 }

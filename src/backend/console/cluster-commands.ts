@@ -114,7 +114,7 @@ export class ClusterCommands {
 
   async #killAll(nodeIds: readonly NodeId[]): Promise<ConsoleLine[]> {
     if (nodeIds.length === 0) throw new Error('No node is running.');
-    await Promise.all(nodeIds.map((nodeId) => this.#options.supervisor.kill(nodeId)));
+    await this.#options.supervisor.kill(...nodeIds);
     return done(`Killed ${listed(nodeIds.map((nodeId) => `n${nodeId}`))}. Run "heal" to restart them`);
   }
 

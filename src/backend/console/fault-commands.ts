@@ -14,6 +14,7 @@ import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { listed } from '../../checkers/messages/sentences.ts';
 import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { eligibleNodes, removesLinkFault } from '../../shared/console/state-obstacle.ts';
+import type { FaultFilter } from '../cluster/fault-injection.ts';
 import { canApplyFault } from '../cluster/link-faults.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { nodeOf } from './console.ts';
@@ -33,20 +34,19 @@ export async function performFault(
     case 'partition':
       await supervisor.faults.partition(
         command.groups.map((group) => group.map((target) => nodeOf(view, target))),
-        command.isStored,
+        { isStored: command.isStored === true, removes: linkFilter(command, view) },
       );
-      if (command.replace) await removeLinkFaults(command, supervisor, view);
       return 'Partitioned. Run "heal" to restore the links';
     case 'healLinks':
       for (const end of typeof command.links === 'string' ? [] : command.links)
         if (!findTarget(view, end)) throw new Error(`There is no n${nodeOf(view, end)}.`);
-      return `Removed ${counted(await removeLinkFaults(command, supervisor, view), 'link fault')}`;
+      return `Removed ${counted(await supervisor.faults.clearLinks(linkFilter(command, view)), 'link fault')}`;
     case 'link': {
       const { direction, effect } = command;
       const [from, to] = [nodeOf(view, command.from), nodeOf(view, command.to)];
       const runs = (id: NodeId): boolean => canApplyFault(supervisor.processes(), id);
       const apply = (nodeId: NodeId, fault: LinkFault): Promise<void> =>
-        supervisor.faults.applyLink(nodeId, fault, command.isStored);
+        supervisor.faults.applyLinks([{ nodeId, fault }], command.isStored);
       if (runs(from) || !runs(to) || supervisor.outsiders.includes(from))
         await apply(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
       else if (direction === 'both')
@@ -60,7 +60,7 @@ export async function performFault(
       let number = 1;
       while (active.some(({ id }) => id === `custom-${number}`)) number += 1;
       const id = predefinedName(command.fault) ?? `custom-${number}`;
-      for (const nodeId of nodeIds) await supervisor.faults.applyDisk(nodeId, { ...command.fault, id });
+      await supervisor.faults.applyDisk(nodeIds, { ...command.fault, id });
       return `${id} is active on ${namesOf(nodeIds)}`;
     }
     case 'faultClear':
@@ -89,29 +89,16 @@ async function clearFaults(
       return nodeIds.length === 1 || [...disk, ...links].some(({ id }) => id === faultId);
     });
     if (holders.length === 0) throw new Error(`No running node has the fault ${faultId}.`);
-    for (const nodeId of holders) await supervisor.faults.remove(nodeId, faultId);
+    await supervisor.faults.remove(holders, faultId);
     return `Removed the fault ${faultId} from ${namesOf(holders)}`;
   }
-  for (const nodeId of nodeIds) {
-    if (!diskOnly) await supervisor.faults.clear(nodeId);
-    else for (const { id } of supervisor.faultsOf(nodeId).disk) await supervisor.faults.remove(nodeId, id);
-  }
+  await supervisor.faults.clear(nodeIds, diskOnly ? 'disk' : 'all');
   return `Removed all ${diskOnly ? 'disk ' : ''}faults from ${namesOf(nodeIds)}`;
 }
 
-async function removeLinkFaults(
-  command: FaultCommand,
-  supervisor: Supervisor,
-  view: ClusterView,
-): Promise<number> {
-  let count = 0;
-  for (const nodeId of supervisor.nodeIds)
-    for (const fault of supervisor.faultsOf(nodeId).links) {
-      if (!removesLinkFault(command, view, nodeId, fault)) continue;
-      await supervisor.faults.remove(nodeId, fault.id);
-      count += 1;
-    }
-  return count;
+/** Selects the link faults that the command removes. */
+function linkFilter(command: FaultCommand, view: ClusterView): FaultFilter {
+  return (nodeId, fault) => 'peer' in fault && removesLinkFault(command, view, nodeId, fault);
 }
 
 /** Returns the name of the predefined fault that behaves like `fault`, if there is one. */

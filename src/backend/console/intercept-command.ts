@@ -24,10 +24,18 @@ type Interceptor = (
   run: (command: ConsoleCommand) => Promise<ConsoleReply>,
 ) => Promise<ConsoleReply>;
 
-/** Returns a function that runs a command unless it is intercepted. A pasted line is not refused for an outdated report. */
+/**
+ * Returns a function that runs a command unless it is intercepted. A command is not refused for an outdated report: it
+ * waits briefly for the next one, and the commands after it wait their turn.
+ */
 export function createInterceptor(info: AppInfo, view: () => ClusterView): Interceptor {
   let reportedAt = 0;
+  let waiting: Promise<void> | null = null;
+  const expectReport = (): void => {
+    reportedAt = performance.now() + REPORT_MS;
+  };
   return async (command, source, run) => {
+    while (waiting !== null) await waiting;
     let reply = interceptCommand(command, source, info, view());
     const waitMs = reportedAt - performance.now();
     // In step mode, every command already waits for the reports.
@@ -37,13 +45,14 @@ export function createInterceptor(info: AppInfo, view: () => ClusterView): Inter
       waitMs > 0 &&
       !view().step
     ) {
-      await sleep(waitMs);
+      waiting = sleep(waitMs);
+      await waiting;
+      waiting = null;
       reply = interceptCommand(command, source, info, view());
     }
     if (reply !== null) return reply;
-    return run(withResolvedTarget(command, view())).finally(() => {
-      reportedAt = performance.now() + REPORT_MS;
-    });
+    expectReport();
+    return run(withResolvedTarget(command, view())).finally(expectReport);
   };
 }
 

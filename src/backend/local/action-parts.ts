@@ -199,7 +199,7 @@ function createExperiment(context: Context): KillLeader {
     restart: (nodeId) => supervisor.restart(nodeId),
     readBack: () => faults.readBack(),
     onChange: (experiment) => recorder.add({ type: 'experiment', experiment }),
-    onRemark: (text) => recorder.notice(text, null),
+    onRemark: (text) => recorder.notice(text, null, { isNotable: true }),
   });
 }
 

@@ -57,6 +57,7 @@ export function createObserverParts(
   const losses = new LossStore(platform.lossMarker);
   const faults = new FaultTracker({
     isEnabled: options.sandbox === undefined,
+    isReplaying: () => recorder.isHeld,
     view: () => recorder.view(),
     now: wallClockMs,
     probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
@@ -96,6 +97,7 @@ export function createObserverParts(
   events.on('events', listener.onEvents);
   events.on('gone', listener.onGone);
   events.on('notice', recorder.notice);
+  events.on('action', (action) => recorder.add({ type: 'clusterAction', action }));
   events.on('fault', (action, outcome) => faults.inject(action, outcome));
   events.on('truncated', (lastIndex) => faults.report({ type: 'truncated', lastIndex }));
   recorder.reviewer = faults;

@@ -2,9 +2,10 @@
 
 import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { FaultOutcome } from '../../analysis/incident/reports.ts';
+import type { Action } from '../../analysis/model/action.ts';
 import type { FaultAction } from '../../analysis/model/fault-result.ts';
 import type { AttachedListener } from '../../cluster/attach/attached-cluster.ts';
-import type { Injection } from '../../cluster/failover/fault-tracker.ts';
 import type { ClusterHost } from '../../cluster/local/cluster-host.ts';
 import { Supervisor } from '../cluster/supervisor.ts';
 import { Outsiders } from '../cluster/unmanaged-members.ts';
@@ -20,10 +21,12 @@ export type ProcessEvents = Emitter<{
   status: Parameters<AttachedListener['onStatus']>;
   events: Parameters<AttachedListener['onEvents']>;
   gone: [nodeId: NodeId];
-  notice: [text: string, nodeId: NodeId | null, cutPeer?: NodeId | undefined];
+  notice: [text: string, nodeId: NodeId | null, options?: { isNotable: true } | undefined];
+  /** An action has begun or ended. */
+  action: [action: Action];
   truncated: [lastIndex: number];
   /** A fault is about to be injected. `outcome` rejects if it is refused. */
-  fault: [action: FaultAction, outcome: Promise<Injection>];
+  fault: [action: FaultAction, outcome: Promise<FaultOutcome>];
   /** A reset has killed all nodes and emptied their directories. No node of the new cluster has started yet. */
   cluster: [clusterId: string];
 }>;
@@ -66,7 +69,8 @@ export function createProcessParts(options: PanelHostOptions, host: ClusterHost)
     listener: {
       // If members cannot be added, the nodes list only the members that the backend has started.
       ...(PROFILES[folder.engine].unsupported.members === undefined ? outsiders.ofOwnNodes : nodes),
-      onRemark: (text, nodeId, cutPeer?: NodeId) => events.emit('notice', text, nodeId, cutPeer),
+      onRemark: (text, nodeId, options) => events.emit('notice', text, nodeId, options),
+      onAction: (action) => events.emit('action', action),
       onFault: (action, outcome) => events.emit('fault', action, outcome),
       onTruncated: (lastIndex) => events.emit('truncated', lastIndex),
       onCluster: (clusterId) => events.emit('cluster', clusterId),

@@ -102,6 +102,11 @@ export class Recorder {
     this.windows.resume();
   }
 
+  /** Whether the windows receive no batches, as while a sandbox replays its moves. */
+  get isHeld(): boolean {
+    return this.#held !== null;
+  }
+
   /** Returns the view that the windows have. It differs from `view()` between `hold` and `release`. */
   windowView(): ClusterView {
     return this.#held?.view ?? this.view();
@@ -142,9 +147,9 @@ export class Recorder {
     this.#flushWithin(this.#delayMsOf(item));
   }
 
-  /** Adds a message about a user's action to the event log. */
-  readonly notice = (text: string, nodeId: NodeId | null, cutPeer?: NodeId): void =>
-    this.add({ type: 'userAction', at: this.#now(), text, nodeId, ...(cutPeer && { cutPeer }) });
+  /** Adds a notice to the event log. */
+  readonly notice = (text: string, nodeId: NodeId | null, options?: { isNotable: true }): void =>
+    this.add({ type: 'userAction', at: this.#now(), text, nodeId, ...options });
 
   /** Drops one event: the oldest of a pre-vote, or else (false) the one that was to be added. */
   #makeRoom(): boolean {

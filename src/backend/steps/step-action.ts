@@ -1,6 +1,7 @@
 // Describes a move of step mode that delivers no message and fires no timer, such as a kill or a write.
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { counted } from '../../analysis/model/counted.ts';
+import { actionText } from '../../shared/action-text.ts';
 
 /**
  * Returns sentences, or null if the move did nothing that the views show. A reset has no description.
@@ -18,11 +19,14 @@ export function actionBetween(before: ClusterView, after: ClusterView, newReques
     if (last >= first) sentences.push(`n${process.nodeId} appended ${entries} to its log.`);
   }
   const knownId = before.feed.at(-1)?.id ?? 0;
-  const notices = after.feed
-    .slice(after.feed.findLastIndex(({ id }) => id <= knownId) + 1)
-    .flatMap((item) => (item.source === 'userAction' ? item.text.replace(/\.?$/, '.') : []));
-  // A partition or a heal has one notice for each link.
-  const cuts = notices.length > 1 ? countCuts(after) : null;
+  const items = after.feed.slice(after.feed.findLastIndex(({ id }) => id <= knownId) + 1);
+  const notices = items
+    .flatMap((item) =>
+      item.source === 'action' ? actionText(item.action) : item.source === 'userAction' ? item.text : [],
+    )
+    .map((text) => text.replace(/\.?$/, '.'));
+  const changesLinks = items.some((item) => item.source === 'action' && item.action.kind !== 'link');
+  const cuts = changesLinks ? countCuts(after) : null;
   if (cuts !== null && cuts !== countCuts(before))
     sentences.push(
       cuts === 0 ? 'No link is cut.' : `${counted(cuts, 'link')} ${cuts === 1 ? 'is' : 'are'} cut.`,

@@ -15,9 +15,6 @@ import type { ClusterItem, ClusterView } from '../../analysis/model/cluster-view
 import type { FaultAction } from '../../analysis/model/fault-result.ts';
 import { momentOf } from '../../analysis/model/recording-line.ts';
 
-/** `isRemoved` returns whether a command has removed the disk fault. */
-export type Injection = FaultOutcome & { isRemoved?: () => boolean };
-
 /** These events are frequent, and do not change a result. */
 const ROUTINE_EVENTS: readonly string[] = [
   'messages',
@@ -33,6 +30,8 @@ const ROUTINE_EVENTS: readonly string[] = [
 export interface FaultTrackerOptions {
   /** False for a sandbox. */
   isEnabled: boolean;
+  /** Whether a sandbox is repeating its moves. */
+  isReplaying?: () => boolean;
   view: () => ClusterView;
   now: () => number;
   /** These two are absent if the writes are not read back. */
@@ -54,12 +53,11 @@ function reportTimeOf(item: ClusterItem | undefined, { nodes, at }: ClusterView)
 }
 
 export class FaultTracker {
-  /** The number of writes that have been acknowledged to the app's clients. */
+  /** The number of writes that have been acknowledged to the app's clients, also in a sandbox. */
   acknowledgedWrites = 0;
   readonly #options: FaultTrackerOptions;
   readonly #reducer: IncidentReducer;
   readonly #timers = new Map<TimerName, Timer>();
-  readonly #removals = new Map<number, () => boolean>();
   #faults = 0;
   #reading: Promise<void> | undefined;
   #isClosed: boolean;
@@ -72,8 +70,8 @@ export class FaultTracker {
 
   /** Passes a report without updating the view, which would flush the recorder's batch for every write. */
   step(report: Report, reportedAt?: number): void {
+    if (report.type === 'acknowledged' && !this.#options.isReplaying?.()) this.acknowledgedWrites += 1;
     if (this.#isClosed) return;
-    if (report.type === 'acknowledged') this.acknowledgedWrites += 1;
     const requests = this.#reducer.step(report, this.#options.now());
     // Any other request can lead to the next step, whose items must not come first.
     for (const { item } of requests.filter((request) => request.type === 'record'))
@@ -101,8 +99,6 @@ export class FaultTracker {
   /** Takes the items that have just been applied to `view`. The items that it records belong to their batch. */
   review(view: ClusterView, items: readonly ClusterItem[]): void {
     if (this.#isClosed) return;
-    for (const [faultId, isRemoved] of this.#removals)
-      if (isRemoved() && this.#removals.delete(faultId)) this.step({ type: 'removed', faultId });
     const last = items.at(-1);
     this.step(
       { type: 'view', view, items },
@@ -112,13 +108,11 @@ export class FaultTracker {
   }
 
   /** Call this as the fault is being injected or observed. `injection` rejects if the fault is rejected. */
-  inject(action: FaultAction, injection: Promise<Injection>): void {
+  inject(action: FaultAction, injection: Promise<FaultOutcome>): void {
     const faultId = ++this.#faults;
     this.report({ type: 'fault', faultId, action });
-    const settle = (outcome: Injection | null): void => {
+    const settle = (outcome: FaultOutcome | null): void =>
       this.report({ type: 'injected', faultId, outcome });
-      if (outcome?.isRemoved && !this.#isClosed) this.#removals.set(faultId, outcome.isRemoved);
-    };
     injection.then(settle, () => settle(null));
   }
 
@@ -133,7 +127,6 @@ export class FaultTracker {
   forget(): void {
     // The reports so far belong to the old cluster.
     this.report();
-    this.#removals.clear();
     this.step({ type: 'reset' });
   }
 

@@ -45,7 +45,7 @@ export interface ManagedNodeListener {
   /** What its process prints to standard error. */
   onLine?(line: string, nodeId: NodeId): void;
   /** Something that the user should know. `nodeId` is null when it is not about one node. */
-  onRemark(text: string, nodeId: NodeId | null): void;
+  onRemark(text: string, nodeId: NodeId | null, options?: { isNotable: true }): void;
 }
 
 export interface ManagedNodeOptions {
@@ -189,7 +189,7 @@ export class ManagedNode {
 
   /** Sends SIGKILL. `purpose`: where that is no fault, such as `to change the pace`; it is told in place of the signal. */
   kill(purpose?: string): void {
-    this.#mustBeAlive();
+    this.mustBeAlive();
     this.#killed = { at: wallClockMs(), purpose };
     this.#ending = true;
     this.#process?.kill();
@@ -197,7 +197,7 @@ export class ManagedNode {
 
   /** Pauses the process: its connections stay open, but it does not respond. See `untilPaused`. */
   pause(): void {
-    this.#mustBeAlive();
+    this.mustBeAlive();
     if (this.#view.state === 'paused') throw new Error(`${this.name} is already paused.`);
     if (this.#view.state === 'starting') throw new Error(`${this.name} is still starting.`);
     // Frozen while it exits, it may be taken for gone and never be woken.
@@ -213,7 +213,7 @@ export class ManagedNode {
 
   /** Ends a pause, or continues an unresponsive node, which counts as silent until it reports. */
   resume(): void {
-    this.#mustBeAlive();
+    this.mustBeAlive();
     const { state, silentSince } = this.#view;
     if (state !== 'paused' && silentSince === undefined) throw new Error(`${this.name} is not paused.`);
     this.#process?.resume();
@@ -227,7 +227,7 @@ export class ManagedNode {
 
   /** Stops the node gracefully, or kills it after four seconds. Resolves when the process has ended. */
   async stop(): Promise<void> {
-    this.#mustBeAlive();
+    this.mustBeAlive();
     if (this.#view.state === 'paused') this.resume();
     this.#stopping = true;
     this.#ending = true;
@@ -255,7 +255,7 @@ export class ManagedNode {
 
   /** For the Stepper. A paused node replies when it is resumed. */
   async step(request: StepRequest): Promise<Explanation | null> {
-    this.#mustBeAlive();
+    this.mustBeAlive();
     const answer = await this.#requests.send({ type: 'step', request }, STEP_MS_MAX);
     return answer.type === 'stepped' ? answer.explanation : null;
   }
@@ -284,7 +284,7 @@ export class ManagedNode {
 
   /** Arms a kill point, or disarms it with null. A paused node does so when it is resumed. */
   async armKill(trigger: KillTrigger | null): Promise<void> {
-    this.#mustBeAlive();
+    this.mustBeAlive();
     await this.#requests.send({ type: 'armKill', trigger });
   }
 
@@ -319,18 +319,19 @@ export class ManagedNode {
     try {
       await this.#requests.send({ type: 'setFaults', faults });
     } catch (error) {
-      this.#faults = before;
+      // A later request has replaced them already.
+      if (this.#faults === faults) this.#faults = before;
       throw error;
     }
   }
 
-  #mustBeAlive(): void {
+  mustBeAlive(): void {
     if (!this.alive) throw new Error(`${this.name} is not running. Start it with "restart ${this.name}".`);
   }
 
   /** Throws, saying why, unless the node is running. */
   mustAnswer(): void {
-    this.#mustBeAlive();
+    this.mustBeAlive();
     if (this.#view.state === 'paused')
       throw new Error(`${this.name} is paused. Run "resume ${this.name}" first.`);
     if (this.#view.state === 'starting') throw new Error(`${this.name} is still starting.`);

@@ -192,7 +192,7 @@ function causeOf(
 function resultStart({ faultResult, results, lesson, feed }: ClusterView): number {
   if (faultResult !== undefined) return faultResult.startedAt;
   if (results !== undefined && lesson === null) return Number.POSITIVE_INFINITY;
-  return feed.findLast(({ source }) => source === 'userAction')?.at ?? 0;
+  return feed.findLast(({ source }) => source === 'action' || source === 'userAction')?.at ?? 0;
 }
 
 /** Returns the last truncation and the last received snapshot among the events, if the reported log reflects them. */

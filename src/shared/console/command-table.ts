@@ -102,7 +102,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   faultClear: { isMove: true, moveKind: 'fault', needsNode: 'running', lab: true },
   partition: NETWORK,
   link: NETWORK,
-  healLinks: { ...NETWORK, moveKind: 'heal' },
+  healLinks: { ...NETWORK, readsReports: true, moveKind: 'heal' },
   heal: NETWORK,
   repair: { needs: 'disks', needsTime: 'Repair', lab: LAB_LIMITS.disks },
   reset: {

@@ -5,6 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import { lessonFiles } from '../../../src/backend/lessons/lesson-files.ts';
 import { createMemoryBackend } from '../../../src/backend/memory-backend.ts';
+import { actionText } from '../../../src/shared/action-text.ts';
 import { parseLesson } from '../../../src/shared/lessons/parse-lesson.ts';
 
 async function open(options: { sandbox?: true; nodes?: number }) {
@@ -49,7 +50,7 @@ it('reports a sandbox as simulated, without a pid, a path or a signal', async ()
   const { host, view, run } = await open({ sandbox: true });
   const texts: string[] = [];
   host.onBatch(({ items }) => {
-    for (const item of items) if (item.type === 'userAction') texts.push(item.text);
+    for (const item of items) if (item.type === 'clusterAction') texts.push(actionText(item.action));
   });
   texts.push(await run('timeout n1', 'settle', 'pause n2', 'kill n3', 'status'));
   const { nodes } = await view();

@@ -54,7 +54,7 @@ function Tally({
       <Count label="Leaders killed" value={leadersKilled} />
       <Count label="Acknowledged writes" value={acknowledged} />
       <Count label="Writes lost" value={lost} tone={lost > 0 ? 'bad' : undefined} />
-      {unverified > 0 ? <Count label="Unverified incidents" value={unverified} tone="warn" /> : null}
+      {unverified > 0 ? <Count label="Unverified writes" value={unverified} tone="warn" /> : null}
     </dl>
   );
 }

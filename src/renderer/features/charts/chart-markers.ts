@@ -21,9 +21,7 @@ export interface ChartMarker {
 type Description = Pick<ChartMarker, 'kind' | 'label'> & { nodeIds?: NodeId[] };
 
 export const MARKERS_MAX = 24;
-/** A partition is reported by several nodes. Equal markers within this time count as one. */
-const REPEAT_MS = 2000;
-/** Nodes with the same event within this time share a marker, because separate labels would not fit. */
+/** Equal markers within this time are drawn as one, because their labels would not fit side by side. */
 const TOGETHER_MS = 500;
 
 /** Returns the newest markers, oldest first. */
@@ -32,6 +30,8 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
   const states = new Map<NodeId, ObservedState>();
   /** The nodes with a fault that can end their process. */
   const failing = new Set<NodeId>();
+  /** An action has one marker, although several nodes report it. */
+  const marked = new Set<string>();
   for (const item of feed) {
     let found: Description | null = null;
     if (item.source === 'process') {
@@ -45,18 +45,23 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
         continue;
     } else if (item.source === 'userAction') {
       if (item.isFault) found = { kind: 'fault', label: 'fault' };
-      else if (item.text.startsWith('Corrupted entry')) found = { kind: 'fault', label: 'corrupt record' };
+    } else if (item.source === 'action') {
+      const { kind, outcome } = item.action;
+      if (kind === 'corrupt' && outcome === 'done') found = { kind: 'fault', label: 'corrupt record' };
     } else if (item.source === 'node' && item.event.type === 'leaderElected') {
       found = { kind: 'election', label: `${fittingName(item.nodeId)} elected` };
     } else if (item.faults !== undefined) {
       found = describeFaults(item.faults, item.at);
+      const { actionId = item.at, endedBy } = item.faults.at(-1) ?? {};
+      const key = `${actionId} ${endedBy} ${found?.label} ${found?.nodeIds}`;
+      if (marked.has(key)) found = null;
+      marked.add(key);
       for (const part of item.faults.flatMap(({ parts }) => parts))
         if (part.from === item.at && endsProcess(part)) failing.add(part.nodeId);
     }
     if (found === null) continue;
     const last = markers.at(-1);
-    const isRepeat =
-      last?.label === found.label && item.at - last.at <= (found.nodeIds ? TOGETHER_MS : REPEAT_MS);
+    const isRepeat = last?.label === found.label && item.at - last.at <= TOGETHER_MS;
     if (isRepeat) last.nodeIds?.push(...(found.nodeIds ?? []));
     else markers.push({ id: item.id, at: item.at, ...found });
   }

@@ -45,7 +45,9 @@ export function EventLine({ row }: { row: EventRow }) {
   const { item, sentence, times, isAtLeast, episode, isNested } = row;
   const name = item.nodeId === null ? null : nodeName(item.nodeId);
   const isNamed =
-    name === null || (item.source === 'userAction' && sentence.text.split(/[\s:,'’]/).includes(name));
+    name === null ||
+    item.source === 'action' ||
+    (item.source === 'userAction' && sentence.text.split(/[\s:,'’]/).includes(name));
   return (
     <li className="feed-row" data-nested={isNested} title={sentence.text}>
       <Time at={item.at} />

@@ -70,7 +70,6 @@ export function rowsOf(
     const events = folded(episode).filter(({ sentence }) => !hidden.includes(sentence.kind));
     const [only] = events;
     if (only === undefined) return [];
-    if (wanted === '' && events.every(repeatsFailover)) return [];
     const found = wanted === '' ? events : events.filter((row) => textOf(row).includes(wanted));
     if (episode.kind === 'other' && events.length === 1) return found.map(standalone);
     const headline: EpisodeRow['headline'] = hasOnlySnapshots(episode)
@@ -195,20 +194,13 @@ function standalone(row: EventRow): Group {
   return { at: row.item.at, rows: [{ ...row, isNested: false }] };
 }
 
-/** The summary that Kill leader records repeats the election's row, unless it reports a loss. */
-function repeatsFailover({ item }: EventRow): boolean {
-  return (
-    item.source === 'userAction' && item.text.includes('took over as leader. No acknowledged write was lost')
-  );
-}
-
-/** The actions that destroy data, the findings and the end of Kill leader, and moved ports. */
-const NOTABLE_ACTION =
-  /^(Corrupted entry|Merged the logs|Discarded the diverged log|Wiped the data|Stopped in round|The failover test found|Port \d+ is in use)/;
-
 /** Returns whether the event has its own row, which is visible while its incident is collapsed. */
 function isNotable({ item }: EventRow): boolean {
-  if (item.source === 'userAction') return NOTABLE_ACTION.test(item.text);
+  if (item.source === 'userAction') return item.isNotable === true;
+  if (item.source === 'action') {
+    const { kind, outcome } = item.action;
+    return kind === 'corrupt' || kind === 'wipe' || outcome === 'failed';
+  }
   if (isCorruptionFound(item) || isLogRepaired(item)) return true;
   if (item.source !== 'node') return false;
   const { event } = item;

@@ -8,7 +8,7 @@ import { describeProblems } from '../../model/cluster/health.ts';
 import { REAL_DISK_FULL } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed } from '../../model/text/format.ts';
-import { capitalized, damageNow, faultSentences, faultStory, leadershipNow } from './fault-text.ts';
+import { capitalized, damageNow, faultStory, leadershipNow } from './fault-text.ts';
 import { resultLine } from './result-line.ts';
 
 export interface CauseText {
@@ -22,19 +22,16 @@ export interface CauseText {
   election?: WonElection | undefined;
 }
 
-const STORY_FAULTS_MAX = 10;
-
 const advice = (headline: string, ...story: string[]): CauseText => ({ kind: 'advice', headline, story });
 
 export function describeCause(cause: Cause, view: ClusterView): CauseText {
   switch (cause.kind) {
     case 'fault': {
       const { incident } = cause;
-      const causes = incident.faults.filter(({ kind }) => kind !== 'failover');
       return {
         kind: 'fault',
         headline: resultLine(incident, view),
-        story: [...faultSentences(causes.slice(-STORY_FAULTS_MAX), view), ...faultStory(incident, view)],
+        story: faultStory(incident, view),
         election: incident.elections.at(-1),
       };
     }

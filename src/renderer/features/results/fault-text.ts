@@ -145,7 +145,7 @@ export function untriggeredClause(
   return `${UNTRIGGERED[awaits]}${isAll ? '' : ` on ${listed(locations)}`}`;
 }
 
-/** Returns what the nodes did, oldest first, followed by what is true now. */
+/** Returns the faults and what the nodes did, oldest first, followed by what is true now. */
 export function faultStory(result: IncidentStatus, view: ClusterView): string[] {
   const { faults } = result;
   const observations = result.observations.filter(
@@ -160,20 +160,32 @@ export function faultStory(result: IncidentStatus, view: ClusterView): string[] 
     );
     if (isNamed && observation.kind === 'exited' && observation.cause === 'other') return [];
     const text = sentenceOf(observation, observations.slice(0, position), later, view);
-    return text === null ? [] : { name: nodeName(observation.nodeId), text };
+    return text === null ? [] : { at: observation.at, name: nodeName(observation.nodeId), text };
   });
-  return [...merged(past), ...leadership(result, view), ...damageNow(view), ...diskEffects(result, view)];
+  const story: string[] = [];
+  let untold = faults.filter(({ kind }) => kind !== 'failover');
+  let later = past;
+  while (untold.length > 0 || later.length > 0) {
+    const begun = untold.filter(({ at }) => at <= (later[0]?.at ?? at));
+    untold = untold.filter((fault) => !begun.includes(fault));
+    const nextAt = Math.min(...untold.map(({ at }) => at));
+    story.push(...faultSentences(begun, view), ...merged(later.filter(({ at }) => at < nextAt)));
+    later = later.filter(({ at }) => at >= nextAt);
+  }
+  return [...story, ...leadership(result, view), ...damageNow(view), ...diskEffects(result, view)];
 }
 
-/** Merges the sentences that differ only in their subject: `n1 and n2 restarted.` */
+/** Merges consecutive sentences that differ only in their subject: `n1 and n2 restarted.` */
 function merged(sentences: readonly { name: string; text: string }[]): string[] {
-  const subjects = new Map<string, string[]>();
+  const groups: { names: string[]; rest: string }[] = [];
   for (const { name, text } of sentences) {
-    const isSubject = text.startsWith(`${name} `);
-    const rest = isSubject ? text.slice(name.length) : text;
-    subjects.set(rest, isSubject ? [...(subjects.get(rest) ?? []), name] : []);
+    const names = text.startsWith(`${name} `) ? [name] : [];
+    const rest = names.length > 0 ? text.slice(name.length) : text;
+    const last = groups.at(-1);
+    if (last?.rest === rest) last.names.push(...names);
+    else groups.push({ names, rest });
   }
-  return [...subjects].map(([rest, names]) => `${listed(names.toSorted())}${rest}`);
+  return groups.map(({ names, rest }) => `${listed(names.toSorted())}${rest}`);
 }
 
 /** A node that turns out to have diverged reached the leader's commit index in another history. */

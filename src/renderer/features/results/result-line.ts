@@ -25,9 +25,6 @@ import {
   untriggeredClause,
 } from './fault-text.ts';
 
-/** A longer line does not fit beside the verdicts. */
-export const LINE_CHARS_MAX = 80;
-
 export function resultLine(result: IncidentStatus, view: ClusterView): string {
   const causes = result.phase === 'ended' ? [] : causesOf(result, view);
   const outcome =
@@ -35,13 +32,7 @@ export function resultLine(result: IncidentStatus, view: ClusterView): string {
     (causes.length > 0 ? effectOf(result, view, causes.length === 1) : recoveryOf(result, view));
   // A repair implies that its fault has ended.
   if (result.phase === 'ended' && nodesWith(result, 'repaired').length > 0) return outcome;
-  const total = Math.max(result.activeFaults.length, causes.length);
-  const summary = total === 1 ? 'A fault is active.' : `${total} faults are active.`;
-  const openings = causes.length > 0 ? [causes.join(' '), summary] : [endingOf(result)];
-  return (
-    openings.map((opening) => `${opening} ${outcome}`.trim()).find((line) => line.length <= LINE_CHARS_MAX) ??
-    outcome
-  );
+  return `${causes.length > 0 ? causes.join(' ') : endingOf(result)} ${outcome}`.trim();
 }
 
 /** Describes the active faults, and the exits and damage that have outlasted their fault. */

@@ -3,6 +3,7 @@
 import type { NodeEvent } from '../../../../engine/protocol/control/node-status.ts';
 import { isRecordedCut } from '../../../analysis/model/fault.ts';
 import type { MarkKind, OutlineMark } from '../../../analysis/timeline/outline.ts';
+import { actionText } from '../../../shared/action-text.ts';
 import { alarmWords } from '../../model/text/alarms.ts';
 import { isDown, nodeName, stateLabel } from '../../model/text/appearance.ts';
 
@@ -32,6 +33,7 @@ const MARK_STYLES: Record<MarkKind, MarkStyle> = {
 /** `n1 elected (term 5)` */
 export function markWords(mark: OutlineMark): string {
   if (mark.source === 'userAction') return mark.text;
+  if (mark.source === 'action') return actionText(mark.action);
   const name = nodeName(mark.nodeId);
   if (mark.source === 'process') return `${name} ${stateLabel(mark)}`;
   return eventWords(name, mark.event);

@@ -237,7 +237,10 @@ function openOutageWords(episode: Episode): string {
 /** Returns a colon and the reasons why these processes ended, or an empty string if no reason is known. */
 function reasonsIn(items: readonly (FeedItem | undefined)[], nodeCount: number): string {
   const exits = items.flatMap((item) => (item?.source === 'process' ? (item.process.exit ?? []) : []));
-  const reasons = [...new Set(exits.flatMap(({ reason }) => firstReason(reason) || []))];
+  const texts = exits.map(({ reason, killPoint }) =>
+    killPoint ? killPointClause(killPoint).replace(/^was /, '') : firstReason(reason),
+  );
+  const reasons = [...new Set(texts)].filter((text) => text !== '');
   // A recorded reason refers to one node, as in "its disk failed". In a group, it may apply to only some of the nodes.
   const shown = nodeCount === 1 ? reasons : reasons.map((reason) => reason.replace(/^its /, ''));
   return shown.length === 0 ? '' : `: ${shown.join(', ')}`;

@@ -13,6 +13,7 @@ import {
 } from '../../../analysis/model/cluster-view.ts';
 import { isRecordedCut } from '../../../analysis/model/fault.ts';
 import { observedState } from '../../../analysis/model/process-state.ts';
+import { actionText } from '../../../shared/action-text.ts';
 import { ALARMS_OVER, alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
 import { linkFaultWords } from './faults.ts';
@@ -46,6 +47,10 @@ export function sentenceOf(item: FeedItem): Sentence {
       return processSentence(item.process);
     case 'failover':
       return failoverSentence(item.failover);
+    case 'action': {
+      const tone = item.action.outcome === 'failed' ? 'warn' : 'plain';
+      return { text: actionText(item.action), kind: 'you', tone, rule: null };
+    }
     case 'userAction':
       return item.isFault
         ? { text: item.text, kind: 'fault', tone: 'warn', rule: null }

@@ -326,7 +326,7 @@ function ownSteps({ kind, items }: Episode): readonly Step[] {
   const told = items.filter((item, position) => !isEcho(item) && !isDetail(item, items, position));
   // What a person did to a node is left out, because its effect is a step already.
   const isDone = (item: FeedItem) =>
-    item.source === 'userAction' && item.nodeId !== null && kind !== 'members';
+    (item.source === 'action' || item.source === 'userAction') && item.nodeId !== null && kind !== 'members';
   return told
     .filter((item) => !isDone(item))
     .map((item) => {
@@ -349,27 +349,8 @@ function isDetail(item: FeedItem, items: readonly FeedItem[], position: number):
     const isResumed = isResponsive(item) && former?.source === 'process' && isSuspended(former);
     return !isSuspended(item) && !isResumed && (item.process.exit === null || !isDown(item));
   }
-  if (item.source !== 'node') return false;
-  if (item.event.type !== 'faultsChanged') return 'peer' in item.event;
-  const next = items.slice(position + 1).find((other) => faultsIn(other) !== null);
-  if (next?.nodeId !== item.nodeId || next.at - item.at >= TOGETHER_MS) return false;
-  const before = items
-    .slice(0, position)
-    .findLast((other) => other.nodeId === item.nodeId && faultsIn(other) !== null);
-  // On the way up, or on the way down.
-  const count = faultsIn(item) ?? 0;
-  return (faultsIn(next) ?? 0) > count || (before !== undefined && (faultsIn(before) ?? 0) > count);
+  return item.source === 'node' && 'peer' in item.event;
 }
-
-/** How many faults the node has now; null for other items. */
-function faultsIn(item: FeedItem): number | null {
-  if (item.source !== 'node' || item.event.type !== 'faultsChanged') return null;
-  const { disk, links } = item.event.faults;
-  return disk.length + links.length;
-}
-
-/** Links of one partition are cut one after the other. */
-const TOGETHER_MS = 1000;
 
 /** Leaves out steps with the key of an earlier one. */
 function firstOfEach(steps: readonly Step[], keyOf: (step: Step) => string): readonly Step[] {

@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
+import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
 import { incidentStatus } from '../../../../src/analysis/incident/status.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { episodesOf } from '../../../../src/analysis/timeline/episodes.ts';
 import { Playback } from '../../../../src/playback/playback.ts';
 import { replayStripOf } from '../../../../src/renderer/features/results/strip-content.ts';
 import { healthOf } from '../../../../src/renderer/model/cluster/health.ts';
+import { headlineOf } from '../../../../src/renderer/model/text/episodes.ts';
 import {
   failoverOf,
   killed,
@@ -182,8 +185,48 @@ test('a failover keeps the recorded verdicts of its incident, and does not retur
   expect([shown(playback, START + 200), shown(playback)]).toEqual([[OUTAGE, `${LOST} 0 of 90`], []]);
 });
 
-test('the text of an action names the link that it has cut', () => {
-  const feed = [{ id: 1, at: START, source: 'userAction', nodeId: 1, text: 'Link n1 – n2 cut' }];
-  const playback = play({ feed }, { t: 1, n: '1', action: 'Link n1 – n3 cut' }, { t: 2, action: 'Heal all' });
-  expect(playback.viewAt(playback.to).feed.map(({ cutPeer }) => cutPeer)).toEqual([2, 3, undefined]);
+const cuts = (t: number, n: number, ...peers: number[]) => {
+  const links = peers.map((peer) => ({
+    id: `cut-n${peer}`,
+    peer,
+    direction: 'both',
+    effect: { kind: 'cut' },
+  }));
+  return { t, n: String(n), sequence: t, event: { type: 'faultsChanged', faults: { disk: [], links } } };
+};
+const partition = (t: number, ...groups: number[][]) => ({ t, partitionBegun: { at: START + t, groups } });
+const disk = (t: number, ...faults: object[]) => ({
+  t,
+  n: '1',
+  sequence: t,
+  event: { type: 'faultsChanged', faults: { disk: faults, links: [] } },
+});
+
+test.each([
+  [
+    'a partition whose cuts are slow, and a later cut of one of its links',
+    [partition(1, [3], [1, 2]), cuts(2, 3, 1), cuts(2000, 3, 1, 2), cuts(3002, 3), cuts(9000, 2, 3)],
+    ['n3 partitioned from n1 and n2. Ended after 3.00 s', 'n2: link with n3 cut'],
+  ],
+  [
+    'a partition that replaces another one and keeps one of its cuts',
+    [
+      ...[partition(1, [1], [2, 3]), cuts(2, 1, 2, 3), partition(5000, [2], [1, 3]), cuts(5001, 2, 1)],
+      ...[{ t: 5001, n: '2', action: 'Link n2 – n1 cut' }, cuts(5002, 2, 1, 3), cuts(5002, 1, 2)],
+    ],
+    ['n1 partitioned from n2 and n3. Ended after 5.00 s', 'n2 partitioned from n1 and n3'],
+  ],
+  [
+    'a disk fault that was removed before it struck',
+    [
+      disk(1, namedDiskFault('torn-write')),
+      disk(2001),
+      { t: 2002, n: '1', action: 'Removed all faults from n1' },
+    ],
+    [expect.stringMatching(/Removed after 2.00 s$/)],
+  ],
+])('infers the actions of %s', (_name, lines, rows) => {
+  const playback = play({}, ...lines);
+  const episodes = episodesOf(playback.viewAt(playback.to).feed).filter(({ kind }) => kind === 'fault');
+  expect(episodes.map((episode) => headlineOf(episode).text)).toEqual(rows);
 });

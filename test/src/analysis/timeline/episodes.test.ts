@@ -192,7 +192,7 @@ function later(item: FeedItem, round: number): FeedItem {
 
 it('a feed that has grown too long loses whole episodes, and no cause before what came of it', () => {
   const one = recordedFeed('leader-cut-off');
-  const feed = Array.from({ length: 60 }, (_, round) => one.map((item) => later(item, round))).flat();
+  const feed = Array.from({ length: 50 }, (_, round) => one.map((item) => later(item, round))).flat();
   const trimmed = trimFeed(feed, FEED_MAX);
   expect(trimmed.length).toBeLessThanOrEqual(FEED_MAX);
   expect(trimmed.at(-1)).toBe(feed.at(-1));

@@ -90,7 +90,7 @@ it.each([
   [
     'lying disks, whose loss appears only after a restart',
     [...[1, 2, 3].map((id) => `fault n${id} sync-lies`), 'set a 1', 'set b 2', 'power-cut all --discard'],
-    { faults: 6, leadersKilled: 1, acknowledged: 3, lost: 2, unverified: 0 },
+    { faults: 4, leadersKilled: 1, acknowledged: 3, lost: 2, unverified: 0 },
   ],
 ])('resumes on a new cluster after %s', (_name, lines, tally) =>
   play(['calm'], async (screen) => {
@@ -101,6 +101,15 @@ it.each([
     expect(await screen.host.call('keys:read', { key: 'visitor', nodeId: null })).toBeNull();
   }),
 );
+
+it('counts the faults and writes of a sandbox once, and its writes as unverified', () =>
+  play(['quiz'], async (screen) => {
+    await screen.run('timeout n1', 'settle', 'set a 1', 'settle', 'kill n1', 'partition n2', 'undo', 'redo');
+    await sleep(100);
+    expect((await screen.state()).tally).toMatchObject({ faults: 2, leadersKilled: 1, acknowledged: 1 });
+    await screen.awaitNewCluster();
+    expect((await screen.state()).tally).toMatchObject({ acknowledged: 1, unverified: 1 });
+  }));
 
 it('rejects what would reach files or another cluster, or discard a result', () =>
   play(['calm'], async ({ host, execute }) => {

@@ -22,7 +22,7 @@ it('reports a port that is taken after the launch, in a row outside the collapse
 
   const episodes = episodesOf([
     { id: 1, at: 1, nodeId: 1, source: 'process', process: { nodeId: 1, state: 'starting', exit: null } },
-    { id: 2, at: 2, nodeId: null, source: 'userAction', text },
+    { id: 2, at: 2, nodeId: null, source: 'userAction', text, isNotable: true },
   ]);
   expect(episodes).toHaveLength(1);
   const [row] = rowsOf(episodes, { hidden: [], search: '', unfolded: new Set() });

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Supervisor } from '../../../../src/backend/cluster/supervisor.ts';
 import { openMemoryCluster } from '../../../../src/cluster/local/memory-cluster.ts';
 import { wallClockMs } from '../../../../src/cluster/local/wall-clock.ts';
+import { actionText } from '../../../../src/shared/action-text.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 
 let cluster: ReturnType<typeof openMemoryCluster>;
@@ -26,6 +27,7 @@ beforeEach(() => {
         for (const { event } of events) onEvent(event);
       },
       onRemark: (text) => remarks.push(text),
+      onAction: (action) => action.outcome === 'done' && remarks.push(actionText(action)),
       onCluster: ignore,
       onGone: ignore,
     },
@@ -86,10 +88,10 @@ describe('faults', () => {
   it('a partition cuts every link between its sides, and one side alone means the rest', async () => {
     await supervisor.startAll();
     await supervisor.faults.partition([[1]]);
-    expect(remarks).toEqual(['Link n1 – n2 cut', 'Link n1 – n3 cut']);
-    remarks.length = 0;
+    const peers = () => [1, 2, 3].map((id) => supervisor.faultsOf(id).links.map(({ peer }) => peer));
+    expect(peers()).toEqual([[2, 3], [], []]);
     await supervisor.faults.partition([[1], [2], [3]]);
-    expect(remarks.length).toBe(3);
+    expect(peers()).toEqual([[2, 3], [3], []]);
     await expect(supervisor.faults.partition([[1, 2, 3]])).rejects.toThrow(/needs at least two sides/);
     await expect(supervisor.faults.partition([[1], [7]])).rejects.toThrow(/no n7/);
   });
@@ -107,7 +109,9 @@ describe('faults', () => {
     await supervisor.setTiming({ pace: 10, timeouts: {} });
     remarks.length = 0;
     const effect = { kind: 'delay' as const, delayMs: 50, jitterMs: 2 };
-    await supervisor.faults.applyLink(1, { id: 'slow', peer: 2, direction: 'both', effect });
+    await supervisor.faults.applyLinks([
+      { nodeId: 1, fault: { id: 'slow', peer: 2, direction: 'both', effect } },
+    ]);
     expect(remarks).toEqual(['Link n1 – n2 slowed by 500 ms ± 20 ms']);
   });
 

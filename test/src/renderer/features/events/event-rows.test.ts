@@ -27,7 +27,7 @@ test('the reason for which a series of kills has stopped is not folded into the 
   const text = 'Stopped in round 2 of 5. Only 1 of 3 nodes were up, which is not a quorum.';
   const feed: FeedItem[] = [
     { id: 1, at: START, source: 'process', nodeId: 1, process: killed(1) },
-    { id: 2, at: START + 20, source: 'userAction', nodeId: null, text },
+    { id: 2, at: START + 20, source: 'userAction', nodeId: null, text, isNotable: true },
   ];
   expect(rowsOf(episodesOf(feed), { hidden: [], search: '', unfolded: new Set() })[0].sentence.text).toBe(
     text,

@@ -242,7 +242,11 @@ test.each([
     [ended([{ ...CORRUPT, outlook: 'covered' }])],
   ],
   ['n2 is partitioned. n3 has a full disk. n1 is still the leader.', true, [lasting([PARTITION, FULL])]],
-  ['3 faults are active. n1 is still the leader.', true, [lasting([CORRUPT, PARTITION, FULL])]],
+  [
+    "Entry 4,242 is corrupt on n2's disk. n2 is partitioned. n3 has a full disk. n1 is still the leader.",
+    true,
+    [lasting([CORRUPT, PARTITION, FULL])],
+  ],
   ['All faults have ended. n2 is back and has caught up.', true, [ended([KILL, FULL], ...BACK)]],
 ])('the line "%s" is announced: %s', (line, isAnnounced, items) => {
   const { headline, announcement, story } = stripOf(viewAfter(...items));
@@ -291,7 +295,9 @@ test.each([
   ["n2's log had diverged. n2 restarted and caught up.", [...BACK, DIVERGED, ...BACK]],
 ])('the story of a diverged node: %s', (story, observations) => {
   const view = viewAfter(ended([KILL], ...observations));
-  expect(faultStory(incidentStatus(view), view).join(' ')).toBe(`${story} The leader did not change.`);
+  expect(faultStory(incidentStatus(view), view).join(' ')).toBe(
+    `Leader n2 was killed. ${story} The leader did not change.`,
+  );
 });
 
 const killLeaderAt = (stage: string) => ({
