@@ -40,7 +40,18 @@ export async function checkedDraftText(draft: Draft, openCluster: OpenDraftClust
   });
   if (stop !== null)
     differences.push(`the steps after step ${events.at(-1)?.step ?? 0} (not checked: ${stop})`);
-  return draftText({ ...draft, differences });
+  // A reply can depend on a placeholder or on another client. The comment lists it, and the lesson does not expect it.
+  const steps = draft.steps.map((step, index) => {
+    const isMissed = events.some(
+      (event) =>
+        event.step === index + 1 &&
+        event.type === 'expected' &&
+        event.written === step.answer &&
+        !event.outcome.held,
+    );
+    return isMissed ? { ...step, answer: undefined } : step;
+  });
+  return draftText({ ...draft, steps, differences });
 }
 
 /** Resolves to the reason why the run did not reach the end of the lesson, or null. */
@@ -90,7 +101,7 @@ function differencesIn(step: DraftStep, events: readonly LessonEvent[]): string[
       return difference === null ? [] : `${quoted(event.line)} ${difference}`;
     });
   const checks = events.flatMap((event) =>
-    event.type === 'expected' && !event.outcome.held
+    event.type === 'expected' && !event.outcome.held && event.written !== step.answer
       ? `${quoted(event.written)} did not hold: ${event.outcome.instead}`
       : [],
   );

@@ -11,12 +11,14 @@ import type { TypedLine } from './typed-line.ts';
 
 /** A lesson has at most 100,000 characters. */
 const SETUP_CHARS_MAX = 50_000;
+const PLACEHOLDER_PREFIX = 'placeholder:';
 const EXPIRY_MARGIN_S = 5;
 
 export interface KeySetup {
   /** The commands that create the keys. */
   lines: string[];
   copiedKeys: string[];
+  placeholderKeys: string[];
   omitted: string[];
   /** The expectations that must hold before a line, by its position. */
   waits: Map<number, string[]>;
@@ -30,7 +32,7 @@ interface ExistingKey {
 
 export function keySetupOf(lines: readonly TypedLine[]): KeySetup {
   const startedAt = lines[0]?.from ?? 0;
-  const setup: KeySetup = { lines: [], copiedKeys: [], omitted: [], waits: new Map() };
+  const setup: KeySetup = { lines: [], copiedKeys: [], placeholderKeys: [], omitted: [], waits: new Map() };
   const demonstration = withoutUnseenNames(lines);
   const existing = existingKeys(demonstration);
   let chars = 0;
@@ -43,6 +45,7 @@ export function keySetupOf(lines: readonly TypedLine[]): KeySetup {
     }
     setup.lines.push(...commands);
     if (each.isValueShown) setup.copiedKeys.push(shownKey(each.key));
+    else if (!each.key.startsWith(PLACEHOLDER_PREFIX)) setup.placeholderKeys.push(shownKey(each.key));
   }
   /** The last TTL that each key was given. */
   const expiries = new Map<string, { from: number; at: number }>();
@@ -76,7 +79,7 @@ function withoutUnseenNames(lines: readonly TypedLine[]): TypedLine[] {
   const names = new Map<ReplyItem['key'], string>(named.map(({ key }) => [key, key]));
   let count = 0;
   for (const { key } of lines.flatMap(({ found = [] }) => found))
-    if (typeof key === 'string' && !names.has(key)) names.set(key, `placeholder:${++count}`);
+    if (typeof key === 'string' && !names.has(key)) names.set(key, `${PLACEHOLDER_PREFIX}${++count}`);
   return lines.map((line) => ({
     ...line,
     found: line.found?.map((item) => ({ ...item, key: names.get(item.key) ?? item.key })),

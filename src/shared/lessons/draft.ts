@@ -9,6 +9,8 @@ export interface DraftStep {
   do?: string[];
   background?: number[];
   expect?: string[];
+  /** The expectation for the reply to the last command. The file lists it before `expect`. */
+  answer?: string | undefined;
   /** The replies that the key commands got in the demonstration, by their position in `do`, from 1. */
   replies?: Record<number, readonly ConsoleLine[]>;
 }
@@ -19,6 +21,8 @@ export interface Draft {
   steps: readonly DraftStep[];
   /** The keys whose values come from the user's cluster and not from a typed command. */
   copiedKeys?: readonly string[];
+  /** The keys whose values the console has not shown. */
+  placeholderKeys?: readonly string[];
   /** The actions that the lesson does not contain. */
   omitted?: readonly string[];
   /** What went differently in a run of the draft. */
@@ -27,6 +31,7 @@ export interface Draft {
 
 const NOTES = {
   copiedKeys: 'This lesson contains values that you did not type. It copies these keys from your cluster:',
+  placeholderKeys: 'The console has not shown the values of these keys, so the lesson uses placeholders:',
   omitted: 'This lesson leaves out the following actions and their effects:',
   differences: 'A run on a temporary cluster did not repeat the following:',
 } as const;
@@ -39,11 +44,11 @@ export function draftText(draft: Draft): string {
   });
   const comment = notes.map((line) => `# ${line.replace(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ')}\n`).join('');
   const { title, about, ...settings } = draft.settings;
-  const steps = draft.steps.map(({ say, do: lines, background, expect }) => ({
+  const steps = draft.steps.map(({ say, do: lines, background, answer, expect }) => ({
     say,
     do: lines,
     background,
-    expect,
+    expect: answer === undefined ? expect : [answer, ...(expect ?? [])],
   }));
   return comment + stringify({ title, about, format: LESSON_FORMAT, ...settings, steps }, { lineWidth: 0 });
 }

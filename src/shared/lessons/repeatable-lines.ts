@@ -8,19 +8,15 @@ import { parseConsoleLine } from '../console/grammar.ts';
 import { MODIFIERS } from '../console/line.ts';
 import { NodeHistory } from './node-history.ts';
 import { deadInOrder, idsInState, sampleText } from './texts.ts';
+import type { TypedLine } from './typed-line.ts';
 
 const NODE = /\bn\d+\b/gi;
 
-/** `ok`: false when it was refused. `from`: when it was typed. `viewAt`: the picture at a moment. */
-export function repeatableLines(
-  typed: readonly { line: string; ok: boolean; from: number }[],
-  viewAt: (at: number) => ClusterView,
-): string[] {
+export function repeatableLines(typed: readonly Pick<TypedLine, 'line' | 'ok' | 'before'>[]): string[] {
   const history = new NodeHistory();
-  const founders = viewAt(typed[0]?.from ?? 0).nodes.map(({ process }) => process.nodeId);
+  const founders = typed[0]?.before.nodes.map(({ process }) => process.nodeId) ?? [];
   const targetedLeaders = new Set<NodeId>();
-  const named = typed.map(({ line, ok, from }) => {
-    const view = viewAt(from);
+  const named = typed.map(({ line, ok, before: view }) => {
     history.observe(view);
     const text = ok ? shortened(line, view) : line;
     const names = numbersIn(text).map(

@@ -1,5 +1,7 @@
 // The record of a demonstration, from which a lesson is drafted.
 import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
+import type { Action } from '../../analysis/model/action.ts';
+import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine, ShownKey } from '../../analysis/model/console-line.ts';
 import type { ConsoleCommand } from '../console/command.ts';
 
@@ -11,6 +13,10 @@ export interface TypedLine {
   /** The Unix times in milliseconds of the command's start and of its reply. */
   from: number;
   to: number;
+  /** The cluster as the command found it. The recording's view at `from` can already include the command's effects. */
+  before: ClusterView;
+  /** The actions that the command began. */
+  actions: readonly Action[];
   /** The cluster's slowdown factor at the reply. */
   pace: number;
   /** The reply to a key command, unless it is too long to keep. */

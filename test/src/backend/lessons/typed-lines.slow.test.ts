@@ -34,10 +34,16 @@ async function draft() {
   };
 }
 
+const processes = new Map();
 let cluster: ReturnType<typeof persistentMemoryCluster>;
 
 beforeEach(async () => {
   cluster = persistentMemoryCluster();
+  const launchNode = cluster.launcher.launch;
+  cluster.launcher.launch = (request) => {
+    processes.set(request.settings.nodeId, launchNode(request));
+    return processes.get(request.settings.nodeId);
+  };
   await watch(await cluster.launch());
   await healthy();
 });
@@ -81,6 +87,23 @@ it('names what it leaves out, and does not credit its effects to a line', async 
   });
 });
 
+it('names a fault from outside, and does not expect its failover', async () => {
+  await run('set color blue');
+  const leader = leaderId();
+  await failOver(() => processes.get(leader).kill());
+  expect(await draft()).toEqual({
+    lines: ['set color blue'],
+    electing: [],
+    omitted: [`n${leader} exited without a command`],
+  });
+});
+
+it('names an action that a lesson has performed', async () => {
+  await run('set color blue');
+  await host.tryOut(parseLesson('title: Other\nisolated: true\nsteps:\n  - do: pause follower'), () => {});
+  expect((await draft()).omitted).toEqual([expect.stringMatching(/paus/i)]);
+});
+
 it('creates the keys that the commands found, and names those whose values it copies', async () => {
   await host.call('keys:write', { key: 'unused', value: null, revision: 0 });
   const other = new ClusterClient(
@@ -107,6 +130,9 @@ it('creates the keys that the commands found, and names those whose values it co
     '# - balance',
     '# - count',
     '# - doc:1',
+    expect.stringContaining('placeholders'),
+    '# - secret',
+    '# - session',
     expect.stringContaining('leaves out'),
     '# - changes in the Keys tab',
   ]);
@@ -203,11 +229,19 @@ it('waits where a TTL expired', async () => {
   expect(text).not.toMatch(/^#.*(--only-if|instead of \(nil\))/m);
 });
 
+it('groups key commands, and expects the last reply', async () => {
+  for (const line of ['set sold 0', 'incr sold', 'redis incr sold']) await run(line);
+  const { steps } = parse(await host.call('lesson:draft', undefined));
+  expect(steps.slice(1)).toMatchObject([{ do: { length: 3 }, expect: ['answer 2'] }]);
+});
+
 it('lists each reply that a run of the draft does not repeat', async () => {
   await run('set a 1');
   await writeFromOutside({ a: '2' });
   for (const line of ['cas a 2 3', 'get a']) await run(line);
-  expect((await host.call('lesson:draft', undefined)).match(/^# - .*/gm)).toEqual([
+  const text = await host.call('lesson:draft', undefined);
+  expect(text).not.toContain('answer');
+  expect(text.match(/^# - .*/gm)).toEqual([
     '# - step 2: "cas a 2 3" failed: Not applied: the current value is "1"',
     '# - step 2: "get a" returned "1" instead of "3"',
   ]);

@@ -11,15 +11,22 @@ import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import type { TypedLine } from '../../../../src/shared/lessons/typed-line.ts';
 import { sampleProcess, sampleStatus } from '../../backend/sample-values.ts';
 
-const typed = (line: string, from: number, ok = true, pace = 1): TypedLine => ({
+const typed = (line: string, from: number, ok = true, pace = 1): Omit<TypedLine, 'before'> => ({
   line,
   command: parseConsoleLine(line).command,
+  actions: [],
   ok,
   from,
   to: from + 10,
   pace,
 });
-const draftLesson = (lines, options) => draftText(draftOf(lines, options));
+const draftLesson = (lines, options) =>
+  draftText(
+    draftOf(
+      lines.map((line) => ({ ...line, before: options.viewAt(line.from) })),
+      options,
+    ),
+  );
 
 type States = Record<number, ProcessState>;
 
@@ -80,18 +87,27 @@ it('keeps what was done, and what came of it', () => {
 });
 
 it.each([
-  ['kill n1', ['new leader within 5s']],
-  ['pause n2', []],
-  ['at leader get color', []],
-])('after an omitted fault and before a failover, "%s" expects %j', (line, expected) => {
+  ['kill n1', ['new leader within 5s'], [{ kind: 'kill', nodeIds: [1], leaderId: 1 }]],
+  ['pause n2', [], [{ kind: 'pause', nodeIds: [2], leaderId: 1 }]],
+  ['at leader get color', [], []],
+])('after an omitted fault and before a failover, "%s" expects %j', (line, expected, actions) => {
   const withPausedNode = (at) => {
     const view = viewAt(at);
     return { ...view, nodes: view.nodes.with(2, { ...view.nodes[2], process: sampleProcess(3, 'paused') }) };
   };
   const omitted = [{ at: 1900, text: 'a custom disk fault', canDisturb: true }];
   const options = { viewAt: withPausedNode, now: 3000, canSetTimeouts: true, omitted };
-  const text = draftLesson([typed(line, 2000)], options);
+  const text = draftLesson([{ ...typed(line, 2000), actions }], options);
   expect(parseLesson(text).steps.at(-1)?.expect).toEqual(expected);
+});
+
+it('expects the failover during a failed command', () => {
+  const text = draftLesson([typed('redis incr sold', 2000, false)], {
+    viewAt,
+    now: 3000,
+    canSetTimeouts: true,
+  });
+  expect(parseLesson(text).steps.at(-1)?.expect).toEqual(['refused', 'new leader within 5s']);
 });
 
 it('expects any leader after a command that was typed while none led', () => {
