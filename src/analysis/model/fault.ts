@@ -27,7 +27,7 @@ export function isOpen({ to }: FaultPart): boolean {
 
 /** Returns null while the fault lasts. */
 export function endOf({ parts }: Fault): number | null {
-  return parts.length === 0 || parts.some(isOpen) ? null : Math.max(...parts.map(({ to }) => to ?? 0));
+  return parts.some(isOpen) ? null : Math.max(...parts.map(({ to }) => to ?? 0));
 }
 
 export function endsOf({ nodeId, fault }: LinkPart): [NodeId, NodeId] {
