@@ -19,6 +19,11 @@ export function bytesOf(entries: readonly Entry[]): number {
   return bytes;
 }
 
+/** Returns whether a leader must send a snapshot to continue a follower's log at `nextIndex`. [S7] */
+export function needsSnapshot(log: { readonly lastIncludedIndex: number }, nextIndex: number): boolean {
+  return nextIndex <= log.lastIncludedIndex;
+}
+
 export interface LogStart {
   lastIncludedIndex: number;
   lastIncludedTerm: number;
@@ -30,6 +35,7 @@ export interface LogStart {
 export type LogView = Readonly<
   Pick<
     RaftLog,
+    | 'lastIncludedTerm'
     | 'firstIndex'
     | 'lastIndex'
     | 'stableIndex'

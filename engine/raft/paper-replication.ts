@@ -1,6 +1,7 @@
 // Replication as in Figure 2 of the Raft paper, "Leaders": a request carries the entries from `nextIndex` on, and only a
 // response changes `nextIndex`.
 import type { Core } from './core.ts';
+import { needsSnapshot } from './log.ts';
 import type { Progress } from './progress.ts';
 import { hintedIndex, type ReplicationPolicy, sendFromNextIndex, wantSnapshot } from './send-append.ts';
 import type { AppendEntriesResponse } from './types.ts';
@@ -31,7 +32,7 @@ function handleRejection(core: Core, progress: Progress, rejection: AppendEntrie
   if (rpc === undefined || progress.state === 'snapshot') return;
   // The follower has acknowledged this entry since the request was sent.
   if (rpc.matchIndex < prevLogIndex && prevLogIndex <= progress.matchIndex) return;
-  if (progress.nextIndex <= core.log.lastIncludedIndex) {
+  if (needsSnapshot(core.log, progress.nextIndex)) {
     wantSnapshot(core, progress);
     return;
   }

@@ -1,6 +1,7 @@
 // Builds and sends a leader's AppendEntries requests. A `ReplicationPolicy` decides what they carry.
 import { assert } from './assert.ts';
 import type { Core, Outgoing } from './core.ts';
+import { needsSnapshot } from './log.ts';
 import type { Progress } from './progress.ts';
 import type { AppendEntriesResponse, Entry } from './types.ts';
 
@@ -28,7 +29,7 @@ export function hintedIndex(core: Core, rejection: AppendEntriesResponse): numbe
 export function sendFromNextIndex(core: Core, progress: Progress, bytesMax: number): readonly Entry[] | null {
   const prevLogIndex = progress.nextIndex - 1;
   const prevLogTerm = core.log.termAt(prevLogIndex);
-  if (prevLogTerm === null) {
+  if (needsSnapshot(core.log, progress.nextIndex) || prevLogTerm === null) {
     wantSnapshot(core, progress);
     return null;
   }

@@ -6,6 +6,7 @@ import type { Logger } from '../platform/log.ts';
 import type { ProcessFacts } from '../platform/process-facts.ts';
 import type { NodeConfig } from '../protocol/control/node-config.ts';
 import type { NodeEvent } from '../protocol/control/node-status.ts';
+import type { LoadTimes } from '../protocol/control/recovery-report.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { ClockNote } from '../server/requests/cluster-time.ts';
@@ -29,6 +30,8 @@ export interface ReplicaParts {
   recovered: Recovered;
   /** When recovery from the disk began, by `clock.now()`. */
   startedAt: number;
+  /** Absent in the simulator, which then reports no times. */
+  loadTimes?: LoadTimes;
   snapshotSizes?: SnapshotSizes;
   turnLimits?: TurnLimits;
   idleAfterMs?: number;

@@ -17,7 +17,6 @@ import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from '../server/requests/cli
 import { ClientPort } from '../server/requests/client-port.ts';
 import { ClusterTime } from '../server/requests/cluster-time.ts';
 import { RequestQueue } from '../server/requests/request-queue.ts';
-import { listRecoverySteps } from '../storage/recovery-steps.ts';
 import { Alarms } from './driver/alarms.ts';
 import { readEntries } from './driver/entry-reader.ts';
 import { EntryTimes } from './driver/entry-times.ts';
@@ -92,7 +91,7 @@ export class Replica {
     this.#events = this.#createEvents();
     this.#alarms = new Alarms(this.#events);
     this.#entryTimes = new EntryTimes(clock, raft);
-    this.#recovery = new RecoveryTracker(raft, listRecoverySteps(recovered));
+    this.#recovery = new RecoveryTracker(parts);
     this.#ticker = new Ticker({
       clock,
       intervalMs: tickIntervalMsOf(config),
@@ -338,6 +337,7 @@ export class Replica {
       startedAt: this.#startedAt,
       sequence: this.#events.sequence,
       raft: raft.status(),
+      lastIncludedTerm: raft.log.lastIncludedTerm,
       store: store.status(),
       links: this.#peers?.status() ?? [],
       keyspace: keyspace.status(),
@@ -383,7 +383,7 @@ export class Replica {
     return carryOutAction(action, {
       ...{ nodeId: config.nodeId, raft, powerCut },
       wake: () => this.#loop.wake(),
-      takeSnapshot: () => this.#snapshots.take(),
+      takeSnapshot: (options) => this.#snapshots.take(options),
     });
   }
 

@@ -57,6 +57,8 @@ export interface LogStoreStatus extends LogHealth {
   segments: number;
   /** The file name of the oldest segment. */
   oldestSegment?: string;
+  /** The index at which the oldest segment begins. It may be below `firstIndex`, because only whole segments are deleted. */
+  firstStoredIndex?: number;
   bytes: number;
   /** Counted since start. */
   syncsTotal: number;

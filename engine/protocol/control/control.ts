@@ -16,7 +16,8 @@ export type NodeAction =
   | { kind: 'campaign' }
   /** Discards or tears unsynced writes, then exits immediately. `seed` selects which are torn; null discards all. */
   | { kind: 'powerCut'; seed: number | null }
-  | { kind: 'snapshot' };
+  /** With `compact`, the log in memory keeps no entry that the snapshot covers. The files are compacted as usual. */
+  | { kind: 'snapshot'; compact?: boolean };
 
 export type ParentMessage =
   | { type: 'setFaults'; requestId: number; faults: NodeFaults }

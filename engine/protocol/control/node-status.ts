@@ -130,6 +130,18 @@ export interface DiskStatus {
   snapshotWrittenBytes: number | null;
 }
 
+/** How the log relates to the snapshots. */
+export interface CompactionStatus {
+  /** The term of the entry at `lastIncludedIndex`. */
+  lastIncludedTerm: number;
+  /** The index at which the log files begin. */
+  firstStoredIndex: number;
+  /** The part of `logBytes` that the newest snapshot covers. */
+  coveredBytes: number;
+  /** The size of the log after the newest snapshot at which the next one is due; 0 if none is automatic. */
+  intervalBytes: number;
+}
+
 /** Snapshot activity. The totals count from the start of this process. */
 export interface SnapshotStatus {
   /** Attempts to take a snapshot of this node's state that failed. */
@@ -252,6 +264,8 @@ export interface NodeStatus {
   disk: DiskStatus;
   /** Absent for etcd and in older recordings. */
   snapshots?: SnapshotStatus;
+  /** Absent for etcd and in older recordings. */
+  compaction?: CompactionStatus;
   links: readonly LinkStatus[];
   clients: ClientStatus;
   /** Only a Quorumlab process reports them, and only to its parent, because `CLIENT LIST` requires the password. */

@@ -44,7 +44,23 @@ export interface CatchUp {
   truncated: EntryRange | null;
 }
 
+/** The time that a start took to read the files. */
+export interface LoadTimes {
+  /** The time until a snapshot was loaded; 0 if none was. */
+  snapshotMs: number;
+  logMs: number;
+}
+
+/** The time that a start took to rebuild the state from its own files. It includes no wait for a leader. */
+export interface RecoveryTimes extends LoadTimes {
+  /** The number of entries after the snapshot that the files mark as committed. Later ones wait for a leader. */
+  replayedEntries: number;
+  replayMs: number;
+}
+
 export interface RecoveryStatus {
   steps: readonly RecoveryStep[];
+  /** Absent until the replay has ended, and in older recordings. */
+  times?: RecoveryTimes;
   catchUp: CatchUp;
 }

@@ -47,7 +47,7 @@ export interface HostLoopParts {
     requests: Pick<MemberRequests, 'handleEvents' | 'leadershipLost'>;
   };
   snapshots: Pick<NodeSnapshots, 'carryOut' | 'answered'>;
-  recovery?: Pick<RecoveryTracker, 'beforeStep' | 'afterStep'>;
+  recovery?: Pick<RecoveryTracker, 'beforeStep' | 'afterStep' | 'afterApply'>;
   counters: Pick<ClientCounters, 'leaderChangesTotal'>;
 }
 
@@ -215,7 +215,9 @@ export class HostLoop {
 
   #apply(entries: readonly Entry[]): void {
     const { clock, raft, store, queue, json, history } = this.#parts;
-    queue.apply(entries, clock.now() + this.#turnMsMax);
+    const startedAt = clock.now();
+    queue.apply(entries, startedAt + this.#turnMsMax);
+    this.#parts.recovery?.afterApply(startedAt);
     store.noteCommitted(raft.lastApplied);
     json.watches.applied();
     history.compare();

@@ -16,7 +16,7 @@ export interface NodeActionParts {
   wake(): void;
   powerCut(seed: number | null): Promise<void>;
   /** Resolves to what went wrong, or to null. */
-  takeSnapshot(): Promise<unknown>;
+  takeSnapshot(options: { compact: boolean }): Promise<unknown>;
 }
 
 /** Rejects with ActionRefused, saying why, when the node cannot do it now. */
@@ -42,7 +42,8 @@ export async function carryOutAction(action: NodeAction, parts: NodeActionParts)
       await parts.powerCut(action.seed);
       return;
     case 'snapshot': {
-      const error = await parts.takeSnapshot();
+      const error = await parts.takeSnapshot({ compact: action.compact === true });
+      if (action.compact) wake();
       if (error === null) return;
       throw new ActionRefused(`could not take a snapshot: ${error instanceof Error ? error.message : error}`);
     }

@@ -4,7 +4,12 @@
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
-import type { DiskSnapshot, HostEvent, SnapshotStatus } from '../../protocol/control/node-status.ts';
+import type {
+  CompactionStatus,
+  DiskSnapshot,
+  HostEvent,
+  SnapshotStatus,
+} from '../../protocol/control/node-status.ts';
 import { snapshotIntervalOf } from '../../protocol/control/snapshot-settings.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { InstallSnapshot, InstallSnapshotResponse, Message, NodeId } from '../../raft/types.ts';
@@ -123,6 +128,10 @@ export class NodeSnapshots {
     return { ...this.#totals, isReceiving, receiveError: reasonOf(lastError).replace(path, '') };
   }
 
+  get compaction(): Pick<CompactionStatus, 'coveredBytes' | 'intervalBytes'> {
+    return this.#taker.status;
+  }
+
   get onDisk(): readonly DiskSnapshot[] {
     return this.#store.snapshots.map(({ lastIncludedIndex: index, lastIncludedTerm: term, sizeBytes }) => {
       return { index, term, sizeBytes };
@@ -144,8 +153,8 @@ export class NodeSnapshots {
   }
 
   /** Takes a snapshot of the present state. Resolves to null when it is durable, and to the error when it has failed. */
-  take(): Promise<unknown> {
-    return this.#taker.take();
+  take({ compact = false } = {}): Promise<unknown> {
+    return compact ? this.#taker.takeAndCompact() : this.#taker.take();
   }
 
   /** `snapshotsWanted` and `snapshotChunks` of a Ready. */

@@ -1,10 +1,27 @@
 // Reports what a node recovered from its disk, and observes what it receives from the leader until it has caught up.
-import type { CatchUp, RecoveryStatus, RecoveryStep } from '../../protocol/control/recovery-report.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type {
+  CatchUp,
+  LoadTimes,
+  RecoveryStatus,
+  RecoveryStep,
+  RecoveryTimes,
+} from '../../protocol/control/recovery-report.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { Entry, Message, NodeId } from '../../raft/types.ts';
+import { listRecoverySteps } from '../../storage/recovery-steps.ts';
+import type { Recovered } from '../../storage/types.ts';
+
+interface RecoveryTrackerParts {
+  raft: Raft;
+  recovered: Recovered;
+  clock: Pick<Clock, 'now'>;
+  loadTimes?: LoadTimes;
+}
 
 export class RecoveryTracker {
   readonly #raft: Raft;
+  readonly #now: () => number;
   readonly #steps: readonly RecoveryStep[];
   readonly #catchUp: CatchUp = {
     state: 'waiting',
@@ -14,6 +31,7 @@ export class RecoveryTracker {
     truncated: null,
   };
   readonly #recoveredIndex: number;
+  readonly #recoveredCommitIndex: number;
   /** The highest index that a leader has reported as committed. */
   #targetIndex = 0;
   /** The last entry that a leader is known to have. A new leader's commit index alone may be outdated. */
@@ -21,10 +39,19 @@ export class RecoveryTracker {
   /** The first entry of the current message that the log did not have. */
   #firstMissing: Entry | undefined;
 
-  constructor(raft: Raft, steps: readonly RecoveryStep[]) {
+  /** Null if the start is not timed, or if a snapshot from the leader has interrupted the replay. */
+  #times: RecoveryTimes | null;
+  #isReplaying: boolean;
+
+  constructor({ raft, recovered, clock, loadTimes }: RecoveryTrackerParts) {
     this.#raft = raft;
-    this.#steps = steps;
+    this.#now = clock.now;
+    this.#steps = listRecoverySteps(recovered);
     this.#recoveredIndex = raft.log.lastIndex;
+    this.#recoveredCommitIndex = raft.commitIndex;
+    const replayedEntries = raft.commitIndex - recovered.lastIncludedIndex;
+    this.#times = loadTimes ? { ...loadTimes, replayedEntries, replayMs: 0 } : null;
+    this.#isReplaying = replayedEntries > 0;
   }
 
   /** Returns undefined after a first start, which recovers nothing. */
@@ -32,7 +59,15 @@ export class RecoveryTracker {
     if (this.#steps[0]?.kind === 'startEmpty') return undefined;
     // A single voter is elected without receiving a message.
     this.#checkElected();
-    return { steps: this.#steps, catchUp: { ...this.#catchUp } };
+    const times = this.#isReplaying ? null : this.#times;
+    return { steps: this.#steps, ...(times && { times }), catchUp: { ...this.#catchUp } };
+  }
+
+  /** Adds the time since `startedAt`, in which entries were applied, to the replay. */
+  afterApply(startedAt: number): void {
+    if (!this.#isReplaying || this.#times === null) return;
+    this.#times.replayMs += this.#now() - startedAt;
+    this.#isReplaying = this.#raft.lastApplied < this.#recoveredCommitIndex;
   }
 
   beforeStep(message: Message): void {
@@ -70,6 +105,7 @@ export class RecoveryTracker {
   }
 
   snapshotInstalled(index: number, source: NodeId): void {
+    if (this.#isReplaying) this.#times = null;
     if (this.#isDone) return;
     this.#catchUp.snapshotIndex = index;
     this.#catchUp.entries = null;

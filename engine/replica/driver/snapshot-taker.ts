@@ -5,6 +5,7 @@ import type { Keyspace } from '../../kv/keyspace.ts';
 import { dumpKeyspace } from '../../kv/keyspace-dump.ts';
 import type { KeyspaceView } from '../../kv/keyspace-state.ts';
 import { type Clock, wait } from '../../platform/clock.ts';
+import type { CompactionStatus } from '../../protocol/control/node-status.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { SnapshotStore } from '../../storage/snapshots/snapshot-store.ts';
 import type { SnapshotWriter } from '../../storage/snapshots/snapshot-writer.ts';
@@ -74,6 +75,10 @@ export class SnapshotTaker {
     return this.#running === null ? null : this.#writtenBytes;
   }
 
+  get status(): Pick<CompactionStatus, 'coveredBytes' | 'intervalBytes'> {
+    return { coveredBytes: this.#coveredBytes, intervalBytes: this.#intervalBytes };
+  }
+
   /** Takes a snapshot when one is due. Called many times a second. */
   watch(): void {
     const { clock, logBytes, raft, keyspace, isSuperseded } = this.#options;
@@ -114,6 +119,22 @@ export class SnapshotTaker {
   take({ isAnew } = { isAnew: false }): Promise<unknown> {
     this.#isRequested = true;
     return this.#start(isAnew);
+  }
+
+  /**
+   * Like `take`, but the log in memory then keeps no entry that the snapshot covers, as in Figure 12 of the Raft paper.
+   * The files keep the same entries as after any other snapshot. [S1]
+   */
+  async takeAndCompact(): Promise<unknown> {
+    // A snapshot that is in progress may lack entries that were applied before this call.
+    await this.#running;
+    const error = await this.take();
+    if (error !== null) return error;
+    // Otherwise a follower whose entries are merely deferred would need the snapshot. [L13]
+    this.#options.raft.stopPacing();
+    // A snapshot from the leader is on disk before it replaces the log.
+    this.#compactMemory(Math.min(this.#newestIndex, this.#options.raft.log.lastApplied));
+    return null;
   }
 
   #start(isAnew: boolean): Promise<unknown> {
@@ -197,11 +218,19 @@ export class SnapshotTaker {
    */
   async #compactLog(): Promise<void> {
     const { raft, store, snapshots, trailingBytes } = this.#options;
-    const newestIndex = snapshots.snapshots[0]?.lastIncludedIndex ?? 0;
-    const index = Math.min(newestIndex, raft.indexBeforeNewest(trailingBytes));
+    const index = Math.min(this.#newestIndex, raft.indexBeforeNewest(trailingBytes));
     const indexMin = raft.indexBeforeNewest(CATCHING_UP_FACTOR * trailingBytes + this.#intervalBytes);
-    raft.compact(Math.min(index, Math.max(indexMin, raft.matchedByAll)));
-    this.#coveredBytes = raft.logBytes - raft.log.bytesAfter(newestIndex);
+    this.#compactMemory(Math.min(index, Math.max(indexMin, raft.matchedByAll)));
     if (snapshots.compactableIndex > 0) await store.compact(snapshots.compactableIndex);
+  }
+
+  #compactMemory(index: number): void {
+    const { raft } = this.#options;
+    raft.compact(index);
+    this.#coveredBytes = raft.logBytes - raft.log.bytesAfter(this.#newestIndex);
+  }
+
+  get #newestIndex(): number {
+    return this.#options.snapshots.snapshots[0]?.lastIncludedIndex ?? 0;
   }
 }

@@ -32,6 +32,7 @@ export interface StatusSources {
   /** Number of the last event. */
   sequence: number;
   raft: CoreStatus;
+  lastIncludedTerm: number;
   members: readonly MemberStatus[];
   store: LogStoreStatus;
   links: readonly LinkStatus[];
@@ -74,6 +75,11 @@ export function buildStatus(sources: StatusSources): NodeStatus {
       snapshotWrittenBytes: sources.snapshots.writtenBytes,
     },
     snapshots: sources.snapshots.status,
+    compaction: {
+      lastIncludedTerm: sources.lastIncludedTerm,
+      firstStoredIndex: store.firstStoredIndex ?? store.firstIndex,
+      ...sources.snapshots.compaction,
+    },
     links: sources.links,
     clients: {
       connections: sources.connections,

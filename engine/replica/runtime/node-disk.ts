@@ -2,6 +2,7 @@
 
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { DiskFault } from '../../protocol/control/faults.ts';
+import type { LoadTimes } from '../../protocol/control/recovery-report.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { createFaultyFileSystem, type FaultyFileSystem } from '../../storage/files/faulty-file-system.ts';
 import { forgetLoss } from '../../storage/log/memory-mark.ts';
@@ -18,6 +19,7 @@ export interface NodeDisk extends Pick<FaultyFileSystem, 'injectedDamage' | 'inj
   store: LogStore;
   snapshots: SnapshotStore;
   recovered: Recovered;
+  loadTimes: LoadTimes;
   /** Returns whether the entry was reported as durable without an fsync that wrote it. */
   isSyncSkipped(index: number): boolean;
   /** To be called when a node that had lost its data has caught up. */
@@ -52,6 +54,8 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
   const directory = platform.openDirectory();
   const fs = createFaultyFileSystem(directory.fs, { clock, onFaultsChanged });
   const skipped = new SkippedSyncs(fs);
+  const startedAt = clock.now();
+  let snapshotMs = 0;
   const { log, snapshots, recovered } = await openStorage({
     fs,
     folder,
@@ -65,9 +69,11 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
       // Before the log is opened, which would give way to the snapshot.
       refuseForeignSnapshot(markers, directory.pathOf(name), state.origin);
       keyspace.restore(state);
+      snapshotMs = clock.now() - startedAt;
     },
     reset: () => keyspace.reset(),
   });
+  const loadTimes = { snapshotMs, logMs: clock.now() - startedAt - snapshotMs };
   const stopWatch = directory.watchOpenFiles(options.onFileLost);
   const writeFence = createMarkerWriter(fs, folder, 'diverged-from');
   let fenceSaved: Promise<unknown> = Promise.resolve();
@@ -75,6 +81,7 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     store: log,
     snapshots,
     recovered,
+    loadTimes,
     forgetLoss: () => void forgetLoss(fs, folder),
     saveFence: (leaderId) => {
       const saved = writeFence(leaderId);

@@ -128,6 +128,9 @@ export class ParentProtocol {
     else if (message.type === 'act') await node.act(message.action);
     else if (message.type === 'setStatusInterval') this.#statusTimer.set(message.intervalMs);
     else await node.stop('requested by the parent process');
+    // No event reports a compaction that needed no new snapshot.
+    if (message.type === 'act' && message.action.kind === 'snapshot' && message.action.compact)
+      this.#sendStatus();
     return { type: 'done', requestId };
   }
 

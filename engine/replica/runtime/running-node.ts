@@ -157,6 +157,7 @@ export class RunningNode {
     this.#replica = new Replica({
       ...{ config, startedAt, keyspace, recovered, store, snapshots },
       clock,
+      loadTimes: disk.loadTimes,
       clockNote: clockNoteOf(markers, host.log),
       origin: this.#origin,
       process: platform.process,

@@ -216,10 +216,11 @@ function maxIndexOf({ entries }: Records, indexMin: number): number {
 }
 
 function keptSegments(maxIndexes: Replayed['maxIndexes']): KeptSegment[] {
-  return [...maxIndexes].map(([{ name, sequence, sizeBytes }, maxIndex]) => ({
+  return [...maxIndexes].map(([{ name, sequence, sizeBytes, header }, maxIndex]) => ({
     name,
     sequence,
     sizeBytes,
+    baseIndex: header.baseIndex,
     maxIndex,
   }));
 }

@@ -10,7 +10,7 @@ export interface OpenedLog {
   /** The format of new batches. */
   format: LogFormat;
   /** `isSealed`: the next batch begins a new segment. */
-  active: PreparedSegment & { positionBytes: number; maxIndex: number; isSealed: boolean };
+  active: PreparedSegment & { positionBytes: number; baseIndex: number; maxIndex: number; isSealed: boolean };
   older: KeptSegment[];
   /** Damaged files that recovery has renamed. Removed by the first compaction after all entries are back. */
   setAside: string[];

@@ -54,7 +54,7 @@ export async function openTail(options: ResumeOptions, found: FoundLog, refetchI
     return beginSegment(options, found, refetchIndex);
   }
   const { header, positionBytes, sizeBytes, usedBytes } = tail;
-  const { logId, sequence, format } = header;
+  const { logId, sequence, format, baseIndex } = header;
   const name = segmentName(sequence);
   const isTorn = usedBytes > positionBytes;
   const erase = isTorn && !tail.isSealed ? fs.emulation?.eraseTornWrite : undefined;
@@ -66,7 +66,7 @@ export async function openTail(options: ResumeOptions, found: FoundLog, refetchI
     return beginSegment(options, found, refetchIndex);
   }
   const maxIndex = found.kept.at(-1)?.maxIndex ?? 0;
-  const active = { name, sequence, handle, sizeBytes, positionBytes, maxIndex, isSealed };
+  const active = { name, sequence, handle, sizeBytes, positionBytes, baseIndex, maxIndex, isSealed };
   return { logId, active, nextBatch, nextSequence };
 }
 
@@ -95,6 +95,7 @@ async function beginSegment(options: ResumeOptions, found: FoundLog, refetchInde
   const { replay, previous, nextSequence: sequence, nextBatch } = found;
   const logId = found.logId ?? Uint8Array.from({ length: LOG_ID_BYTES }, () => options.clock.random() * 256);
   const format = writtenFormat(fs);
+  const baseIndex = replay.lastIndex;
   const batchBytes = emptyBatchBytes(format);
   const records = new Uint8Array(SEGMENT_HEADER_BYTES + batchBytes);
   writeSegmentHeader(records, {
@@ -103,7 +104,7 @@ async function beginSegment(options: ResumeOptions, found: FoundLog, refetchInde
     sequence,
     previousSequence: previous.sequence,
     previousEndBytes: previous.endBytes,
-    baseIndex: replay.lastIndex,
+    baseIndex,
     baseTerm: replay.lastTerm,
     firstBatch: nextBatch,
   });
@@ -123,7 +124,16 @@ async function beginSegment(options: ResumeOptions, found: FoundLog, refetchInde
   await fs.syncFolder(folder);
   await writeDurably(handle, records);
   const positionBytes = records.length;
-  const active = { name, sequence, handle, sizeBytes, positionBytes, maxIndex: 0, isSealed: false };
+  const active = {
+    name,
+    sequence,
+    handle,
+    sizeBytes,
+    positionBytes,
+    baseIndex,
+    maxIndex: 0,
+    isSealed: false,
+  };
   return { logId, active, nextBatch: nextBatch + 1, nextSequence: sequence + 1 };
 }
 

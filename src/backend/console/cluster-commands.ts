@@ -107,9 +107,20 @@ export class ClusterCommands {
         await supervisor.act(nodeId, { kind: 'stepDown', target: command.successor ?? undefined });
         return done(`n${nodeId} is transferring leadership`);
       }
+      case 'snapshot':
+        return this.#snapshot(this.#nodeOf(command.target), command.compact);
       default:
         return this.#noteEndedLinks(this.#nodeOf(command.target), (id) => this.#node(command.type, id));
     }
+  }
+
+  async #snapshot(nodeId: NodeId, compact = false): Promise<ConsoleLine[]> {
+    await this.#options.supervisor.act(nodeId, { kind: 'snapshot', compact });
+    return done(
+      compact
+        ? `n${nodeId} replaced its applied entries with a snapshot`
+        : `Requested a snapshot on n${nodeId}. The event log shows the result`,
+    );
   }
 
   async #killAll(nodeIds: readonly NodeId[]): Promise<ConsoleLine[]> {
@@ -274,7 +285,7 @@ export class ClusterCommands {
   }
 
   async #node(
-    verb: 'kill' | 'pause' | 'resume' | 'restart' | 'stop' | 'campaign' | 'snapshot' | 'wipe',
+    verb: 'kill' | 'pause' | 'resume' | 'restart' | 'stop' | 'campaign' | 'wipe',
     nodeId: NodeId,
   ): Promise<ConsoleLine[]> {
     const { supervisor, view } = this.#options;
@@ -302,9 +313,6 @@ export class ClusterCommands {
       case 'campaign':
         await campaign(this.#options, nodeId);
         return done(`n${nodeId} campaigns`);
-      case 'snapshot':
-        await supervisor.act(nodeId, { kind: 'snapshot' });
-        return done(`Requested a snapshot on n${nodeId}. The event log shows the result`);
       case 'wipe': {
         const disk = isSimulated ? 'simulated disk' : 'data directory';
         const result = this.#options.folder.describeUnlink?.(nodeId) ?? `its ${disk} is empty`;

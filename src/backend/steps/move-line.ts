@@ -53,9 +53,10 @@ export function moveLine(command: ConsoleCommand, typed: string, view: ClusterVi
     case 'restart':
     case 'stop':
     case 'campaign':
-    case 'snapshot':
     case 'wipe':
       return words(command.type, name(command.target));
+    case 'snapshot':
+      return words('snapshot', name(command.target), command.compact && '--compact');
     case 'powerCut':
       return words('power-cut', name(command.target), command.seed, command.discard && '--discard');
     case 'corrupt':

@@ -79,7 +79,9 @@ export type ConsoleCommand =
       prefix?: string | undefined;
       nth?: number | undefined;
     }
-  | { type: 'pause' | 'resume' | 'stop' | 'campaign' | 'snapshot' | 'wipe'; target: NodeTarget }
+  | { type: 'pause' | 'resume' | 'stop' | 'campaign' | 'wipe'; target: NodeTarget }
+  /** `compact` also discards the entries that a node normally keeps for its followers. */
+  | { type: 'snapshot'; target: NodeTarget; compact?: Flag }
   /** `ifDown` leaves a running node alone. */
   | { type: 'restart'; target: NodeTarget; ifDown?: Flag }
   /** `target` null: all nodes. `seed` null: any. `discard` loses all unsynced data instead of tearing it. */

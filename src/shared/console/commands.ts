@@ -180,9 +180,10 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     name: 'snapshot',
     aliases: [],
     group: 'nodes',
-    arguments: [target],
-    summary: 'Take a snapshot now, so that the log can be compacted.',
-    examples: ['snapshot n1', 'snapshot leader'],
+    arguments: [target, option('--compact')],
+    summary:
+      'Take a snapshot now. The node keeps its newest entries for followers that are behind; --compact discards all that the snapshot covers.',
+    examples: ['snapshot n1', 'snapshot leader --compact'],
   },
   {
     name: 'step-down',

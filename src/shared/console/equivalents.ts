@@ -28,7 +28,7 @@ const EQUIVALENTS: readonly [names: string, requires: string, advice: string][] 
   ['lease', 'expire', 'Use "set <key> <value> --ttl 30s" or "expire <key> 30s".'],
   ['lock', 'expire', 'Use "set <key> <owner> --only-if absent --ttl 30s".'],
   ['move-leader failover', 'step-down', 'Use "step-down leader [successor]".'],
-  ['save bgsave compact compaction defrag', 'snapshot', 'Use "snapshot <node>".'],
+  ['save bgsave compact compaction defrag', 'snapshot', 'Use "snapshot <node> --compact".'],
   ['shutdown', 'stop', 'Use "stop <node>".'],
   ['select', 'scan', `${NO_TABLES} Use "get color" to read one.`],
   ['show describe use create alter truncate \\dt .tables', 'scan', NO_TABLES],

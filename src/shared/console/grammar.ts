@@ -48,6 +48,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   reset: 'keep',
   partition: 'replace',
   'power-cut': 'discard',
+  snapshot: 'compact',
 };
 
 /** `command` is null for an empty line or a comment (`# …`). An error in text of several lines may have a `position`. */

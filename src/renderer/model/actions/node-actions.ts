@@ -29,7 +29,7 @@ export function nodeActions(mode: Mode, view: ClusterView, node: NodeView, platf
       label: 'Snapshot now',
       paletteLabel: `Snapshot ${name} now`,
       hint: 'compacts the log',
-      command: { type: 'snapshot', target: target(nodeId) },
+      command: { type: 'snapshot', target: target(nodeId), compact: true },
     },
     SEPARATOR,
     { label: 'Disk fault', entries: diskActions(mode, view, node) },

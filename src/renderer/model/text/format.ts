@@ -10,6 +10,11 @@ export function count(value: number): string {
   return groupDigits(Math.round(value));
 }
 
+/** `1 entry`, `4,412 entries` */
+export function entryCount(value: number): string {
+  return `${count(value)} ${value === 1 ? 'entry' : 'entries'}`;
+}
+
 /** `950`, `12.3k`, `4.56M`: three figures, for places without room. */
 export function shortCount(value: number): string {
   if (value < 1000) return value < 10 && value > 0 && value % 1 !== 0 ? value.toFixed(1) : count(value);

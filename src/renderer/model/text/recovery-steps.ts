@@ -4,13 +4,14 @@ import type {
   EntryRange,
   RecoveryStatus,
   RecoveryStep,
+  RecoveryTimes,
 } from '../../../../engine/protocol/control/recovery-report.ts';
 import { nodeName } from './appearance.ts';
-import { bytes, count } from './format.ts';
+import { bytes, count, entryCount, milliseconds } from './format.ts';
 
 export interface RecoveryLine {
   text: string;
-  /** The file that the step concerns. */
+  /** A second line, such as the file that the step concerns. */
   place?: string;
   tone?: 'bad' | 'warn' | 'good';
 }
@@ -19,13 +20,31 @@ export function describePrediction(steps: readonly RecoveryStep[]): RecoveryLine
   return steps.map((step) => describeStep(step, false));
 }
 
-export function describeRecovery({ steps, catchUp }: RecoveryStatus): RecoveryLine[] {
+export function describeRecovery({ steps, times, catchUp }: RecoveryStatus): RecoveryLine[] {
   const wasSuspended = steps.some(({ kind }) => kind === 'suspendVoting');
   return [
     ...steps.map((step) => describeStep(step, true)),
+    ...(times
+      ? [{ text: `In all, it ${describeTimes(steps, times)}.`, place: describeTimeParts(times) }]
+      : []),
     ...describeFetched(catchUp),
     describeState(catchUp, wasSuspended),
   ];
+}
+
+export function totalMsOf({ snapshotMs, logMs, replayMs }: RecoveryTimes): number {
+  return snapshotMs + logMs + replayMs;
+}
+
+/** `loaded the snapshot and replayed 4,412 entries in 80 ms` */
+export function describeTimes(steps: readonly RecoveryStep[], times: RecoveryTimes): string {
+  const loaded = steps.some(({ kind }) => kind === 'loadSnapshot') ? 'loaded the snapshot and ' : '';
+  return `${loaded}replayed ${entryCount(times.replayedEntries)} in ${milliseconds(totalMsOf(times))}`;
+}
+
+export function describeTimeParts({ snapshotMs, logMs, replayMs }: RecoveryTimes): string {
+  const snapshot = snapshotMs === 0 ? '' : `${milliseconds(snapshotMs)} for the snapshot, `;
+  return `${snapshot}${milliseconds(logMs)} to read the log files, ${milliseconds(replayMs)} to apply entries`;
 }
 
 function describeStep(step: RecoveryStep, isDone: boolean): RecoveryLine {

@@ -13,10 +13,10 @@ const requestOf = (nodeId: number) => ({
 });
 
 /** Starts a cluster. `id` is a follower. */
-async function setUp(seed = 1) {
+async function setUp(seed = 1, snapshotTrailingBytes = 0) {
   const host = createMemoryHost({
     seed,
-    configure: (config) => ({ ...config, logSegmentBytes: 1024, snapshotTrailingBytes: 0 }),
+    configure: (config) => ({ ...config, logSegmentBytes: 1024, snapshotTrailingBytes }),
   });
   const cluster = await new MemoryCluster(host).start();
   await host.advance(1000);
@@ -133,6 +133,57 @@ test('a node without a data directory reports the snapshot and the entries after
   expect(steps).toContainEqual({ kind: 'suspendVoting', entries: null });
   expect(await predictRecovery(createMemoryFileSystem(), requestOf(id), null)).toMatchObject({ steps });
   expect(catchUp).toMatchObject({ state: 'complete', snapshotIndex: 5, entries: { from: 6, to: 7 } });
+});
+
+test('a start replays only the entries after its snapshot', async () => {
+  const { host, write, kill, restart, act } = await setUp();
+  const replayed = async () => {
+    await host.advance(1000);
+    await kill();
+    return (await restart()).times.replayedEntries;
+  };
+  await write(6);
+  expect(await replayed()).toBe(7);
+  await act({ kind: 'snapshot' });
+  expect(await replayed()).toBe(0);
+  await write(2);
+  expect(await replayed()).toBe(2);
+});
+
+test('[S4] compaction empties the log in memory, but the files still reach back to the older snapshot', async () => {
+  const { host, cluster, id, write, kill, restart, act } = await setUp(1, 100_000);
+  const status = () => cluster.node(id).status;
+  await write(20);
+  await act({ kind: 'snapshot' });
+  expect(status().raft.firstIndex).toBe(1);
+  expect(status().compaction.coveredBytes).toBe(status().raft.logBytes);
+  await act({ kind: 'snapshot', compact: true });
+  expect(status().raft.firstIndex).toBe(22);
+  await write(20);
+  await act({ kind: 'snapshot', compact: true });
+  expect(status()).toMatchObject({ raft: { firstIndex: 42, logBytes: 0 }, compaction: { coveredBytes: 0 } });
+  const { firstStoredIndex } = status().compaction;
+  expect(firstStoredIndex).toBeGreaterThan(1);
+  expect(firstStoredIndex).toBeLessThanOrEqual(22);
+  await kill();
+  const fs = host.fileSystemOf(dataDirOf(id));
+  fs.plant(
+    fs
+      .paths()
+      .filter((path) => path.endsWith('.snap'))
+      .sort()[1],
+    new Uint8Array(100),
+  );
+  expect(await restart()).toMatchObject({
+    steps: [
+      { kind: 'skipSnapshot' },
+      { kind: 'loadSnapshot', index: 21 },
+      { kind: 'readLog', entries: { from: 22, to: 41 } },
+      { kind: 'restoreVote' },
+    ],
+    catchUp: { state: 'complete', sources: [] },
+  });
+  expect(status().compaction.firstStoredIndex).toBe(firstStoredIndex);
 });
 
 test('a former leader reports the uncommitted entries that its successor replaced', async () => {
