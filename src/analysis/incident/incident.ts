@@ -376,8 +376,8 @@ export class Incident {
     if (lag !== undefined) lag.seen.entries = lag.entries;
     const to = Math.min(hadIndex, disk.syncedIndex);
     const wasDamaged = recovery.detected !== undefined || recovery.wasWiped;
+    const bySnapshot = recovery.bySnapshot === true;
     if (wasDamaged && startIndex !== undefined && startIndex < to && leader.nodeId !== nodeId) {
-      const bySnapshot = recovery.bySnapshot === true;
       this.#observe({
         kind: 'repaired',
         nodeId,
@@ -388,7 +388,13 @@ export class Incident {
         bySnapshot,
       });
     }
-    this.#observe({ kind: 'caughtUp', nodeId, at: now, index: raft.commitIndex });
+    this.#observe({
+      kind: 'caughtUp',
+      nodeId,
+      at: now,
+      index: raft.commitIndex,
+      ...(bySnapshot && { bySnapshot }),
+    });
     this.#recoveries.delete(nodeId);
   }
 

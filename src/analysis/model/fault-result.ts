@@ -136,7 +136,7 @@ export type FaultObservation = { at: number; nodeId: NodeId } & (
   | { kind: 'damageDetected'; index: number | null }
   /** The node has the entries `from` to `to` again. `leader` is null if no leader was known at that time. */
   | { kind: 'repaired'; from: number; to: number; leader: NodeId | null; bySnapshot: boolean }
-  | { kind: 'caughtUp'; index: number }
+  | { kind: 'caughtUp'; index: number; bySnapshot?: true }
 );
 
 /** Returns what the newest fault discarded, if it is a completed power cut. */

@@ -3,6 +3,7 @@
 
 import { type ReactNode, useRef } from 'react';
 import { useShallow } from 'zustand/react/shallow';
+import { type CatchUpForecast, snapshotNeeds } from '../../analysis/model/catch-up.ts';
 import type { FeedItem } from '../../analysis/model/cluster-view.ts';
 import type { Episode } from '../../analysis/timeline/episodes.ts';
 import { useCluster, useIsSimulated, usePanel, useTape, useView } from '../hooks/panel-context.tsx';
@@ -39,6 +40,8 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   const feed = useView((view) => view.feed);
   const knownSince = useView(timingKnownSince);
   const standstill = useView(useShallow(describeObstacle));
+  // As JSON, equal forecasts cause no render.
+  const needs: CatchUpForecast[] = JSON.parse(useView((view) => JSON.stringify(snapshotNeeds(view))));
   const judged = useView((view) => view.judgement?.broken ?? null);
   const broken = useTape(({ recording }) => recording?.broken) ?? judged;
   const last = useRef<{ asked: Question; at: number; episode: Episode; explanation: Explanation | null }>(
@@ -54,7 +57,7 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   if (kept !== null && at < kept.at) return kept;
   const explanation = explain(
     { ...asked, episode },
-    { episodes, standstill, broken, isSimulated, timingKnownSince: knownSince },
+    { episodes, standstill, broken, isSimulated, timingKnownSince: knownSince, snapshotNeeds: needs },
   );
   last.current = { asked, at, episode, explanation };
   return last.current;

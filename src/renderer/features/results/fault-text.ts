@@ -8,6 +8,7 @@ import {
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { IncidentStatus } from '../../../analysis/incident/status.ts';
 import { assess } from '../../../analysis/model/assessment.ts';
+import { snapshotNeeds } from '../../../analysis/model/catch-up.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { describeOutlook } from '../../../analysis/model/covered-damage.ts';
 import { exitCause } from '../../../analysis/model/exit-cause.ts';
@@ -16,6 +17,7 @@ import { isResponsive } from '../../../analysis/model/process-state.ts';
 import { quorumState } from '../../../analysis/model/quorum.ts';
 import { alarmSentence } from '../../model/text/alarms.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
+import { forecastSentence } from '../../model/text/catch-up.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
 import { killPointClause } from '../../model/text/kill-points.ts';
@@ -172,7 +174,13 @@ export function faultStory(result: IncidentStatus, view: ClusterView): string[] 
     story.push(...faultSentences(begun, view), ...merged(later.filter(({ at }) => at < nextAt)));
     later = later.filter(({ at }) => at >= nextAt);
   }
-  return [...story, ...leadership(result, view), ...damageNow(view), ...diskEffects(result, view)];
+  return [
+    ...story,
+    ...leadership(result, view),
+    ...damageNow(view),
+    ...snapshotNeeds(view).map(forecastSentence),
+    ...diskEffects(result, view),
+  ];
 }
 
 /** Merges consecutive sentences that differ only in their subject: `n1 and n2 restarted.` */
@@ -285,8 +293,9 @@ function sentenceOf(
         (each) => each.nodeId === nodeId && (each.kind === 'restarted' || each.kind === 'resumed'),
       );
       const lag = find(earlier, 'lagging', nodeId);
-      if (start !== undefined) return `${name} ${start.kind} and caught up.`;
-      return `${name} ${lag === undefined ? '' : `fell up to ${entries(lag.entries)} behind and `}caught up.`;
+      const caughtUp = `caught up${observation.bySnapshot ? ' from a snapshot' : ''}`;
+      if (start !== undefined) return `${name} ${start.kind} and ${caughtUp}.`;
+      return `${name} ${lag === undefined ? '' : `fell up to ${entries(lag.entries)} behind and `}${caughtUp}.`;
     }
   }
 }

@@ -2,6 +2,7 @@
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { IncidentStatus } from '../../../analysis/incident/status.ts';
 import { assess, stalledSince } from '../../../analysis/model/assessment.ts';
+import { forecastCatchUp } from '../../../analysis/model/catch-up.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { lastDiscard, pendingFault } from '../../../analysis/model/fault-result.ts';
 import { isResponsive } from '../../../analysis/model/process-state.ts';
@@ -91,6 +92,8 @@ function effectOf(result: IncidentStatus, view: ClusterView, hasOneCause: boolea
   if (discard) return discardSentence(discard);
   if (fault?.kind === 'disk' && nodesWith(result, 'snapshotFailed').includes(fault.nodeId))
     return `${nodeName(fault.nodeId)} aborted a snapshot and kept its log.`;
+  if (fault && forecastCatchUp(view, fault.nodeId)?.source === 'snapshot')
+    return `${nodeName(fault.nodeId)} will need a snapshot.`;
   const isBehind =
     fault !== undefined &&
     result.observations.some(
@@ -148,15 +151,24 @@ function recoveryOf(result: IncidentStatus, view: ClusterView): string {
   const discard = lastDiscard(result);
   if (discard && back.length === 1 && discard.nodeId === back[0])
     return discardSentence(discard, ' and has caught up');
-  if (back.length > 0) return `${subject(back, 'is back and has', 'are back and have')} caught up.`;
+  if (back.length > 0)
+    return `${subject(back, 'is back and has', 'are back and have')} caught up${sourceOf(result, back)}.`;
   const truncated = observations.findLast((each) => each.kind === 'truncated');
   if (truncated)
     return `${nodeName(truncated.nodeId)} discarded ${entries(truncated.entries, 'uncommitted ')}.`;
-  if (caughtUp.length > 0) return `${subject(caughtUp, 'has', 'have')} caught up.`;
+  if (caughtUp.length > 0)
+    return `${subject(caughtUp, 'has', 'have')} caught up${sourceOf(result, caughtUp)}.`;
   // What caused such a failover may still be in effect.
   const [problem] = describeProblems(view);
   if (faults[0]?.kind === 'failover') return problem === undefined ? '' : `${capitalized(problem)}.`;
   return elections.length > 0 ? 'The cluster has recovered.' : 'No election was needed.';
+}
+
+/** Mentions a snapshot if each of the nodes last caught up with one. */
+function sourceOf({ observations }: IncidentStatus, nodeIds: readonly NodeId[]): string {
+  const catchUps = observations.filter((each) => each.kind === 'caughtUp');
+  const hadSnapshot = (id: NodeId) => catchUps.findLast(({ nodeId }) => nodeId === id)?.bySnapshot;
+  return nodeIds.every(hadSnapshot) ? ' from a snapshot' : '';
 }
 
 /** Describes the incident's last election if a higher term caused it. */

@@ -8,6 +8,7 @@ import { electionFacts } from '../../../analysis/timeline/election-facts.ts';
 import { type Episode, latestWon } from '../../../analysis/timeline/episodes.ts';
 import { deposalOf } from '../../../drawings/election/election-steps.ts';
 import { isDown, nodeName } from '../text/appearance.ts';
+import { forecastSentence } from '../text/catch-up.ts';
 import {
   headlineOf,
   memberChangeIn,
@@ -52,7 +53,9 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
     };
     return { ...common, question: `Why are writes unavailable without ${names}?`, answer, otherwise };
   }
-  return { ...common, ...(successor ?? whoLeadsWithout(names, context)) };
+  const leadership = successor ?? whoLeadsWithout(names, context);
+  const needs = context.snapshotNeeds?.filter(({ nodeId }) => away.includes(nodeId)) ?? [];
+  return { ...common, ...leadership, answer: [leadership.answer, ...needs.map(forecastSentence)].join(' ') };
 }
 
 function silenceWords({ standstill }: Context): string {

@@ -1,6 +1,7 @@
 // What a card says: a question of this case, the answer, what happened with its figures, and the rules at work.
 
 import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
+import type { CatchUpForecast } from '../../../analysis/model/catch-up.ts';
 import type { ClusterView, FeedItem, Judgement } from '../../../analysis/model/cluster-view.ts';
 import { endsLeadership } from '../../../analysis/timeline/episode-draft.ts';
 import { type Episode, latestWon } from '../../../analysis/timeline/episodes.ts';
@@ -67,6 +68,8 @@ export interface Context {
   isSimulated?: boolean;
   /** See `timingKnownSince`. */
   timingKnownSince?: number | undefined;
+  /** The nodes that are down and will need a snapshot. */
+  snapshotNeeds?: readonly CatchUpForecast[];
   episodes: readonly Episode[];
   standstill: ObstacleText | null;
   broken: Judgement['broken'];
