@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import {
   DISK_EFFECTS,
+  DISK_ERROR_CODES,
   DISK_OPERATIONS,
   type DiskEffect,
   type DiskFault,
@@ -24,7 +25,7 @@ function upTo<Effect extends DiskEffect | LinkEffect>({ kind, ...figures }: Effe
 
 const { error: _, ...diskEffects } = DISK_EFFECTS;
 const diskEffect = z.union([
-  z.strictObject({ kind: z.literal('error'), code: z.enum(['EIO', 'ENOSPC']) }),
+  z.strictObject({ kind: z.literal('error'), code: z.enum(DISK_ERROR_CODES) }),
   ...Object.values(diskEffects).map(({ figure, of }) => upTo(of(figure?.max ?? 0))),
 ]);
 

@@ -21,8 +21,16 @@ export const DISK_OPERATIONS = [
 ] as const;
 export type DiskOperation = (typeof DISK_OPERATIONS)[number];
 
+/** The error codes that a fault can inject. `name` and `costs` are those of `EffectFacts`. */
+const DISK_ERRORS = {
+  EIO: { name: (call) => `failing ${call}`, costs: 'process' },
+  ENOSPC: { name: () => 'disk full', costs: 'service' },
+} satisfies Record<string, { name(call: string): string; costs: DiskFaultCost }>;
+export type DiskErrorCode = keyof typeof DISK_ERRORS;
+export const DISK_ERROR_CODES = Object.keys(DISK_ERRORS) as readonly DiskErrorCode[];
+
 export type DiskEffect =
-  | { kind: 'error'; code: 'EIO' | 'ENOSPC' }
+  | { kind: 'error'; code: DiskErrorCode }
   /** The call succeeds after `delayMs`. */
   | { kind: 'delay'; delayMs: number }
   /** The call blocks while the fault is active. */
@@ -63,8 +71,8 @@ export const DISK_EFFECTS: {
 } = {
   error: {
     words: ({ code }) => `fails with ${code}`,
-    name: ({ code }, call) => (code === 'ENOSPC' ? 'disk full' : `failing ${call}`),
-    costs: ({ code }) => (code === 'ENOSPC' ? 'service' : 'process'),
+    name: ({ code }, call) => DISK_ERRORS[code].name(call),
+    costs: ({ code }) => DISK_ERRORS[code].costs,
     fits: DISK_OPERATIONS,
     of: () => ({ kind: 'error', code: 'EIO' }),
   },
@@ -163,10 +171,19 @@ export function diskFaultCost({
 /** The detail that marks the message of an injected disk error. */
 export const INJECTED_DETAIL = 'injected';
 
-/** The predefined disk faults, used by the console, menus, chaos tests and the simulator. */
+export interface DiskFaultEntry {
+  label: string;
+  hint: string;
+  /** Set if the fault also appears at the top of the Disk fault menu. */
+  featured?: { label: string; description: string };
+  fault: Omit<DiskFault, 'id'>;
+}
+
+/** The predefined disk faults, used by the console, the menus and the test cluster. */
 export const NAMED_DISK_FAULTS = {
   'next-sync-fails': {
     ...{ label: 'Next fsync fails', hint: 'EIO, once' },
+    featured: { label: 'Failing fsync', description: 'The node exits rather than acknowledge a lost write.' },
     fault: { operations: ['sync'], effect: { kind: 'error', code: 'EIO' }, countMax: 1 },
   },
   'sync-fails': {
@@ -187,6 +204,10 @@ export const NAMED_DISK_FAULTS = {
   },
   'disk-full': {
     ...{ label: 'Disk full', hint: 'ENOSPC until removed' },
+    featured: {
+      label: 'Disk full',
+      description: 'The node cannot append entries until the fault is removed.',
+    },
     fault: { operations: ['write'], effect: { kind: 'error', code: 'ENOSPC' } },
   },
   'write-fails': {
@@ -206,7 +227,7 @@ export const NAMED_DISK_FAULTS = {
     hint: 'EIO',
     fault: { operations: ['write'], effect: { kind: 'error', code: 'EIO' }, pathContains: NEW_SNAPSHOT },
   },
-} as const satisfies Record<string, { label: string; hint: string; fault: Omit<DiskFault, 'id'> }>;
+} as const satisfies Record<string, DiskFaultEntry>;
 export type NamedDiskFault = keyof typeof NAMED_DISK_FAULTS;
 
 export function isNamedDiskFault(name: string): name is NamedDiskFault {
@@ -225,10 +246,19 @@ export function namedDiskFault(name: NamedDiskFault, figure?: number): DiskFault
   return { id: name, ...fault, ...(isOther && { effect: factsOf(fault.effect).of(figure) }) };
 }
 
-/** The faults of the log that a cluster must tolerate on any node. Randomized tests choose from these. */
-export const BEARABLE_DISK_FAULTS = (Object.keys(NAMED_DISK_FAULTS) as NamedDiskFault[]).filter(
-  (name) => !['data', 'snapshot'].includes(diskFaultCost(NAMED_DISK_FAULTS[name].fault)),
-);
+/**
+ * The faults of the log that a cluster must tolerate on any node. The simulator and the chaos tests choose from these by
+ * position, so any change to this list changes what existing seeds do.
+ */
+export const BEARABLE_DISK_FAULTS: readonly NamedDiskFault[] = [
+  'next-sync-fails',
+  'sync-fails',
+  'sync-hangs',
+  'sync-delay',
+  'disk-full',
+  'write-fails',
+  'torn-write',
+];
 
 export type LinkEffect =
   | { kind: 'cut' }

@@ -1,10 +1,15 @@
 // Decides which injected faults hit a file-system call, and makes it wait or hang. faulty-file-system.ts does the rest.
-import { DISK_EFFECTS, type DiskFault, type DiskOperation } from '../../protocol/control/faults.ts';
+import {
+  DISK_EFFECTS,
+  type DiskErrorCode,
+  type DiskFault,
+  type DiskOperation,
+} from '../../protocol/control/faults.ts';
 import type { Random } from './torn-write.ts';
 
 /** What must go wrong with a call, after its delays are over. */
 export interface InjectedFault {
-  error: 'EIO' | 'ENOSPC' | null;
+  error: DiskErrorCode | null;
   /** The operation that the error names. */
   failed: DiskOperation;
   shortWrite: boolean;

@@ -2,8 +2,10 @@
 import { useState } from 'react';
 import {
   DISK_EFFECTS,
+  DISK_ERROR_CODES,
   DISK_OPERATIONS,
   type DiskEffect,
+  type DiskErrorCode,
   type DiskFault,
   type DiskOperation,
   diskFaultWords,
@@ -15,10 +17,10 @@ import { target } from '../../model/actions/action.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { capital } from '../../model/why/election-steps.ts';
 
-type EffectName = 'EIO' | 'ENOSPC' | Exclude<DiskEffect['kind'], 'error'>;
+type EffectName = DiskErrorCode | Exclude<DiskEffect['kind'], 'error'>;
 
 const EFFECT_NAMES = [
-  ...['EIO', 'ENOSPC'],
+  ...DISK_ERROR_CODES,
   ...Object.keys(DISK_EFFECTS).filter((kind) => kind !== 'error'),
 ] as EffectName[];
 
@@ -28,8 +30,12 @@ function labelOf(name: EffectName): string {
   return words.replace(/ 0 \S+/, '');
 }
 
+function isErrorCode(name: EffectName): name is DiskErrorCode {
+  return !Object.hasOwn(DISK_EFFECTS, name);
+}
+
 function factsOf(name: EffectName) {
-  return DISK_EFFECTS[name === 'EIO' || name === 'ENOSPC' ? 'error' : name];
+  return DISK_EFFECTS[isErrorCode(name) ? 'error' : name];
 }
 
 function fits(name: EffectName, operation: DiskOperation): boolean {
@@ -76,7 +82,7 @@ function faultOf(draft: Draft): DiskFault | null {
 }
 
 function effectOf(name: EffectName, figure: number): DiskEffect {
-  return name === 'EIO' || name === 'ENOSPC' ? { kind: 'error', code: name } : DISK_EFFECTS[name].of(figure);
+  return isErrorCode(name) ? { kind: 'error', code: name } : DISK_EFFECTS[name].of(figure);
 }
 
 export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => void }) {

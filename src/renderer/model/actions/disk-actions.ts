@@ -1,6 +1,7 @@
 // The actions on a node's disk.
 
 import {
+  type DiskFaultEntry,
   figureOfFault,
   NAMED_DISK_FAULTS,
   type NamedDiskFault,
@@ -46,11 +47,6 @@ export function diskActions(
   const powerCut = powerCutAction(nodeId);
   if (isElsewhere || modeRefusalOf(powerCut.command, mode)?.code === 'UNSUPPORTED') return [];
   const needsLoad = mode.time === 'running' && !(workload.running && workload.writeRatio > 0);
-  const named = (fault: NamedDiskFault, label: string, description: string): Action => ({
-    label,
-    description,
-    command: faultCommand(nodeId, fault),
-  });
   const delayMs = figureOfFault('sync-delay')?.usual;
   const lag = slowed.status?.raft.role === 'leader' ? '' : ", so this node's log lags";
   return [
@@ -60,8 +56,7 @@ export function diskActions(
       description: `Each fsync takes ${delayMs} ms longer${lag}.`,
       command: faultCommand(slowed.process.nodeId, 'sync-delay'),
     },
-    named('next-sync-fails', 'Failing fsync', 'The node exits rather than acknowledge a lost write.'),
-    named('disk-full', 'Disk full', 'The node cannot append entries until the fault is removed.'),
+    ...FAULTS.flatMap((fault) => featuredAction(nodeId, fault)),
     { ...powerCut, paletteLabel: `Cut the power of ${name}` },
     ...(nodes.length > 1
       ? [
@@ -90,6 +85,11 @@ export function powerCutAction(nodeId: NodeId): Action {
     description: 'The node stops and loses data that was not fsynced.',
     command: { type: 'powerCut', target: target(nodeId), seed: null, discard: true },
   };
+}
+
+function featuredAction(nodeId: NodeId, name: NamedDiskFault): Action[] {
+  const { featured }: DiskFaultEntry = NAMED_DISK_FAULTS[name];
+  return featured === undefined ? [] : [{ ...featured, command: faultCommand(nodeId, name) }];
 }
 
 function allFaults({ process: { nodeId, isSimulated } }: NodeView): ActionEntry[] {
