@@ -168,9 +168,11 @@ export class Operation implements Exchange {
     code: ClientErrorCode,
     message: string,
     outcome: Outcome = this.unknown ? 'unknown' : 'definite',
+    advice?: string,
   ): void {
     this.#reject(
-      new ClientError(message, {
+      new ClientError(advice === undefined ? message : `${message}. ${advice}`, {
+        advice,
         code,
         outcome,
         attempts: this.attempts,

@@ -38,6 +38,8 @@ export interface ClientErrorDetails {
   session: WriteSession | null;
   /** @internal */
   causes?: FailureCauses | undefined;
+  /** @internal */
+  advice?: string | undefined;
 }
 
 /** The error with which client calls reject. `outcome` reports whether the request may have taken effect. */
@@ -54,6 +56,11 @@ export class ClientError extends Error {
    * @internal
    */
   readonly causes: FailureCauses;
+  /**
+   * The sentence of the message that says how to resolve an unknown outcome, if the client added one.
+   * @internal
+   */
+  readonly advice: string | undefined;
 
   constructor(message: string, details: ClientErrorDetails) {
     super(message);
@@ -64,6 +71,7 @@ export class ClientError extends Error {
     this.node = details.node;
     this.session = details.session;
     this.causes = details.causes ?? {};
+    this.advice = details.advice;
   }
 }
 brandClass(ClientError, 'ClientError');
@@ -92,7 +100,7 @@ export function ofRepetition(error: ClientError, session: WriteSession): ClientE
   return new ClientError(message, { ...error, outcome: 'unknown', session });
 }
 
-/** Returns the error's message without the advice to read the key or retry, and without a final period. */
-export function withoutWayOut({ message }: ClientError): string {
-  return message.replace(/[.;,]? Read the key to (check|find out).*$/, '');
+/** Returns the error's message without its advice, for a caller that gives its own. */
+export function withoutWayOut({ message, advice }: ClientError): string {
+  return advice === undefined ? message : message.replace(`. ${advice}`, '');
 }

@@ -200,8 +200,8 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     operation.lastReason = `${link.address}: ${link.failure ?? 'connection lost'}`;
     if (sent && operation.effect !== 'read') operation.unknown = true;
     if (sent && operation.effect === 'plainWrite') {
-      const message = `the connection to ${link.address} was lost (${link.failure ?? 'closed'}) before the reply arrived; the write may have been applied. ${this.#wayOut(operation)}`;
-      this.#fail(operation, 'TIMEOUT', message);
+      const message = `the connection to ${link.address} was lost (${link.failure ?? 'closed'}) before the reply arrived; the write may have been applied`;
+      this.#failUnknown(operation, 'TIMEOUT', message);
     } else if (operation.target === link) {
       this.#failWithLink(operation, link);
     } else {
@@ -266,8 +266,8 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
       this.#fail(operation, reply.code, reply.message, reply.outcome);
       return;
     }
-    const hint = operation.unknown ? `. ${this.#wayOut(operation)}` : '';
-    this.#fail(operation, reply.code, `${reply.message}${hint}`);
+    if (operation.unknown) this.#failUnknown(operation, reply.code, reply.message);
+    else this.#fail(operation, reply.code, reply.message);
   }
 
   #retryLater(operation: Operation): void {
@@ -360,8 +360,8 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     const within = `within ${Math.round(operation.deadlineMs)} ms`;
     if (operation.unknown) {
       const where = operation.lastReason === null ? '' : ` (${operation.lastReason})`;
-      const message = `no response ${within}${where}; the write may have been applied, or may still be applied. ${this.#wayOut(operation)}`;
-      this.#fail(operation, 'TIMEOUT', message);
+      const message = `no response ${within}${where}; the write may have been applied, or may still be applied`;
+      this.#failUnknown(operation, 'TIMEOUT', message);
     } else if (link !== null) {
       this.#fail(operation, 'TIMEOUT', `no response from ${link.address} ${within}`);
     } else if (this.#sessionQueue.isHeldUp(operation)) {
@@ -405,11 +405,14 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
 
   // Replies and errors.
 
-  /** What the caller can do after a write with an unknown outcome. */
-  #wayOut(operation: Operation): string {
-    return operation.session === null
-      ? 'Read the key to check'
-      : `Read the key to check, or retry the write as seq ${operation.session.seq} of session ${operation.session.id}, which applies it at most once`;
+  /** Fails a write whose outcome is unknown, with advice on how to resolve it. */
+  #failUnknown(operation: Operation, code: ClientErrorCode, message: string): void {
+    const { session } = operation;
+    const retry =
+      session &&
+      `, or retry the write as seq ${session.seq} of session ${session.id}, which applies it at most once`;
+    this.#settle(operation);
+    operation.fail(code, message, 'unknown', `Read the key to check${retry ?? ''}`);
   }
 
   #failWithAllLinks(operation: Operation, code: ClientErrorCode, message: string): void {

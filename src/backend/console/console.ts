@@ -220,9 +220,8 @@ function shownReceipt({ nodeId, index, term, attempts, elapsedMs }: Receipt): Co
 function errorLines(error: ClientError, view: ClusterView): ConsoleLine[] {
   if (error.code === 'CLOSED')
     return [{ tone: 'error', text: 'The cluster was reset or moved to other ports before it replied.' }];
-  const message = errorWords(error, view);
-  const lines: ConsoleLine[] = [{ tone: 'error', text: `${error.code}: ${message}` }];
-  if (error.outcome === 'unknown' && !message.includes('Read the key')) {
+  const lines: ConsoleLine[] = [{ tone: 'error', text: `${error.code}: ${errorWords(error, view)}` }];
+  if (error.outcome === 'unknown' && error.advice === undefined) {
     lines.push({
       tone: 'note',
       text: 'The outcome is unknown. Read the key to check whether the write was applied.',

@@ -171,8 +171,7 @@ export class EtcdRequests {
       return errorReply(id, 'INVALID_ARGUMENT', 'etcd cannot deduplicate writes: omit "client"');
     }
     if (session !== null && !this.#sessions.isNew(session)) {
-      const why =
-        'the write was not retried because etcd could apply it twice. Read the key to check whether it was applied';
+      const why = 'the write may have been applied, and was not retried because etcd could apply it twice';
       return errorReply(id, 'SESSION_UNKNOWN', why, 'unknown');
     }
     const { result, hasChanged } = await this.#store.write(command);

@@ -2,7 +2,7 @@
 // it says when things go wrong. Real nodes are in test/integration/cluster.
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { type Client, createClient } from '../../../engine/client/client.ts';
-import { ClientError } from '../../../engine/client/client-error.ts';
+import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
 import type { ClientOptions } from '../../../engine/client/options.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import {
@@ -335,7 +335,8 @@ describe('when the reply is lost', () => {
     second.script = follows(2, () => first.address);
     const error = await failure(clientOf([first, second], { sessions: false }).set('k', 'v'));
     expect(error).toMatchObject({ code: 'TIMEOUT', outcome: 'unknown', attempts: 1, session: null });
-    expect(error.message).toContain('Read the key to check');
+    expect(withoutWayOut(error)).toMatch(/may have been applied$/);
+    expect(error.message).toBe(`${withoutWayOut(error)}. Read the key to check`);
     expect(first.requests[0]).not.toHaveProperty('seq');
     expect(second.requests).toHaveLength(0);
   });
