@@ -98,10 +98,7 @@ async function take(folder: string, realFolder: string, self: Holder): Promise<v
     const holder = holderIn(text);
     if (holder !== null && (await isAlive(realFolder, holder))) throw inUse(folder, holder);
     if (!mayBeLock(text ?? '')) {
-      throw locked(
-        folder,
-        `${path} belongs to another application; move that file, or choose another directory`,
-      );
+      throw locked(folder, `blocked by ${path}, which belongs to another application; move that file`);
     }
     // The lock belongs to a dead process, or is gone by now. Only the process that creates the claim file may remove it.
     const claim = join(realFolder, CLAIM_NAME);
@@ -115,10 +112,7 @@ async function take(folder: string, realFolder: string, self: Holder): Promise<v
       await removeDead(realFolder, claim);
     }
   }
-  throw locked(
-    folder,
-    `several processes are trying to lock this directory; try again, or remove ${path} if none is running`,
-  );
+  throw locked(folder, `being locked by several processes; try again, or remove ${path} if none is running`);
 }
 
 /** Removes a file whose process is dead. If it is gone, another process may create a new one at any moment, which stays. */
@@ -135,22 +129,17 @@ function inUse(folder: string, holder: Holder): FileSystemError {
   const { pid, startedAt, hasPipe } = holder;
   if (pid === 0) return locked(folder, 'in use by a running process; stop that process first');
   if (!isRunning(holder)) {
-    return locked(
-      folder,
-      'in use by a process in another container; stop it first, or choose another directory',
-    );
+    return locked(folder, 'in use by a process in another container; stop it first');
   }
   // Without its start time the process may be another program, which was given the pid of a dead holder.
   const doubt =
     startedAt === '' && !hasPipe
       ? `; if that process is not Quorumlab, remove ${join(folder, LOCK_NAME)}`
       : '';
-  return locked(
-    folder,
-    `in use by the running process ${pid}; stop it first, or choose another directory${doubt}`,
-  );
+  return locked(folder, `in use by the running process ${pid}; stop it first${doubt}`);
 }
 
+/** `detail` completes the sentence "The directory is …". */
 function locked(folder: string, detail: string): FileSystemError {
   return new FileSystemError({ operation: 'lock', code: 'ELOCKED', path: folder, detail });
 }

@@ -86,13 +86,8 @@ async function takeLock(
     if (error.code !== 'ELOCKED') throw error;
     // The folder of a running cluster is locked too.
     requireLog({ names: await fs.readdir(path), shown });
-    throw new UsageError(inUse(shown, error.message));
+    throw new UsageError(`${shown} is ${error.detail}`);
   }
-}
-
-function inUse(shown: string, message: string): string {
-  const [holder] = /running process \d+/.exec(message) ?? [message];
-  return `${shown} is in use by the ${holder}. Stop that node first`;
 }
 
 /** Throws a UsageError when the folder has no log. If it is a cluster's folder, the error names those of its nodes. */

@@ -286,7 +286,8 @@ async function takeFolder(root: string, wayOut: string): Promise<FolderLock> {
   });
   return lockFolder(root).catch((error: unknown) => {
     if (!(error instanceof FileSystemError)) throw error;
-    if (error.code === 'ELOCKED') throw new FolderInUse(`${root} is ${error.detail}: ${wayOut}.`);
+    if (error.code === 'ELOCKED')
+      throw new FolderInUse(`${root} is ${error.detail}, or choose another directory: ${wayOut}.`);
     if (error.code === 'ENOSPC')
       throw new Error(`The disk that holds ${root} is full. Free some space and try again.`, {
         cause: error,
