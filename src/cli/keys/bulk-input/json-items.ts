@@ -10,7 +10,6 @@ import { endOfString, FieldSplitter, type JsonField } from './json-fields.ts';
 import { addField, ITEM_FORM, READ_AS_KEYS } from './object-of-keys.ts';
 
 const CHARACTERS_MAX = TEXT_FORMATS.rows.lineCharactersMax;
-const INVALID_JSON = 'invalid JSON: ';
 /** No object with more fields is within a node's limit on JSON values. */
 const FIELDS_MAX = 100_000;
 const FROM_PANDAS = 'If pandas wrote the file, use to_json(orient="records")';
@@ -60,7 +59,7 @@ export class JsonItems implements ItemReader {
       this.#list.add(line, item);
       return;
     }
-    const fields = fieldsOf(json, line) ?? failAt(line, this.#locateMistake(json, line, item));
+    const fields = fieldsOf(json, line) ?? failAt(line, this.#syntaxError(json, line) ?? item);
     const has = (pattern: RegExp): boolean => fields.some(({ name }) => pattern.test(name));
     if (has(/^"key"$/i)) this.#readCapitalized(fields, line);
     else if (!mayBeKeys || has(/^"value"$/i)) failAt(line, `${item}. ${ITEM_FORM}`);
@@ -68,13 +67,17 @@ export class JsonItems implements ItemReader {
     else this.#keys = { line, fields, reason: item };
   }
 
-  /** Returns `reason`, with the cause and the line if it is a syntax error. */
-  #locateMistake(json: string, line: number, reason: string): string {
-    if (!reason.startsWith(INVALID_JSON)) return reason;
+  /** Describes the syntax error with its line. Returns null if `json` is valid or too complex to parse. */
+  #syntaxError(json: string, line: number): string | null {
     // The lines of an array's element arrive joined, so only its first line is known.
     const isJoined = this.#isArray && !json.includes('\n');
     const placeOf = (at: number): string => (isJoined ? 'the item' : `line ${line + lineAt(json, at) - 1}`);
-    return INVALID_JSON + describeJsonMistake(json, reason.slice(INVALID_JSON.length), placeOf);
+    try {
+      if (refusalOfJson(json) === null) JSON.parse(json);
+      return null;
+    } catch (error) {
+      return `invalid JSON: ${describeJsonMistake(json, (error as Error).message, placeOf)}`;
+    }
   }
 
   /** Reads an item with "Key" and "Value", as PowerShell and .NET write them. */
