@@ -4,6 +4,7 @@
 import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
+import { crashedWith } from '../../analysis/model/exit-cause.ts';
 import { type ClusterFolder, HOST, type NodePorts, type NodeRecord } from './cluster-host.ts';
 import { ManagedNode, type ManagedNodeListener, type ManagedNodeOptions } from './managed-node.ts';
 import type { NodeLauncher } from './node-launcher.ts';
@@ -189,7 +190,7 @@ export class LocalCluster {
       const starts = await Promise.allSettled(stopped.map((node) => this.start(node)));
       const failures = starts.flatMap((start) => (start.status === 'rejected' ? [start.reason] : []));
       if (failures.length === 0) return;
-      const isPortTaken = failures.some((failure) => String(failure).includes('EADDRINUSE'));
+      const isPortTaken = stopped.some(({ view }) => crashedWith(view, 'EADDRINUSE'));
       const canMove = wasDown && !this.folder.hasFixedPorts && !this.#isStopping;
       if (!canMove || !isPortTaken || attempt === START_ATTEMPTS) throw failures[0];
       await this.#moveAll();

@@ -5,7 +5,7 @@ import { ExitCode, type NodeAction, type NodeMessage } from '../../../engine/pro
 import type { CorruptionRequest } from '../../../engine/protocol/control/corruption-request.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { type EntriesRead, shiftedLife } from '../../../engine/protocol/control/entry-view.ts';
-import { INJECTED_DETAIL, NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
+import { NO_FAULTS, type NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { KillTrigger } from '../../../engine/protocol/control/kill-point.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
@@ -16,6 +16,7 @@ import type {
   StepRequest,
 } from '../../../engine/protocol/control/step-request.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { isInjectedError } from '../../analysis/model/exit-cause.ts';
 import { movedTo } from '../../analysis/model/recording-line.ts';
 import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
@@ -383,7 +384,7 @@ export class ManagedNode {
 
   #diskFailed(message: string, at: number): void {
     this.#struckAt ??= at;
-    this.diskFailure ??= { isInjected: message.includes(`(${INJECTED_DETAIL})`) };
+    this.diskFailure ??= { isInjected: isInjectedError(message) };
   }
 
   #ended(end: ProcessEnd): void {

@@ -10,7 +10,7 @@ import {
 import { assess } from '../../../analysis/model/assessment.ts';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { otherLeaderOf } from '../../../analysis/model/disagreement.ts';
-import { type ExitCause, exitCause } from '../../../analysis/model/exit-cause.ts';
+import { crashedWith, type ExitCause, exitCause } from '../../../analysis/model/exit-cause.ts';
 import { latestClaimant } from '../../../analysis/model/leader.ts';
 import { membersOf } from '../../../analysis/model/membership.ts';
 import { isResponsive } from '../../../analysis/model/process-state.ts';
@@ -22,6 +22,8 @@ import { badgeOf, catchUpOf, STAGE_WORDS } from './member-text.ts';
 
 export interface Metric {
   label: string;
+  /** Replaces the label where the card lacks room. */
+  shortLabel?: string;
   value: string;
   isBad?: boolean;
 }
@@ -143,7 +145,7 @@ function stepMetricsOf(
     (raft?.role === 'follower' && raft.votedFor === process.nodeId && isWithheld(raft.currentTerm));
   const vote = raft === undefined ? UNKNOWN : hasNoVote ? 'none' : briefName(raft.votedFor);
   return [
-    { label: 'Voted for', value: vote },
+    { label: 'Voted for', shortLabel: 'Vote', value: vote },
     { label: 'Commit', value: raft === undefined ? UNKNOWN : fitted(raft.commitIndex) },
     { label: 'Last index', value: raft === undefined ? UNKNOWN : fitted(raft.lastIndex) },
   ];
@@ -180,11 +182,12 @@ const EXIT_LABELS: Partial<Record<ExitCause, string>> = {
 };
 
 /** Names the cause in at most two words. The inspector has the full message. */
-function causeOf({ exit, state, isSimulated }: ProcessView): string | null {
+function causeOf(process: ProcessView): string | null {
+  const { exit, state, isSimulated } = process;
   if (state === 'unreachable') return null;
   if (exit === null) return state === 'stopped' ? 'Shutdown' : null;
   if (exit.reason === WIPED) return 'Wiped';
-  if (exit.reason?.includes('ENOSPC')) return 'Disk full';
+  if (crashedWith(process, 'ENOSPC')) return 'Disk full';
   if (exit.signal !== null) return isSimulated ? 'Killed' : exit.signal;
   return exit.code === null ? null : (EXIT_LABELS[exitCause(exit)] ?? `Exit ${exit.code}`);
 }

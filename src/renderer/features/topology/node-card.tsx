@@ -183,9 +183,9 @@ function Body({ node, content, written, card: { density, metricCount }, isNarrow
   return (
     <dl className="node-figures" title={isDown(node) ? exit?.reason : undefined}>
       {metricCount > 2 ? null : keyFigure}
-      {shown.map(({ label, value, isBad }) => (
+      {shown.map(({ label, shortLabel = label, value, isBad }) => (
         <div key={label} data-metric={label}>
-          <dt>{isTight && label === 'Voted for' ? 'Vote' : label}</dt>
+          <dt>{isTight ? shortLabel : label}</dt>
           <dd data-tone={isBad ? 'bad' : undefined}>{value}</dd>
         </div>
       ))}
