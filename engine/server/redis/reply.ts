@@ -52,10 +52,6 @@ export function double(value: number, version: RespVersion): ByteString {
   return version === 3 ? `,${text}\r\n` : bulk(text);
 }
 
-export function bigNumber(value: bigint, version: RespVersion): ByteString {
-  return version === 3 ? `(${value}\r\n` : bulk(String(value));
-}
-
 /** `format` has three characters: `txt` or `mkd`. */
 export function verbatim(format: string, text: ByteString, version: RespVersion): ByteString {
   return version === 3 ? `=${text.length + 4}\r\n${format}:${text}\r\n` : bulk(text);

@@ -25,11 +25,6 @@ describe('encoding', () => {
     [(version: resp.RespVersion) => resp.double(1.5, version), '$3\r\n1.5\r\n', ',1.5\r\n'],
     [(version: resp.RespVersion) => resp.double(-Infinity, version), '$4\r\n-inf\r\n', ',-inf\r\n'],
     [(version: resp.RespVersion) => resp.double(Number.NaN, version), '$3\r\nnan\r\n', ',nan\r\n'],
-    [
-      (version: resp.RespVersion) => resp.bigNumber(2n ** 64n, version),
-      '$20\r\n18446744073709551616\r\n',
-      '(18446744073709551616\r\n',
-    ],
     [(version: resp.RespVersion) => resp.verbatim('txt', 'hi', version), '$2\r\nhi\r\n', '=6\r\ntxt:hi\r\n'],
     [(version: resp.RespVersion) => resp.set([resp.integer(1)], version), '*1\r\n:1\r\n', '~1\r\n:1\r\n'],
     [(version: resp.RespVersion) => resp.push([resp.integer(1)], version), '*1\r\n:1\r\n', '>1\r\n:1\r\n'],
