@@ -7,7 +7,6 @@ import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { confirmationOf } from '../../shared/console/confirmation.ts';
 import { refusalOf } from '../../shared/console/refusal.ts';
-import { NOTHING_HELD } from '../../shared/console/state-obstacle.ts';
 import type { AppInfo, Confirmed, ConsoleReply } from '../../shared/contract.ts';
 import { modeOf } from '../../shared/mode.ts';
 import { failed, needlessStart } from './replies.ts';
@@ -67,7 +66,7 @@ export function interceptCommand(
   if (needless !== null) return needless;
   const refusal = refusalOf(command, modeOf(info, view), view);
   // A pasted schedule may settle or drop when no message is held, which changes nothing.
-  if (refusal !== null && refusal.reason !== NOTHING_HELD) return failed(refusal.code, refusal.reason);
+  if (refusal !== null && refusal.code !== 'NOTHING_HELD') return failed(refusal.code, refusal.reason);
   const warning = confirmationOf(command, view);
   if (shownWarning !== undefined && !sameJson(shownWarning, warning)) return failed('UNCONFIRMED', OUTDATED);
   if (confirmed || warning === null) return null;

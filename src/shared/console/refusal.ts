@@ -16,7 +16,7 @@ import { stateObstacle } from './state-obstacle.ts';
 
 export interface Refusal {
   /** `UNSUPPORTED`: the command never works on this cluster, so its control is absent. Other codes disable it. */
-  code: 'UNSUPPORTED' | 'REPLAY' | 'STEP_MODE' | 'WRONG_STATE';
+  code: 'UNSUPPORTED' | 'REPLAY' | 'STEP_MODE' | 'WRONG_STATE' | 'NOTHING_HELD' | 'TEST_RUNNING';
   reason: string;
 }
 
@@ -27,9 +27,8 @@ export const IN_REPLAY = 'The window shows a replay. Press Esc to return to the 
 export function refusalOf(command: ConsoleCommand, mode: Mode, view: ClusterView): Refusal | null {
   if (mode.isAutoplay && COMMAND_TABLE[command.type].isLockedInAutoplay)
     return { code: 'UNSUPPORTED', reason: NOT_IN_AUTOPLAY };
-  const refusal = modeRefusalOf(command, mode);
-  const reason = refusal === null ? stateObstacle(command, mode, view) : null;
-  return reason === null ? refusal : { code: 'WRONG_STATE', reason };
+  const obstacle = modeRefusalOf(command, mode) ?? stateObstacle(command, mode, view);
+  return typeof obstacle === 'string' ? { code: 'WRONG_STATE', reason: obstacle } : obstacle;
 }
 
 /** The part of `refusalOf` that also applies to the stored lines of lessons and links. */

@@ -19,7 +19,6 @@ import type { ConsoleCommand } from '../../../src/shared/console/command.ts';
 import { confirmationOf } from '../../../src/shared/console/confirmation.ts';
 import { parseConsoleLine } from '../../../src/shared/console/grammar.ts';
 import { type Refusal, refusalOf } from '../../../src/shared/console/refusal.ts';
-import { NOTHING_HELD } from '../../../src/shared/console/state-obstacle.ts';
 import type { CallArgument, Confirmed, ConsoleReply } from '../../../src/shared/contract.ts';
 // The backend loads this on first use, but a run in virtual time cannot wait for I/O.
 import '../../../src/shared/lessons/parse-lesson.ts';
@@ -31,7 +30,7 @@ import { contentOf, incompleteTexts } from './texts.ts';
 const REACTION_MS = 300;
 /** The user closes a lesson after this time. */
 const LESSON_MS_MAX = 6000;
-const REFUSAL_CODES = ['UNSUPPORTED', 'REPLAY', 'STEP_MODE', 'WRONG_STATE'];
+const REFUSAL_CODES = ['UNSUPPORTED', 'REPLAY', 'STEP_MODE', 'WRONG_STATE', 'TEST_RUNNING'];
 
 export function commandOf(line: string): ConsoleCommand {
   const parsed = parseConsoleLine(line);
@@ -207,7 +206,7 @@ export class HeadlessWindow {
   /** The backend accepts a move without messages, which changes nothing, although its button is disabled. */
   #refusalOf(command: ConsoleCommand): Refusal | null {
     const refusal = refusalOf(command, this.mode, this.view);
-    return refusal?.reason === NOTHING_HELD ? null : refusal;
+    return refusal?.code === 'NOTHING_HELD' ? null : refusal;
   }
 
   /** Sends a command, checks that the backend asks what the control asks, and confirms the warning. */
