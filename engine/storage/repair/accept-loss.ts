@@ -7,7 +7,7 @@ import { replaceLogs } from '../repair-cluster-logs.ts';
 import type { SurvivingLog } from '../surviving-log.ts';
 
 /** What a data directory records about its node outside the log. */
-export interface RecordedNode {
+interface RecordedNode {
   nodeId: NodeId;
   founders: readonly NodeId[];
   members?: Configuration;

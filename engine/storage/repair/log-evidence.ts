@@ -1,14 +1,14 @@
 // Collects what one directory contributes to a merge.
+import type { NodeId } from '../../raft/types.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import type { SurvivingLog } from '../surviving-log.ts';
-import type { RecordedNode } from './accept-loss.ts';
 import { type History, readHistory } from './log-history.ts';
 import { type Fragment, type Position, salvageLog } from './salvage-log.ts';
 
 export interface NodeLog extends SurvivingLog {
   fs: FileSystem;
   /** Null if the node is unknown. Its directory then counts for no voter. */
-  owner: Pick<RecordedNode, 'nodeId' | 'founders'> | null;
+  owner: { nodeId: NodeId; founders: readonly NodeId[] } | null;
 }
 
 export interface Evidence<Log extends NodeLog = NodeLog> {
