@@ -19,12 +19,19 @@ async function runTask(args: readonly string[]): Promise<void> {
   process.stdout.write(`${JSON.stringify(result)}\n`, () => process.exit(ExitCode.stopped));
 }
 
-/** The parent adds `stepping: true` to start a node in step mode. It is not a setting: a node without a parent cannot step. */
-function splitStepping(input: unknown): { settings: unknown; isStepping: boolean } {
-  if (typeof input !== 'object' || input === null || !('stepping' in input))
-    return { settings: input, isStepping: false };
-  const { stepping, ...settings } = input;
-  return { settings, isStepping: stepping === true };
+/**
+ * The parent adds `stepping: true` to start a node in step mode, and `syncsEachEntry: true` to turn group commit off. They
+ * are not settings, and have no effect on a node without a parent.
+ */
+function splitParentOptions(input: unknown): {
+  settings: unknown;
+  isStepping: boolean;
+  syncsEachEntry: boolean;
+} {
+  if (typeof input !== 'object' || input === null || !('stepping' in input || 'syncsEachEntry' in input))
+    return { settings: input, isStepping: false, syncsEachEntry: false };
+  const { stepping, syncsEachEntry, ...settings } = input as Record<string, unknown>;
+  return { settings, isStepping: stepping === true, syncsEachEntry: syncsEachEntry === true };
 }
 
 /** Uses the result of the parent's validation if there is one, because loading the schema delays the start. */
@@ -42,12 +49,13 @@ async function main(): Promise<void> {
   // When the parent is gone, the node must end at once, also when its disk hangs. Nobody reads its exit code, and everything
   // that was acknowledged is on disk.
   channel?.onGone(() => process.kill(process.pid, 'SIGKILL'));
-  const { settings, isStepping } = splitStepping(readConfig());
+  const { settings, isStepping, syncsEachEntry } = splitParentOptions(readConfig());
   const config = { ...(await configFrom(settings)), ...secretsOf(process.env) };
   installHostCodecs(config);
   const protocol = protocolOn(channel);
   const node = await startNode(config, {
     ...protocol.callbacks(isStepping && channel !== null),
+    syncsEachEntry: syncsEachEntry && channel !== null,
     fatal: fail,
     killPoints: PROCESS_KILL_POINTS,
     log: {

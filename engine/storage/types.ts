@@ -1,4 +1,5 @@
 // The interface of the log on disk. Tests have another implementation in memory.
+import type { RecentSyncs } from '../protocol/control/recent-syncs.ts';
 import type { Configuration, Entry, HardState } from '../raft/types.ts';
 
 /** What one Ready of the core has to write. It becomes durable as a whole, and after all batches before it. */
@@ -66,6 +67,7 @@ export interface LogStoreStatus extends LogHealth {
   /** Of the last sync and those of the three seconds before it, in milliseconds; 0 before the first. */
   syncP50Ms: number;
   syncP99Ms: number;
+  recent?: RecentSyncs;
   batchesQueued: number;
 }
 

@@ -4,6 +4,7 @@ import type { Configuration, MessageType, NodeId, RaftEvent, Role } from '../../
 import type { DiskPlace } from './disk-page.ts';
 import type { EntryBatch, EntrySteps } from './entry-view.ts';
 import type { NodeFaults } from './faults.ts';
+import type { RecentSyncs } from './recent-syncs.ts';
 import type { RecordedMessage } from './recorded-message.ts';
 import type { RecoveryStatus } from './recovery-report.ts';
 
@@ -124,6 +125,8 @@ export interface DiskStatus {
   syncP50Ms: number;
   syncP99Ms: number;
   syncInFlightMs: number;
+  /** Absent for etcd and in older recordings. */
+  recent?: RecentSyncs | undefined;
   /** The snapshots on disk, newest first. */
   snapshots: readonly DiskSnapshot[];
   /** The bytes written so far of the snapshot in progress, or null. */
@@ -177,6 +180,8 @@ export interface ClientStatus {
   writeP99Ms: number;
   readP50Ms: number;
   readP99Ms: number;
+  /** The median write latency within the last two seconds; 0 without writes. Absent for etcd and in older recordings. */
+  recentWriteMs?: number;
 }
 
 export interface ProcessStatus {

@@ -71,6 +71,8 @@ export function buildStatus(sources: StatusSources): NodeStatus {
       syncP50Ms: store.syncP50Ms,
       syncP99Ms: store.syncP99Ms,
       syncInFlightMs: store.syncInFlightMs,
+      recent:
+        store.recent && (sources.raft.role === 'leader' ? store.recent : { ...store.recent, listed: [] }),
       snapshots: sources.snapshots.onDisk,
       snapshotWrittenBytes: sources.snapshots.writtenBytes,
     },
@@ -91,6 +93,7 @@ export function buildStatus(sources: StatusSources): NodeStatus {
       writeP99Ms: write.p99Ms,
       readP50Ms: read.p50Ms,
       readP99Ms: read.p99Ms,
+      recentWriteMs: counters.writeLatency.recentMedianMs(),
     },
     keyspace: sources.keyspace,
     process: {

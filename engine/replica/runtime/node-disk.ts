@@ -38,6 +38,8 @@ export interface NodeDiskOptions {
   /** See NodeConfig.wasMember. */
   wasMember: boolean;
   segmentBytes: number;
+  /** See FileLogOptions. */
+  syncsEachEntry?: boolean | undefined;
   /** Is filled from the newest snapshot that is not damaged. */
   keyspace: Keyspace;
   /** The log has failed and cannot be used any more. Nothing after the failure was acknowledged. */
@@ -61,6 +63,7 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     folder,
     wasMember,
     segmentBytes,
+    syncsEachEntry: options.syncsEachEntry,
     clock,
     onFatal,
     onSynced: (first, last) => skipped.record(first, last),

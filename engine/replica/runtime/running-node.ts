@@ -39,6 +39,8 @@ export interface NodeHost {
   hold?: HoldMessages | undefined;
   /** Absent if the node has no parent that could arm a kill. */
   killPoints?: KillPointHost;
+  /** Turns group commit off. Only a parent process sets it, to measure the difference. */
+  syncsEachEntry?: boolean;
 }
 
 /** A stop waits for the disk only so long. Everything that was acknowledged is synced already. */
@@ -73,6 +75,7 @@ export async function runNode(config: NodeConfig, parts: NodeParts): Promise<Run
     folder: config.dataDir,
     wasMember: config.wasMember,
     segmentBytes: config.logSegmentBytes,
+    syncsEachEntry: host.syncsEachEntry,
     keyspace,
     onFatal: (error) => node?.diskFailed(error),
     onFileLost: (file) => node?.fileLost(file),

@@ -8,6 +8,9 @@ const GROWTH = Math.log(1.04);
 export class LatencyWindow {
   readonly #counts = new Uint32Array(BUCKETS);
   #total = 0;
+  /** The histogram of the last complete window. */
+  readonly #previousCounts = new Uint32Array(BUCKETS);
+  #previousTotal = 0;
   #p50Ms = 0;
   #p99Ms = 0;
   #rolledAt = 0;
@@ -22,8 +25,10 @@ export class LatencyWindow {
   /** Percentiles of the last complete window of a second or more. `now` in milliseconds, monotonic. */
   read(now: number): { p50Ms: number; p99Ms: number } {
     if (now - this.#rolledAt >= 1000) {
-      this.#p50Ms = this.#percentile(0.5);
-      this.#p99Ms = this.#percentile(0.99);
+      this.#p50Ms = percentile(this.#counts, this.#total, 0.5);
+      this.#p99Ms = percentile(this.#counts, this.#total, 0.99);
+      this.#previousCounts.set(this.#counts);
+      this.#previousTotal = this.#total;
       this.#counts.fill(0);
       this.#total = 0;
       this.#rolledAt = now;
@@ -31,13 +36,21 @@ export class LatencyWindow {
     return { p50Ms: this.#p50Ms, p99Ms: this.#p99Ms };
   }
 
-  #percentile(share: number): number {
-    if (this.#total === 0) return 0;
-    let left = Math.ceil(this.#total * share);
-    for (let bucket = 0; bucket < BUCKETS; bucket++) {
-      left -= this.#counts[bucket] as number;
-      if (left <= 0) return SMALLEST_MS * Math.exp(bucket * GROWTH);
-    }
-    return 0;
+  /** Returns the median of the last complete window and the current one. Call `read` first, which advances them. */
+  recentMedianMs(): number {
+    const total = this.#total + this.#previousTotal;
+    if (total === 0) return 0;
+    const counts = this.#counts.map((count, bucket) => count + (this.#previousCounts[bucket] as number));
+    return percentile(counts, total, 0.5);
   }
+}
+
+function percentile(counts: Uint32Array, total: number, share: number): number {
+  if (total === 0) return 0;
+  let left = Math.ceil(total * share);
+  for (let bucket = 0; bucket < BUCKETS; bucket++) {
+    left -= counts[bucket] as number;
+    if (left <= 0) return SMALLEST_MS * Math.exp(bucket * GROWTH);
+  }
+  return 0;
 }

@@ -22,6 +22,7 @@ export interface Group {
 }
 
 export class BatchQueue {
+  readonly #syncsEachEntry: boolean;
   #chunks: Uint8Array[] = [];
   #entries = 0;
   #callbacks: (() => void)[] = [];
@@ -34,6 +35,15 @@ export class BatchQueue {
   #lastTerms: number[] = [];
   #bytes = 0;
 
+  /** With `syncsEachEntry`, each entry becomes a batch, and each batch a group. */
+  constructor(syncsEachEntry = false) {
+    this.#syncsEachEntry = syncsEachEntry;
+  }
+
+  get entries(): number {
+    return this.#entries;
+  }
+
   get batches(): number {
     return this.#callbacks.length;
   }
@@ -44,6 +54,10 @@ export class BatchQueue {
   }
 
   push(batch: LogBatch, onDurable: () => void): void {
+    if (this.#syncsEachEntry && batch.entries.length > 1) {
+      this.#pushEach(batch, onDurable);
+      return;
+    }
     this.#bytes += appendFrames(batch.entries, this.#chunks);
     this.#entries += batch.entries.length;
     this.#callbacks.push(onDurable);
@@ -56,9 +70,21 @@ export class BatchQueue {
     this.#lastTerms.push(last?.term ?? 0);
   }
 
+  /** A crash can separate the parts, so the commit index of each covers only the entries up to its own. */
+  #pushEach({ hardState, entries }: LogBatch, onDurable: () => void): void {
+    for (const entry of entries.slice(0, -1)) {
+      const partial = hardState && {
+        ...hardState,
+        commitIndex: Math.min(hardState.commitIndex, entry.index),
+      };
+      this.push({ hardState: partial, entries: [entry] }, () => {});
+    }
+    this.push({ hardState, entries: entries.slice(-1) }, onDurable);
+  }
+
   /** The oldest batches: at least one, at most `batchesMax`, and no more than fit into `bytesMax`. */
   take(bytesMax: number, batchesMax: number): Group {
-    let count = Math.min(batchesMax, this.batches);
+    let count = Math.min(this.#syncsEachEntry ? 1 : batchesMax, this.batches);
     while (count > 1 && (this.#byteEnds[count - 1] as number) > bytesMax) count--;
     const chunkCount = this.#chunkEnds[count - 1] ?? 0;
     const entries = this.#entryEnds[count - 1] ?? 0;

@@ -18,6 +18,8 @@ export interface WriterOptions {
   /** Largest size of one write, unless a single batch is larger. */
   groupBytesMax: number;
   /** See FileLogOptions. */
+  syncsEachEntry?: boolean | undefined;
+  /** See FileLogOptions. */
   idleMarkMs: number;
   /** Milliseconds between two attempts to write to a full disk. */
   retryMs: number;

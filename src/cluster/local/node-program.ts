@@ -18,7 +18,7 @@ export function programOf(entryPath: string, { engine = 'quorumlab' }: NodeLaunc
  * need not load the schema. The node reports invalid settings itself.
  */
 export function argumentsOf(settings: NodeSettings): string[] {
-  const { stepping: _, ...config } = settings;
+  const { stepping: _stepping, syncsEachEntry: _syncsEachEntry, ...config } = settings;
   const { data } = nodeConfigSchema.safeParse(config);
   const validated = data === undefined ? [] : ['--validated-config', JSON.stringify(data)];
   return ['--config', JSON.stringify(settings), ...validated];

@@ -71,6 +71,18 @@ describe('the latency window', () => {
     expect(window.read(3000)).toEqual({ p50Ms: 0, p99Ms: 0 });
   });
 
+  test('the recent median includes the current window, and omits samples older than two seconds', () => {
+    const window = new LatencyWindow();
+    for (let sample = 0; sample < 100; sample++) window.record(50);
+    window.read(1000);
+    expect(window.recentMedianMs() / 50).toBeCloseTo(1, 1);
+    window.record(5);
+    window.read(2000);
+    expect(window.recentMedianMs() / 5).toBeCloseTo(1, 1);
+    for (let sample = 0; sample < 3; sample++) window.record(20);
+    expect(window.recentMedianMs() / 20).toBeCloseTo(1, 1);
+  });
+
   test('takes any number, from nothing to an hour', () => {
     const window = new LatencyWindow();
     for (const sample of [0, -1, 1e-9, 3_600_000, Number.POSITIVE_INFINITY, Number.NaN])

@@ -3,14 +3,14 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import type { FileSystem } from '../../../engine/storage/files/file-system.ts';
 import { createMemoryFileSystem } from '../../../engine/storage/files/memory-file-system.ts';
 import { openFileLog } from '../../../engine/storage/log/file-log-store.ts';
 import type { Recovered } from '../../../engine/storage/types.ts';
-import { type LogPlace, logStoreContract } from './log-store-contract.ts';
+import { appended, batchOf, entries, type LogPlace, logStoreContract } from './log-store-contract.ts';
 import { type MemoryLogStore, openMemoryLog } from './memory-log-store.ts';
 
 const folders: string[] = [];
@@ -19,7 +19,7 @@ afterEach(async () => {
   for (const folder of folders.splice(0)) await rm(folder, { recursive: true, force: true });
 });
 
-function placeOn(fs: FileSystem, folder: string, segmentBytes: number): LogPlace {
+function placeOn(fs: FileSystem, folder: string, segmentBytes: number, syncsEachEntry = false): LogPlace {
   return {
     open: (snapshot) =>
       openFileLog({
@@ -27,6 +27,7 @@ function placeOn(fs: FileSystem, folder: string, segmentBytes: number): LogPlace
         folder,
         clock: PROCESS_CLOCK,
         segmentBytes,
+        syncsEachEntry,
         onFatal: (error) => {
           throw error;
         },
@@ -64,3 +65,30 @@ for (const durableWrite of ['dsync', 'fdatasync'] as const) {
     return placeOn(createNodeFileSystem({ durableWrite }), join(folder, 'log'), 4096);
   });
 }
+
+test.each([
+  { syncsEachEntry: false, expected: ['2 carried, 3 waiting', '3 carried, 0 waiting'] },
+  { syncsEachEntry: true, expected: [4, 3, 2, 1, 0].map((waiting) => `1 carried, ${waiting} waiting`) },
+])(
+  'the status lists the entries of each fsync (syncsEachEntry: $syncsEachEntry)',
+  async ({ syncsEachEntry, expected }) => {
+    const place = placeOn(createMemoryFileSystem(), '/log', 65_536, syncsEachEntry);
+    const { store } = await place.open();
+    const hardState = { currentTerm: 1, votedFor: 0, commitIndex: 5 };
+    await Promise.all([
+      appended(store, batchOf(entries({ from: 1, to: 2 }))),
+      appended(store, batchOf(entries({ from: 3, to: 3 }))),
+      appended(store, batchOf(entries({ from: 4, to: 5 }), hardState)),
+    ]);
+    const { syncedIndex, recent } = store.status();
+    expect(syncedIndex).toBe(5);
+    const carrying = recent.listed.filter(([, , carried]) => carried > 0);
+    expect(carrying.map(([, , carried, waiting]) => `${carried} carried, ${waiting} waiting`)).toEqual(
+      expected,
+    );
+    await store.close();
+    const reopened = await place.open();
+    expect(reopened.recovered).toMatchObject({ hardState, entries: { length: 5 } });
+    await reopened.store.close();
+  },
+);

@@ -65,7 +65,8 @@ function Verdict({ note }: { note: RecoveryNote }) {
 }
 
 export function LogSection({ disk, keyspace }: { disk: DiskStatus; keyspace: NodeStatus['keyspace'] }) {
-  const perSync = disk.syncsTotal === 0 ? UNKNOWN : (disk.entriesSyncedTotal / disk.syncsTotal).toFixed(1);
+  const { recent } = disk;
+  const perSync = recent && recent.syncs > 0 ? (recent.entries / recent.syncs).toFixed(1) : UNKNOWN;
   const isSimulated = useIsSimulated();
   const hangs = !isSimulated && disk.syncInFlightMs > 100;
   const times: [string, string][] = [
