@@ -69,7 +69,7 @@ const place = z.object({
   offsetBytes: z.int().min(0),
 });
 const anchor = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('newest') }),
+  z.strictObject({ kind: z.literal('newest'), foldsBatches: z.boolean().optional() }),
   z.strictObject({ kind: z.enum(['before', 'from', 'around']), place }),
   z.strictObject({ kind: z.literal('index'), index: entryIndex }),
   z.strictObject({ kind: z.literal('key'), key: z.string().min(1).max(CONSOLE_LINE_CHARACTERS_MAX) }),

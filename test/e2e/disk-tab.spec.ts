@@ -54,8 +54,11 @@ test('a corruption can be followed from the button to the bit and its repair', a
   await expect(async () => {
     key = `<i>${++attempts}</i>`;
     await submit(`set ${key} last`);
-    await expect(selected).toContainText(key, { timeout: 10_000 });
+    await expect(row.getByRole('option', { name: key })).toBeVisible({ timeout: 10_000 });
   }).toPass({ timeout: 30_000 });
+  await expect(bytes).toHaveCount(0);
+  await row.getByRole('option', { name: key }).click();
+  await expect(selected).toContainText(key);
   await row.getByRole('listbox').press('ArrowLeft');
   await expect(bytes).toContainText('Head of batch');
   await panel.button('Older').click();

@@ -8,7 +8,8 @@ export interface DiskPlace {
 
 /** Selects a page. `before` excludes the record at the place, and `from` includes it. */
 export type DiskAnchor =
-  | { kind: 'newest' }
+  /** With `foldsBatches`, the page has only the last entry of each intact batch, so it covers more batches. */
+  | { kind: 'newest'; foldsBatches?: boolean | undefined }
   | { kind: 'before' | 'from' | 'around'; place: DiskPlace }
   | { kind: 'index'; index: number }
   /** The newest entry that writes the key. The search may read the entire log, so do not poll with it. */

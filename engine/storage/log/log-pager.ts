@@ -204,18 +204,29 @@ async function selectRows(
     // If compaction removed these records, the oldest remaining ones are the closest.
     return rows.length > 0 ? rows : rowsFrom(view, anchor.place, limit);
   }
+  if (anchor.kind === 'newest' && anchor.foldsBatches)
+    return (
+      await takeRows(batchesBefore(view, null), limit, (batch) => foldedRecords(batch).toReversed())
+    ).reverse();
   const rows = anchor.kind === 'from' ? await rowsFrom(view, anchor.place, limit) : [];
   return rows.length > 0 ? rows : rowsBefore(view, null, limit);
 }
 
+function foldedRecords(batch: StoredBatch): StoredRecord[] {
+  const { records } = batch;
+  if (!isValid(batch) || records.some(({ kind, givenUp }) => kind === 'bad' || givenUp)) return records;
+  const last = records.findLast(({ kind }) => kind === 'entry');
+  return records.filter((record) => record.kind !== 'entry' || record === last);
+}
+
 function rowsFrom(view: LogView, place: DiskPlace, limit: number): Promise<Row[]> {
-  return takeRows(batchesFrom(view, place), limit, (records) =>
+  return takeRows(batchesFrom(view, place), limit, ({ records }) =>
     records.filter((record) => isBefore(place, placeAfter(record))),
   );
 }
 
 async function rowsBefore(view: LogView, place: DiskPlace | null, limit: number): Promise<Row[]> {
-  const rows = await takeRows(batchesBefore(view, place), limit, (records) =>
+  const rows = await takeRows(batchesBefore(view, place), limit, ({ records }) =>
     records.filter((record) => place === null || isBefore(record, place)).reverse(),
   );
   return rows.reverse();
@@ -224,15 +235,16 @@ async function rowsBefore(view: LogView, place: DiskPlace | null, limit: number)
 async function takeRows(
   batches: AsyncIterable<StoredBatch>,
   limit: number,
-  select: (records: StoredRecord[]) => StoredRecord[],
+  select: (batch: StoredBatch) => StoredRecord[],
 ): Promise<Row[]> {
   const rows: Row[] = [];
   let bytes = 0;
   for await (const batch of batches) {
-    for (const record of select(batch.records).slice(0, limit - rows.length)) {
-      rows.push({ batch, record });
-      bytes += record.lengthBytes;
-    }
+    const records = select(batch).slice(0, limit - rows.length);
+    for (const record of records) rows.push({ batch, record });
+    // The bytes between the selected records were read too.
+    const ends = records.flatMap((record) => [record.offsetBytes, endOf(record)]);
+    if (records.length > 0) bytes += Math.max(...ends) - Math.min(...ends);
     if (rows.length >= limit || bytes >= PAGE_BYTES) break;
   }
   return rows;

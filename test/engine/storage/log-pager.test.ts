@@ -95,6 +95,28 @@ async function expectPagesEqualDump(fs: MemoryFileSystem): Promise<DiskRecord[]>
   return forward;
 }
 
+it('a folded page has the last entry of each intact batch, and every record of a damaged one', async () => {
+  const batches = [0, 1, 2].map((number) => entries({ from: number * 64 + 1, to: number * 64 + 64 }));
+  const { fs, store, pager } = await write([...batches, entries({ from: 193, to: 196 }), [entry(197)]]);
+  const folded = async () =>
+    (await read(new LogPager(fs, FOLDER), { kind: 'newest', foldsBatches: true })).batches
+      .filter((batch) => batch.entries > 0)
+      .map((batch) => [
+        batch.entries,
+        ...batch.records.slice(1).map(({ kind, index }) => (kind === 'bad' ? kind : index)),
+      ]);
+  await store.close();
+  expect(await folded()).toEqual([
+    [64, 64],
+    [64, 128],
+    [64, 192],
+    [4, 196],
+    [1, 197],
+  ]);
+  await flip(fs, shifted((await read(pager, { kind: 'index', index: 195 })).target, 25), 0);
+  expect(await folded()).toContainEqual([2, 193, 194, 'bad']);
+});
+
 describe('log pages', () => {
   it.each(Array.from({ length: 24 }, (_, seed) => seed))(
     'equal wal dump and wal verify after a random fault, seed %i',

@@ -6,9 +6,9 @@ import { indexOf, isAt } from '../../model/cluster/disk-records.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { count } from '../../model/text/format.ts';
-import { commandOf, pageNote, recordText, recordTitle, removalOf } from './disk-text.ts';
+import { batchSummary, commandOf, pageNote, recordText, recordTitle, removalOf } from './disk-text.ts';
 import { foldBatches } from './fold-batches.ts';
-import { damagePlaceOf, type NodeDisk, recordsOf } from './read-disks.ts';
+import { damagePlaceOf, isSummarized, type NodeDisk, recordsOf } from './read-disks.ts';
 
 interface DiskRowProps {
   disk: NodeDisk;
@@ -81,10 +81,13 @@ export function DiskRow({
                   key={record.offsetBytes}
                   record={record}
                   selectedId={record === records[position] ? selectedId : undefined}
+                  summary={
+                    record.kind === 'entry' && isSummarized(disk, batch) ? batchSummary(view, number) : null
+                  }
                   onSelect={onSelectRecord}
                 />
               ))}
-              <BatchSize batch={batch} />
+              {!isSummarized(disk, batch) && <BatchSize batch={batch} />}
               {length > 1 && <span className="disk-batch-size">{length} empty</span>}
             </div>
           ))}
@@ -99,15 +102,14 @@ interface RecordCellProps {
   record: DiskRecord;
   /** The element's ID if the record is selected. */
   selectedId: string | undefined;
+  /** Set if the record represents its whole batch. */
+  summary: [writes: string, fsync: string] | null;
   onSelect: (record: DiskRecord) => void;
 }
 
-function RecordCell({ record, selectedId, onSelect }: RecordCellProps) {
-  const index = indexOf(record);
-  const text = recordText(record);
-  const command = commandOf(text);
+function RecordCell({ record, selectedId, summary, onSelect }: RecordCellProps) {
   const removal = removalOf(record);
-  const label = [recordTitle(record), text, removal].filter(Boolean).join(', ');
+  const label = (summary ?? [recordTitle(record), recordText(record), removal]).filter(Boolean).join(', ');
   return (
     // biome-ignore lint/a11y/useFocusableInteractive lint/a11y/useKeyWithClickEvents: the listbox has the focus and handles the keys.
     <div
@@ -123,6 +125,23 @@ function RecordCell({ record, selectedId, onSelect }: RecordCellProps) {
       onMouseDown={() => onSelect(record)}
       onClick={() => onSelect(record)}
     >
+      {summary ? (
+        <>
+          <b>{summary[0]},</b> <span className="whitespace-nowrap">{summary[1]}</span>
+        </>
+      ) : (
+        <RecordText record={record} />
+      )}
+    </div>
+  );
+}
+
+function RecordText({ record }: { record: DiskRecord }) {
+  const index = indexOf(record);
+  const text = recordText(record);
+  const command = commandOf(text);
+  return (
+    <>
       {index === null ? null : (
         <b>
           {count(index)} {command?.verb !== 'set' && command?.verb}
@@ -137,7 +156,7 @@ function RecordCell({ record, selectedId, onSelect }: RecordCellProps) {
       ) : (
         text && <span>{text}</span>
       )}
-    </div>
+    </>
   );
 }
 

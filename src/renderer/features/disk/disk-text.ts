@@ -34,6 +34,13 @@ export function removalOf(record: DiskRecord): 'discarded' | 'superseded' | null
   return record.kind === 'entry' && record.isSuperseded ? 'superseded' : null;
 }
 
+/** Describes the batch at position `number` of the page by its writes and its fsync. */
+export function batchSummary({ page, durable }: DiskView, number: number): [writes: string, fsync: string] {
+  const writes = `${count(page.batches[number]?.entries ?? 0)} writes`;
+  if (durable !== null && number < durable.batches) return [writes, '1 fsync'];
+  return [writes, durable?.rest === 'skipped' ? 'not durable' : '1 batch'];
+}
+
 function rangeText({ first, last }: { first: number; last: number }): string {
   return first === last ? `entry ${count(first)}` : `entries ${count(first)}–${count(last)}`;
 }

@@ -2,6 +2,7 @@
 
 import {
   type DiskAnchor,
+  type DiskBatch,
   type DiskPlace,
   type DiskRecord,
   isDamaged,
@@ -15,8 +16,10 @@ import type { Actions } from '../../actions/actions.ts';
 import { indexOf, isAt } from '../../model/cluster/disk-records.ts';
 import { isDown } from '../../model/text/appearance.ts';
 import type { DiskRequest } from '../../store/interface-store.ts';
+import { removalOf } from './disk-text.ts';
 
 export const NEWEST: DiskAnchor = { kind: 'newest' };
+const FOLDED: DiskAnchor = { kind: 'newest', foldsBatches: true };
 
 export interface DiskSelection extends DiskRequest {
   /** The pages that stay in place. Any other node shows the same entries as the selected node. */
@@ -29,6 +32,8 @@ export interface NodeDisk {
   view: DiskView | null;
   error: string | null;
   isFull: boolean;
+  /** Whether the page has only the last entry of each intact batch. */
+  isFolded: boolean;
 }
 
 export interface Disks {
@@ -53,16 +58,12 @@ export async function readDisks(
   if (node === undefined) return null;
   const read = ({ process, status }: NodeView, anchor: DiskAnchor): Promise<NodeDisk> => {
     const isFull = status?.alarms.includes('noSpace') ?? false;
-    return actions
-      .readDiskPage({
-        nodeId: process.nodeId,
-        anchor: selection.pinned?.get(process.nodeId) ?? anchor,
-        limit,
-      })
-      .then(
-        (view) => ({ process, view, error: null, isFull }),
-        (error: Error) => ({ process, view: null, error: error.message, isFull }),
-      );
+    const wanted = selection.pinned?.get(process.nodeId) ?? anchor;
+    const isFolded = wanted.kind === 'newest';
+    return actions.readDiskPage({ nodeId: process.nodeId, anchor: isFolded ? FOLDED : wanted, limit }).then(
+      (view) => ({ process, view, error: null, isFull, isFolded }),
+      (error: Error) => ({ process, view: null, error: error.message, isFull, isFolded }),
+    );
   };
   const { anchor, record } = selection;
   const reading = read(node, anchor);
@@ -97,15 +98,11 @@ function defaultNode(nodes: readonly NodeView[]): NodeView | undefined {
   );
 }
 
-/** Returns the damaged record, or else the last entry of the page. */
+/** Returns the damaged record, if there is one. */
 function defaultRecord(disk: NodeDisk): DiskPlace | undefined {
   const records = recordsOf(disk).filter(({ isDiscarded }) => !isDiscarded);
   const { damage } = disk.process;
-  return (
-    records.find(isDamaged) ??
-    (damage?.cause === 'unsynced' ? undefined : damagePlaceOf(disk)) ??
-    records.findLast(({ kind }) => kind === 'entry')
-  );
+  return records.find(isDamaged) ?? (damage?.cause === 'unsynced' ? undefined : damagePlaceOf(disk));
 }
 
 /** Returns the requested record. A torn write is located by its start, so its invalid record takes precedence. */
@@ -130,14 +127,28 @@ function alignedWith(disk: NodeDisk): DiskAnchor {
   return index ? { kind: 'index', index } : NEWEST;
 }
 
-/** Selects a record and keeps every row on its current page. */
+/** Selects a record and keeps every row on its current page, unless the row has to unfold a batch. */
 export function selectRecord(rows: readonly NodeDisk[], nodeId: NodeId, record: DiskPlace): DiskSelection {
   const pinned = new Map<NodeId, DiskAnchor>();
   for (const row of rows) {
     const [place] = recordsOf(row);
-    if (place) pinned.set(row.process.nodeId, { kind: 'from', place });
+    if (place && !row.view?.page.batches.some((batch) => isSummarized(row, batch)))
+      pinned.set(row.process.nodeId, { kind: 'from', place });
   }
   return { nodeId, anchor: { kind: 'around', place: record }, pinned, record };
+}
+
+/** Whether a row shows the batch as a count of its writes. A replaced entry stays visible. */
+export function isSummarized({ isFolded }: NodeDisk, { entries, damage, records }: DiskBatch): boolean {
+  const last = records.at(-1);
+  return (
+    isFolded &&
+    entries > 1 &&
+    damage === null &&
+    last?.kind === 'entry' &&
+    removalOf(last) === null &&
+    !records.some(isDamaged)
+  );
 }
 
 export function recordsOf({ view }: NodeDisk): DiskRecord[] {
