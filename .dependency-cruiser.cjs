@@ -165,7 +165,7 @@ const ORDERS = {
   'src/harness': [['simulator'], ['chaos', 'bench']],
   'src/backend': [
     ['backend.ts', 'app-paths.ts', 'read-lines.ts', 'state-marker.ts'],
-    ['faults', 'disk'],
+    ['faults', 'disk', 'durability'],
     ['cluster', 'web'],
     ['clients', 'console'],
     ['recorder'],

@@ -6,7 +6,9 @@ import { cpus } from 'node:os';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { median } from '../../analysis/model/median.ts';
+import { compareModes } from '../../backend/durability/compare-modes.ts';
 import { findEtcd } from '../../cluster/find-etcd.ts';
+import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
 import { compare, SHAPES } from '../../harness/bench/comparison.ts';
 import { type FailoverOptions, measureFailovers } from '../../harness/bench/failover.ts';
 import { measureLab } from '../../harness/bench/lab.ts';
@@ -20,6 +22,11 @@ import { STORE_NAMES, type StoreName } from '../../harness/bench/stores.ts';
 import { measureTls } from '../../harness/bench/tls.ts';
 import { measureVolume, VALUES_KIB } from '../../harness/bench/volume.ts';
 import { measureWatched } from '../../harness/bench/watched.ts';
+import {
+  DURABILITY_MODE_IDS,
+  DURABILITY_MODES,
+  type ModeResult,
+} from '../../shared/durability-comparison.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
 import { CliExitCode, UnavailableError } from '../common/exit-code.ts';
@@ -64,6 +71,7 @@ const TOPICS = [
   'lab',
   'tls',
   'disk',
+  'durability',
 ] as const;
 type Topic = (typeof TOPICS)[number];
 const VALUE_BYTES = 100;
@@ -117,6 +125,7 @@ For tls, it uses only writes.
   lab                    recording overhead and checking time of "quorumlab lab"; needs Go and a checkout (not in "all")
   tls                    writes from 64 clients with and without TLS, also for Redis; needs openssl (not in "all")
   disk                   time to read the newest records of a 50 MB and a 500 MB log (not in "all")
+  durability             speed and loss in a power cut: one fsync per write, group commit, no fsync (not in "all")
 
 Examples:
   quorumlab bench quick
@@ -230,6 +239,7 @@ async function measure(topic: Topic, flags: BenchFlags): Promise<BenchFigures> {
   if (topic === 'quick') figures.quick = await measureQuick(entry, flags);
   if (topic === 'profile') figures.profile = await measureProfile({ entry, durationMs, onStep: remark });
   if (topic === 'disk') figures.disk = await measureLogPages(rounds, remark);
+  if (topic === 'durability') figures.durability = await measureDurability(entry);
   if (topic === 'lab') {
     figures.lab = await measureLab({ entry, rounds, onStep: remark }).catch((error: Error) => {
       throw new UnavailableError(`bench lab: ${error.message}`);
@@ -262,6 +272,16 @@ async function measureQuick(entry: string, { rounds, seconds, warmUp }: BenchFla
     killedLeader: await measureFailover('quorumlab', entry, QUICK_KILLS),
     hungLeader: await measureFailover('quorumlab', entry, QUICK_KILLS, 'hang'),
   };
+}
+
+function measureDurability(entry: string): Promise<ModeResult[]> {
+  const launcher = createChildProcessLauncher({ entryPath: entry });
+  return compareModes(launcher, new AbortController().signal, ({ results, stage }) => {
+    const mode = DURABILITY_MODE_IDS[results.length];
+    if (mode !== undefined && stage === 'writing') remark(`${DURABILITY_MODES[mode]} …`);
+  }).catch((error: Error) => {
+    throw new UnavailableError(`bench durability: ${error.message}`);
+  });
 }
 
 async function isEtcdInstalled(): Promise<boolean> {

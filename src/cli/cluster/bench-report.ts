@@ -11,6 +11,13 @@ import type { StoreName } from '../../harness/bench/stores.ts';
 import type { TlsResult, TlsSample } from '../../harness/bench/tls.ts';
 import type { VolumeResult } from '../../harness/bench/volume.ts';
 import type { WatchedResult } from '../../harness/bench/watched.ts';
+import {
+  COMPARISON_COLUMNS,
+  COMPARISON_METHOD,
+  DURABILITY_MODES,
+  type ModeResult,
+  resultCells,
+} from '../../shared/durability-comparison.ts';
 import { CliExitCode } from '../common/exit-code.ts';
 import { type Cell, plainTable } from '../common/plain-table.ts';
 import { printLine, remark } from '../common/terminal.ts';
@@ -25,6 +32,7 @@ export function printBench(figures: BenchFigures): void {
   if (figures.lab !== undefined) printLab(figures.lab);
   if (figures.tls !== undefined) printTls(figures.tls);
   if (figures.disk !== undefined) printLogPages(figures.disk);
+  if (figures.durability !== undefined) printDurability(figures.durability);
   const facts = [...failoverFacts(figures), ...recoveryFacts(figures), ...watchedFacts(figures)];
   if (facts.length > 0) printLine(plainTable(['', ''], facts));
   for (const row of figures.profile ?? []) printProfile(row);
@@ -75,6 +83,12 @@ function printLogPages(results: readonly LogPageResult[]): void {
     refreshMs.toFixed(1),
   ]);
   printLine(plainTable(['log', 'first page, ms', 'refresh, ms'], rows));
+}
+
+function printDurability(results: readonly ModeResult[]): void {
+  const rows = results.map((result) => [DURABILITY_MODES[result.mode], ...resultCells(result)]);
+  printLine(plainTable(COMPARISON_COLUMNS, rows));
+  remark(COMPARISON_METHOD);
 }
 
 function printProfile({ shape, perSecond, leader, follower }: ProfileRow): void {
@@ -322,6 +336,7 @@ export interface BenchFigures {
   operations?: readonly OperationTimes[];
   lab?: LabResult;
   disk?: LogPageResult[];
+  durability?: ModeResult[];
   tls?: TlsResult;
 }
 
