@@ -3,6 +3,7 @@ import { namesSession } from '../../../engine/client/options.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import type { TransactionRequest } from '../../../engine/protocol/json-lines/client-operation.ts';
+import { refusalOfRepeatedField } from '../../shared/console/guards/repeated-fields.ts';
 import { parseTypedLine } from '../../shared/console/guards/typed-line.ts';
 import { splitWords } from '../../shared/console/line.ts';
 import { UsageError } from '../../shared/usage-error.ts';
@@ -16,7 +17,7 @@ const COMMENT = /^(#|\/\/|\/\*|--$)/;
 const WORDS_MAX = 1000;
 const MESSAGE_CHARACTERS_MAX = 1000;
 
-/** Throws a UsageError. Of JSON, only the syntax is checked, because the node checks the rest. */
+/** Throws a UsageError. Of JSON, only the syntax and repeated fields are checked, because the node checks the rest. */
 export function parseTransaction(text: string): JsonText | TransactionRequest {
   if (text.trimStart().startsWith('{')) return parseJson(text);
   // A file whose lines end with CR alone has no line feed.
@@ -45,6 +46,8 @@ function parseJson(text: string): JsonText {
   const fields = parseJsonDocument(text, 'the transaction') as object;
   if (namesSession(fields))
     throw new UsageError('the JSON must not contain a session: use --session and --seq');
+  const repetition = refusalOfRepeatedField(text);
+  if (repetition !== null) throw new UsageError(printable(repetition));
   return new JsonText(text);
 }
 

@@ -6,6 +6,7 @@ import { Refusal } from '../../../shared/console/arguments.ts';
 import { Brackets, isOpeningBracket } from '../../../shared/console/brackets.ts';
 import { ambiguityOfBatch, equalsIn, type Item } from '../../../shared/console/guards/batch-forms.ts';
 import { rejectJsonPaths } from '../../../shared/console/guards/quoted-paths.ts';
+import { refusalOfBatchField } from '../../../shared/console/guards/repeated-fields.ts';
 import { parseJsonBatch } from '../../../shared/console/json-request.ts';
 import { UsageError } from '../../../shared/usage-error.ts';
 import { parseValue, type ValueFlags } from '../../common/values.ts';
@@ -49,6 +50,8 @@ function itemsFromJson(json: string): BulkItem[] {
     throw new UsageError(
       `invalid item "${json}": expected key=value or valid JSON. In a shell, put JSON in single quotes`,
     );
+  const repetition = refusalOfBatchField(json);
+  if (repetition !== null) throw new UsageError(repetition);
   try {
     const command = parseJsonBatch(json);
     rejectJsonPaths(json);

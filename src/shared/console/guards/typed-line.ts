@@ -17,6 +17,7 @@ import {
   separatorAfterJson,
 } from './batch-forms.ts';
 import { rejectJsonPaths, rejectQuotedPaths } from './quoted-paths.ts';
+import { refusalOfBatchField, refusalOfRepeatedField } from './repeated-fields.ts';
 import { rejectRepeatedOptions } from './repeated-options.ts';
 import { rejectStrayQuotes } from './stray-quotes.ts';
 
@@ -56,13 +57,19 @@ function guard(line: string, [first, ...args]: readonly Word[]): void {
   const typedName = first.text.toLowerCase();
   const name = findCommand(typedName)?.name ?? typedName;
   const json = decodedJson([first, ...args]);
-  if (json !== undefined) rejectJsonPaths(json.text);
+  if (json !== undefined) guardJson(json.text, json === first);
   rejectQuotedPaths(line, args);
   guardOptions(first, args);
   if (name === 'bulk-set') guardBatch(line, args);
   else if (name === 'txn') guardTransaction(line, args);
   else if (name === 'set' || name === 'put') guardSet(args);
   else if (name === 'msetnx') guardMsetnx(line, args);
+}
+
+function guardJson(json: string, isRequest: boolean): void {
+  rejectJsonPaths(json);
+  const repetition = isRequest ? refusalOfRepeatedField(json) : refusalOfBatchField(json);
+  if (repetition !== null) refuse(repetition);
 }
 
 /** In a transaction, a batch consists of pairs. */
