@@ -77,16 +77,15 @@ ${EXIT_CODES_HELP}`,
 async function bulkSet(args: string[], flags: BulkFlags): Promise<void> {
   installHostCodecs(null);
   const sources = await BulkSources.open(args, flags);
-  const { sizes } = sources;
-  if (!flags.batches) return writeAtomically(await collectItems(sources.validate()), sizes, flags);
+  if (!flags.batches) return writeAtomically(await collectItems(sources.validate()), sources, flags);
   const repeats = new RepeatedKeys(new PositionFile());
   for await (const chunk of sources.validate()) for (const item of chunk) repeats.add(item);
-  await writeInBatches(sources.reread(), { repeats, sizes }, flags);
+  await writeInBatches(sources, repeats, flags);
 }
 
 async function writeAtomically(
   items: readonly BulkItem[],
-  sizes: ItemSizes,
+  { sizes, firstRows }: BulkSources,
   flags: BulkFlags,
 ): Promise<void> {
   // In a bulk_set request, an item that has expired would delete its key.
@@ -99,7 +98,7 @@ async function writeAtomically(
     return written.catch((error: unknown) => explainTooLarge(error, client, items.length, sizes));
   });
   const expired = items.length - count;
-  if (flags.json) return printJson({ count, expired, receipt });
+  if (flags.json) return printJson({ count, expired, first_rows: firstRows, receipt });
   printLine(`OK ${count}`);
   if (expired > 0) remark(`skipped ${counted(expired, 'expired item')}`);
   remark(describeReceipt(receipt));

@@ -268,6 +268,7 @@ describe('bulk-set and scan', () => {
       count: 10_501,
       expired: 1,
       left_out: 0,
+      first_rows: [{ file: '-', line: 1, stored: false }],
     });
     const lines = (await quorumlab(['scan', 'batch:', '--all'])).stdout.trimEnd().split('\n');
     expect([lines.length, lines[0], lines.at(-1)]).toEqual([10_501, 'batch:0\tlast', 'batch:kept\tlive']);

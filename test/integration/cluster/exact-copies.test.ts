@@ -90,6 +90,18 @@ test.each([[[]], [['--batches']]])(
   },
 );
 
+test.each([[[]], [['--batches']]])('bulk-set %j reports each first CSV row with --json', async (flags) => {
+  const [header, env, item] = ['header.csv', 'rows.env', 'item.csv'].map((name) => join(directory, name));
+  writeFileSync(header, '# prices\nkey,value\nrow:1,a\n');
+  writeFileSync(env, 'ROW=b\n');
+  writeFileSync(item, 'row:2,c\n');
+  const { stdout } = await run(['bulk-set', '--json', '-f', header, '-f', env, '-f', item, ...flags]);
+  expect(JSON.parse(stdout).first_rows).toEqual([
+    { file: header, line: 2, stored: false },
+    { file: item, line: 1, stored: true },
+  ]);
+});
+
 test('restore exits with 1 if the cluster rejects a key', async () => {
   const rejection = { status: 'error', code: 'TOO_LARGE', message: 'etcdserver: request is too large' };
   const script = leads(1, () => rejection);

@@ -8,7 +8,7 @@ import { remark } from '../../common/terminal.ts';
 import { rereadableInput } from '../rereadable-input.ts';
 import { itemsFromArguments } from './argument-items.ts';
 import { AmbiguousFirstRow } from './csv-first-row.ts';
-import { ItemList } from './item-list.ts';
+import { type FirstRow, ItemList } from './item-list.ts';
 import { type InputFlags, readItems } from './read-items.ts';
 
 export interface SourceFlags extends InputFlags {
@@ -31,6 +31,8 @@ type Chunks = AsyncGenerator<BulkItem[], void, undefined>;
 export class BulkSources {
   /** Complete when `validate` has ended. */
   readonly sizes = new ItemSizes((line) => this.#placeOf(line));
+  /** The first row of each CSV file. Complete when `validate` has ended. */
+  readonly firstRows: ({ file: string } & FirstRow)[] = [];
   readonly #given: BulkItem[];
   readonly #files: readonly InputFile[];
   readonly #flags: SourceFlags;
@@ -67,6 +69,7 @@ export class BulkSources {
       this.#current = file;
       const list = yield* this.#validateFile(file);
       for (const notice of list.notices()) remark(file.label + notice);
+      if (list.firstRow !== null) this.firstRows.push({ file: file.name, ...list.firstRow });
       count += list.count;
     }
     if (count === 0)

@@ -77,8 +77,7 @@ export class CsvItems implements ItemReader {
     const context = { ...this.#options, followsTitle: this.#titles === 1, below };
     rejectSwallowedRows(first, this.#options.delimiter, row.length);
     const named = readHeader(row, first.line, context, this.#list);
-    const use = named === null ? 'read as an item' : 'skipped as a header';
-    this.#list.notice(first.line, `the first row was ${use}`);
+    this.#list.recordFirstRow(first.line, named === null);
     if (named === null) this.#readRow(first);
     else [this.#columns, this.#headerText] = [named, columnNames(row).join()];
     for (const record of others) this.#readLaterRow(record);

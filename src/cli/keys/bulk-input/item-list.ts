@@ -38,11 +38,20 @@ export interface ItemReader {
   finish(): void;
 }
 
+/** How the first row of a CSV file was read. */
+export interface FirstRow {
+  line: number;
+  /** Whether the row is an item, and not a header. */
+  stored: boolean;
+}
+
 export class ItemList {
   /** The items that the caller has not removed yet. */
   readonly items: BulkItem[] = [];
   /** The number of all items that were added. */
   count = 0;
+  /** Null unless the file is CSV and has a row. */
+  firstRow: FirstRow | null = null;
   readonly #flags: ValueFlags;
   readonly #sizes: ItemSizes | undefined;
   readonly #notices = new Map<string, { line: number; more: number }>();
@@ -82,6 +91,11 @@ export class ItemList {
     const known = this.#notices.get(text);
     if (known === undefined) this.#notices.set(text, { line, more: 0 });
     else known.more++;
+  }
+
+  recordFirstRow(line: number, stored: boolean): void {
+    this.firstRow = { line, stored };
+    this.notice(line, `the first row was ${stored ? 'read as an item' : 'skipped as a header'}`);
   }
 
   notices(): string[] {
