@@ -1,5 +1,6 @@
 // Lessons in the desktop app: the course and a challenge, late expectations, and a lesson that needs a temporary cluster.
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, type Page } from '@playwright/test';
 import type { Bridge } from '../../src/shared/contract.ts';
 import { test } from './fixtures.ts';
@@ -30,8 +31,9 @@ async function isLoadRunning(page: Page): Promise<boolean> {
   return (await call(page)('cluster:view', undefined)).workload.running;
 }
 
-test('a draft is run on a temporary cluster, and its notes are shown before it is saved', async ({
-  window,
+test('a draft is run on a temporary cluster, and its notes are shown before it is saved privately', async ({
+  desktop: { app, window },
+  dataDir,
 }) => {
   const panel = new PanelPage(window);
   await panel.run('get ready');
@@ -43,6 +45,13 @@ test('a draft is run on a temporary cluster, and its notes are shown before it i
   await expect(dialog).toContainText('Running the draft');
   await expect(dialog.getByRole('button', { name: 'Save' })).toBeEnabled({ timeout: 150_000 });
   await expect(dialog.getByRole('listitem')).toHaveText(['balance', 'status', 'changes in the Keys tab']);
+  const path = join(dataDir, 'draft.lesson.yaml');
+  await app.evaluate(({ dialog: system }, filePath) => {
+    system.showSaveDialog = async () => ({ canceled: false, filePath });
+  }, path);
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await expect.poll(() => existsSync(path)).toBe(true);
+  if (process.platform !== 'win32') expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
 test('a reader answers, goes back, leaves the script and solves a challenge', async ({ window }) => {
