@@ -8,6 +8,7 @@ interface DiskSubject {
 
 export const DISK_SUBJECTS = {
   disk: { label: 'Records', fillsWindow: false },
+  snapshots: { label: 'Snapshots', fillsWindow: true },
 } as const satisfies Record<string, DiskSubject>;
 
 export type DiskSubjectId = keyof typeof DISK_SUBJECTS;

@@ -7,6 +7,7 @@ import { SideCharts } from '../features/charts/side-charts.tsx';
 import { CompareView } from '../features/compare/compare-view.tsx';
 import { ConsolePanel } from '../features/console/console-panel.tsx';
 import { DiskPanel } from '../features/disk/disk-panel.tsx';
+import { SnapshotsView } from '../features/disk/snapshots/snapshots-view.tsx';
 import { EventsPanel } from '../features/events/events-panel.tsx';
 import { FindingsPanel } from '../features/findings/findings-panel.tsx';
 import { Inspector } from '../features/inspector/inspector.tsx';
@@ -56,6 +57,7 @@ export const PARTS = {
   RulesPopover,
   SandboxPanel,
   SideCharts,
+  SnapshotsView,
   StepPanel,
   TimingForm,
   WhatIfPanel,

@@ -13,6 +13,7 @@ const LogPanel = deferred('LogPanel');
 
 const BODIES: Record<DiskSubjectId, ComponentType> = {
   disk: Records,
+  snapshots: deferred('SnapshotsView'),
 };
 
 export function DiskTab() {

@@ -58,6 +58,20 @@ export const STATE_EXPECTATIONS: readonly Condition[] = [
         : 'does not report failed snapshots',
   ),
   nodeState(
+    'n3 has 1 received snapshot',
+    'has (?:1 received snapshot|(?!1 )\\d+ received snapshots)',
+    (_, { snapshots }) =>
+      snapshots
+        ? `has ${counted(snapshots.receivedTotal, 'received snapshot')}`
+        : 'does not report received snapshots',
+  ),
+  nodeState(
+    'n1 has committed over 1000 entries',
+    'has committed over \\d+ entries',
+    ({ commitIndex }, _, written) =>
+      commitIndex > Number(/\d+/.exec(written)) ? written : `has commit index ${commitIndex}`,
+  ),
+  nodeState(
     'n1 has voters n1 n2 n3',
     'has (?:voters(?: n\\d+)+(?: and(?: n\\d+)+)?|no voters)',
     describeVoters,
@@ -112,15 +126,16 @@ export const STATE_EXPECTATIONS: readonly Condition[] = [
 function nodeState(
   example: string,
   predicate: string,
-  describe: (raft: RaftStatus, status: NodeStatus) => string,
+  describe: (raft: RaftStatus, status: NodeStatus, written: string) => string,
 ): Condition {
   const mismatches = (view: ClusterView, [, names = '', written = '']: RegExpExecArray): string[] =>
     names.split(' ').flatMap((name) => {
       const node = view.nodes.find(({ process }) => `n${process.nodeId}` === name);
       if (node === undefined) return `there is no ${name}`;
       const status = node.status ?? (isDown(node) ? node.lastWords : null);
-      const actual = status ? describe(status.raft, status) : 'has not reported its state';
-      return actual === written.replace(/^have/, 'has') ? [] : `${name} ${actual}`;
+      const expected = written.replace(/^have/, 'has');
+      const actual = status ? describe(status.raft, status, expected) : 'has not reported its state';
+      return actual === expected ? [] : `${name} ${actual}`;
     });
   return {
     example,
