@@ -4,13 +4,14 @@ format: 2
 isolated: true
 earlier-checksums: ["5a5aa852", "764d9941"]
 steps:
-  - show: disk
+  - show: group-commit
     say: >-
       Every fsync is about to take 50 ms longer, so each disk completes at most 20 per second. One client will write,
       and wait for each reply before its next write.
     do: [fault n1 sync-delay 50, fault n2 sync-delay 50, fault n3 sync-delay 50, load max --clients 1]
     expect: [over 0 writes per second within 60s, under 25 writes per second within 60s]
-    happened: One client gets $rate writes per second. A batch costs one fsync, and holds a single write.
+    happened: >-
+      One client gets $rate writes per second. The equation shows why: each fsync carries about one write.
   - ask: Now 64 clients write to the same slow disks. How many writes per second do they get in total?
     options: [As many as one client, About twice as many, Many times as many]
     answer: 3
@@ -19,7 +20,7 @@ steps:
       This is group commit.
     do: load max --clients 64
     expect: over 3 times the throughput within 60s
-    happened: 64 clients get $rate writes per second. The batches now hold many records.
+    happened: 64 clients get $rate writes per second. Each fsync now carries many writes, while others wait for the next.
   - say: >-
       Throughput rose, although each disk still completes at most 20 fsyncs per second. A write may wait for the previous
       batch as well as its own. Next, the load stops.

@@ -2,6 +2,7 @@
 import type { AttachRequest, CallChannel, CallResult } from '../shared/contract.ts';
 import { parseCallArgument } from '../shared/contract-schemas.ts';
 import { answerCall, MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
+import { ComparisonRunner } from './durability/comparison-runner.ts';
 import { HostSwitch } from './host-switch.ts';
 import { LessonRouter } from './lessons/lesson-router.ts';
 import { SandboxRouter } from './steps/sandbox-router.ts';
@@ -21,6 +22,7 @@ export function createSwitchableHost({ own, attach, startSearch }: SwitchableHos
   const shown = new HostSwitch(own);
   let attempt = 0;
   const searches = new SearchRouter(() => shown.current, startSearch);
+  const comparisons = new ComparisonRunner(own.compareDurability);
   const show = (next: WindowHost) => {
     searches.cancel();
     const before = shown.current;
@@ -41,6 +43,7 @@ export function createSwitchableHost({ own, attach, startSearch }: SwitchableHos
   const sandboxes = new SandboxRouter(hosts);
   const call = async (channel: CallChannel, argument: unknown): Promise<unknown> => {
     if (channel in searches.handlers) return answerCall(searches.handlers, channel, argument);
+    if (channel in comparisons.handlers) return answerCall(comparisons.handlers, channel, argument);
     const switching = hosts.loader.handle(channel, argument) ?? sandboxes.handle(channel, argument);
     if (switching !== null) return switching;
     const { current } = shown;
@@ -68,7 +71,11 @@ export function createSwitchableHost({ own, attach, startSearch }: SwitchableHos
     onSwitched: shown.onSwitched,
     async close() {
       searches.cancel();
-      await Promise.all([shown.current === own ? null : shown.current.close(), own.close()]);
+      await Promise.all([
+        shown.current === own ? null : shown.current.close(),
+        own.close(),
+        comparisons.cancel(),
+      ]);
     },
     killNow: () => own.killNow(),
   };

@@ -18,6 +18,7 @@ import type { AutoplayState } from './autoplay.ts';
 import type { ConsoleCommand } from './console/command.ts';
 import type { Warning } from './console/confirmation.ts';
 import type { DiskView } from './disk-view.ts';
+import type { ComparisonProgress } from './durability-comparison.ts';
 import type { KeyCopies, KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 import type { WhatIfProgress, WhatIfReport, WhatIfRequest } from './what-if/report.ts';
 
@@ -158,6 +159,12 @@ export interface Calls {
   'disk:record': [{ nodeId: NodeId; place: DiskPlace }, RecordDetail | null];
   /** Predicts the node's next start. The result is cached until its files change. Null unless the node is down. */
   'disk:recovery': [{ nodeId: NodeId }, RecoveryReport | null];
+  /** Starts the comparison of durability modes on a temporary cluster, unless one is running. */
+  'whatIf:durability:start': [undefined, undefined];
+  /** The running comparison, or else the last one. */
+  'whatIf:durability:progress': [undefined, ComparisonProgress];
+  /** Resolves when the comparison's cluster is gone. */
+  'whatIf:durability:cancel': [undefined, undefined];
   /**
    * Asks the leader of an attached cluster to hand over to this member. With a key that nobody uses, the gap in writes is measured
    * by writing it, and is in the view as `failover`.

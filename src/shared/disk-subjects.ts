@@ -8,6 +8,7 @@ interface DiskSubject {
 
 export const DISK_SUBJECTS = {
   disk: { label: 'Records', fillsWindow: false },
+  'group-commit': { label: 'Group commit', fillsWindow: true },
   snapshots: { label: 'Snapshots', fillsWindow: true },
 } as const satisfies Record<string, DiskSubject>;
 

@@ -64,3 +64,35 @@ test('a corruption can be followed from the button to the bit and its repair', a
   await panel.button('Older').click();
   await expect(row).not.toContainText(key);
 });
+
+test('Group commit follows its controls, and Records counts the writes of a batch', async ({ window }) => {
+  const panel = new PanelPage(window);
+  await panel.ready();
+  const choose = async (group: string, name: string): Promise<void> => {
+    const choice = window.getByRole('group', { name: group }).getByRole('button', { name, exact: true });
+    await choice.click();
+    await expect(choice).toHaveAttribute('aria-pressed', 'true');
+  };
+  const perSync = async (): Promise<number> =>
+    Number(/([\d.]+)\s+writes per fsync/.exec(await window.getByTestId('commit-equation').innerText())?.[1]);
+  await panel.tab('Disk').click();
+  await choose('Subject', 'Group commit');
+  await choose('Added fsync time', '50 ms');
+  await choose('Clients', '64');
+  await expect.poll(perSync).toBeGreaterThan(8);
+  await expect(window.getByTestId('sync-chart')).toBeVisible();
+  expect(await panel.barriers()).toEqual([]);
+
+  await choose('Subject', 'Records');
+  await expect(window.getByRole('option', { name: /^\d+ writes, 1 fsync$/ }).first()).toBeVisible();
+  await expect(window.getByTestId('record-bytes')).toHaveCount(0);
+
+  await choose('Subject', 'Group commit');
+  await choose('Clients', '1');
+  await expect.poll(perSync).toBeLessThan(2);
+
+  await panel.button('Compare modes').click();
+  await expect(window.getByTestId('mode-comparison')).toContainText('Writing…');
+  await panel.button('Cancel').click();
+  await expect(window.getByTestId('group-commit')).toContainText('The comparison was canceled.');
+});

@@ -40,6 +40,7 @@ const SECTIONS: readonly (LessonSection & { names: readonly string[] })[] = [
     title: 'Storage',
     names: [
       'write-ahead-log',
+      'fsync-cost',
       'group-commit',
       'torn-bulk-write',
       'lost-update',

@@ -4,6 +4,7 @@ import { DISK_SUBJECT_IDS, DISK_SUBJECTS, type DiskSubjectId } from '../../share
 import { hasDiskFiles } from '../../shared/mode.ts';
 import { deferred } from '../components/deferred.tsx';
 import { DrawingGuard } from '../components/drawing-guard.tsx';
+import { GroupCommitView } from '../features/disk/group-commit-view.tsx';
 import { useInterface, useMode, usePanel } from '../hooks/panel-context.tsx';
 import { showDiskSubject } from '../store/interface-store.ts';
 import { SubjectButtons } from './subject-buttons.tsx';
@@ -13,6 +14,7 @@ const LogPanel = deferred('LogPanel');
 
 const BODIES: Record<DiskSubjectId, ComponentType> = {
   disk: Records,
+  'group-commit': GroupCommitView,
   snapshots: deferred('SnapshotsView'),
 };
 

@@ -1,0 +1,104 @@
+// Runs the comparison of durability modes, and shows its table. The backend keeps the results.
+import { useCallback, useEffect } from 'react';
+import {
+  COMPARISON_COLUMNS,
+  COMPARISON_METHOD,
+  type ComparisonStage,
+  DURABILITY_MODE_IDS,
+  DURABILITY_MODES,
+  type ModeResult,
+  resultCells,
+} from '../../../shared/durability-comparison.ts';
+import { Button } from '../../components/button.tsx';
+import { useActions } from '../../hooks/panel-context.tsx';
+import { usePolled } from './use-polled.ts';
+
+const STAGES: Record<ComparisonStage, string> = {
+  starting: 'Waiting for the nodes…',
+  writing: 'Writing…',
+  restarting: 'Restarting after the power cut…',
+  reading: 'Reading the keys back…',
+};
+
+export function ModeComparison({ onClose }: { onClose: () => void }) {
+  const { startComparison, comparisonProgress, cancelComparison, notify } = useActions();
+  const { value: progress, error } = usePolled(comparisonProgress);
+  const report = useCallback(
+    ({ message }: Error) => notify('Could not compare the modes', message),
+    [notify],
+  );
+  useEffect(() => {
+    comparisonProgress()
+      .then(({ results }) => (results.length < DURABILITY_MODE_IDS.length ? startComparison() : undefined))
+      .catch(report);
+  }, [comparisonProgress, startComparison, report]);
+  const { results = [], stage = null, failure = error } = progress ?? {};
+  const fastest = Math.max(...results.map(({ writesPerSecond }) => writesPerSecond));
+  return (
+    <>
+      <table className="mode-table" aria-label="Comparison of modes" data-testid="mode-comparison">
+        <thead>
+          <tr>
+            {COMPARISON_COLUMNS.map((column) => (
+              <th key={column} scope="col">
+                {column}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {DURABILITY_MODE_IDS.map((mode, position) => (
+            <tr key={mode}>
+              <th scope="row">{DURABILITY_MODES[mode]}</th>
+              {results[position] ? (
+                <ResultCells result={results[position]} fastest={fastest} />
+              ) : (
+                <td colSpan={3} className="text-dim">
+                  {stage !== null && position === results.length ? STAGES[stage] : null}
+                </td>
+              )}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <div className="commit-controls">
+        <p className="min-w-60 flex-1 text-dim">
+          <span role="status" className="font-medium text-warn">
+            {failure}
+          </span>{' '}
+          {COMPARISON_METHOD}
+        </p>
+        <div className="flex gap-2">
+          <Button
+            onClick={() => void (stage === null ? startComparison() : cancelComparison()).catch(report)}
+          >
+            {stage === null ? 'Run again' : 'Cancel'}
+          </Button>
+          <Button kind="quiet" onClick={onClose}>
+            Back
+          </Button>
+        </div>
+      </div>
+    </>
+  );
+}
+
+function ResultCells({ result, fastest }: { result: ModeResult; fastest: number }) {
+  const [rate, latency, loss] = resultCells(result);
+  return (
+    <>
+      <td>
+        <div className="mode-rate">
+          <b>{rate}</b>
+          <span style={{ width: `${(result.writesPerSecond / fastest) * 100}%` }} />
+        </div>
+      </td>
+      <td>
+        <b>{latency}</b>
+      </td>
+      <td className={result.lost > 0 ? 'text-bad' : 'text-good'}>
+        <b>{loss}</b>
+      </td>
+    </>
+  );
+}
