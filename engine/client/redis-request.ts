@@ -16,13 +16,21 @@ interface RedisOptions {
   traceId?: number | undefined;
 }
 
+/** No write has this ID. The app sends it with other commands, so that a node does not report them as a program's. */
+const APP_TRACE_ID = 0;
 const QUIT_REPLY = '\r\n+OK\r\n';
 
 /** QUIT and the end of the connection delimit the reply, so it need not be parsed. */
 export function sendRedis(
   address: string,
   argv: readonly string[],
-  { dial, deadlineMs, route = (same) => same, password = dial.password, traceId }: RedisOptions,
+  {
+    dial,
+    deadlineMs,
+    route = (same) => same,
+    password = dial.password,
+    traceId = dial.isFromApp ? APP_TRACE_ID : undefined,
+  }: RedisOptions,
 ): Promise<ByteString> {
   // Each of these has a reply of one line.
   const preamble = [

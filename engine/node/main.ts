@@ -58,6 +58,7 @@ async function main(): Promise<void> {
     syncsEachEntry: syncsEachEntry && channel !== null,
     fatal: fail,
     killPoints: PROCESS_KILL_POINTS,
+    reportsRequests: config.reportRequests === true && channel !== null,
     log: {
       info: (fields, message) => say('info', fields, message),
       warn: (fields, message) => say('warn', fields, message),

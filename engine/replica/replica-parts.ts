@@ -49,6 +49,8 @@ export interface ReplicaParts {
   /** See ClientPortOptions. */
   serveHttp(stream: ByteStream): void;
   events(events: readonly NodeEvent[]): void;
+  /** See NodeHost. */
+  reportsRequests?: boolean | undefined;
   /** Called when the node stops being idle. */
   onActive?(): void;
   /** Loses what is not synced, and ends the process. */

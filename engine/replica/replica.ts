@@ -17,6 +17,7 @@ import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from '../server/requests/cli
 import { ClientPort } from '../server/requests/client-port.ts';
 import { ClusterTime } from '../server/requests/cluster-time.ts';
 import { RequestQueue } from '../server/requests/request-queue.ts';
+import { RequestReporter } from '../server/requests/request-reporter.ts';
 import { Alarms } from './driver/alarms.ts';
 import { readEntries } from './driver/entry-reader.ts';
 import { EntryTimes } from './driver/entry-times.ts';
@@ -240,9 +241,14 @@ export class Replica {
   }
 
   #createClients(): ClientPort {
-    const { config, clock, log, serveHttp } = this.#parts;
+    const { config, clock, log, serveHttp, reportsRequests } = this.#parts;
+    const report = (event: NodeEvent['event']): void => {
+      this.#events.record(event);
+      this.#events.flush();
+    };
     return new ClientPort({
       ...{ clock, log, serveHttp, limits: config.limits },
+      reporter: reportsRequests ? new RequestReporter(clock, report) : undefined,
       serve: (connection, protocol) =>
         protocol === 'resp'
           ? this.#resp.connect(connection)

@@ -13,6 +13,7 @@ import {
 } from '../analysis/model/recording-line.ts';
 import { type NumberedLine, TapeParser, TapeReader } from '../analysis/recording/reader.ts';
 import { type TapeError, unreadableLine } from '../analysis/recording/recording-error.ts';
+import { RecordedRequests } from '../analysis/recording/request-lines.ts';
 import { reduceBatch } from '../analysis/reducer/reduce.ts';
 import { ChosenOperations, ClientLines } from '../analysis/timeline/client-operations.ts';
 import { type Outline, OutlineBuilder } from '../analysis/timeline/outline.ts';
@@ -68,6 +69,9 @@ export class TapeIndex {
   outcome: TestOutcome | undefined;
   /** Whether the recording has `answer` lines, as those of `quorumlab lab` do. */
   hasAnswers = false;
+  readonly requests = new RecordedRequests();
+  /** Whether the last row held requests, which no place needs. */
+  isAtRequests = false;
 
   /** `startedAt`: of a tape that does not say when it began, in milliseconds since 1970. `told`: hears every item. */
   constructor(startedAt = 0, told: (item: TimedItem) => void = () => {}) {
@@ -78,7 +82,10 @@ export class TapeIndex {
   /** The place that this row begins; null when it goes on with the one before. Throws a TapeError. */
   add(row: string): TapePlace | null {
     const parsed = this.#parser.parse(row);
-    if (!this.#parser.hasHeader) return null;
+    const requests = parsed?.line.clientRequests;
+    this.isAtRequests = requests !== undefined;
+    if (requests !== undefined) this.requests.add(requests);
+    if (!this.#parser.hasHeader || this.isAtRequests) return null;
     const reader = this.#reader ?? this.#begin();
     this.isOrdered &&= this.#parser.isOne;
     if (parsed === null || !this.isOrdered || this.#failure !== null) return null;

@@ -164,6 +164,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'autoplay:pause': nothing,
   'autoplay:exit': nothing,
   'window:visible': z.strictObject({ windowId: z.string().max(100), isVisible: z.boolean() }),
+  'requests:changes': z.strictObject({ since: z.number().int().min(0) }),
   'tape:outline': nothing,
   'tape:chunk': z.strictObject({ at: moment }),
 };

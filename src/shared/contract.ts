@@ -10,6 +10,7 @@ import type { ReplayProgress } from '../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import type { AttachRequest } from '../analysis/model/attach-request.ts';
 import type { Choice } from '../analysis/model/choice.ts';
+import type { RequestChanges } from '../analysis/model/client-request.ts';
 import type { ClusterBatch, ClusterView } from '../analysis/model/cluster-view.ts';
 import type { ConsoleLine, ConsoleReceipt, ShownKey } from '../analysis/model/console-line.ts';
 import type { Outline } from '../analysis/timeline/outline.ts';
@@ -328,6 +329,8 @@ export interface Calls {
   'tape:outline': [undefined, Outline];
   /** The part of the tape with this moment, in milliseconds since 1970. */
   'tape:chunk': [{ at: number }, TapeChunk];
+  /** The changes to the requests of other programs since a version of their list, which begins at 0. */
+  'requests:changes': [{ since: number }, RequestChanges];
 }
 
 export type CallChannel = keyof Calls;

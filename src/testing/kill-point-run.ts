@@ -38,9 +38,10 @@ export async function runBody(
     if (failure === null && (request === null || outcome.hasFired)) return outcome;
 
     const directory = await createDirectory(options, kill);
-    const attachments = await saveFailureFiles(cluster, directory, 'cluster');
+    const { attachments, excerpt } = await saveFailureFiles(cluster.backend, directory, 'cluster');
     const lines = [
       describeFailure(request, outcome, failure !== null),
+      ...(excerpt === '' ? [] : ['', excerpt, '']),
       ...(kill
         ? [`To repeat only this run, pass { only: { point: '${kill.point}', nth: ${kill.nth} } }.`]
         : []),

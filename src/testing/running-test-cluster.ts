@@ -8,6 +8,8 @@ import type { LocalTlsSettings } from '../cluster/local/cluster-tls.ts';
 import type { LocalCluster } from '../cluster/local/local-cluster.ts';
 import { HOST, reservePort } from '../cluster/local/node-ports.ts';
 import { SentinelServer } from '../cluster/sentinel/sentinel-server.ts';
+import { outcomeText } from '../shared/requests/request-rows.ts';
+import type { FailureSource } from './failure-files.ts';
 import { killRequestOf } from './kill-options.ts';
 import {
   CORRUPT_RECORD,
@@ -23,6 +25,7 @@ import {
   slowLinks,
   WIPE,
 } from './node-faults.ts';
+import { readRequests } from './request-report.ts';
 import { clientTlsOf, nodeTlsOf } from './running-tls.ts';
 import { saveRecording } from './save-recording.ts';
 import { type ServedWindow, serveWindow, startBackend, stopBackend } from './start-backend.ts';
@@ -36,6 +39,7 @@ import type {
   Target,
   TestCluster,
   TestClusterOptions,
+  TestRequests,
 } from './test-cluster.ts';
 
 const NODES_DEFAULT = 3;
@@ -253,6 +257,19 @@ export class RunningTestCluster implements TestCluster {
     this.#mustNotBeStopped();
     this.#window ??= serveWindow(this.#backend);
     return (await this.#window).url;
+  }
+
+  async requests(): Promise<TestRequests> {
+    const list = await this.#inTurn(() => readRequests(this.#backend));
+    return {
+      ...list,
+      requests: list.requests.map((request) => ({ ...request, outcome: outcomeText(request) })),
+    };
+  }
+
+  /** It is not part of the public interface. */
+  get backend(): FailureSource {
+    return this.#backend;
   }
 
   async saveRecording(path: string): Promise<void> {

@@ -3,6 +3,7 @@ import type { Client } from '../../engine/client/client.ts';
 import type { ClientOptions } from '../../engine/client/options.ts';
 import type { NamedDiskFault } from '../../engine/protocol/control/faults.ts';
 import type { KillPoint as ControlKillPoint } from '../../engine/protocol/control/kill-point.ts';
+import type { ClientRequest, RequestList } from '../analysis/model/client-request.ts';
 
 /** A node ID, the current leader, or a running follower. */
 export type Target = number | 'leader' | 'follower';
@@ -28,6 +29,15 @@ export interface ArmedKill {
    * the writes that the kill saw.
    */
   killed: Promise<number>;
+}
+
+export interface TestRequest extends ClientRequest {
+  /** What the nodes observed, in words, such as `OK` or `committed, no reply: n1 was killed`. */
+  outcome: string;
+}
+
+export interface TestRequests extends RequestList {
+  requests: TestRequest[];
 }
 
 /** The paths of PEM files, which all nodes and the Sentinel use. */
@@ -109,7 +119,9 @@ export interface TestCluster {
   heal(): Promise<void>;
   /** Serves the window on this cluster to a browser on this machine, and resolves to its address. */
   windowUrl(): Promise<string>;
-  /** Writes the cluster's recording. A name that ends in `.html` gets a page that opens at the first fault. */
+  /** Resolves to the requests on keys that the nodes have received from any client, except those of `run()` and the window. */
+  requests(): Promise<TestRequests>;
+  /** Writes the cluster's recording, with its requests. A name that ends in `.html` gets a page that opens at the first fault. */
   saveRecording(path: string): Promise<void>;
   /** Stops the nodes and deletes their data directories. */
   stop(): Promise<void>;

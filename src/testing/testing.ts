@@ -26,6 +26,8 @@ export type {
   TestCluster,
   TestClusterOptions,
   TestClusterTls,
+  TestRequest,
+  TestRequests,
 } from './test-cluster.ts';
 
 /** Starts a local test cluster. Resolves when all nodes are running and a leader is elected. */

@@ -42,12 +42,16 @@ export function openControlChannel(): ControlChannel | null {
 
 /** Most messages that wait to be read by the parent, which may be paused or stopped in a debugger. */
 const UNREAD_MAX = 1000;
+/** The same for the reports of requests, which a test that blocks while its program runs reads afterwards. */
+const UNREAD_REQUESTS_MAX = 50_000;
 let unread = 0;
 
 /** Drops statuses and events when too many wait: another status comes soon, and events have numbers that show a gap. */
 function send(message: NodeMessage): void {
   const mayBeDropped = message.type === 'status' || message.type === 'events';
-  if (mayBeDropped && unread >= UNREAD_MAX) return;
+  const hasRequests =
+    message.type === 'events' && message.events.some(({ event }) => event.type === 'requests');
+  if (mayBeDropped && unread >= (hasRequests ? UNREAD_REQUESTS_MAX : UNREAD_MAX)) return;
   unread++;
   // An error is ignored: when the parent is gone, `disconnect` says so.
   process.send?.(withClock(message), undefined, undefined, () => {

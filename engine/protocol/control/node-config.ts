@@ -128,6 +128,8 @@ const settingsSchema = z.strictObject({
   statusIntervalMs: count(0, 60_000).default(100),
   /** Injected link faults that apply from the node's first message on. */
   linkFaults: z.array(linkFault).optional(),
+  /** Whether the requests of clients other than the app go to the parent process. A node without a parent ignores it. */
+  reportRequests: z.boolean().optional(),
   /** Size of a segment file of the log. A larger batch gets a segment of its own size. */
   logSegmentBytes: count(64 * 1024, 1024 * MIB).default(16 * MIB),
   /**

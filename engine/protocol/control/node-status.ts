@@ -7,6 +7,7 @@ import type { NodeFaults } from './faults.ts';
 import type { RecentSyncs } from './recent-syncs.ts';
 import type { RecordedMessage } from './recorded-message.ts';
 import type { RecoveryStatus } from './recovery-report.ts';
+import type { RequestsEvent } from './request-report.ts';
 
 export const NODE_STATUS_VERSION = 2;
 
@@ -344,5 +345,5 @@ export interface NodeEvent {
   at: number;
   /** Set by a parent process that has converted `at` to its own clock, so that it is valid however late it arrives. */
   isClockMeasured?: true;
-  event: RaftEvent | HostEvent | MessagesEvent | WriteAcceptedEvent;
+  event: RaftEvent | HostEvent | MessagesEvent | WriteAcceptedEvent | RequestsEvent;
 }

@@ -52,6 +52,7 @@ const ROUTINE_EVENTS: ReadonlySet<string> = new Set([
   'messageSent',
   'messageReceived',
   'writeAccepted',
+  'requests',
 ]);
 
 export class ParentProtocol {

@@ -39,6 +39,8 @@ export interface NodeHost {
   hold?: HoldMessages | undefined;
   /** Absent if the node has no parent that could arm a kill. */
   killPoints?: KillPointHost;
+  /** Whether `events` also receives the requests of clients other than the app. */
+  reportsRequests?: boolean;
   /** Turns group commit off. Only a parent process sets it, to measure the difference. */
   syncsEachEntry?: boolean;
 }
@@ -179,6 +181,7 @@ export class RunningNode {
       events: (events) => {
         if (!this.#hasFailed) host.events(events);
       },
+      reportsRequests: host.reportsRequests,
       onActive: () => host.onActive?.(),
       powerCut: (seed) => this.#powerCut(seed),
     });

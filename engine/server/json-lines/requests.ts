@@ -32,6 +32,7 @@ import type { RequestQueue } from '../requests/request-queue.ts';
 import type { ReadServe, RequestFailure, WriteReply } from '../requests/requester.ts';
 import { ClientAuth } from './auth.ts';
 import { Backups } from './backups.ts';
+import { describeRequest, isReported } from './describe-request.ts';
 import type { ClientRequest } from './handler.ts';
 import type { MemberRequests } from './member-requests.ts';
 import {
@@ -79,6 +80,12 @@ type Place = ReplyTo & { connection: JsonConnection };
 const WATCHES_PER_CONNECTION_MAX = 256;
 const PATTERN_TOO_SLOW = 'matching the pattern against long keys takes too long; use a shorter pattern';
 const NO_ID: Identified = { id: null };
+
+function report(request: DataRequest, { connection: { reports }, slot }: Place): void {
+  if (!isReported(request)) return;
+  reports?.received(() => describeRequest(request));
+  reports?.reserved(slot);
+}
 
 export class JsonRequests {
   readonly watches: Watches;
@@ -139,7 +146,7 @@ export class JsonRequests {
         this.statusWaiters.add(() => sendReply(to, this.#options.statusReply(to.id)));
         return;
       case 'ping':
-        if (request.isFromApp) to.connection.isFromApp = true;
+        if (request.isFromApp) to.connection.markAsApp?.();
         sendReply(to, pingReply(to.id));
         return;
       case 'watch':
@@ -187,6 +194,7 @@ export class JsonRequests {
   }
 
   #takeData(request: DataRequest, to: Place): void {
+    if (to.connection.reports) report(request, to);
     const session = this.#sessionOf(to.connection);
     const isWrite = request.type === 'write';
     if (session.mustHold(isWrite)) this.#hold(session, isWrite, () => this.#enqueue(request, to, session));

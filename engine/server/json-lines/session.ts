@@ -8,6 +8,7 @@ import type {
   ScanRequest,
 } from '../../protocol/json-lines/line.ts';
 import type { OwedReplies } from '../requests/pending-replies.ts';
+import type { ConnectionReports } from '../requests/request-reporter.ts';
 import { KEYSPACE_FULL, type Requester, type RequestFailure } from '../requests/requester.ts';
 import type { WatchConnection } from './watches.ts';
 
@@ -18,7 +19,8 @@ export interface Identified {
 
 export interface JsonConnection extends WatchConnection {
   readonly isFull: boolean;
-  isFromApp?: boolean;
+  readonly reports?: ConnectionReports | null;
+  markAsApp?(): void;
   reply(slot: number, reply: string | Uint8Array): void;
   hasRoomFor(slot: number): boolean;
   /** Called when the client has read enough replies that there is room for more. */
@@ -69,6 +71,10 @@ export class JsonSession implements Requester {
 
   get closed(): boolean {
     return this.#connection.closed;
+  }
+
+  get reports(): ConnectionReports | null | undefined {
+    return this.#connection.reports;
   }
 
   hasRoomFor(slot: number): boolean {

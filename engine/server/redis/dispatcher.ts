@@ -5,6 +5,7 @@ import { refusalOfWrite } from '../../protocol/operations/write-limits.ts';
 import { arityError, arityFits, subcommandError } from '../../protocol/redis/command-table.ts';
 import type { CommandIndex } from './command-index.ts';
 import { abort, failWatch } from './commands/transactions.ts';
+import { describeRequest, isReported } from './describe-request.ts';
 import { unsupportedReason } from './errors.ts';
 import type { RespSink } from './handler.ts';
 import { jsonHint } from './inline.ts';
@@ -58,6 +59,7 @@ export class RespDispatcher implements RespSink {
     }
     session.lastCommand = bound.spec.name;
     session.node.commandsTotal++;
+    if (session.reports !== null) this.#report(bound, args);
     const misuse = this.#misuseOf(bound, args);
     if (misuse !== null) {
       if (misuse === TOO_MANY_ARGUMENTS && bound.spec.name === 'watch') failWatch(session);
@@ -84,6 +86,12 @@ export class RespDispatcher implements RespSink {
     } else {
       this.#runData(bound, args);
     }
+  }
+
+  #report(bound: BoundCommand, args: RespArgs): void {
+    const session = this.#session;
+    if (isReported(bound, session))
+      session.reports?.received(() => describeRequest({ bound, argv: argvOf(args) }, session));
   }
 
   #misuseOf({ spec, isWrite, hasPatterns }: BoundCommand, args: RespArgs): string | null {

@@ -17,6 +17,7 @@ import type { Entry } from '../../raft/types.ts';
 import type { ClientConnection } from '../requests/client-connection.ts';
 import { OwedReplies } from '../requests/pending-replies.ts';
 import { replyBytesOf, valueBytesWritten } from '../requests/reply-size.ts';
+import type { ConnectionReports } from '../requests/request-reporter.ts';
 import type { ReadServe, Requester, RequestFailure, WriteReply } from '../requests/requester.ts';
 import { amplifies, growthBytesOf } from './growth-gate.ts';
 import type { RespHandler } from './handler.ts';
@@ -202,6 +203,10 @@ export class RespSession implements Requester {
     return this.connection.closed;
   }
 
+  get reports(): ConnectionReports | null {
+    return this.connection.reports;
+  }
+
   get inputEnded(): boolean {
     return this.connection.inputEnded;
   }
@@ -217,6 +222,7 @@ export class RespSession implements Requester {
   reserve(requestBytes: number): number {
     this.owed.asked();
     const slot = this.connection.reserve(requestBytes);
+    this.connection.reports?.reserved(slot);
     if (this.replies !== 'on') this.#unwanted.add(slot);
     if (this.replies === 'skipNext') this.replies = 'on';
     return slot;

@@ -14,6 +14,7 @@ import { Inflow } from './inflow.ts';
 import type { GatedConnection, InputGate } from './input-gate.ts';
 import type { ReadingTime } from './reading-time.ts';
 import { type Reply, ReplyRing } from './reply-ring.ts';
+import type { ConnectionReports } from './request-reporter.ts';
 
 /** Why this side closed a connection that the client had not ended. */
 export type CutReason = 'slowReader' | 'memory' | 'protocolError' | 'shutdown';
@@ -54,8 +55,9 @@ export class ClientConnection implements GatedConnection {
   replyEncoding: 'utf8' | 'latin1' = 'utf8';
   /** Called when the client has read enough replies that there is room for more. Set by the protocol. */
   onDrained: (() => void) | null = null;
-  /** Whether the client has identified itself as the app that manages the node. Set by the protocol. */
-  isFromApp = false;
+  /** Null if the node reports no requests, or if the client is the app. */
+  reports: ConnectionReports | null = null;
+  #isFromApp = false;
   readonly #stream: ByteStream;
   readonly #inflow: Inflow;
   readonly #host: ConnectionHost;
@@ -111,7 +113,13 @@ export class ClientConnection implements GatedConnection {
 
   /** Whether a client other than the app has sent a request, and may send more. */
   get isOutsideClient(): boolean {
-    return this.#handler !== null && !this.isFromApp && !this.#inputEnded;
+    return this.#handler !== null && !this.#isFromApp && !this.#inputEnded;
+  }
+
+  /** Notes that the client has identified itself as the app that manages the node. */
+  markAsApp(): void {
+    this.#isFromApp = true;
+    this.reports = null;
   }
 
   get closed(): boolean {
@@ -179,6 +187,7 @@ export class ClientConnection implements GatedConnection {
 
   /** Once for each reserved slot, in any order. The reply includes the end of its line. Ignored after the close. */
   reply(slot: number, given: string | Uint8Array): void {
+    this.reports?.replied(slot, given);
     if (this.#closed) return;
     // The ring and the socket count the length of a string, so text is encoded first.
     const reply =
@@ -386,6 +395,7 @@ export class ClientConnection implements GatedConnection {
   #markClosed(): void {
     if (this.#closed) return;
     this.#closed = true;
+    this.reports?.closed();
     this.#inflow.detach();
     this.#readsWell();
     this.#host.gate.requestBytesChanged(-this.#gatedBytes);

@@ -9,6 +9,7 @@ import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './client-limits.ts';
 import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';
 import { InputGate } from './input-gate.ts';
 import { ReadingTime } from './reading-time.ts';
+import { ConnectionReports, type RequestReporter } from './request-reporter.ts';
 
 /** So many connections past the limit are kept open, so long, to learn their protocol. */
 const TURNED_AWAY_MAX = 32;
@@ -18,6 +19,8 @@ export interface ClientPortOptions {
   clock: Clock;
   log: Logger;
   limits?: Partial<ClientLimits> | undefined;
+  /** Absent if the node reports no requests. */
+  reporter?: RequestReporter | undefined;
   /** Serves the connection from now on. */
   serve(connection: ClientConnection, protocol: 'jsonLines' | 'resp'): ProtocolHandler;
   /** Serves the stream. It is paused, and the bytes that were read are put back. */
@@ -115,7 +118,10 @@ export class ClientPort implements ConnectionHost {
     }
     this.#acceptedTotal++;
     this.#hasAccepted = true;
-    this.#connections.add(new ClientConnection(this, stream, this.#nextId++));
+    const connection = new ClientConnection(this, stream, this.#nextId++);
+    const { reporter } = this.#options;
+    if (reporter !== undefined) connection.reports = new ConnectionReports(reporter, connection);
+    this.#connections.add(connection);
   }
 
   /**
@@ -147,6 +153,7 @@ export class ClientPort implements ConnectionHost {
   /** Writes all replies that are ready. Runs by itself in the next turn; call it to write them earlier. */
   flush(): void {
     this.#isFlushExpected = false;
+    this.#options.reporter?.flush();
     if (this.#toFlush.length === 0) return;
     const connections = this.#toFlush;
     this.#toFlush = [];

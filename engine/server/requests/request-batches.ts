@@ -47,8 +47,8 @@ export interface WriteBatch {
   readsFirst: number;
   /** Reads to be served right after the entry at their offset is applied. Offsets rise. [R7] */
   reads: (ReadColumns & { offsets: number[]; served: number }) | null;
-  /** The writes that have a trace ID. */
-  traced: { traceId: number; offset: number }[] | null;
+  /** The writes whose log positions are reported: those with a trace ID, and those of a connection with `reports`. */
+  traced: { traceId: number | undefined; offset: number }[] | null;
 }
 
 export function newWrites(arrivedAt: number): WriteBatch {

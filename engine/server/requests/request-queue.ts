@@ -130,7 +130,7 @@ export class RequestQueue {
     if (bytes > batch.entryBytesMax) batch.entryBytesMax = bytes;
     batch.isStamped &&= this.#options.raft.role === 'leader';
     batch.isBehindReads ||= client.readsWaiting > 0;
-    if (traceId !== undefined) {
+    if (traceId !== undefined || client.reports) {
       batch.traced ??= [];
       batch.traced.push({ traceId, offset: batch.entries.length });
     }
@@ -255,7 +255,10 @@ export class RequestQueue {
     const { voters } = raft.configuration;
     for (const { traceId, offset } of batch.traced) {
       const index = at.firstIndex + offset;
-      onTraced({ type: 'writeAccepted', traceId, index, term: at.term, leaderId: raft.leaderId, voters });
+      const entry = { index, term: at.term };
+      batch.clients[offset]?.reports?.update(batch.slots[offset] as number, { entry });
+      if (traceId !== undefined)
+        onTraced({ type: 'writeAccepted', traceId, ...entry, leaderId: raft.leaderId, voters });
     }
   }
 
@@ -357,6 +360,9 @@ export class RequestQueue {
     const client = batch.clients[offset] as Requester;
     batch.applied = offset + 1;
     client.writesWaiting--;
+    client.reports?.update(batch.slots[offset] as number, {
+      applied: { resultIndex: result.index, isUnchanged: this.#options.keyspace.revision < index },
+    });
     this.#acknowledge(batch, offset, client, result);
     if (batch.reads !== null) this.#serveBehind(batch.reads, offset);
     if (offset === batch.entries.length - 1) this.#writes.shift();

@@ -3,6 +3,7 @@
 import type { Keyspace } from '../../kv/keyspace.ts';
 import type { OperationObserver } from '../../kv/transaction.ts';
 import type { CommandResult } from '../../protocol/operations/command.ts';
+import type { ConnectionReports } from './request-reporter.ts';
 
 /** Why a request failed. After `writeLost` and `writeLate`, the write may have been applied or may be applied later. */
 export type RequestFailure =
@@ -19,6 +20,8 @@ export type RequestFailure =
 /** One connection. The `context` of a request is what its reply needs to know about it. */
 export interface Requester {
   readonly closed: boolean;
+  /** Receives the log position and the result of each write, if the connection's requests are reported. */
+  readonly reports?: ConnectionReports | null | undefined;
   /** False: the client reads its replies too slowly, or many wait for an earlier one. The read is postponed then. */
   hasRoomFor(slot: number): boolean;
   /** Unanswered writes. This and the next two are counted by the queue. */

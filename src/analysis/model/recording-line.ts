@@ -5,6 +5,7 @@ import type { MessagesEvent, NodeEvent, NodeStatus } from '../../../engine/proto
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { RecordedMessage } from '../../../engine/protocol/control/recorded-message.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { RequestList } from './client-request.ts';
 import type { ClusterItem, ClusterView } from './cluster-view.ts';
 import type { LogRun } from './log-runs.ts';
 
@@ -193,6 +194,8 @@ export interface TapeLine extends NodeState {
   dropped?: number;
   /** The test process did not run for this many milliseconds before `t`. */
   stalledMs?: number;
+  /** A part of the requests of other programs. */
+  clientRequests?: RequestList;
 }
 
 /** Two levels deep: whole members of NodeStatus, or members of those that are objects. */

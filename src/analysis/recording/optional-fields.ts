@@ -2,6 +2,7 @@
 
 import { isRecord } from '../model/message-body.ts';
 import { quoted } from './recording-error.ts';
+import { isRequestList } from './request-lines.ts';
 import type { Fields } from './row-object.ts';
 import { asName } from './spellings.ts';
 import { isTypedWrite } from './typed-write-shape.ts';
@@ -117,6 +118,7 @@ const READERS = Object.entries<(value: unknown) => unknown>({
   start: readStart,
   wait: readWait,
   typedWrite: readTypedWrite,
+  clientRequests: (value) => (isRequestList(value) ? value : undefined),
   clusterAction: readAction,
   fields: readFields,
   commands: (value) => (isPairs(value, Number.isSafeInteger, isText) ? value : undefined),

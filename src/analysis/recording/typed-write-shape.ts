@@ -1,26 +1,8 @@
 // Checks that a value from a recording has the shape of a `TypedWrite`. Unknown fields are allowed.
 
 import { KILL_POINTS } from '../../../engine/protocol/control/kill-point.ts';
-import { isRecord } from '../model/message-body.ts';
+import { integer, listOf, oneOf, shape, text, time } from './shapes.ts';
 
-type Check = (value: unknown) => boolean;
-
-function shape(fields: Record<string, Check>): Check {
-  return (value) => isRecord(value) && Object.entries(fields).every(([name, check]) => check(value[name]));
-}
-
-function listOf(check: Check): Check {
-  return (value) => Array.isArray(value) && value.every(check);
-}
-
-/** Accepts any of the given constants, and any value that passes one of the given checks. */
-function oneOf(...choices: (Check | string | boolean | null | undefined)[]): Check {
-  return (value) => choices.some((each) => (typeof each === 'function' ? each(value) : each === value));
-}
-
-const text: Check = (value) => typeof value === 'string';
-const integer: Check = Number.isSafeInteger;
-const time: Check = Number.isFinite;
 const moment = oneOf(time, null, undefined);
 
 const life = shape({

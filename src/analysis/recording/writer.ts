@@ -107,6 +107,7 @@ export class TapeWriter {
         });
       case 'call':
       case 'cuts':
+      case 'firstRequest':
       case 'view':
       case 'watch':
         return null;

@@ -168,6 +168,7 @@ function applyItem(draft: Draft, item: ClusterItem): void {
     case 'view':
     case 'call':
     case 'watch':
+    case 'firstRequest':
     case 'operations':
       break;
     case 'memberChange':
@@ -238,7 +239,7 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
 
 function applyEvent(draft: Draft, said: NodeEvent): void {
   const { at, nodeId, event } = said;
-  if (event.type === 'writeAccepted') return;
+  if (event.type === 'writeAccepted' || event.type === 'requests') return;
   if (event.type === 'messages') {
     const told = event.entries === undefined ? [] : [event.entries];
     const when = { nodes: draft.nodes.done(), at: Number.POSITIVE_INFINITY };

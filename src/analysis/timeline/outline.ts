@@ -55,6 +55,8 @@ export interface Outline {
   outages?: readonly Outage[] | undefined;
   /** What the lines of clients on a recording tell. */
   operations?: readonly ClientOperation[];
+  /** Set by a backend that has requests of other programs. */
+  hasRequests?: boolean;
 }
 
 /** Where leaders were elected. One that wakes from a pause leads on for a while, and one behind a cut of the tape led before. */

@@ -24,6 +24,7 @@ export const VISITOR_ACCESS: Readonly<Record<Exclude<CallChannel, `autoplay:${st
   'lesson:list': 'read',
   'lesson:work': 'read',
   'window:visible': 'read',
+  'requests:changes': 'read',
   'tape:outline': 'read',
   'tape:chunk': 'read',
   'lesson:next': 'navigate',

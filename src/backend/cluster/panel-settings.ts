@@ -22,6 +22,7 @@ const LAPTOP_STORAGE = {
 export function panelSettings(nodeId: NodeId, timing: Timing, stepper: Stepper): object {
   return {
     ...LAPTOP_STORAGE,
+    reportRequests: true,
     // The window draws counters no more often, and an event causes an immediate status. Slow mode draws each heartbeat.
     ...(timing.pace === 1 && { statusIntervalMs: ROUTINE_MS }),
     ...timingSettings(timing, nodeId),

@@ -5,7 +5,10 @@ import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts
 import { termAt } from '../../analysis/incident/commit-mark.ts';
 import type { AcceptedAttempt } from '../../analysis/model/typed-write.ts';
 
-export function fateIn(status: NodeStatus, { index, term }: AcceptedAttempt): AcceptedAttempt['fate'] {
+export function fateIn(
+  status: NodeStatus,
+  { index, term }: Pick<AcceptedAttempt, 'index' | 'term'>,
+): AcceptedAttempt['fate'] {
   const committedTerm = index <= status.raft.commitIndex ? termAt(status, index) : undefined;
   if (!committedTerm) return undefined;
   return committedTerm === term ? 'committed' : 'replaced';

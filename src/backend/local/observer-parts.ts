@@ -19,6 +19,7 @@ import { LiveJudge } from '../recorder/live-checker.ts';
 import { pictureListener } from '../recorder/node-listener.ts';
 import { Recorder } from '../recorder/recorder.ts';
 import { TapeRing } from '../recorder/recording-ring.ts';
+import { RequestLog } from '../requests/request-log.ts';
 import type { PanelHostOptions } from './options.ts';
 import type { BackendPlatform } from './platform.ts';
 import type { ProcessEvents, ProcessParts } from './process-parts.ts';
@@ -32,6 +33,7 @@ export interface ObserverParts {
   tape: TapeRing;
   clients: PanelClients;
   losses: LossStore;
+  requests: RequestLog;
   /** Undefined in a sandbox, which draws its own requests. */
   writes: WriteTracker | undefined;
 }
@@ -106,9 +108,13 @@ export function createObserverParts(
   events.on('events', (reported) => writes?.takeEvents(reported));
   events.on('status', (status) => writes?.takeStatus(status));
   events.on('fault', ({ killPoint }) => killPoint && writes?.takeKillPoint(killPoint));
+  const requests = new RequestLog(() => recorder.add({ type: 'firstRequest' }));
+  events.on('events', (reported) => requests.takeEvents(reported));
+  events.on('status', (status) => requests.takeStatus(status));
+  events.on('process', (process) => requests.takeProcess(process));
   const stored = losses.read();
   if (stored?.clusterId === folder.clusterId) faults.step({ type: 'restored', ...stored });
-  return { recorder, judge, tape, clients, losses, faults, writes };
+  return { recorder, judge, tape, clients, losses, faults, writes, requests };
 }
 
 /** Call this before the recorder receives the same events, so that its view still has the leader. */

@@ -45,6 +45,7 @@ const RESET: Record<keyof Parts, ResetSteps> = {
   steps: { between: ({ steps }) => steps.forget() },
   changes: { between: ({ changes }) => changes.forget() },
   writes: { between: ({ writes }) => writes?.clear() },
+  requests: { between: ({ requests }) => requests.clear() },
   recorder: {
     between: ({ recorder, steps }, clusterId) => {
       const { lesson } = recorder.view();

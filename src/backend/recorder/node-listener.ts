@@ -43,8 +43,8 @@ export function pictureListener({
     onStatus: (status) => recorder.add({ type: 'status', status: statusWithoutPace(status) }),
     onEvents(events) {
       for (const event of events) {
-        // The WriteTracker records this event as part of its write.
-        if (event.event.type === 'writeAccepted') continue;
+        // The WriteTracker records the first as part of its write. The RequestLog keeps the second out of the recording.
+        if (event.event.type === 'writeAccepted' || event.event.type === 'requests') continue;
         const shown = eventWithoutPace(event);
         if (shown !== null) recorder.add({ type: 'event', event: shown });
         tracker.step({ type: 'event', event });

@@ -1,11 +1,13 @@
 // Recordings that people open and save: files of the public format (docs/reference/recording-format.md).
 import { brokenLinkOf } from '../../analysis/model/finding-view.ts';
+import { requestLines } from '../../analysis/recording/request-lines.ts';
 import { excerptOf, excerptParts } from '../../playback/trim-recording.ts';
 import type { Bridge } from '../../shared/contract.ts';
+import { RequestMirror } from '../../shared/requests/request-mirror.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
 import type { Edges } from '../model/playback/time-range.ts';
 import { clockTime } from '../model/text/format.ts';
-import { type InterfaceStore, openTab } from '../store/interface-store.ts';
+import { type InterfaceStore, NO_REQUEST_FILTER, openTab } from '../store/interface-store.ts';
 import type { Recording } from '../store/recording.ts';
 import { showsOwnCluster, type TapeCursor } from '../store/tape-cursor.ts';
 import { fetchShipped, isShippedName, type Shipped } from '../transport/shipped-recordings.ts';
@@ -63,13 +65,11 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
       if (recording === null) return;
       arrangeFor(ui, recording);
       await tape.open(recording, { hasLeadIn: isShippedName(name) });
-      const { doubt = null, notices = [] } = recording;
-      const title = doubt === null ? `Notes on ${name}` : `${name} could not be checked completely`;
-      const remarks = doubt === null ? notices : [doubt, ...notices];
-      const sentences = remarks.map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
-      if (sentences.length > 0) notify(title, sentences.join(' '));
+      notifyOfRemarks(recording, name, notify);
     });
   return {
+    /** Returns a reader of the live cluster's requests. */
+    mirrorRequests: () => new RequestMirror(bridge),
     /** Shows what is in the file in place of the live cluster, or says why it cannot be shown. */
     openRecording: (file: File) => open(file.name, async () => (await loadReader()).copyOf(file)),
     /** Opens a built-in recording just before its failover, ready to be played. */
@@ -91,7 +91,11 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
       });
     },
     /** Saves a range as a recording, or as a page that plays in any browser and opens at the moment that the window shows. */
-    saveRecording: ({ from, to }: Edges, as: 'recording' | 'page' = 'recording'): Promise<void> =>
+    saveRecording: (
+      { from, to }: Edges,
+      as: 'recording' | 'page' = 'recording',
+      { withRequests = false } = {},
+    ): Promise<void> =>
       shown('Saving the recording', 'Could not save the recording', async (goOn) => {
         const shownAt = tape.store.getState().at;
         const opensAt = shownAt !== null && shownAt >= from && shownAt <= to ? shownAt : undefined;
@@ -104,7 +108,11 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
           if (!goOn(share)) throw new Error('Saving was canceled.');
           return chunk;
         };
-        const { packed, plainBytes } = await packedOf(excerptParts(read, { from: Math.max(0, from), to }));
+        const range = { from: Math.max(0, from), to };
+        const parts = excerptParts(read, range);
+        const { packed, plainBytes } = await packedOf(
+          withRequests ? addRequests(parts, range, bridge) : parts,
+        );
         // The window may still show what the host has forgotten since.
         if ((begin ?? from) > Math.max(from, tape.edges().from) + FORGOTTEN_MS_MIN) {
           notify(
@@ -113,16 +121,19 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
           );
         }
         const name = timedName('quorumlab');
-        const { unpacked } = await loadReader();
         const [suffix, content] =
-          as === 'page'
-            ? ['html', await pageOf(name, packed, opensAt)]
-            : plainBytes > PLAIN_BYTES_MAX
-              ? ['tape.jsonl.gz', packed]
-              : ['tape.jsonl', await unpacked(packed)];
+          as === 'page' ? ['html', await pageOf(name, packed, opensAt)] : await fileOf(packed, plainBytes);
         if (goOn(1)) saveFile(`${name}.${suffix}`, content);
       }),
   };
+}
+
+function notifyOfRemarks(recording: Recording, name: string, notify: Notify): void {
+  const { doubt = null, notices = [] } = recording;
+  const title = doubt === null ? `Notes on ${name}` : `${name} could not be checked completely`;
+  const remarks = doubt === null ? notices : [doubt, ...notices];
+  const sentences = remarks.map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
+  if (sentences.length > 0) notify(title, sentences.join(' '));
 }
 
 /** Selects the broken link or else the first violation, and its node, and opens the tab that shows it. */
@@ -130,12 +141,29 @@ function arrangeFor(ui: InterfaceStore, recording: Recording): void {
   const violation = brokenLinkOf(recording.diagnosis) ?? recording.findings?.find(({ isHint }) => !isHint);
   const isOfNodes = violation !== undefined && violation.rule !== 'linearizable';
   if (recording.verdict !== null && !isOfNodes) openTab(ui, 'messages');
+  else if (recording.requests !== undefined) openTab(ui, 'requests');
   else if (recording.isTest) ui.setState({ tab: 'overview' });
+  ui.setState({ requestFilter: NO_REQUEST_FILTER });
   ui.setState({ selectedRule: null, selectedNode: violation?.nodeId ?? null, stageView: 'nodes' });
   // The prompt's last reply belongs to the live cluster. It remains in the Console tab.
   ui.setState(({ consoleEntries }) => ({
     consoleEntries: consoleEntries.map((entry) => ({ ...entry, isQuiet: true })),
   }));
+}
+
+/** Appends the live cluster's requests of other programs to the parts of a recording. */
+async function* addRequests(
+  parts: AsyncIterable<string>,
+  range: Edges,
+  bridge: Bridge,
+): AsyncGenerator<string> {
+  const requests = await new RequestMirror(bridge).read();
+  let first: string | undefined;
+  for await (const part of parts) {
+    first ??= part;
+    yield part;
+  }
+  if (first !== undefined) yield* requestLines(requests, range, first);
 }
 
 /** Compresses each text as it comes, and keeps none of them. */
@@ -154,6 +182,12 @@ async function packedOf(texts: AsyncIterable<string>): Promise<{ packed: Blob; p
     await writer.close();
   }
   return { packed: await packing, plainBytes };
+}
+
+async function fileOf(packed: Blob, plainBytes: number): Promise<[suffix: string, content: Blob]> {
+  if (plainBytes > PLAIN_BYTES_MAX) return ['tape.jsonl.gz', packed];
+  const { unpacked } = await loadReader();
+  return ['tape.jsonl', await unpacked(packed)];
 }
 
 async function pageOf(title: string, packed: Blob, opensAt: number | undefined): Promise<string> {

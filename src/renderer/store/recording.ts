@@ -2,6 +2,7 @@
 
 import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { RequestList } from '../../analysis/model/client-request.ts';
 import type { ClusterView, Judgement, LessonView } from '../../analysis/model/cluster-view.ts';
 import type { DiagnosisView, FindingView } from '../../analysis/model/finding-view.ts';
 import type { TapeHeader, TapeVerdict, TestOutcome } from '../../analysis/model/recording-line.ts';
@@ -52,6 +53,8 @@ export interface Recording extends TapeSource {
   /** Whether its nodes are those of another Raft implementation. */
   isThirdParty: boolean;
   commands: CommandLog;
+  /** The requests of other programs, if it has any. */
+  requests?: RequestList | undefined;
   names: ReadonlyMap<NodeId, string>;
   /** What came of judging the lines of its clients. Null when `quorumlab check` or the panel that recorded it has done that. */
   clients: Omit<ClientsVerdict, 'shown'> | null;
@@ -123,7 +126,7 @@ export async function openRecording(
       endPlace();
       current = place;
     }
-    if (current !== null && index.isOrdered && row !== '') rows.push(row);
+    if (current !== null && index.isOrdered && !index.isAtRequests && row !== '') rows.push(row);
   });
   if (!isRead) return null;
   endPlace();
@@ -167,6 +170,7 @@ function checkedParts(index: TapeIndex): Omit<Recording, keyof TapeSource | 'tit
     clients !== null && ofNodes !== null && ofNodes.to <= (ofClients?.to ?? ofNodes.to) ? ofNodes : ofClients;
   const findings = withClientFinding(index.findings(), ofClients);
   const outline = index.outline();
+  const requests = index.requests.list();
   const marked = new OutlineBuilder(outline);
   // A history without nodes shows its violation in the diagram.
   if (outline.spans.length > 0) marked.addFindings(findings);
@@ -177,6 +181,7 @@ function checkedParts(index: TapeIndex): Omit<Recording, keyof TapeSource | 'tit
       marks: marked.outline().marks.toSorted((left, right) => left.at - right.at),
     },
     findings,
+    requests: requests.requests.length > 0 ? requests : undefined,
     isTest: index.outcome !== undefined || index.hasAnswers,
     outcome: index.outcome,
     hasApplies: header.observed?.includes('applies') ?? false,

@@ -49,6 +49,8 @@ export interface TapeState {
   recording: Recording | null;
   /** False: there is no cluster, only the recording. */
   hasLive: boolean;
+  /** Whether the live cluster has requests of other programs. */
+  hasLiveRequests: boolean;
 }
 
 /** The window's frames, so that tests can turn them by hand. `now`: milliseconds that only rise. */
@@ -80,6 +82,7 @@ export class TapeCursor {
     ...{ outline: null, at: null, speed: SPEED_START, plays: false, replays: 0, failure: null },
     ...{ range: LIVE_RANGE, recording: null, hasLive: true },
     replay: null,
+    hasLiveRequests: false,
   }));
   readonly #recorded: ChunkCache;
   /** Those of the recording that is shown, or else `#recorded`. */
@@ -120,7 +123,9 @@ export class TapeCursor {
 
   async loadOutline(): Promise<void> {
     try {
-      this.#outline = new OutlineBuilder(await this.#source.outline());
+      const outline = await this.#source.outline();
+      this.#outline = new OutlineBuilder(outline);
+      this.store.setState({ hasLiveRequests: outline.hasRequests === true });
       this.#tell(this.#outline);
     } catch (error) {
       this.store.setState({ failure: wordsOf(error) });
@@ -332,6 +337,8 @@ export class TapeCursor {
   }
 
   #goOn(items: readonly TimedItem[]): void {
+    const last = items.findLast(({ item }) => item.type === 'firstRequest' || item.type === 'cluster');
+    if (last !== undefined) this.store.setState({ hasLiveRequests: last.item.type === 'firstRequest' });
     const outline = this.#outline;
     if (outline === null) return;
     const { version } = outline;

@@ -20,6 +20,7 @@ import { LargeLogs } from '../features/log/large-logs.tsx';
 import { LogPanel } from '../features/log/log-panel.tsx';
 import { CallTable } from '../features/messages/call-table.tsx';
 import { MessagesPanel } from '../features/messages/messages-panel.tsx';
+import { RequestsPanel } from '../features/requests/requests-panel.tsx';
 import { ResultDetails } from '../features/results/result-details.tsx';
 import { ElectionActions, ElectionView } from '../features/sequences/election-view.tsx';
 import { WriteView } from '../features/sequences/write-view.tsx';
@@ -53,6 +54,7 @@ export const PARTS = {
   LogPanel,
   MessagesPanel,
   NodeMetrics,
+  RequestsPanel,
   ResultDetails,
   RulesPopover,
   SandboxPanel,

@@ -20,6 +20,7 @@ const BODIES: Record<Tab, ComponentType> = {
   keys: deferred('KeysPanel'),
   console: deferred('ConsolePanel'),
   messages: deferred('MessagesPanel'),
+  requests: deferred('RequestsPanel'),
 };
 
 export function TabPanel() {

@@ -11,12 +11,16 @@ const TABS: readonly { id: Tab; label: string; paletteLabel: string }[] = [
   { id: 'keys', label: 'Keys', paletteLabel: 'Show keys' },
   { id: 'console', label: 'Console', paletteLabel: 'Show the console' },
   { id: 'messages', label: 'Messages', paletteLabel: 'Show messages' },
+  { id: 'requests', label: 'Requests', paletteLabel: 'Show the requests of other programs' },
 ];
 
 export function useTabs(): typeof TABS {
   const mode = useMode();
   const { cluster, engine } = mode;
   const hasLive = useTape((state) => state.hasLive);
+  const hasRequests = useTape(({ recording, hasLiveRequests }) =>
+    recording === null ? hasLiveRequests : recording.requests !== undefined,
+  );
   // Time in a sandbox does not pass by itself, so the time axis of messages means nothing there.
   const isSandbox = useIsSandbox();
   const reportsMessages = cluster !== 'attached' && !('messages' in PROFILES[engine].unsupported);
@@ -26,6 +30,7 @@ export function useTabs(): typeof TABS {
     keys: hasLive && cluster !== 'lab' && !isSandbox,
     disk: (useHasLogs() && !isSandbox) || hasDiskFiles(mode),
     messages: (reportsMessages && !isSandbox) || cluster === 'recording',
+    requests: hasRequests,
   };
   return TABS.filter(({ id }) => isAvailable[id]);
 }

@@ -19,5 +19,9 @@ export async function attachFailureFiles(
   source: FailureSource,
   subject: 'cluster' | 'app',
 ): Promise<void> {
-  if (hasFailed(testInfo)) attach(testInfo, await saveFailureFiles(source, testInfo.outputPath(), subject));
+  if (!hasFailed(testInfo)) return;
+  const { attachments, excerpt } = await saveFailureFiles(source, testInfo.outputPath(), subject);
+  attach(testInfo, attachments);
+  // Reporters print only the path of a file, and only the start of a text.
+  if (excerpt !== '') process.stdout.write(`Requests of "${testInfo.title}":\n${excerpt}\n`);
 }

@@ -10,6 +10,7 @@ const IS_STEP: Record<keyof TestCluster, boolean> = {
   leader: false,
   client: false,
   windowUrl: false,
+  requests: false,
   saveRecording: false,
   stop: false,
   kill: true,

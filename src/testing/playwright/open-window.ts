@@ -10,7 +10,6 @@ import {
 } from '@playwright/test';
 import type { Bridge } from '../../shared/contract.ts';
 import { builtFiles } from '../built-files.ts';
-import { saveRecording } from '../save-recording.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import { attachFailureFiles } from './attachments.ts';
 import { ClusterWindow } from './cluster-window.ts';
@@ -75,7 +74,7 @@ export async function withDesktopWindow(
     const backend = backendOf(window);
     const { nodes } = await backend.call('cluster:view', undefined);
     await use(new ClusterWindow(window, { addresses: nodes.map(({ process }) => process.clientAddress) }));
-    await attachFailureFiles(testInfo, { saveRecording: (path) => saveRecording(backend, path) }, 'app');
+    await attachFailureFiles(testInfo, backend, 'app');
   } finally {
     await closeWithVideo(window, () => closeDesktop(app), video, testInfo);
   }

@@ -9,6 +9,7 @@ import {
   type PlaywrightWorkerOptions,
   type TestType,
 } from '@playwright/test';
+import type { RunningTestCluster } from '../running-test-cluster.ts';
 import { startCluster, type TestCluster } from '../testing.ts';
 import { attachFailureFiles } from './attachments.ts';
 import { withSteps } from './cluster-steps.ts';
@@ -62,7 +63,7 @@ export const test: TestType<
       await use(() => (starting ??= startCluster(clusterOptions)));
       const cluster = await starting?.catch(() => undefined);
       if (cluster === undefined) return;
-      await attachFailureFiles(testInfo, cluster, 'cluster');
+      await attachFailureFiles(testInfo, (cluster as RunningTestCluster).backend, 'cluster');
       await cluster.stop();
     },
     { box: true, ...TIMEOUT },

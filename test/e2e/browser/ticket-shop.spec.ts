@@ -62,6 +62,10 @@ test('the third test finds the double purchase and leaves a replay, until the re
     { title: 'cluster.kill()', steps: [{ title: expect.stringMatching(/^Affected n\d$/) }] },
   ]);
   expect(before[0].attachments).toEqual([]);
+  const requests = before[2].attachments.find(({ name }) => name === 'cluster-requests.txt');
+  const cause = /seat:1.*committed, no reply: n\d was killed.*seat:1.*not written.*same write as.*seat:2/s;
+  expect(await readFile(requests.path, 'utf8')).toMatch(cause);
+  expect(before[2].error.message).toMatch(cause);
 
   await page.goto(pathToFileURL(join(project, 'playwright-report/index.html')).href);
   await page.getByRole('link', { name: 'a purchase sells one ticket' }).click();
@@ -71,6 +75,7 @@ test('the third test finds the double purchase and leaves a replay, until the re
     .evaluate((element) => element.href);
   await page.goto(link);
   await expect(page.locator('[data-testid^="node-"][data-state="crashed"]')).toHaveCount(1);
+  await expect(page.getByTestId('requests')).toContainText('committed, no reply');
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
   await expect(page.getByTestId('past')).toContainText('was killed after it committed entry');

@@ -79,6 +79,7 @@ const trace: Subcommand = (argv, session) => {
   const traceId = parseWhole(argv[2] ?? '');
   if (traceId === null) return resp.error('ERR the trace ID must be an integer');
   session.traceId = traceId;
+  session.connection.markAsApp();
   return resp.OK;
 };
 

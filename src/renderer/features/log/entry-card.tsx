@@ -1,5 +1,6 @@
 // What an entry is and what has become of it, node by node.
 
+import { useMemo } from 'react';
 import { riskAt } from '../../../drawings/logs/durability.ts';
 import {
   type Chosen,
@@ -68,7 +69,12 @@ function EntryFacts({ logs, log, index, term }: EntryFactsProps) {
   // A sandbox's timings measure nothing, and its disk can report an fsync that did not happen.
   const isSandbox = useIsSandbox();
   const command = useCommands().textOf(index, term);
-  const words = entry?.words ?? command;
+  const requests = useTape(({ recording }) => recording?.requests?.requests);
+  const request = useMemo(
+    () => requests?.find(({ entry: own }) => own?.index === index && own.term === term),
+    [requests, index, term],
+  );
+  const words = entry?.words ?? command ?? request?.text;
   const tookMs = history && commitMs(history, author);
   // Newer than what the nodes say of their logs ten times a second.
   const { committed, rows = [] } = latest ?? {};
@@ -156,7 +162,7 @@ export function useSilence(): string {
 
 const GONE = 'The content is unavailable because no running node has this entry in its log.';
 const NOT_TOLD = 'An attached cluster does not report the content or timings of entries.';
-const NOT_RECORDED = 'Recordings do not include the content of entries.';
+const NOT_RECORDED = 'The recording does not include the content of this entry.';
 const NOT_SENT = 'The recorded messages do not include the content of this entry.';
 const SUMMED_UP =
   'Timings are unavailable for this entry. Nodes keep them for one minute or until a restart. Recordings keep them for one second after an election or a fault.';

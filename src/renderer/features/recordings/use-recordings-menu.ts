@@ -16,16 +16,28 @@ export function useRecordingsMenu(): MenuEntry {
   const { tape, actions } = usePanel();
   const { cluster, host } = useMode();
   const hasLive = useTape((state) => state.hasLive);
-  const saves = (as: 'recording' | 'page'): MenuEntry[] =>
+  const hasRequests = useTape((state) => state.hasLiveRequests);
+  const ranges = (as: 'recording' | 'page', withRequests: boolean): MenuEntry[] =>
     RANGES.map(([label, lastMs]) => ({
       kind: 'item',
       label,
       onSelect: () => {
         const all = tape.edges();
         const seen = edgesOf(tape.store.getState().range, all);
-        void actions.saveRecording(lastMs === null ? seen : { from: all.to - lastMs, to: all.to }, as);
+        void actions.saveRecording(lastMs === null ? seen : { from: all.to - lastMs, to: all.to }, as, {
+          withRequests,
+        });
       },
     }));
+  const saves = (as: 'recording' | 'page'): MenuEntry[] => {
+    if (!hasRequests) return ranges(as, false);
+    const label = 'With the keys and values of other programs’ requests';
+    return [
+      ...ranges(as, false),
+      { kind: 'separator', id: 'requests' },
+      { kind: 'sub', label, entries: ranges(as, true) },
+    ];
+  };
   const entries: MenuEntry[] = [
     {
       kind: 'item',

@@ -1,10 +1,12 @@
 // The Overview's drawing of a typed write, or of any log entry whose times are known.
 import { memo } from 'react';
+import type { ClientRequest } from '../../../analysis/model/client-request.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import type { TypedWrite } from '../../../analysis/model/typed-write.ts';
 import { drawWrite } from '../../../drawings/diagram/write-diagram.ts';
 import { termAt } from '../../../drawings/logs/node-logs.ts';
 import { timedLeader } from '../../../drawings/write/entry-life.ts';
+import { writeOfRequest } from '../../../drawings/write/request-write.ts';
 import {
   entryProgress,
   hasEntry,
@@ -38,17 +40,20 @@ function isTarget(write: TypedWrite, target: WriteTarget | null): boolean {
   return 'writeId' in target ? write.id === target.writeId : hasEntry(write, target.index, target.term);
 }
 
-function EntryWrite({ index, term }: { index: number; term: number }) {
+function EntryWrite({ index, term, request }: { index: number; term: number; request?: ClientRequest }) {
   const logs = useLogs();
   const { entry, history, author } = useEntryHistory(logs, index, term, true);
   const json = useView((view) => {
-    if (history === null || history.firstAt === null) return null;
+    const write = request === undefined ? null : writeOfRequest(request);
+    if (history === null || history.firstAt === null || request?.entry?.fate === 'replaced')
+      return write && JSON.stringify(typedProgress(view, write));
     const log = logs.nodes.find((each) => index <= each.committedUpTo && termAt(each, index));
     let fate: TimedEntry['fate'] = log && (termAt(log, index) === term ? 'committed' : 'replaced');
     if (history.committed !== undefined) fate ??= 'committed';
+    fate ??= request?.entry?.fate;
     const voters = hasSameVotersSince(view, index) ? logs.voters : [];
     const leaderId = timedLeader(history, author);
-    return JSON.stringify(entryProgress(view, { index, term, history, leaderId, voters, fate }, null));
+    return JSON.stringify(entryProgress(view, { index, term, history, leaderId, voters, fate }, write));
   });
   if (json !== null) return <WriteDrawing json={json} />;
   if (entry === undefined) return null;

@@ -1,0 +1,51 @@
+// What a node reports to its parent about the requests of clients other than the app. Plain data.
+
+/** The reply that a node has sent. */
+export interface ReplySummary {
+  /** After `timeout`, a write may have been applied or may be applied later. */
+  kind: 'ok' | 'error' | 'timeout';
+  /** The start of the reply. */
+  text: string;
+}
+
+/** The content of a request. Long keys and values are abridged, and control characters are escaped. */
+export interface RequestSummary {
+  /** The name of the command, in lower case. */
+  command: string;
+  /** The command with its arguments. */
+  text: string;
+  /** The first 16 distinct keys. */
+  keys: readonly string[];
+  isWrite: boolean;
+}
+
+/** The state of a request. A later report with the same `number` replaces it. Times are by the node's wall clock. */
+export interface RequestReport extends RequestSummary {
+  /** Counts the requests of this process from 1, including those that are not reported. */
+  number: number;
+  at: number;
+  connectionId: number;
+  /** The connection's Redis client name, or an empty string. */
+  clientName: string;
+  /** Of a write: a hash of its whole content, and of its session and sequence number if it has them. */
+  fingerprint?: number;
+  entry?: { index: number; term: number };
+  /** Set when the node has applied the entry. `resultIndex` is an earlier entry's if the write repeats that one. */
+  applied?: { resultIndex: number; isUnchanged: boolean };
+  /** `isAfterClose`: the client had closed its side of the connection, so it may not have read the reply. */
+  reply?: ReplySummary & { at: number; isAfterClose?: true };
+  /** The time at which the connection closed without the reply. */
+  closedAt?: number;
+}
+
+/** The requests that have changed since the previous such event. It is never recorded. */
+export interface RequestsEvent {
+  type: 'requests';
+  /** Counts these events from 1, so that the parent detects a lost one. */
+  number: number;
+  /** The node's wall-clock time, by which the parent converts the times in `reports`. */
+  at: number;
+  /** The number of requests that this process has received. */
+  total: number;
+  reports: readonly RequestReport[];
+}

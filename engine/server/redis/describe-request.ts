@@ -1,0 +1,86 @@
+// Describes a Redis command on keys, and its reply, for the request reporter. No other command's arguments or reply are
+// described, because they can hold a password.
+import { type ByteString, readByteString, textFromByteString } from '../../protocol/bytes/byte-string.ts';
+import type { ReplySummary } from '../../protocol/control/request-report.ts';
+import { quoted } from '../../protocol/operations/command-text.ts';
+import { keyPositions } from '../../protocol/redis/command-table.ts';
+import type { DescribedRequest } from '../requests/request-reporter.ts';
+import {
+  fingerprintOf,
+  reportedKeys,
+  reportedName,
+  reportedText,
+  reportedWord,
+} from '../requests/request-text.ts';
+import type { BoundCommand, Queued, RespSession } from './session.ts';
+
+/** The most arguments, commands of a transaction, or elements of a reply that are read for a text. */
+const PARTS_MAX = 100;
+
+function isOnKeys({ body, spec }: BoundCommand): boolean {
+  return body.kind !== 'local' || spec.name === 'watch';
+}
+
+/** The commands of a transaction are reported together, with their EXEC. */
+export function isReported(bound: BoundCommand, { transaction }: RespSession): boolean {
+  return transaction === null ? isOnKeys(bound) : bound.spec.name === 'exec';
+}
+
+export function describeRequest(request: Queued, { transaction, name }: RespSession): DescribedRequest {
+  const commands = transaction?.queued ?? [request];
+  const onKeys = commands.filter(({ bound }) => isOnKeys(bound));
+  const texts = commands.slice(0, PARTS_MAX).map(commandText);
+  const isWrite = onKeys.some(({ bound }) => bound.body.kind === 'write');
+  const content = onKeys.map(({ bound, argv }) => [bound.spec.name, argv.slice(1)]);
+  return {
+    command: request.bound.spec.name,
+    text: reportedText((transaction === null ? texts : ['multi', ...texts, 'exec']).join('; ')),
+    keys: reportedKeys(onKeys.flatMap(keysOf)),
+    isWrite,
+    clientName: reportedName(name),
+    ...(isWrite && { fingerprint: fingerprintOf(content) }),
+    summarizeReply: onKeys.length === commands.length ? summarizeReply : summarizeWithoutElements,
+  };
+}
+
+function keysOf({ bound, argv }: Queued): ByteString[] {
+  return keyPositions(bound.spec, argv.length).flatMap((position) => argv[position] ?? []);
+}
+
+function commandText({ bound, argv }: Queued): string {
+  const words = isOnKeys(bound) ? argv.slice(1, PARTS_MAX).map(reportedWord) : [];
+  return [bound.spec.name, ...words, ...(argv.length > PARTS_MAX ? ['…'] : [])].join(' ');
+}
+
+function summarizeReply(given: string | Uint8Array): ReplySummary {
+  const reply = typeof given === 'string' ? given : readByteString(given);
+  if (reply === '') return { kind: 'ok', text: '(the client turned replies off)' };
+  const text = reportedText(readValue(reply, { at: 0, count: 0 }));
+  if (!reply.startsWith('-')) return { kind: 'ok', text };
+  return { kind: reply.startsWith('-TIMEOUT') ? 'timeout' : 'error', text };
+}
+
+function summarizeWithoutElements(reply: string | Uint8Array): ReplySummary {
+  const summary = summarizeReply(reply);
+  return summary.text.startsWith('[') ? { ...summary, text: '[…]' } : summary;
+}
+
+/** Returns the text of the RESP value at the cursor, and moves the cursor past it. */
+function readValue(reply: ByteString, cursor: { at: number; count: number }): string {
+  const end = reply.indexOf('\r\n', cursor.at);
+  const type = reply.charAt(cursor.at);
+  const header = reply.slice(cursor.at + 1, end);
+  const length = Number(header);
+  cursor.at = end + 2;
+  cursor.count++;
+  if (type === '_' || ('$*'.includes(type) && length < 0)) return '(nil)';
+  if ('$='.includes(type)) {
+    cursor.at += length + 2;
+    return quoted(reply.slice(end + 2, end + 2 + length));
+  }
+  if (!'*~%'.includes(type)) return textFromByteString(header) ?? quoted(header);
+  const elementCount = type === '%' ? 2 * length : length;
+  const elements: string[] = [];
+  while (elements.length < elementCount && cursor.count < PARTS_MAX) elements.push(readValue(reply, cursor));
+  return `[${[...elements, ...(elements.length < elementCount ? ['…'] : [])].join(', ')}]`;
+}

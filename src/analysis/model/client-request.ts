@@ -1,0 +1,73 @@
+// The requests of clients other than the app, as the nodes reported them. Times are Unix times in milliseconds.
+// This is a stored format and part of `quorumlab/testing`. Add only optional fields, and check them in `request-lines.ts`.
+
+import type { ReplySummary, RequestSummary } from '../../../engine/protocol/control/request-report.ts';
+
+/** The most requests in a list. The oldest are dropped first. */
+export const REQUESTS_MAX = 100_000;
+
+export interface ClientRequest extends RequestSummary {
+  /** Counts the requests from 1, in the order in which their reports arrived. */
+  id: number;
+  /** When the node received the request. */
+  at: number;
+  /** The node that received the request. */
+  node: number;
+  /** The Redis client name, or else a number such as `#2` that identifies the connection. */
+  connection: string;
+  /** The write's log entry. `replaced`: it can no longer commit. `fate` is absent until a node reports either. */
+  entry?: { index: number; term: number; fate?: 'committed' | 'replaced' };
+  /** The entry was applied and changed no key. */
+  isUnchanged?: true;
+  /** The client's session had applied this write as an earlier entry, so the node only repeated that result. */
+  appliedAs?: number;
+  /** `isAfterClose`: the client had closed its side of the connection, so it may not have read the reply. */
+  reply?: ReplySummary & { at: number; isAfterClose?: true };
+  /** Why there is no reply. Unless `isCertain`, the node may have sent one without reporting it. */
+  noReply?: { at: number; reason: string; isCertain: boolean };
+  /** The ID of an earlier write with the same content and client name, whose outcome its client did not learn. */
+  repeatOf?: number;
+}
+
+/** A moment before which a node may have received requests that it never reported. */
+export interface ReportGap {
+  at: number;
+  node: number;
+  /** A clause such as `n1 was killed`. */
+  reason: string;
+}
+
+export interface RequestList {
+  /** In the order of their arrival at the nodes. */
+  requests: readonly ClientRequest[];
+  /** The number of requests that the nodes counted and that are not in the list. */
+  dropped: number;
+  gaps: readonly ReportGap[];
+}
+
+/** What has changed since a version of a list. */
+export interface RequestChanges extends RequestList {
+  /** The version that these changes lead to. */
+  version: number;
+  /** Requests with a lower ID have been dropped. */
+  firstId: number;
+  hasMore: boolean;
+}
+
+export const NO_REQUESTS: RequestList = { requests: [], dropped: 0, gaps: [] };
+
+export function byArrival(left: ClientRequest, right: ClientRequest): number {
+  return left.at - right.at || left.id - right.id;
+}
+
+/** Returns whether the request has ended without a reply that is sure to have given its client the outcome. */
+export function isInDoubt({ reply, noReply }: ClientRequest): boolean {
+  return reply === undefined
+    ? noReply !== undefined
+    : reply.kind === 'timeout' || reply.isAfterClose === true;
+}
+
+/** Returns whether the write was committed although its client may not know that. */
+export function isCommittedInDoubt(request: ClientRequest): boolean {
+  return request.entry?.fate === 'committed' && isInDoubt(request);
+}

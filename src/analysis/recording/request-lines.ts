@@ -1,0 +1,83 @@
+// Writes and reads the lines of a recording that hold other programs' requests. They follow all other lines.
+import {
+  type ClientRequest,
+  REQUESTS_MAX,
+  type ReportGap,
+  type RequestList,
+} from '../model/client-request.ts';
+import type { TapeHeader } from '../model/recording-line.ts';
+import { integer, listOf, oneOf, shape, text, time } from './shapes.ts';
+
+const LINE_REQUESTS_MAX = 500;
+
+/** Returns the lines for the requests that arrived in a range. `recording` is a text that begins with the header. */
+export function* requestLines(
+  list: RequestList,
+  { from, to }: { from: number; to: number },
+  recording: string,
+): Generator<string> {
+  const { startedAt }: TapeHeader = JSON.parse(recording.slice(0, recording.indexOf('\n')));
+  const isInRange = ({ at }: { at: number }): boolean => from <= at && at <= to;
+  const requests = list.requests.filter(isInRange);
+  for (let first = 0; first < requests.length; first += LINE_REQUESTS_MAX) {
+    const part: RequestList = {
+      requests: requests.slice(first, first + LINE_REQUESTS_MAX),
+      dropped: first === 0 ? list.dropped : 0,
+      gaps: first === 0 ? list.gaps.filter(isInRange) : [],
+    };
+    yield `${JSON.stringify({ t: to - startedAt, clientRequests: part })}\n`;
+  }
+}
+
+const flag = oneOf(true, undefined);
+const request = shape({
+  id: integer,
+  at: time,
+  node: integer,
+  connection: text,
+  command: text,
+  text,
+  keys: listOf(text),
+  isWrite: oneOf(true, false),
+  entry: oneOf(
+    shape({ index: integer, term: integer, fate: oneOf('committed', 'replaced', undefined) }),
+    undefined,
+  ),
+  isUnchanged: flag,
+  appliedAs: oneOf(integer, undefined),
+  reply: oneOf(
+    shape({ at: time, kind: oneOf('ok', 'error', 'timeout'), text, isAfterClose: flag }),
+    undefined,
+  ),
+  noReply: oneOf(shape({ at: time, reason: text, isCertain: oneOf(true, false) }), undefined),
+  repeatOf: oneOf(integer, undefined),
+});
+
+export const isRequestList = shape({
+  requests: listOf(request),
+  dropped: integer,
+  gaps: listOf(shape({ at: time, node: integer, reason: text })),
+});
+
+/** Joins the lines of a recording, in which several saved parts can repeat a request. */
+export class RecordedRequests {
+  readonly #requests = new Map<number, ClientRequest>();
+  readonly #gaps = new Map<string, ReportGap>();
+  #droppedAtSave = 0;
+  #skipped = 0;
+
+  add({ requests, dropped, gaps }: RequestList): void {
+    for (const each of requests) {
+      if (this.#requests.size < REQUESTS_MAX || this.#requests.has(each.id))
+        this.#requests.set(each.id, each);
+      else this.#skipped++;
+    }
+    for (const gap of gaps) this.#gaps.set(`${gap.node} ${gap.at}`, gap);
+    this.#droppedAtSave = Math.max(this.#droppedAtSave, dropped);
+  }
+
+  list(): RequestList {
+    const dropped = this.#droppedAtSave + this.#skipped;
+    return { requests: [...this.#requests.values()], dropped, gaps: [...this.#gaps.values()] };
+  }
+}

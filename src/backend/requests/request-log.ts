@@ -1,0 +1,231 @@
+// Joins the nodes' reports of other programs' requests with the fate of their entries and the exits of the nodes. It keeps
+// them only in memory, so no recording has them unless `requestLines` adds them.
+
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { RequestReport, RequestsEvent } from '../../../engine/protocol/control/request-report.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { termAt } from '../../analysis/incident/commit-mark.ts';
+import {
+  type ClientRequest,
+  REQUESTS_MAX,
+  type ReportGap,
+  type RequestChanges,
+} from '../../analysis/model/client-request.ts';
+import { type ExitCause, exitCause } from '../../analysis/model/exit-cause.ts';
+import { fateIn } from '../console/entry-progress.ts';
+import { findRepeats, type RepeatCandidate } from './repeats.ts';
+
+const GAPS_MAX = 1000;
+const PAGE_REQUESTS_MAX = 5000;
+const EXIT_TEXTS: Partial<Record<ExitCause, string>> = {
+  killed: 'was killed',
+  stopped: 'stopped',
+  powerCut: 'lost power',
+  diskError: 'exited after a disk error',
+};
+
+/** What is known about the reports of one process. */
+interface Reporter {
+  eventCount: number;
+  total: number;
+  /** The highest request number so far. */
+  lastNumber: number;
+  /** By request number: the requests that have no reply. */
+  open: Map<number, Row>;
+  /** By the node's connection ID: the number of the connection in this log. */
+  connections: Map<number, number>;
+}
+
+interface Row extends RepeatCandidate {
+  /** The version of the log at the request's last change. */
+  version: number;
+  reporter: Reporter;
+  number: number;
+}
+
+export class RequestLog {
+  readonly #onFirst: () => void;
+  readonly #requestsMax: number;
+  readonly #reporters = new Map<NodeId, Reporter>();
+  /** By ID, in ascending order. */
+  readonly #rows = new Map<number, Row>();
+  /** The rows whose entry has no fate yet. */
+  readonly #unsettled = new Set<Row>();
+  #gaps: readonly ReportGap[] = [];
+  #total = 0;
+  #firstId = 1;
+  #nextId = 1;
+  #connectionCount = 0;
+  #version = 0;
+  #repeatsVersion = 0;
+
+  /** `onFirst` is called when the log stops being empty. */
+  constructor(onFirst: () => void, requestsMax = REQUESTS_MAX) {
+    this.#onFirst = onFirst;
+    this.#requestsMax = requestsMax;
+  }
+
+  get isEmpty(): boolean {
+    return this.#rows.size === 0;
+  }
+
+  takeEvents(events: readonly NodeEvent[]): void {
+    const wasEmpty = this.isEmpty;
+    for (const { nodeId, at, event } of events) if (event.type === 'requests') this.#take(nodeId, at, event);
+    if (wasEmpty && !this.isEmpty) this.#onFirst();
+  }
+
+  takeStatus(status: NodeStatus): void {
+    const committedTerm = termAt(status, status.raft.commitIndex) ?? 0;
+    for (const row of this.#unsettled) {
+      const { entry } = row.request;
+      if (entry === undefined) continue;
+      // Terms never decrease along a log, so no entry of an earlier term can follow a committed one.
+      const isOvertaken = entry.index > status.raft.commitIndex && committedTerm > entry.term;
+      const fate = isOvertaken ? 'replaced' : fateIn(status, entry);
+      if (fate !== undefined) this.#change(row, { ...row.request, entry: { ...entry, fate } });
+    }
+  }
+
+  takeProcess({ nodeId, state, exit }: ProcessView): void {
+    if (state === 'starting') this.#reporterOf(nodeId);
+    if (exit === null || (state !== 'crashed' && state !== 'stopped') || !this.#reporters.has(nodeId)) return;
+    const reason = `n${nodeId} ${EXIT_TEXTS[exitCause(exit)] ?? 'exited'}`;
+    // At a kill point, a node stops replying and sends its reports before it exits.
+    const { at, killPoint } = exit;
+    const where = killPoint ? ` at the point ${killPoint.point} of entry ${killPoint.index}` : '';
+    this.#interrupt({ at, node: nodeId, reason: `${reason}${where}` }, reason, killPoint !== undefined);
+    this.#reporters.delete(nodeId);
+  }
+
+  /** Returns the oldest changes after a version. All requests have changed after version 0. */
+  changesSince(version: number): RequestChanges {
+    this.#markRepeats();
+    const changed = [...this.#rows.values()].filter((row) => row.version > version);
+    const page = changed.sort((left, right) => left.version - right.version).slice(0, PAGE_REQUESTS_MAX);
+    const next = changed[page.length];
+    return {
+      requests: page.map(({ request }) => request),
+      dropped: this.#total - this.#rows.size,
+      gaps: this.#gaps,
+      version: next === undefined ? this.#version : next.version - 1,
+      firstId: this.#firstId,
+      hasMore: next !== undefined,
+    };
+  }
+
+  /** Call this after a reset, when no node is running. IDs and versions keep rising. */
+  clear(): void {
+    this.#rows.clear();
+    this.#unsettled.clear();
+    this.#gaps = [];
+    this.#total = 0;
+    this.#firstId = this.#nextId;
+  }
+
+  #reporterOf(nodeId: NodeId): Reporter {
+    const reporter = this.#reporters.get(nodeId) ?? {
+      eventCount: 0,
+      total: 0,
+      lastNumber: 0,
+      open: new Map(),
+      connections: new Map(),
+    };
+    this.#reporters.set(nodeId, reporter);
+    return reporter;
+  }
+
+  #take(node: NodeId, at: number, event: RequestsEvent): void {
+    const reporter = this.#reporterOf(node);
+    if (event.number > reporter.eventCount + 1)
+      this.#interrupt({ at, node, reason: `reports of n${node} were lost` }, 'reports were lost', false);
+    reporter.eventCount = event.number;
+    this.#total += event.total - reporter.total;
+    reporter.total = event.total;
+    for (const report of event.reports.toSorted((left, right) => left.number - right.number)) {
+      // A request that is neither open nor new has been dropped.
+      const row = reporter.open.get(report.number) ?? this.#add(node, reporter, report, at - event.at);
+      if (row === null) continue;
+      this.#change(row, withReport(row.request, report, at - event.at));
+      if (report.reply !== undefined) reporter.open.delete(report.number);
+    }
+    for (; this.#rows.size > this.#requestsMax; this.#firstId++) this.#drop(this.#firstId);
+  }
+
+  #add(node: NodeId, reporter: Reporter, report: RequestReport, leadMs: number): Row | null {
+    const { number, connectionId, clientName, fingerprint, command, text, keys, isWrite } = report;
+    if (number <= reporter.lastNumber) return null;
+    reporter.lastNumber = number;
+    const connectionNumber = reporter.connections.get(connectionId) ?? ++this.#connectionCount;
+    if (reporter.connections.size >= this.#requestsMax) reporter.connections.clear();
+    reporter.connections.set(connectionId, connectionNumber);
+    const connection = clientName || `#${connectionNumber}`;
+    const request = {
+      id: this.#nextId++,
+      at: report.at + leadMs,
+      node,
+      connection,
+      command,
+      text,
+      keys,
+      isWrite,
+    };
+    const content = fingerprint === undefined ? null : `${fingerprint} ${clientName}`;
+    const row = { request, content, connectionNumber, version: 0, reporter, number };
+    this.#rows.set(request.id, row);
+    reporter.open.set(number, row);
+    return row;
+  }
+
+  #drop(id: number): void {
+    const row = this.#rows.get(id);
+    if (row === undefined) return;
+    this.#rows.delete(id);
+    this.#unsettled.delete(row);
+    row.reporter.open.delete(row.number);
+  }
+
+  #change(row: Row, request: ClientRequest): void {
+    row.request = request;
+    row.version = ++this.#version;
+    if (request.entry !== undefined && request.entry.fate === undefined) this.#unsettled.add(row);
+    else this.#unsettled.delete(row);
+  }
+
+  #interrupt(gap: ReportGap, reason: string, isCertain: boolean): void {
+    this.#gaps = [...this.#gaps, gap].slice(-GAPS_MAX);
+    for (const row of this.#reporterOf(gap.node).open.values()) {
+      const { request } = row;
+      const noReply = { at: Math.max(gap.at, request.at), reason, isCertain };
+      if (request.noReply === undefined) this.#change(row, { ...request, noReply });
+    }
+  }
+
+  /** A retry can be reported before the end of its first attempt, so repeats are found when the log is read. */
+  #markRepeats(): void {
+    if (this.#repeatsVersion === this.#version) return;
+    const originals = findRepeats([...this.#rows.values()]);
+    for (const row of this.#rows.values()) {
+      const repeatOf = originals.get(row);
+      if (repeatOf !== undefined && repeatOf !== row.request.repeatOf)
+        this.#change(row, { ...row.request, repeatOf });
+    }
+    this.#repeatsVersion = this.#version;
+  }
+}
+
+/** `leadMs` converts the report's times to this process's clock. */
+function withReport(known: ClientRequest, report: RequestReport, leadMs: number): ClientRequest {
+  const { entry, applied, reply, closedAt } = report;
+  const { noReply: _, ...request } = known;
+  const changed: ClientRequest = request;
+  if (entry !== undefined)
+    changed.entry = { ...known.entry, ...entry, ...(applied && { fate: 'committed' }) };
+  if (applied !== undefined && applied.resultIndex !== entry?.index) changed.appliedAs = applied.resultIndex;
+  else if (applied?.isUnchanged) changed.isUnchanged = true;
+  if (reply !== undefined) changed.reply = { ...reply, at: reply.at + leadMs };
+  else if (closedAt !== undefined)
+    changed.noReply = { at: closedAt + leadMs, reason: 'the connection closed', isCertain: true };
+  return changed;
+}

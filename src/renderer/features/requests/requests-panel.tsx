@@ -1,0 +1,127 @@
+// The Requests tab: the requests of other programs among the cluster's faults and elections, in order of time.
+import { useMemo, useRef } from 'react';
+import { type ClientRequest, NO_REQUESTS } from '../../../analysis/model/client-request.ts';
+import { isNotable, type RequestRow, requestRows } from '../../../shared/requests/request-rows.ts';
+import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { useInterface, usePanel, useTape } from '../../hooks/panel-context.tsx';
+import { useSize } from '../../hooks/use-size.ts';
+import { count } from '../../model/text/format.ts';
+import type { RequestFilter } from '../../store/interface-store.ts';
+import { Row } from './request-row.tsx';
+import { useRequests } from './use-requests.ts';
+import { useRowWindow } from './use-row-window.ts';
+
+/** The height of a row in requests.css. */
+const ROW_PX = 22;
+const COLUMNS = ['Time', 'No.', 'Connection', 'Node', 'Command', 'Entry', 'Outcome'];
+
+function matches(request: ClientRequest, { key, connection, isNotableOnly }: RequestFilter): boolean {
+  // `#1` must not select `#10`.
+  const isOfConnection = /^#\d+$/.test(connection)
+    ? request.connection === connection
+    : request.connection.includes(connection);
+  const hasKey = key === '' || request.keys.some((each) => each.includes(key));
+  return isOfConnection && hasKey && (!isNotableOnly || isNotable(request));
+}
+
+export function RequestsPanel() {
+  const list = useRequests();
+  const marks = useTape(({ outline }) => outline?.marks);
+  const filter = useInterface((state) => state.requestFilter);
+  const { requests, dropped, gaps } = list ?? NO_REQUESTS;
+  const shown = useMemo(() => requests.filter((request) => matches(request, filter)), [requests, filter]);
+  const notableCount = useMemo(() => requests.filter(isNotable).length, [requests]);
+  const rows = useMemo(() => requestRows({ requests: shown, gaps }, marks ?? []), [shown, gaps, marks]);
+  const summary = [
+    `${shown.length === requests.length ? '' : `${count(shown.length)} of `}${count(requests.length)}`,
+    requests.length === 1 ? ' request' : ' requests',
+    dropped > 0 ? `, ${count(dropped)} dropped` : '',
+  ];
+  return (
+    <div className="flex h-full flex-col bg-surface" data-testid="requests" translate="no">
+      <Filters filter={filter} notableCount={notableCount} summary={list ? summary.join('') : 'Loading…'} />
+      {list === null ? null : <RequestTable rows={rows} filter={filter} />}
+    </div>
+  );
+}
+
+function RequestTable({ rows, filter }: { rows: readonly RequestRow[]; filter: RequestFilter }) {
+  const current = useTape(({ at }) => (at === null ? null : rows.findLastIndex((row) => row.at <= at)));
+  const { ref, size } = useSize<HTMLDivElement>();
+  const scroller = useRef<HTMLElement>(null);
+  const { first, end, onScroll } = useRowWindow(scroller, {
+    rowPx: ROW_PX,
+    heightPx: size.height,
+    count: rows.length,
+    anchor: current === null ? null : Math.max(0, current),
+    anchorKey: JSON.stringify([rows[current ?? -1]?.at, filter]),
+  });
+  return (
+    <div ref={ref} className="relative min-h-0 flex-1">
+      <ScrollRegion ref={scroller} label="Request table" className="requests-scroller" onScroll={onScroll}>
+        <table className="requests selectable" aria-rowcount={rows.length + 1}>
+          <thead>
+            <tr aria-rowindex={1}>
+              {COLUMNS.map((column) => (
+                <th key={column} scope="col">
+                  {column}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            <Spacer rowCount={first} />
+            {rows.slice(first, end).map((row, offset) => (
+              <Row
+                key={'note' in row ? `${row.at} ${row.note}` : row.id}
+                row={row}
+                position={first + offset}
+                current={current}
+              />
+            ))}
+            <Spacer rowCount={rows.length - end} />
+          </tbody>
+        </table>
+      </ScrollRegion>
+    </div>
+  );
+}
+
+function Spacer({ rowCount }: { rowCount: number }) {
+  return rowCount > 0 ? <tr aria-hidden style={{ height: rowCount * ROW_PX }} /> : null;
+}
+
+function Filters(props: { filter: RequestFilter; notableCount: number; summary: string }) {
+  const { filter, notableCount, summary } = props;
+  const { ui } = usePanel();
+  const change = (changes: Partial<RequestFilter>): void =>
+    ui.setState({ requestFilter: { ...filter, ...changes } });
+  const field = (name: 'key' | 'connection', placeholder: string) => (
+    <input
+      className="field min-w-0"
+      type="search"
+      aria-label={`Filter by ${name}`}
+      placeholder={placeholder}
+      spellCheck={false}
+      value={filter[name]}
+      onChange={({ target }) => change({ [name]: target.value })}
+    />
+  );
+  return (
+    <div className="call-filters">
+      {field('key', 'Key')}
+      {field('connection', 'Connection')}
+      <label
+        className={`flex items-center gap-1.5 whitespace-nowrap ${notableCount > 0 ? 'text-warn' : 'text-dim'}`}
+      >
+        <input
+          type="checkbox"
+          checked={filter.isNotableOnly}
+          onChange={({ target }) => change({ isNotableOnly: target.checked })}
+        />
+        {`Committed without a reply, or sent again (${count(notableCount)})`}
+      </label>
+      <span className="ml-auto whitespace-nowrap text-faint">{summary}</span>
+    </div>
+  );
+}

@@ -1,0 +1,130 @@
+import { expect, test } from 'vitest';
+import { RequestReporter } from '../../../../engine/server/requests/request-reporter.ts';
+import { readTape } from '../../../../src/analysis/recording/reader.ts';
+import { requestLines } from '../../../../src/analysis/recording/request-lines.ts';
+import { RequestLog } from '../../../../src/backend/requests/request-log.ts';
+import { TapeIndex } from '../../../../src/playback/recording-index.ts';
+import { RequestMirror } from '../../../../src/shared/requests/request-mirror.ts';
+import { outcomeText } from '../../../../src/shared/requests/request-rows.ts';
+
+const OK = { kind: 'ok', text: 'OK', at: 0 };
+const WRITE = { command: 'incr', text: 'incr a', keys: ['a'], isWrite: true, clientName: '', fingerprint: 7 };
+
+function setUp(requestsMax?) {
+  const log = new RequestLog(() => {}, requestsMax);
+  const mirror = new RequestMirror({ call: async (_, { since }) => log.changesSince(since) });
+  const counts = new Map();
+  const report = (nodeId, reports, event = {}) => {
+    const number = (counts.get(nodeId) ?? 0) + 1;
+    counts.set(nodeId, number);
+    const full = reports.map((each) => ({ ...WRITE, connectionId: 1, at: each.number, ...each }));
+    const total = Math.max(...reports.map((each) => each.number));
+    log.takeEvents([
+      { nodeId, at: 0, event: { type: 'requests', at: 0, number, total, reports: full, ...event } },
+    ]);
+  };
+  const kill = (nodeId, at) =>
+    log.takeProcess({ nodeId, state: 'crashed', exit: { code: null, signal: 'SIGKILL', at } });
+  const outcomes = async () => (await mirror.read()).requests.map(outcomeText);
+  return { log, mirror, report, kill, outcomes };
+}
+
+test('an outcome is unknown until a status shows the fate of its entry', async () => {
+  const { log, report, kill, outcomes } = setUp();
+  report(
+    1,
+    [5, 6, 9].map((index) => ({ number: index, entry: { index, term: 1 } })),
+  );
+  expect(await outcomes()).toEqual(Array(3).fill('unknown, no reply yet'));
+  kill(1, 10);
+  const logTerms = [
+    [1, 1],
+    [6, 2],
+  ];
+  log.takeStatus({ raft: { commitIndex: 4, logTerms } });
+  expect(await outcomes()).toEqual(Array(3).fill('unknown, no reply reported: n1 was killed'));
+  log.takeStatus({ raft: { commitIndex: 6, logTerms } });
+  expect((await outcomes()).map((text) => text.split(',')[0])).toEqual([
+    'committed',
+    'never committed',
+    'never committed',
+  ]);
+});
+
+test('a repeat follows a write in doubt, is not pipelined with it, and may be reported before its end', async () => {
+  const { mirror, report, kill } = setUp();
+  report(1, [{ number: 1, reply: OK }, { number: 2 }, { number: 3 }]);
+  const refused = { ...OK, kind: 'error' };
+  report(2, [
+    { number: 11, reply: OK, clientName: 'other' },
+    { number: 12, reply: OK, fingerprint: 8 },
+    { number: 13, reply: refused },
+    { number: 14, reply: OK },
+    { number: 15, reply: OK },
+  ]);
+  const repeats = async () =>
+    (await mirror.read()).requests.flatMap(({ at, repeatOf }) => (repeatOf ? [[at, repeatOf]] : []));
+  expect(await repeats()).toEqual([]);
+  kill(1, 10);
+  expect(await repeats()).toEqual([
+    [13, 2],
+    [14, 2],
+  ]);
+});
+
+test('the list drops its oldest requests, and counts those and the ones whose reports were lost', async () => {
+  const { log, mirror, report, outcomes } = setUp(2);
+  report(1, [{ number: 1 }, { number: 2 }]);
+  await mirror.read();
+  report(
+    1,
+    [
+      { number: 1, reply: OK },
+      { number: 6, reply: OK },
+    ],
+    { number: 4 },
+  );
+  expect(await mirror.read()).toMatchObject({
+    requests: [{ at: 2 }, { at: 6 }],
+    dropped: 4,
+    gaps: [{ node: 1 }],
+  });
+  expect(await outcomes()).toEqual(['unknown, no reply reported: reports were lost', 'OK']);
+  log.clear();
+  expect(await mirror.read()).toEqual({ requests: [], dropped: 0, gaps: [] });
+});
+
+test('a long list survives its pages and a recording, which has only the saved range', async () => {
+  const { mirror, report } = setUp();
+  report(
+    1,
+    Array.from({ length: 12_000 }, (_, at) => ({ number: at + 1, reply: OK })),
+  );
+  const list = await mirror.read();
+  expect(list.requests).toHaveLength(12_000);
+  const header = `${JSON.stringify({ tape: 1, nodes: ['1'], startedAt: 1 })}\n`;
+  const text = [
+    header,
+    '{"t":0,"n":"1","term":1}\n',
+    ...requestLines(list, { from: 101, to: 11_000 }, header),
+  ].join('');
+  const index = new TapeIndex();
+  for (const row of text.split('\n')) index.add(row);
+  expect(index.requests.list()).toEqual({ ...list, requests: list.requests.slice(100, 11_000) });
+  const damaged = readTape(text.replace('"keys":["a"]', '"keys":"a"'));
+  expect(damaged.lines[1].line.clientRequests).toBeUndefined();
+});
+
+test('a node only counts the requests above its rate', () => {
+  let now = 0;
+  const events = [];
+  const reporter = new RequestReporter({ now: () => now, wallTime: () => now, nextTurn() {} }, (event) =>
+    events.push(event),
+  );
+  const admitted = (count) => Array.from({ length: count }, () => reporter.admit()).filter(Boolean).length;
+  expect(admitted(100_500)).toBe(100_000);
+  now = 500;
+  expect(admitted(1500)).toBe(1000);
+  reporter.flush();
+  expect(events).toMatchObject([{ total: 102_000 }]);
+});
