@@ -2,14 +2,14 @@
 // becomes a notice in plain words, and components never see the transport.
 
 import { toast } from 'sonner';
+import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
-import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
 import { confirmationOf, type Warning } from '../../shared/console/confirmation.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { IN_REPLAY } from '../../shared/console/refusal.ts';
-import { TEST_RUNS } from '../../shared/console/state-obstacle.ts';
 import type { AttachRequest, Bridge, CallArgument, Confirmed, ConsoleReply } from '../../shared/contract.ts';
 import { isLesson } from '../../shared/openable.ts';
 import { repetitionOf } from '../../shared/way-out.ts';
@@ -32,6 +32,11 @@ interface ActionsOptions extends RecordingActionsOptions {
 }
 
 type Warn = (warning: Warning, proceed: (answer: Confirmed) => unknown) => void;
+
+function hitsSnapshotFault(command: ConsoleCommand, nodes: ClusterFeed['liveNodes']): boolean {
+  const node = command.type === 'snapshot' ? findTarget({ nodes }, command.target) : undefined;
+  return node?.disk.some((fault) => diskFaultCost(fault) === 'snapshot') ?? false;
+}
 
 export function createActions(options: ActionsOptions) {
   const { bridge, ui, tape, notify, cluster } = options;
@@ -60,14 +65,13 @@ export function createActions(options: ActionsOptions) {
     await ask('run the command', 'command', { command, ...answer }, (reply) => {
       // The backend may know of damage that the window does not show yet.
       if (reply.warning) return warn(reply.warning, (accepted) => send(command, accepted));
-      const message = reply.lines.map(({ text }) => text).join(' ');
       // A second click can arrive before the view has disabled the button.
-      if (command.type === 'killLeader' && message.includes(TEST_RUNS)) return;
+      if (command.type === 'killLeader' && reply.code === 'TEST_RUNNING') return;
       // A snapshot that hits an injected fault is the expected outcome, which the result and the event log report.
-      const isExpected = command.type === 'snapshot' && message.includes('(injected)');
+      const isExpected = reply.code === 'FAILED' && hitsSnapshotFault(command, cluster.liveNodes);
       // This reply contains the path of the old files, or the commands that choose a history.
       if (command.type === 'repair') lines.showReply('repair', reply);
-      if (!reply.ok && !isExpected) throw new Error(message);
+      if (!reply.ok && !isExpected) throw new Error(reply.lines.map(({ text }) => text).join(' '));
       isDone = true;
       // This reply replaces the console's advice to run the command again.
       if (repetition && sameJson(repetition.command, command)) lines.showReply(repetition.line, reply);

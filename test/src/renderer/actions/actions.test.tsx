@@ -1,11 +1,12 @@
 import { act, screen } from '@testing-library/react';
 import { Toaster, toast } from 'sonner';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
 import { endSlowNotices } from '../../../../src/renderer/actions/actions.ts';
 import { HEAL_ALL } from '../../../../src/renderer/model/actions/action.ts';
-import { TEST_RUNS } from '../../../../src/shared/console/state-obstacle.ts';
 import type { ConsoleReply } from '../../../../src/shared/contract.ts';
 import { closePanels, notices, openPanel } from '../open-panel.tsx';
+import { statusItem } from '../sample-view.ts';
 
 afterEach(closePanels);
 
@@ -79,17 +80,26 @@ test('endSlowNotices ends the visible and the scheduled notices of pending comma
 
 test('a second Kill leader during the failover test shows no error', async () => {
   const { actions, bridge } = await openPanel(null);
-  bridge.answers.command = () => ({ ok: false, lines: [{ tone: 'error', text: TEST_RUNS }], receipt: null });
+  bridge.answers.command = () => ({ ok: false, code: 'TEST_RUNNING', lines: [], receipt: null });
   expect(await actions.perform({ type: 'killLeader' })).toBe(false);
   expect(notices).toEqual([]);
 });
 
 test('a failed snapshot shows an error only if the fault was not injected', async () => {
-  const { actions, bridge } = await openPanel(null);
+  const { actions, bridge, happen } = await openPanel(null);
+  happen(statusItem(1, { faults: { disk: [namedDiskFault('snapshot-fails')], links: [] } }));
   const call = vi.spyOn(bridge, 'call');
-  for (const text of ['EIO (injected)', 'ENOSPC']) {
-    call.mockResolvedValueOnce({ ok: false, lines: [{ tone: 'error', text }], receipt: null });
-    await actions.perform({ type: 'snapshot', target: { kind: 'node', nodeId: 1 } });
+  for (const [nodeId, text] of [
+    [1, 'EIO'],
+    [2, 'ENOSPC'],
+  ] as const) {
+    call.mockResolvedValueOnce({
+      ok: false,
+      code: 'FAILED',
+      lines: [{ tone: 'error', text }],
+      receipt: null,
+    });
+    await actions.perform({ type: 'snapshot', target: { kind: 'node', nodeId } });
   }
   expect(notices).toEqual([expect.stringContaining('ENOSPC')]);
 });
