@@ -1,6 +1,8 @@
 // The cluster that `startCluster` returns: the app's backend on temporary nodes, with a Redis Sentinel.
+
 import { type Client, createClient } from '../../engine/client/client.ts';
 import type { ClientOptions } from '../../engine/client/options.ts';
+import { crashedWith } from '../analysis/model/exit-cause.ts';
 import type { KillPoints } from '../backend/cluster/kill-points.ts';
 import type { Supervisor } from '../backend/cluster/supervisor.ts';
 import type { PanelHost } from '../backend/local-backend.ts';
@@ -231,7 +233,7 @@ export class RunningTestCluster implements TestCluster {
   heal(): Promise<void> {
     return this.#inTurn(async () => {
       await this.#supervisor.heal({ repair: true }).catch(async (error: unknown) => {
-        if (!String(error).includes('EADDRINUSE')) throw error;
+        if (!this.#cluster.nodes.some(({ view }) => crashedWith(view, 'EADDRINUSE'))) throw error;
         await this.#replaceTakenPorts();
         await this.#supervisor.heal({ repair: true });
       });
