@@ -43,6 +43,8 @@ const SECTIONS: readonly (LessonSection & { names: readonly string[] })[] = [
       'fsync-cost',
       'group-commit',
       'torn-bulk-write',
+      'compaction',
+      'recovery',
       'lost-update',
       'failed-snapshot',
       'lying-fsync',
@@ -70,7 +72,7 @@ const SECTIONS: readonly (LessonSection & { names: readonly string[] })[] = [
 ];
 const BUILT_IN = SECTIONS.flatMap(({ names }) => names);
 
-/** The short path through the course, with the safety rule whose challenge follows a lesson. */
+/** The lessons on the paths for Raft and for storage, with the safety rule whose challenge follows a lesson. */
 const PATH: Readonly<Record<string, SafetyRule | null>> = {
   'why-raft': null,
   'first-election': null,
@@ -84,8 +86,13 @@ const PATH: Readonly<Record<string, SafetyRule | null>> = {
   'stale-read': 'read-confirmation',
   snapshot: null,
   'pre-vote': null,
-  'write-ahead-log': null,
   'leader-dies': null,
+  'write-ahead-log': null,
+  'fsync-cost': null,
+  'group-commit': null,
+  'torn-bulk-write': null,
+  compaction: null,
+  recovery: null,
 };
 
 export function placeInCourse(name: string): Pick<LessonBrief, 'isOnPath' | 'follows'> {

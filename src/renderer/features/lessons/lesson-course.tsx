@@ -1,10 +1,11 @@
-// The course: a numbered path of lessons, each with its challenge, and the other lessons folded under their topics.
+// The course: numbered paths of lessons, each with its challenge, and the other lessons folded under their topics.
 import { Check, ChevronDown, ChevronUp, Puzzle } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { focusInPage, scrollInPage } from '../../browser/host-page.ts';
 import { Prose } from '../../components/prose.tsx';
 import { isCompleted } from '../../store/lesson-progress.ts';
+import { type CoursePath, PATH_TITLES, pathOf } from './course-paths.ts';
 import './lesson-course.css';
 
 interface CourseProps {
@@ -13,8 +14,13 @@ interface CourseProps {
   onChoose: (lesson: LessonBrief) => void;
 }
 
-export function Course(props: CourseProps) {
+/** Opens on the path of the lesson `openName`. A page with lessons of only one path offers no choice. */
+export function Course({ openName, ...props }: CourseProps & { openName: string | undefined }) {
   const { lessons } = props;
+  const [chosen, setChosen] = useState<CoursePath | null>(null);
+  const paths = [...new Set(lessons.map(pathOf))];
+  const open = lessons.find(({ name }) => name === openName);
+  const path = chosen ?? (open ? pathOf(open) : paths[0]);
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (lessons.length === 0) return;
@@ -22,20 +28,31 @@ export function Course(props: CourseProps) {
     focusInPage(next);
     scrollInPage(next);
   }, [lessons]);
+  return (
+    <>
+      {paths.length < 2 ? null : (
+        <fieldset className="segments lesson-paths" aria-label="Path">
+          {paths.map((each) => (
+            <button key={each} type="button" aria-pressed={each === path} onClick={() => setChosen(each)}>
+              {PATH_TITLES[each]}
+            </button>
+          ))}
+        </fieldset>
+      )}
+      <div ref={list} className="lesson-course" data-testid="lessons">
+        <Topics {...props} lessons={lessons.filter((lesson) => pathOf(lesson) === path)} />
+      </div>
+    </>
+  );
+}
+
+function Topics(props: CourseProps) {
+  const { lessons } = props;
   // A page can contain a challenge without its lesson.
   const listed = lessons.filter(({ follows }) => !lessons.some(({ name }) => name === follows));
-  return (
-    <div ref={list} className="lesson-course" data-testid="lessons">
-      {[...new Map(listed.map(({ section }) => [section.id, section.title]))].map(([id, title]) => (
-        <Topic
-          key={id}
-          heading={title}
-          members={listed.filter(({ section }) => section.id === id)}
-          {...props}
-        />
-      ))}
-    </div>
-  );
+  return [...new Map(listed.map(({ section }) => [section.id, section.title]))].map(([id, title]) => (
+    <Topic key={id} heading={title} members={listed.filter(({ section }) => section.id === id)} {...props} />
+  ));
 }
 
 function Topic({

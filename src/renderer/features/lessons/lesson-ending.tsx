@@ -10,6 +10,7 @@ import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { Prose } from '../../components/prose.tsx';
 import { useMode, usePanel } from '../../hooks/panel-context.tsx';
+import { pathOf } from './course-paths.ts';
 import { Part } from './lesson-part.tsx';
 import { Summary } from './lesson-summary.tsx';
 import { useLessons } from './use-lessons.ts';
@@ -112,7 +113,7 @@ function followingLesson(lessons: readonly LessonBrief[], name: string | undefin
   const taught = lessons.find((lesson) => lesson.name === name)?.follows ?? name;
   const [current, ...later] = lessons.slice(lessons.findIndex((lesson) => lesson.name === taught));
   const topic = current?.isOnPath ? undefined : current?.section.id;
-  return later.find(
-    ({ isOnPath, section, refusal }) => refusal === null && (isOnPath || section.id === topic),
-  );
+  return later
+    .filter((lesson) => current && pathOf(lesson) === pathOf(current))
+    .find(({ isOnPath, section, refusal }) => refusal === null && (isOnPath || section.id === topic));
 }

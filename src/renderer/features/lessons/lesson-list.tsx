@@ -46,6 +46,7 @@ function Lessons({ close }: { close: () => void }) {
   const { cluster, tape } = usePanel();
   const endLesson = useEndLesson();
   const runningTitle = useCluster(() => (cluster.lesson?.ended === null ? cluster.lesson.title : null));
+  const openName = useCluster(() => cluster.lesson?.name);
   const { lessons, error } = useLessons();
   const [isErasing, setErasing] = useState(false);
   const [pace, setPace] = useState('');
@@ -78,6 +79,7 @@ function Lessons({ close }: { close: () => void }) {
       {error === null ? null : <Prose className="mt-3 text-bad">{error}</Prose>}
       <Course
         lessons={lessons}
+        openName={openName}
         isDisabled={isStarting}
         onChoose={({ name, sandbox }) => void start({ name }, sandbox)}
       />
