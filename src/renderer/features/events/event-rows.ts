@@ -204,7 +204,8 @@ function isNotable({ item }: EventRow): boolean {
   if (isCorruptionFound(item) || isLogRepaired(item)) return true;
   if (item.source !== 'node') return false;
   const { event } = item;
-  return event.type === 'logTruncated' || (event.type === 'alarmRaised' && event.alarm === 'diverged');
+  if (event.type === 'alarmRaised') return event.alarm === 'diverged';
+  return event.type === 'logTruncated' || event.type === 'snapshotInstalled';
 }
 
 function textOf({ item, sentence }: EventRow): string {
