@@ -50,7 +50,7 @@ export function endLabels(lines: readonly Line[], right: number): LineLabel[] {
       x: right + 4,
       y: below,
       anchor: 'start',
-      dash: names.length === 1 && line.isNode ? line.dash : undefined,
+      dash: names.length === 1 && (line.isNode || lines.length > 1) ? (line.dash ?? '0') : undefined,
     };
   });
 }

@@ -20,7 +20,7 @@ export const WRITES: Series = {
   colour: 'var(--dim)',
   isFilled: true,
 };
-export const READS: Series = { key: 'reads', name: 'reads', colour: 'var(--dim)', dash: '5 2' };
+export const READS: Series = { key: 'reads', name: 'reads', colour: 'var(--accent)', dash: '5 2' };
 
 export const LATENCY: readonly Series[] = [
   { key: 'p50', name: 'p50', colour: 'var(--dim)' },

@@ -54,7 +54,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
                 <p className="font-semibold">Raft time is stopped.</p>
                 <p className="text-dim">
                   {isInLesson
-                    ? `Follow the lesson ${isStacked ? 'below' : 'in the right column'}.`
+                    ? 'It advances with each step of the lesson.'
                     : 'Choose Time out on a node, then deliver or drop each message.'}
                 </p>
               </>
