@@ -1,5 +1,6 @@
 // Returns the state of Present that decides what the window shows.
 import { isChartId } from '../../shared/charts.ts';
+import { withShortValues } from '../model/text/short-values.ts';
 import type { FigureId } from '../store/interface-store.ts';
 import { useInterface, useIsSandbox, useView } from './panel-context.tsx';
 import { useLayout } from './use-layout.ts';
@@ -8,6 +9,11 @@ import { useLayout } from './use-layout.ts';
 export function useIsPresented(): boolean {
   const isPresenting = useInterface((state) => state.isPresenting);
   return useLayout() !== 'stacked' && isPresenting;
+}
+
+/** Present wraps a text that would otherwise end in an ellipsis, so it shortens the text's long values. */
+export function usePresentedText(text: string): string {
+  return useIsPresented() ? withShortValues(text) : text;
 }
 
 /** Returns the figure that fills the window. An open inspector suspends that, because it needs the right column. */

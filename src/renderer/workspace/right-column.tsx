@@ -22,7 +22,8 @@ const SandboxPanel = deferred('SandboxPanel');
 const StepPanel = deferred('StepPanel');
 const WhatIfPanel = deferred('WhatIfPanel');
 
-export function RightColumn() {
+/** `hasCharts` is false if Present gives their room to the subject of a lesson's step. */
+export function RightColumn({ hasCharts = true }: { hasCharts?: boolean }) {
   const inspected = useInterface(({ detailsId, why, selectedNode }) => {
     if (detailsId !== null) return 'details';
     if (why !== null) return 'why';
@@ -45,7 +46,7 @@ export function RightColumn() {
   const isTest = useTape(({ recording }) => recording?.isTest === true);
   const step = useView((view) => view.step);
   const hasWhatIf = useWhatIf(({ isOpen }) => isOpen) && mode.hasSearch;
-  const presented = enlarged === null ? 'all' : isChartId(enlarged) ? 'charts' : 'board';
+  const presented = enlarged === null && hasCharts ? 'all' : isChartId(enlarged) ? 'charts' : 'board';
   const { upper, lower } = layoutOf(mode, {
     inspected,
     isSandbox,

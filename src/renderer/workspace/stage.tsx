@@ -11,6 +11,7 @@ import { StepStrip, ViolationStrip } from '../features/step/step-strip.tsx';
 import { Topology } from '../features/topology/topology.tsx';
 import { useCluster, useInterface, useMode, usePanel, useView } from '../hooks/panel-context.tsx';
 import { useIsThirdParty } from '../hooks/use-findings.ts';
+import { useOpenLesson } from '../hooks/use-open-lesson.ts';
 import { useIsPresented } from '../hooks/use-presentation.ts';
 import { useStageView } from '../hooks/use-stage-view.ts';
 import type { StageView } from '../store/interface-store.ts';
@@ -24,21 +25,23 @@ const VIEWS: readonly { id: StageView; label: string }[] = [
   { id: 'table', label: 'Table' },
 ];
 
-/** In Present, the result spans both columns, because its sentence needs their width. */
+/** In Present, the result spans both columns, because its sentence needs their width. So does the outcome of a lesson's move. */
 export function useHasWideHead(): boolean {
   const isPresented = useIsPresented();
   const isStepping = useView(({ step }) => step !== undefined);
   const isThirdParty = useIsThirdParty();
+  const hasLesson = useOpenLesson() !== null;
   const { cluster } = useMode();
-  return (cluster === 'own' || (cluster === 'recording' && !isThirdParty)) && isPresented && !isStepping;
+  if (!isPresented) return false;
+  if (isStepping) return hasLesson && cluster !== 'recording';
+  return cluster === 'own' || (cluster === 'recording' && !isThirdParty);
 }
 
 export function WideHead() {
   const view = useStageView();
-  const isPast = useMode().time === 'past';
   return (
     <section translate="no" className="topology-head wide-head" aria-label="Latest result">
-      {isPast ? <ReplayStrip /> : <ResultStrip view={view} />}
+      <HeadStrip view={view} />
     </section>
   );
 }
@@ -90,27 +93,15 @@ function StageContent() {
 
 /** `hasHead` is false if the caller shows the strip above the nodes. */
 function Nodes({ hasHead }: { hasHead: boolean }) {
-  const { cluster, time } = useMode();
-  const isPast = time === 'past';
-  const lab = useCluster(({ info }) => info?.lab ?? null);
+  const isPast = useMode().time === 'past';
   const renderHead = (view: ClusterView): ReactNode => {
     const { step } = view;
-    const hasHeadline = hasHead && !isPast && step !== undefined && step.holds === undefined;
+    const hasHeadline = !isPast && step !== undefined && step.holds === undefined;
     return (
       <>
         {hasHead ? (
           <div className="topology-head" data-stepping={hasHeadline}>
-            {isPast ? (
-              <ReplayStrip />
-            ) : step ? (
-              <StepStrip step={step} nodes={view.nodes} />
-            ) : lab !== null ? (
-              <LabStrip command={lab.command} />
-            ) : cluster === 'own' ? (
-              <ResultStrip view={view} />
-            ) : (
-              <AttachedHead />
-            )}
+            <HeadStrip view={view} />
           </div>
         ) : null}
         {step && !hasHeadline ? <ViolationStrip violations={step.violations} /> : null}
@@ -118,4 +109,13 @@ function Nodes({ hasHead }: { hasHead: boolean }) {
     );
   };
   return <Topology renderHead={renderHead} />;
+}
+
+function HeadStrip({ view }: { view: ClusterView }) {
+  const { cluster, time } = useMode();
+  const lab = useCluster(({ info }) => info?.lab ?? null);
+  if (time === 'past') return <ReplayStrip />;
+  if (view.step) return <StepStrip step={view.step} nodes={view.nodes} />;
+  if (lab !== null) return <LabStrip command={lab.command} />;
+  return cluster === 'own' ? <ResultStrip view={view} /> : <AttachedHead />;
 }

@@ -27,6 +27,8 @@ import { usePolled } from './use-polled.ts';
 
 /** The width of a row without its records, and the least average width of a record. */
 const ROW_MARGIN_PX = 200;
+/** In a presented lesson, a row has its note below its records. */
+const PRESENTED_ROW_MARGIN_PX = 70;
 const RECORD_PX = 58;
 const RECORDS_MIN = 4;
 /** The height of a row, and the height that the toolbar and a record's bytes need. */
@@ -65,7 +67,8 @@ function ClusterDisks() {
     ui.setState({ diskRequest: null });
   }, [ui, request, opensDetails]);
   const { ref, size } = useSize<HTMLDivElement>();
-  const limit = Math.max(RECORDS_MIN, Math.floor((size.width - ROW_MARGIN_PX) / RECORD_PX));
+  const marginPx = opensDetails ? ROW_MARGIN_PX : PRESENTED_ROW_MARGIN_PX;
+  const limit = Math.max(RECORDS_MIN, Math.floor((size.width - marginPx) / RECORD_PX));
   const read = useCallback(
     () => readDisks(actions, { nodes: cluster.liveNodes, selection, limit }),
     [actions, cluster, selection, limit],
@@ -77,7 +80,8 @@ function ClusterDisks() {
     const index = selection.anchor.kind !== 'newest' && disks?.detail && indexOf(disks.detail.record);
     select({ nodeId, anchor: index ? { kind: 'index', index } : NEWEST });
   };
-  const showsBytes = isStacked || size.height >= TOOLBAR_AND_BYTES_PX + (disks?.rows.length ?? 0) * ROW_PX;
+  const showsBytes =
+    isStacked || (opensDetails && size.height >= TOOLBAR_AND_BYTES_PX + (disks?.rows.length ?? 0) * ROW_PX);
   const onlySnapshots = selection.focus === 'snapshots';
   const record = disks && !onlySnapshots && (
     <SelectedRecord disks={disks} anchor={selection.anchor} onNavigate={navigate} />

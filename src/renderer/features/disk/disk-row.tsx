@@ -2,6 +2,7 @@
 import { type KeyboardEvent, useId } from 'react';
 import type { DiskAnchor, DiskBatch, DiskRecord } from '../../../../engine/protocol/control/disk-page.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
+import { usePresentedText } from '../../hooks/use-presentation.ts';
 import { indexOf, isAt } from '../../model/cluster/disk-records.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
@@ -139,6 +140,7 @@ function RecordCell({ record, selectedId, summary, onSelect }: RecordCellProps) 
 function RecordText({ record }: { record: DiskRecord }) {
   const index = indexOf(record);
   const text = recordText(record);
+  const shownText = usePresentedText(text);
   const command = commandOf(text);
   return (
     <>
@@ -154,7 +156,7 @@ function RecordText({ record }: { record: DiskRecord }) {
           </span>
         </div>
       ) : (
-        text && <span>{text}</span>
+        text && <span>{shownText}</span>
       )}
     </>
   );

@@ -15,12 +15,15 @@ import { TERM_COLOURS } from './term-colours.ts';
 import { VoteColumn } from './vote-column.tsx';
 import './large-logs.css';
 import './given-logs.css';
+import './presented-logs.css';
 
 /** Widths in pixels. Columns shrink to fit the logs, and then scroll. */
 const NAME_WIDTH = 48;
 const COLUMN_WIDTH = { usual: 78, min: 34, withCommandBeside: 64 } as const;
 /** A longer command is shown below its term. */
 const COMMAND_BESIDE_CHARS_MAX = 6;
+/** Present widens a longer log. */
+const SHORT_LOG_ENTRIES_MAX = 8;
 
 export function LargeLogs() {
   const view = useView((shown) => shown);
@@ -46,7 +49,12 @@ export function LargeLogs() {
     if (ref.current !== null) ref.current.scrollLeft = columns * width;
   }, [ref, columns, width]);
   return (
-    <div className="large-logs" data-testid="log" data-narrow={width < COLUMN_WIDTH.withCommandBeside}>
+    <div
+      className="large-logs"
+      data-testid="log"
+      data-narrow={width < COLUMN_WIDTH.withCommandBeside}
+      data-long={lastIndex - firstIndex >= SHORT_LOG_ENTRIES_MAX}
+    >
       <div className="flex">
         <ScrollRegion ref={ref} label="Logs of all nodes" className="large-logs-rows" onKeyDown={moveFocus}>
           <div

@@ -1,9 +1,11 @@
 // The card of one node: its role, its metrics and the buttons that inject faults.
+
 import type { MouseEvent } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { MenuArea } from '../../components/menu.tsx';
 import { useInterface, useMode, usePanel } from '../../hooks/panel-context.tsx';
+import { usePresentedText } from '../../hooks/use-presentation.ts';
 import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
 import {
   type CardSize,
@@ -58,6 +60,7 @@ export function NodeCard({ node, content, written, walledPeers, center, card, is
   const lastTerm = term ?? node.lastWords?.raft.currentTerm ?? null;
   const { applied } = content;
   const sharesRow = applied !== null && (card.density === 'tiny' || !(isQuiet || card.hasStateRow));
+  const state = usePresentedText(applied?.text ?? '');
   const isLong = applied !== null && applied.text.length > STATE_CHARS_MAX;
   const body = (
     <>
@@ -71,7 +74,7 @@ export function NodeCard({ node, content, written, walledPeers, center, card, is
           title={`State machine of ${name}: ${applied.text}`}
         >
           <span className={sharesRow || isLong ? 'sr-only' : undefined}>State</span>{' '}
-          <b className="truncate">{applied.text}</b>
+          <b className="truncate">{state}</b>
         </p>
       )}
     </>

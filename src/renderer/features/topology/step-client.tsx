@@ -1,4 +1,5 @@
 // The client of step mode or of a lesson, with its latest requests and their replies.
+import { usePresentedText } from '../../hooks/use-presentation.ts';
 import { requestLabel, resultText, type ShownRequest } from '../../model/cluster/node-requests.ts';
 import { pathToNode, requestRowsIn } from '../../model/cluster/step-layout.ts';
 import type { Box, CardKind, TopologyLayout } from '../../model/cluster/topology-layout.ts';
@@ -56,12 +57,12 @@ export function StepClient({ requests, layout, box, kind }: StepClientProps) {
 
 function RequestRow({ request }: { request: ShownRequest }) {
   const { line, result, identity } = request;
+  const label = usePresentedText(requestLabel(line));
   const text = request.summary ?? resultText(request);
   return (
     <div className="client-request" title={`${line}: ${'text' in result ? result.text : text}`}>
       <p data-testid="request" data-result={result.kind}>
-        <b className="client-command truncate">{requestLabel(line)}</b>{' '}
-        <span className="truncate">{text}</span>
+        <b className="client-command truncate">{label}</b> <span className="truncate">{text}</span>
       </p>
       {identity === undefined ? null : (
         <small className="truncate">

@@ -249,11 +249,14 @@ test('presenter mode keeps the way back and forward when it begins in the past',
 
 test.each([
   { view: 'stage', figures: ['Nodes', 'Drawing', 'Throughput', 'Replication lag'] },
+  { view: 'log', figures: ['Nodes', 'Drawing'] },
+  { view: 'metrics', figures: ['Nodes', 'Throughput', 'Replication lag'] },
   { view: 'nodes', figures: ['Nodes'] },
   { view: 'election', figures: ['Drawing'] },
   { view: 'throughput', figures: ['Throughput'] },
   { view: 'lag', figures: ['Replication lag'] },
 ])('Present shows $figures above a question for $view', async ({ view, figures }) => {
+  setElementHeight(400);
   const { ui, happen } = await openPanel(<App />);
   act(() => ui.setState({ isPresenting: true, enlarged: 'nodes' }));
   await act(async () => happen(lesson({ show: { at: START, view }, stop: stop(2, QUESTION) })));
