@@ -2,7 +2,6 @@
 import { exitedForTiming, type ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, FeedItem } from '../../analysis/model/cluster-view.ts';
-import { isCutPart } from '../../analysis/model/fault.ts';
 import { observedState } from '../../analysis/model/process-state.ts';
 import type { Episode } from '../../analysis/timeline/episodes.ts';
 import { currentElection, type ElectionContext } from '../election/current-election.ts';
@@ -25,10 +24,8 @@ interface Action {
 
 /** A stop and a start within this time are one restart. */
 const RESTART_MS_MAX = 500;
-/** A partition is reported link by link, so its cost is known only after this time. */
+/** A node's report of a link fault can follow its reply, so the cost of the fault is known only after this time. */
 export const LINK_REPORTS_MS = 50;
-/** On a busy machine, cutting all links of a partition can take this long. */
-export const PARTITION_MS_MAX = 3000;
 const LAUNCH: Action = { kind: 'election', at: 0 };
 const LESSON_SUBJECTS: Partial<Record<string, Subject>> = {
   log: 'logs',
@@ -43,15 +40,10 @@ export function chooseSubject(
 ): SubjectChoice {
   const election = currentElection(episodes, context);
   const costsLeader = context.obstacle !== null || election?.isEarlier === false;
-  // The leader's first cut link may be the start of its isolation, unless the result lists another fault.
-  const fault = faultResult?.faults.at(-1);
-  const isExplained =
-    fault?.endedAt === null && (fault.kind === 'link' || (fault.kind === 'partition' && !fault.wasLeader));
-  const isolatingId = costsLeader || isExplained ? undefined : context.leader?.leaderId;
   const corruptions = faultResult?.faults.filter(({ kind }) => kind === 'corrupt') ?? [];
   const memberChanges = episodes.filter(({ kind }) => kind === 'members');
   const action = [
-    ...faultActions(feed, now, isolatingId),
+    ...faultActions(feed, now),
     ...processActions(feed),
     ...corruptions.map(({ at }): Action => ({ kind: 'logs', at })),
     ...memberChanges.map(({ from }): Action => ({ kind: 'logs', at: from })),
@@ -88,7 +80,7 @@ export function chooseSubject(
 /** Returns the time of the latest fault, or 0. Step mode has no incidents, so its faults are read from the event log. */
 export function latestFaultAt({ step, lesson, faultResult, feed }: ClusterView): number {
   if (step === undefined) return lesson === null ? (faultResult?.faults.at(-1)?.at ?? 0) : 0;
-  const actions = [...faultActions(feed, Infinity, undefined), ...processActions(feed)];
+  const actions = [...faultActions(feed, Infinity), ...processActions(feed)];
   return Math.max(0, ...actions.filter(({ kind }) => kind === 'fault').map(({ at }) => at));
 }
 
@@ -97,14 +89,20 @@ function choiceOf(subject: Subject, at: number): SubjectChoice {
   return { subject, at, key: `${Math.round(at)} ${subject}` };
 }
 
-/** Returns the starts and ends of disk and link faults. The cuts of `isolatingId` count only after a longer wait. */
-function faultActions(feed: readonly FeedItem[], now: number, isolatingId: NodeId | undefined): Action[] {
-  return feed.flatMap(({ source, at, nodeId, faults = [] }): Action[] => {
+/** Returns the starts and ends of disk and link faults. A link fault counts once its action has reached all nodes. */
+function faultActions(feed: readonly FeedItem[], now: number): Action[] {
+  const running = feed.flatMap((item) =>
+    item.source === 'action' && item.action.outcome === 'running' ? item.action.id : [],
+  );
+  return feed.flatMap(({ source, at, faults = [] }): Action[] => {
     if (source !== 'node' || faults.length === 0) return [];
     const begun = faults.flatMap(({ parts }) => parts).filter(({ from, to }) => from === at && to === null);
     if (begun.length === 0) return [{ kind: 'logs', at }];
-    const waitMs = nodeId === isolatingId && begun.some(isCutPart) ? PARTITION_MS_MAX : LINK_REPORTS_MS;
-    return begun.some(({ kind }) => kind === 'link') && now - at < waitMs ? [] : [{ kind: 'fault', at }];
+    const isIncomplete = begun.some(
+      ({ kind, fault }) =>
+        kind === 'link' && (running.includes(fault.actionId ?? 0) || now - at < LINK_REPORTS_MS),
+    );
+    return isIncomplete ? [] : [{ kind: 'fault', at }];
   });
 }
 

@@ -10,7 +10,6 @@ import {
   chooseSubject,
   LINK_REPORTS_MS,
   latestFaultAt,
-  PARTITION_MS_MAX,
   type SubjectChoice,
 } from '../../drawings/overview/subject.ts';
 import { hasDiskFiles } from '../../shared/mode.ts';
@@ -89,7 +88,7 @@ function subjectSelector(): (view: ClusterView) => SubjectChoice {
     const context = electionContext(view);
     const quietMs = view.at - (view.feed.at(-1)?.at ?? 0);
     const inputs = [
-      quietMs > 2 * LINK_REPORTS_MS ? quietMs > PARTITION_MS_MAX : view.at,
+      quietMs > 2 * LINK_REPORTS_MS ? null : view.at,
       view.feed,
       view.writes,
       view.lesson,

@@ -30,27 +30,21 @@ test.each([
   expect(subjects.join(' ')).toBe(`election ${expected}`);
 });
 
-test('the first cut link of a slowly isolated leader does not open the logs', async () => {
-  const run = await recordRun({
-    seed: 1,
-    nodes: 3,
-    pace: 1,
-    isLate: false,
-    lines: ['set a 1', 'partition leader'],
-  });
-  const items = run.batches.flatMap((batch) => batch.items.map((item) => ({ at: batch.at, item })));
-  const firstCut = items.findIndex(
-    ({ item }) => item.type === 'event' && item.event.event.type === 'faultsChanged',
+test('a partition decides the subject only when all of its cuts are in effect', async () => {
+  const lines = ['set a 1', 'partition follower'];
+  const run = await recordRun({ seed: 1, nodes: 3, pace: 1, isLate: false, lines });
+  const all = run.batches.flatMap(({ items }) => items);
+  const firstCut = all.findIndex(
+    (item) => item.type === 'event' && item.event.event.type === 'faultsChanged',
   );
-  const subjectAfter = (waitMs: number) => {
-    const batch = { sequence: run.first.sequence + 1, at: items[firstCut].at + waitMs, dropped: 0 };
-    const view = reduceBatch(run.first, {
-      ...batch,
-      items: items.slice(0, firstCut + 1).map(({ item }) => item),
-    });
+  const isDone = (item) => item.type === 'clusterAction' && item.action.outcome === 'done';
+  const running = all.slice(0, firstCut + 1).filter((item) => !isDone(item));
+  const subjectAfter = (items) => {
+    const at = all[firstCut].event.at + 10_000;
+    const view = reduceBatch(run.first, { sequence: run.first.sequence + 1, at, dropped: 0, items });
     return chooseSubject(view, episodesIn(view.feed), electionContext(view)).subject;
   };
-  expect([2000, 4000].map(subjectAfter)).toEqual(['write', 'logs']);
+  expect([running, [...running, ...all.filter(isDone)]].map(subjectAfter)).toEqual(['write', 'logs']);
 });
 
 test('an election does not replace a waiting write or the subject of a lesson', async () => {
