@@ -102,11 +102,6 @@ function shutdownOf({ process }: NodeView, { feed }: ClusterView): (FeedItem & {
   return events[start]?.event.type === 'stopping' ? events.slice(start) : [];
 }
 
-/** A disk or link fault replaces an active one with the same ID on the same node. */
-export function isReplaced(old: FaultAction, next: FaultAction): boolean {
-  return old.nodeId === next.nodeId && 'fault' in old && 'fault' in next && old.fault.id === next.fault.id;
-}
-
 /** Returns whether the account still has a cut of the partition, and updates its `remainingCuts`. */
 export function followPartition(
   fault: InjectedFault & { kind: 'partition' },

@@ -22,7 +22,6 @@ import {
   effectiveState,
   followPartition,
   hasBegun,
-  isReplaced,
   noteUse,
   type TrackedFault,
   wasLeaderAt,
@@ -126,9 +125,6 @@ export class Incident {
     const { nodeId } = fault;
     tracked.appliedAt = at;
     this.revision += 1;
-    for (const other of this.#faults) {
-      if (other !== tracked && isReplaced(other.fault, fault)) other.fault.endedAt ??= at;
-    }
     if (fault.kind === 'corrupt' && index !== undefined) fault.index = index;
     if (place) fault.place = place;
     if (outlook) fault.outlook = outlook;
@@ -417,7 +413,9 @@ export class Incident {
     if (node === undefined) return false;
     if (fault.kind === 'corrupt') return fault.outlook !== 'covered' && node.process.damage !== undefined;
     if (fault.kind !== 'disk' && fault.kind !== 'link') return effectiveState(node.process) !== 'running';
-    const isReported = [...node.disk, ...node.links].some(({ id }) => id === fault.fault.id);
+    const isReported = [...node.disk, ...node.links].some(
+      ({ id, actionId }) => id === fault.fault.id && actionId === fault.actionId,
+    );
     tracked.wasSeen ||= isReported;
     // A node's reply can arrive before its report of the fault.
     const isEarly =
