@@ -100,16 +100,18 @@ test.each([
   }),
 );
 
-test('a failing fsync that has struck is not called removed with the other fault of its row', () =>
+test('a failing fsync that has struck is not called removed when a heal ends another fault', () =>
   withChannels(async () => {
     await run('fault n2 sync-delay 200');
     for (const line of ['fault n1 next-sync-fails', 'set a 2', 'heal']) {
       await run(line);
       await sleep(SETTLE_MS);
     }
-    expect(headlineOf(episodesIn(view.feed).find(({ kind }) => kind === 'fault')).text).toBe(
-      'n2: fsync takes 200 ms longer; n1: fsync was set to fail with EIO, once',
-    );
+    const faults = episodesIn(view.feed).filter(({ kind }) => kind === 'fault');
+    expect(faults.map((episode) => headlineOf(episode).text)).toEqual([
+      expect.stringMatching(/^n2: fsync takes 200 ms longer\. Ended after/),
+      'n1: fsync was set to fail with EIO, once',
+    ]);
   }));
 
 test.each([

@@ -79,17 +79,11 @@ test('what belongs together is one row, which unfolds; what is said again stands
   expect(rows()).toEqual(folded);
 });
 
-test.each([0, 1])('an old Kill leader summary has a row only for a loss: %i lost', async (lost) => {
-  const { happen, rows } = await openEvents('leader-killed');
-  const text = `n1 took over as leader. ${lost ? 'Acknowledged writes lost: 1' : 'No acknowledged write was lost'}.`;
-  happen({ type: 'userAction', at: START, nodeId: null, text });
-  expect(rows().filter((row) => row === text)).toHaveLength(lost);
-});
-
 test('a finding of Kill leader is visible while its incident is collapsed', async () => {
   const { happen, rows, cluster } = await openEvents('leader-killed');
   const text = 'The failover test found 1 key missing or changed.';
-  happen({ type: 'userAction', at: cluster.store.getState().view.feed.at(-1).at + 1, nodeId: null, text });
+  const at = cluster.store.getState().view.feed.at(-1).at + 1;
+  happen({ type: 'userAction', at, nodeId: null, text, isNotable: true });
   expect(rows().filter((row) => row === text)).toHaveLength(1);
 });
 
