@@ -95,7 +95,7 @@ for (const role of ['leader', 'follower'] as const) {
 
         await panel.button(`Next step: ${named(remedy)}`).click();
         await expect(strip).toHaveAttribute('data-tone', 'good');
-        await expect(sentence).toContainText(/has ended|caught up|restored/);
+        await expect(sentence).toContainText(/had a slow fsync|caught up|restored/);
         await expect(story).toContainText(new RegExp(named(after)));
         await expect(figures).toHaveText(verdict);
         await expect(health).toHaveText('Healthy');

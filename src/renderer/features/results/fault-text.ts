@@ -31,12 +31,10 @@ export const entries = (amount: number, adjective = ''): string =>
 export const entryRange = ({ from, to }: Observed<'repaired'>): string =>
   from >= to ? `entry ${count(to)}` : `entries ${count(from)}–${count(to)}`;
 
-const NAMES_MAX = 3;
-
 /** Returns the nodes with the verb that agrees with them, such as `n1 and n2 are`. */
 export function subject(nodeIds: readonly NodeId[], singular: string, plural = singular): string {
   const names = [...new Set(nodeIds)].toSorted((a, b) => a - b).map(nodeName);
-  return `${names.length > NAMES_MAX ? `${names.length} nodes` : listed(names)} ${names.length === 1 ? singular : plural}`;
+  return `${listed(names)} ${names.length === 1 ? singular : plural}`;
 }
 
 /** Describes the faults in their order. Consecutive equal faults on several nodes share a sentence. */
@@ -65,17 +63,20 @@ function withoutFormerMembers(fault: InjectedFault, { nodes }: ClusterView): Inj
   return groups.length > 1 ? { ...fault, groups } : fault;
 }
 
-/** Names the nodes outside the largest side. */
+/** Names the smaller of two sides, or else all sides. */
 function partitionClause(sides: readonly (readonly NodeId[])[], isOver: boolean): string {
   const apart = sides.toSorted((a, b) => a.length - b.length).slice(0, -1);
-  if (apart.length !== 1) return `The network ${isOver ? 'had' : 'has'} ${sides.length} partitions`;
+  if (apart.length !== 1) {
+    const names = sides.map((side) => side.map(nodeName).join(', '));
+    return `The network ${isOver ? 'was' : 'is'} partitioned into ${names.join(' | ')}`;
+  }
   return `${isOver ? subject(apart.flat(), 'was', 'were') : subject(apart.flat(), 'is', 'are')} partitioned`;
 }
 
 function cutsClause(cuts: NonNullable<InjectedFault['remainingCuts']>): string {
   const names = cuts.map((ends) => ends.map(nodeName).join('–'));
   if (names.length === 1) return `Link ${names[0]} is still cut`;
-  return `${names.length > NAMES_MAX ? `${names.length} links` : `Links ${listed(names)}`} are still cut`;
+  return `Links ${listed(names)} are still cut`;
 }
 
 /** A node name such as n1 keeps its case. */

@@ -1,4 +1,4 @@
-// The result's one line: a fault and its effect while it lasts, and the recovery afterwards.
+// The result's one line: the faults, followed by their effect while they last and by the recovery afterwards.
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { IncidentStatus } from '../../../analysis/incident/status.ts';
 import { assess, stalledSince } from '../../../analysis/model/assessment.ts';
@@ -31,9 +31,8 @@ export function resultLine(result: IncidentStatus, view: ClusterView): string {
   const outcome =
     unavailability(result, view) ??
     (causes.length > 0 ? effectOf(result, view, causes.length === 1) : recoveryOf(result, view));
-  // A repair implies that its fault has ended.
-  if (result.phase === 'ended' && nodesWith(result, 'repaired').length > 0) return outcome;
-  return `${causes.length > 0 ? causes.join(' ') : endingOf(result)} ${outcome}`.trim();
+  const opening = causes.length > 0 ? causes : [...endedFaults(result, view), endingOf(result)];
+  return [...opening, outcome].filter((sentence) => sentence !== '').join(' ');
 }
 
 /** Describes the active faults, and the exits and damage that have outlasted their fault. */
@@ -103,13 +102,20 @@ function effectOf(result: IncidentStatus, view: ClusterView, hasOneCause: boolea
   return `${name} is ${election ? '' : 'still '}the leader.`;
 }
 
+/** Names each fault once, however often it was repeated. A failover has no known fault to name. */
+function endedFaults({ faults }: IncidentStatus, view: ClusterView): string[] {
+  const known = faults.filter(({ kind }) => kind !== 'failover');
+  return [...new Set(faultSentences(known, view))];
+}
+
+/** Returns an empty string if the sentences around it already show that the faults have ended. */
 function endingOf(result: IncidentStatus): string {
   const { faults, elections, phase } = result;
   const [fault] = faults;
+  if (phase === 'ended' && nodesWith(result, 'repaired').length > 0) return '';
   if (faults.some(({ kind }) => kind !== fault?.kind)) return 'All faults have ended.';
-  if (fault?.kind === 'partition') return 'The partition has healed.';
-  if (fault?.kind === 'link') return 'The network has healed.';
-  if (fault?.kind === 'disk' || fault?.kind === 'corrupt') return 'The disk fault has ended.';
+  if (fault?.kind === 'partition' || fault?.kind === 'link') return 'The network has healed.';
+  if (fault?.kind === 'disk' || fault?.kind === 'corrupt') return '';
   const winner = elections.at(-1)?.winner;
   const former = formerLeader(result);
   if (fault?.kind === 'failover' && winner === undefined) return 'Writes have resumed.';
@@ -120,7 +126,9 @@ function endingOf(result: IncidentStatus): string {
       'are',
     )} back.`;
   if (winner === undefined) return 'The leader did not change.';
-  return `${nodeName(winner)} ${former === undefined ? 'was elected' : `took over from ${nodeName(former)}`}.`;
+  if (former === undefined) return `${nodeName(winner)} was elected.`;
+  const isImplied = faults.every(({ kind, nodeId }) => kind !== 'failover' && nodeId === former);
+  return `${nodeName(winner)} took over${isImplied ? '' : ` from ${nodeName(former)}`}.`;
 }
 
 function recoveryOf(result: IncidentStatus, view: ClusterView): string {
@@ -132,8 +140,7 @@ function recoveryOf(result: IncidentStatus, view: ClusterView): string {
       ? `${subject(returned, 'is', 'are')} rejoining.`
       : 'The cluster is recovering.';
   const emptied = faults.flatMap((fault) => (fault.kind === 'wipe' && fault.hadDiverged ? fault.nodeId : []));
-  if (emptied.length > 0)
-    return `${subject(emptied, 'had diverged and was', 'had diverged and were')} rebuilt from the leader.`;
+  if (emptied.length > 0) return `${subject(emptied, 'was', 'were')} rebuilt from the leader.`;
   const repaired = nodesWith(result, 'repaired');
   if (repaired.length > 1) return `${subject(repaired, 'has', 'have')} restored their logs.`;
   const repair = observations.findLast((each) => each.kind === 'repaired');

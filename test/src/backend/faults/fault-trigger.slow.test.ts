@@ -89,7 +89,7 @@ test('a fault that is removed before it is hit does not pass', () =>
     for (const line of ['load 20', 'fault n1 snapshot-fails', 'heal']) await window.type(line);
     await sleep(SETTLE_MS);
     expect(stripOf(window.view)).toMatchObject({
-      headline: 'The disk fault has ended. The fault was not tested.',
+      headline: 'Leader n1 had a failing snapshot. The fault was not tested.',
       tone: 'plain',
       figures: [{ value: 'Not tested' }, { value: 'Not tested' }],
     });
@@ -100,7 +100,8 @@ test('a fault that was never hit does not pass together with another fault', () 
     for (const line of ['load 20', 'fault n1 snapshot-fails', 'kill n2', 'heal']) await window.type(line);
     await sleep(SETTLE_MS);
     expect(stripOf(window.view)).toMatchObject({
-      headline: 'All faults have ended. Not every fault was tested.',
+      headline:
+        'n1 had a failing snapshot. n2 was killed. All faults have ended. Not every fault was tested.',
       tone: 'plain',
       figures: [{ tone: 'unknown' }, { tone: 'unknown' }],
     });

@@ -98,7 +98,7 @@ it.each([
 
         await run('heal');
         await sleep(SETTLE_MS);
-        expect(stripOf(view).headline).toContain(`n${leaderId()} took over from n${leader}.`);
+        expect(stripOf(view).headline).toContain(expected.headline);
         await run(`kill n${leader}`);
         await sleep(SETTLE_MS);
         expect(isElectionEarlier()).toBe(true);

@@ -66,7 +66,7 @@ test('Kill leader runs the test, which can be stopped and ends with a verdict', 
   await press('Stop');
   expect(bridge.commands.at(-1)).toEqual({ type: 'killLeaderStop' });
   happen(...FAILOVER);
-  expect(strip()).toMatch(/^n2 took over from n1.*unavailable for184 ms.*lost0 of 214/);
+  expect(strip()).toMatch(/^Leader n1 was killed. n2 took over.*unavailable for184 ms.*lost0 of 214/);
   happen({ type: 'process', process: processOf(1) });
   expect(strip()).toContain('0 of 214');
 });

@@ -208,15 +208,19 @@ test.each([
   ],
   ['Leader n2 was killed. n1 took over.', true, [lasting([KILL], { observations: [WON] })]],
   [
-    'n1 took over from n2. n2 is rejoining.',
+    'Leader n2 was killed. n1 took over. n2 is rejoining.',
     false,
     [incident({ endedAt: null, observations: [WON, BACK[0]] })],
   ],
-  ['n1 took over from n2. n2 is back and has caught up.', true, [ended([KILL], WON, ...BACK)]],
-  ['The leader did not change. n2 is back and has caught up.', true, [ended([seen('stop', 2)], ...BACK)]],
+  ['Leader n2 was killed. n1 took over. n2 is back and has caught up.', true, [ended([KILL], WON, ...BACK)]],
+  [
+    'n2 was stopped. The leader did not change. n2 is back and has caught up.',
+    true,
+    [ended([seen('stop', 2)], ...BACK)],
+  ],
   ['n2 is partitioned. n1 leads the majority.', true, [lasting([PARTITION])]],
   [
-    'The partition has healed. n2 discarded 4 uncommitted entries.',
+    'n2 was partitioned. The network has healed. n2 discarded 4 uncommitted entries.',
     true,
     [ended([PARTITION], seen('truncated', 2, { entries: 4 }))],
   ],
@@ -226,7 +230,7 @@ test.each([
     [lasting([CORRUPT]), node(2, { damage: { cause: 'corruption', index: 4242, isDetected: false } })],
   ],
   [
-    'n2 detected the damage and restored entries 4,242–4,612.',
+    "Entry 4,242 was corrupt on n2's disk. n2 detected the damage and restored entries 4,242–4,612.",
     true,
     [
       ended(
@@ -237,7 +241,7 @@ test.each([
     ],
   ],
   [
-    'The disk fault has ended. A snapshot covers the damage on n2.',
+    "Entry 4,242 was corrupt on n2's disk. A snapshot covers the damage on n2.",
     true,
     [ended([{ ...CORRUPT, outlook: 'covered' }])],
   ],
@@ -247,17 +251,33 @@ test.each([
     true,
     [lasting([CORRUPT, PARTITION, FULL])],
   ],
-  ['All faults have ended. n2 is back and has caught up.', true, [ended([KILL, FULL], ...BACK)]],
+  [
+    'n2, n3, n4 and n5 were killed. n1 is still the leader.',
+    true,
+    [lasting([2, 3, 4, 5].map((nodeId) => seen('kill', nodeId)))],
+  ],
+  [
+    'The network is partitioned into n1 | n2 | n3. n1 leads the majority.',
+    true,
+    [lasting([{ ...PARTITION, groups: [[1], [2], [3]] }])],
+  ],
+  [
+    'n2 was killed. n3 had a full disk. All faults have ended. n2 is back and has caught up.',
+    true,
+    [ended([KILL, FULL], ...BACK)],
+  ],
 ])('the line "%s" is announced: %s', (line, isAnnounced, items) => {
   const { headline, announcement, story } = stripOf(viewAfter(...items));
   expect(headline).toBe(line);
   expect(announcement !== null).toBe(isAnnounced);
-  expect(story.filter((sentence) => line.includes(sentence))).toEqual([]);
+  // The story of several faults repeats them, to show their order.
+  if (viewAfter(...items).faultResult.faults.length === 1)
+    expect(story.filter((sentence) => line.includes(sentence))).toEqual([]);
 });
 
 test('exit code 66 is reported as a lost directory', () => {
   const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'dataLost', code: 66 }];
-  expect(stripOf(viewAfter(incident({ observations }))).story[1]).toMatch(/directory or log disappeared/);
+  expect(stripOf(viewAfter(incident({ observations }))).story[0]).toMatch(/directory or log disappeared/);
 });
 
 test('a link that loses every message must be healed before the leader is killed', () => {
@@ -309,7 +329,7 @@ test.each(['electing', 'checking'])(
   'Kill leader keeps its verdicts if the killed node catches up in the stage "%s"',
   (stage) => {
     expect(stripOf(viewAfter(killLeaderAt(stage), ended([KILL], WON, ...BACK)))).toMatchObject({
-      headline: 'n1 took over from n2. n2 is back and has caught up.',
+      headline: 'Leader n2 was killed. n1 took over. n2 is back and has caught up.',
       figures: [{ value: '184 ms' }, { value: '0 of 90' }],
     });
   },
@@ -342,7 +362,7 @@ test('only a measured result is announced, with the leader, the outage and the l
   expect(stripOf(viewAfter()).announcement).toBeNull();
   expect(stripOf(viewAfter(incident({ verdict: pending }))).announcement).toBeNull();
   expect(stripOf(viewAfter(incident({ observations }))).announcement).toBe(
-    'n1 took over from n2. The cluster has recovered. Writes unavailable for: 184 ms. Acknowledged writes lost: 0 of 90',
+    'Leader n2 was killed. n1 took over. The cluster has recovered. Writes unavailable for: 184 ms. Acknowledged writes lost: 0 of 90',
   );
 });
 
