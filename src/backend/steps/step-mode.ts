@@ -30,6 +30,7 @@ import { StepLogs } from './step-logs.ts';
 
 /** Changes that no command has caused are shown after this delay, so that a burst becomes one update. */
 const PUBLISH_DELAY_MS = 30;
+const LEFT_STEP_MODE = 'Step mode is off: the held messages were released';
 
 /** The later rounds of a `settle` are shown together. */
 const SHOWN_ROUNDS_MAX = 40;
@@ -198,7 +199,8 @@ export class StepMode {
       // Leaving step mode needs a reply from every running node.
       for (const { nodeId, silentSince } of supervisor.processes())
         if (silentSince !== undefined) supervisor.resume(nodeId);
-      if (this.isOn && !isSandbox) await this.#leave();
+      // The supervisor leaves step mode as part of the action, so a fault that is given meanwhile is a later one.
+      if (this.isOn && !isSandbox) this.#noted(LEFT_STEP_MODE);
       await supervisor.heal({ repair });
     });
   }
@@ -337,7 +339,7 @@ export class StepMode {
 
   async #leave(): Promise<string> {
     if (!this.isOn) return 'Step mode is already off';
-    const summary = this.#noted('Step mode is off: the held messages were released');
+    const summary = this.#noted(LEFT_STEP_MODE);
     await this.#options.supervisor.stepper.leave();
     return summary;
   }

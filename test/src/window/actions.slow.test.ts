@@ -137,6 +137,39 @@ test('a kill that is given during a heal stays in effect', () =>
     ]);
   }));
 
+test('a fault that is given while a heal leaves step mode stays in effect', () =>
+  onCluster(1, 3, async ({ run, view }) => {
+    await run('step on');
+    await Promise.all([run('heal'), run('cut n1 n2'), run('kill n3')]);
+    await sleep(2000);
+    const { step, nodes } = await view();
+    expect(step).toBeUndefined();
+    expect(nodes.flatMap(({ process, disk, links }) => namesOf({ ...process, disk, links }))).toEqual([
+      'cut 1-2',
+    ]);
+    expect(nodes[2].process.state).toBe('crashed');
+  }));
+
+test('each action has its own chart marker, however close two actions are', () =>
+  onCluster(1, 5, async ({ run, view }) => {
+    for (const line of ['cut n1 n2', 'cut n3 n4', 'kill n1', 'kill n2', 'kill all', 'restart n1', 'heal'])
+      await run(line);
+    await sleep(2000);
+    const labels = chartMarkers((await view()).feed).flatMap(({ kind, label }) =>
+      kind === 'election' ? [] : label,
+    );
+    expect(labels.toSorted()).toEqual([
+      '4 nodes restarted',
+      'cut link',
+      'cut link',
+      'fault ended',
+      'n1 killed',
+      'n1 restarted',
+      'n2 killed',
+      'n3, n4, n5 killed',
+    ]);
+  }));
+
 test('nodes share a row if one action has killed them, however close two actions are', () =>
   onCluster(1, 5, async ({ run, view }) => {
     await Promise.all([run('kill n1'), run('kill n2')]);

@@ -17,11 +17,15 @@ export interface ChartMarker {
   label: string;
 }
 
-/** With `nodeIds`, the label follows the names of those nodes. */
-type Description = Pick<ChartMarker, 'kind' | 'label'> & { nodeIds?: NodeId[] };
+interface Description extends Pick<ChartMarker, 'kind' | 'label'> {
+  /** The label follows the names of these nodes. */
+  nodeIds?: NodeId[];
+  /** The action that has caused the change, if one has. */
+  actionId?: number | undefined;
+}
 
 export const MARKERS_MAX = 24;
-/** Equal markers within this time are drawn as one, because their labels would not fit side by side. */
+/** Equal changes that no action has caused share a marker within this time, as they share an episode. */
 const TOGETHER_MS = 500;
 
 /** Returns the newest markers, oldest first. */
@@ -30,14 +34,19 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
   const states = new Map<NodeId, ObservedState>();
   /** The nodes with a fault that can end their process. */
   const failing = new Set<NodeId>();
-  /** An action has one marker, although several nodes report it. */
-  const marked = new Set<string>();
+  /** By node, the action that explains its next start or resumption. */
+  const lastActions = new Map<NodeId, number>();
   for (const item of feed) {
     let found: Description | null = null;
     if (item.source === 'process') {
       // A node that is being added is listed as stopped before its first start.
       if (item.process.state === 'stopped' && item.process.pid === 0 && !states.has(item.nodeId)) continue;
       found = describeProcess(item.process, states.get(item.nodeId));
+      if (found !== null) {
+        found.actionId = item.process.actionId;
+        if (found.kind === 'recovery') found.actionId ??= lastActions.get(item.nodeId);
+        if (found.actionId === undefined || found.kind === 'recovery') lastActions.delete(item.nodeId);
+      }
       states.set(item.nodeId, observedState(item));
       // The fault that has ended the process has a marker already.
       const { exit } = item.process;
@@ -46,34 +55,41 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
     } else if (item.source === 'userAction') {
       if (item.isFault) found = { kind: 'fault', label: 'fault' };
     } else if (item.source === 'action') {
-      const { kind, outcome } = item.action;
-      if (kind === 'corrupt' && outcome === 'done') found = { kind: 'fault', label: 'corrupt record' };
+      const { id, kind, nodeIds, outcome } = item.action;
+      for (const nodeId of kind === 'heal' ? states.keys() : nodeIds) lastActions.set(nodeId, id);
+      if (kind === 'corrupt' && outcome === 'done')
+        found = { kind: 'fault', label: 'corrupt record', actionId: id };
     } else if (item.source === 'node' && item.event.type === 'leaderElected') {
       found = { kind: 'election', label: `${fittingName(item.nodeId)} elected` };
     } else if (item.faults !== undefined) {
       found = describeFaults(item.faults, item.at);
-      const { actionId = item.at, endedBy } = item.faults.at(-1) ?? {};
-      const key = `${actionId} ${endedBy} ${found?.label} ${found?.nodeIds}`;
-      if (marked.has(key)) found = null;
-      marked.add(key);
       for (const part of item.faults.flatMap(({ parts }) => parts))
         if (part.from === item.at && endsProcess(part)) failing.add(part.nodeId);
     }
     if (found === null) continue;
-    const last = markers.at(-1);
-    const isRepeat = last?.label === found.label && item.at - last.at <= TOGETHER_MS;
-    if (isRepeat) last.nodeIds?.push(...(found.nodeIds ?? []));
+    const shared = sharedMarker(markers, found, item.at);
+    if (shared) shared.nodeIds?.push(...(found.nodeIds ?? []));
     else markers.push({ id: item.id, at: item.at, ...found });
   }
   return markers
     .sort((left, right) => left.at - right.at)
     .slice(-MARKERS_MAX)
-    .map(({ nodeIds, ...marker }) => {
+    .map(({ nodeIds, actionId: _, ...marker }) => {
       if (nodeIds === undefined) return marker;
       const names =
         nodeIds.length > 3 ? `${nodeIds.length} nodes` : nodeIds.toSorted().map(fittingName).join(', ');
       return { ...marker, label: `${names} ${marker.label}` };
     });
+}
+
+/** An action has one marker for each kind of change, although several nodes report it. */
+function sharedMarker(
+  markers: readonly (ChartMarker & Description)[],
+  { label, actionId }: Description,
+  at: number,
+): Description | undefined {
+  const candidates = actionId ? markers : markers.slice(-1).filter((last) => at - last.at <= TOGETHER_MS);
+  return candidates.findLast((marker) => marker.label === label && marker.actionId === actionId);
 }
 
 /** Returns the markers of the incident that began at `startedAt`. Without an incident, returns the newest marker. */
@@ -103,12 +119,16 @@ function describeProcess(process: ProcessView, before?: ObservedState): Descript
 function describeFaults(faults: readonly Fault[], at: number): Description | null {
   const parts = faults.flatMap((fault) => fault.parts);
   const begun = parts.findLast(({ from, to }) => from === at && to === null);
+  const actionId = begun?.fault.actionId;
   if (begun?.kind === 'disk')
-    return { kind: 'fault', nodeIds: [begun.nodeId], label: diskFaultName(begun.fault) };
-  if (begun) return { kind: 'fault', label: `${LINK_EFFECTS[begun.fault.effect.kind].adjective} link` };
+    return { kind: 'fault', nodeIds: [begun.nodeId], label: diskFaultName(begun.fault), actionId };
+  if (begun)
+    return { kind: 'fault', label: `${LINK_EFFECTS[begun.fault.effect.kind].adjective} link`, actionId };
   // A fault with a count ends by itself, which is not a recovery.
-  const hasEnded = parts.some((part) => part.to === at && (part.kind === 'link' || !part.fault.countMax));
-  return hasEnded ? { kind: 'recovery', label: 'fault ended' } : null;
+  const ended = faults.findLast((fault) =>
+    fault.parts.some((part) => part.to === at && (part.kind === 'link' || !part.fault.countMax)),
+  );
+  return ended ? { kind: 'recovery', label: 'fault ended', actionId: ended.endedBy } : null;
 }
 
 function endsProcess(part: FaultPart): boolean {

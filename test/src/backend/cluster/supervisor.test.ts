@@ -1,5 +1,5 @@
 // The supervisor on the memory host. test/integration/cluster/supervisor-processes.test.ts covers processes.
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Supervisor } from '../../../../src/backend/cluster/supervisor.ts';
 import { openMemoryCluster } from '../../../../src/cluster/local/memory-cluster.ts';
 import { wallClockMs } from '../../../../src/cluster/local/wall-clock.ts';
@@ -113,6 +113,27 @@ describe('faults', () => {
       { nodeId: 1, fault: { id: 'slow', peer: 2, direction: 'both', effect } },
     ]);
     expect(remarks).toEqual(['Link n1 – n2 slowed by 500 ms ± 20 ms']);
+  });
+
+  it('do not wait for a node that does not reply', async () => {
+    await supervisor.startAll();
+    const stuck = supervisor.cluster.node(1);
+    const send = stuck.setFaults.bind(stuck);
+    let release = () => {};
+    const reply = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    vi.spyOn(stuck, 'setFaults').mockImplementation((faults) => send(faults).then(() => reply));
+    const cutsOfN2 = () => supervisor.cluster.node(2).status?.faults.links.length;
+    const partition = supervisor.faults.partition([[1], [2], [3]]);
+    await waitUntil('n2 has its cut', () => cutsOfN2() === 1);
+    await supervisor.kill(3);
+    const heal = supervisor.heal();
+    await waitUntil('n2 and n3 are healed', () => cutsOfN2() === 0 && view(3).state === 'running');
+    expect(remarks).toEqual(['Killed n3 (simulated)']);
+    release();
+    await Promise.all([partition, heal]);
+    expect(supervisor.faultsOf(1).links).toEqual([]);
   });
 
   it('heal starts a node again whose kill is under way', async () => {
