@@ -83,9 +83,9 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'disk:page': z.strictObject({ nodeId, anchor, limit: z.int().min(1).max(DISK_RECORDS_MAX) }),
   'disk:record': z.strictObject({ nodeId, place }),
   'disk:recovery': z.strictObject({ nodeId }),
-  'whatIf:durability:start': nothing,
-  'whatIf:durability:progress': nothing,
-  'whatIf:durability:cancel': nothing,
+  'durability:start': nothing,
+  'durability:progress': nothing,
+  'durability:cancel': nothing,
   'node:lead': z.strictObject({ nodeId, probeKey: z.string().min(1).max(1000).nullable(), permitted }),
   'cluster:attach': z
     .strictObject({

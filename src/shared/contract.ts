@@ -161,11 +161,11 @@ export interface Calls {
   /** Predicts the node's next start. The result is cached until its files change. Null unless the node is down. */
   'disk:recovery': [{ nodeId: NodeId }, RecoveryReport | null];
   /** Starts the comparison of durability modes on a temporary cluster, unless one is running. */
-  'whatIf:durability:start': [undefined, undefined];
+  'durability:start': [undefined, undefined];
   /** The running comparison, or else the last one. */
-  'whatIf:durability:progress': [undefined, ComparisonProgress];
+  'durability:progress': [undefined, ComparisonProgress];
   /** Resolves when the comparison's cluster is gone. */
-  'whatIf:durability:cancel': [undefined, undefined];
+  'durability:cancel': [undefined, undefined];
   /**
    * Asks the leader of an attached cluster to hand over to this member. With a key that nobody uses, the gap in writes is measured
    * by writing it, and is in the view as `failover`.

@@ -3,12 +3,10 @@ import type { ComparisonProgress } from '../../shared/durability-comparison.ts';
 import type { CallHandlers, WindowHost } from '../backend.ts';
 
 export class ComparisonRunner {
-  readonly handlers: CallHandlers<
-    'whatIf:durability:start' | 'whatIf:durability:progress' | 'whatIf:durability:cancel'
-  > = {
-    'whatIf:durability:start': () => void this.#start(),
-    'whatIf:durability:progress': () => this.#progress,
-    'whatIf:durability:cancel': () => this.cancel(),
+  readonly handlers: CallHandlers<'durability:start' | 'durability:progress' | 'durability:cancel'> = {
+    'durability:start': () => void this.#start(),
+    'durability:progress': () => this.#progress,
+    'durability:cancel': () => this.cancel(),
   };
   readonly #compare: WindowHost['compareDurability'];
   #progress: ComparisonProgress = { results: [], stage: null };

@@ -7,6 +7,7 @@ import { SideCharts } from '../features/charts/side-charts.tsx';
 import { CompareView } from '../features/compare/compare-view.tsx';
 import { ConsolePanel } from '../features/console/console-panel.tsx';
 import { DiskPanel } from '../features/disk/disk-panel.tsx';
+import { GroupCommitView } from '../features/disk/group-commit-view.tsx';
 import { SnapshotsView } from '../features/disk/snapshots/snapshots-view.tsx';
 import { EventsPanel } from '../features/events/events-panel.tsx';
 import { FindingsPanel } from '../features/findings/findings-panel.tsx';
@@ -44,6 +45,7 @@ export const PARTS = {
   EntryCard,
   EventsPanel,
   FindingsPanel,
+  GroupCommitView,
   HeldLabels,
   Inspector,
   KeysPanel,

@@ -1,11 +1,12 @@
 // The Disk tab: the component of each subject, and the buttons that choose one.
 import { type ComponentType, createElement } from 'react';
+import { ETCD_PROFILE } from '../../../engine/protocol/control/engine-profile.ts';
 import { DISK_SUBJECT_IDS, DISK_SUBJECTS, type DiskSubjectId } from '../../shared/disk-subjects.ts';
 import { hasDiskFiles } from '../../shared/mode.ts';
 import { deferred } from '../components/deferred.tsx';
 import { DrawingGuard } from '../components/drawing-guard.tsx';
-import { GroupCommitView } from '../features/disk/group-commit-view.tsx';
 import { useInterface, useMode, usePanel } from '../hooks/panel-context.tsx';
+import { useHasLogs } from '../hooks/use-logs.ts';
 import { showDiskSubject } from '../store/interface-store.ts';
 import { SubjectButtons } from './subject-buttons.tsx';
 
@@ -14,7 +15,7 @@ const LogPanel = deferred('LogPanel');
 
 const BODIES: Record<DiskSubjectId, ComponentType> = {
   disk: Records,
-  'group-commit': GroupCommitView,
+  'group-commit': deferred('GroupCommitView'),
   snapshots: deferred('SnapshotsView'),
 };
 
@@ -26,6 +27,8 @@ export function DiskTab() {
 /** Shows the nodes' files, or their log entries where there are no files. */
 function Records() {
   const mode = useMode();
+  if (!useHasLogs() && mode.engine === 'etcd')
+    return <p className="p-4 text-center text-dim">{ETCD_PROFILE.unsupported.entries}.</p>;
   return hasDiskFiles(mode) && mode.time !== 'past' ? <DiskPanel /> : <LogPanel />;
 }
 

@@ -28,7 +28,8 @@ export function useTabs(): typeof TABS {
     overview: true,
     console: hasLive,
     keys: hasLive && cluster !== 'lab' && !isSandbox,
-    disk: (useHasLogs() && !isSandbox) || hasDiskFiles(mode),
+    disk:
+      (useHasLogs() && !isSandbox) || hasDiskFiles(mode) || (engine === 'etcd' && cluster !== 'recording'),
     messages: (reportsMessages && !isSandbox) || cluster === 'recording',
     requests: hasRequests,
   };

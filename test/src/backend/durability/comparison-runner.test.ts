@@ -10,21 +10,21 @@ test('one comparison runs at a time, and a canceled one keeps its finished modes
     onProgress({ results: [FIRST], stage: 'writing' });
     return new Promise((_, reject) => canceled.addEventListener('abort', () => reject(new Error('closed'))));
   });
-  handlers['whatIf:durability:start']();
-  handlers['whatIf:durability:start']();
-  expect([starts, handlers['whatIf:durability:progress']().stage]).toEqual([1, 'writing']);
-  await handlers['whatIf:durability:cancel']();
-  expect(handlers['whatIf:durability:progress']()).toEqual({
+  handlers['durability:start']();
+  handlers['durability:start']();
+  expect([starts, handlers['durability:progress']().stage]).toEqual([1, 'writing']);
+  await handlers['durability:cancel']();
+  expect(handlers['durability:progress']()).toEqual({
     results: [FIRST],
     stage: null,
     failure: 'The comparison was canceled.',
   });
-  handlers['whatIf:durability:start']();
+  handlers['durability:start']();
   expect(starts).toBe(2);
 });
 
 test('a host without node processes names the command to use', () => {
-  expect(() => new ComparisonRunner(undefined).handlers['whatIf:durability:start']()).toThrow(
+  expect(() => new ComparisonRunner(undefined).handlers['durability:start']()).toThrow(
     'quorumlab bench durability',
   );
 });
