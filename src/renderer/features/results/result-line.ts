@@ -154,28 +154,27 @@ function recoveryOf(result: IncidentStatus, view: ClusterView): string {
   if (faults.some(({ awaits }) => awaits)) return 'Not every fault was tested.';
   const deposal = deposalSentence(result, view);
   if (deposal) return deposal;
+  if (caughtUp.length > 0 && caughtUp.every((nodeId) => usedSnapshot(result, nodeId)))
+    return `${subject(caughtUp, 'caught')} up from a snapshot.`;
   const back = returned.filter((nodeId) => caughtUp.includes(nodeId));
   const discard = lastDiscard(result);
   if (discard && back.length === 1 && discard.nodeId === back[0])
     return discardSentence(discard, ' and has caught up');
-  if (back.length > 0)
-    return `${subject(back, 'is back and has', 'are back and have')} caught up${sourceOf(result, back)}.`;
+  if (back.length > 0) return `${subject(back, 'is back and has', 'are back and have')} caught up.`;
   const truncated = observations.findLast((each) => each.kind === 'truncated');
   if (truncated)
     return `${nodeName(truncated.nodeId)} discarded ${entries(truncated.entries, 'uncommitted ')}.`;
-  if (caughtUp.length > 0)
-    return `${subject(caughtUp, 'has', 'have')} caught up${sourceOf(result, caughtUp)}.`;
+  if (caughtUp.length > 0) return `${subject(caughtUp, 'has', 'have')} caught up.`;
   // What caused such a failover may still be in effect.
   const [problem] = describeProblems(view);
   if (faults[0]?.kind === 'failover') return problem === undefined ? '' : `${capitalized(problem)}.`;
   return elections.length > 0 ? 'The cluster has recovered.' : 'No election was needed.';
 }
 
-/** Mentions a snapshot if each of the nodes last caught up with one. */
-function sourceOf({ observations }: IncidentStatus, nodeIds: readonly NodeId[]): string {
+/** Returns whether the node last caught up with a snapshot. */
+function usedSnapshot({ observations }: IncidentStatus, nodeId: NodeId): boolean {
   const catchUps = observations.filter((each) => each.kind === 'caughtUp');
-  const hadSnapshot = (id: NodeId) => catchUps.findLast(({ nodeId }) => nodeId === id)?.bySnapshot;
-  return nodeIds.every(hadSnapshot) ? ' from a snapshot' : '';
+  return catchUps.findLast((each) => each.nodeId === nodeId)?.bySnapshot === true;
 }
 
 /** Describes the incident's last election if a higher term caused it. */
