@@ -17,13 +17,13 @@ test("a program runs against the app's nodes, in a window with the test's option
   await expect(quorumlab.result).toContainText('took over');
   expect(await quorumlab.run('get job:2')).toBe('"b"');
   await tab.click();
-  const requests = quorumlab.page.getByTestId('requests');
+  const requests = quorumlab.page.getByRole('tabpanel', { name: 'Requests' });
   await expect(requests).toContainText('2 requests');
   await requests.getByLabel('Filter by key').fill('job:2');
   await expect(requests).toContainText('1 of 2 requests');
   await expect(requests.getByRole('row', { name: /set job:2 b/ })).toContainText('committed, ');
   await requests.getByRole('button', { name: /^Draw the write/ }).click();
-  await expect(quorumlab.page.getByTestId('write-sequence')).toContainText('set job:2 became entry');
+  await expect(quorumlab.page.getByRole('tabpanel')).toContainText('set job:2 became entry');
   const emulated = await quorumlab.page.evaluate(() => [
     matchMedia('(prefers-color-scheme: dark)').matches,
     Intl.DateTimeFormat().resolvedOptions().timeZone,
