@@ -13,7 +13,7 @@ steps:
       The client gets $rate writes per second. The time axis shows each fsync of the leader, and above it the writes that
       it carried.
   - ask: Now every fsync takes 50 ms longer instead of 10. How many writes per second does the client get?
-    options: [As many as before, At most 20, "At most 7, as there are three disks"]
+    options: [As many as before, At most 20, At most 6 or 7]
     answer: 2
     because: >-
       One second holds 20 fsyncs of 50 ms, and each carries one write. The three nodes call fsync in parallel, so their
