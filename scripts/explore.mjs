@@ -26,6 +26,7 @@ import { missingForWine } from './lib/wine.mjs';
  */
 
 const VITEST = inProject('node_modules', 'vitest', 'vitest.mjs');
+const PLAYWRIGHT = inProject('node_modules', '@playwright', 'test', 'cli.js');
 
 /**
  * A part that is made of test files.
@@ -237,6 +238,17 @@ const PARTS = [
   {
     ...documentedLessons,
     commands: (seed) => [lessons(seed), ...documentedLessons.commands(seed)],
+  },
+  {
+    name: 'present',
+    what: 'every step of every built-in lesson in Present at 1280 × 720, checked for text that is cut off or covered',
+    commands: () => [
+      {
+        args: [PLAYWRIGHT, 'test', '--project=browser', '--workers=2', 'presented-lessons'],
+        env: { QUORUMLAB_VOLUME: '2' },
+      },
+    ],
+    needs: [process.env.QUORUMLAB_CHROMIUM ?? '/usr/bin/chromium'],
   },
   {
     ...etcdTests,
