@@ -39,7 +39,7 @@ const AREAS = {
     packages: ['prom-client', 'zod'],
     node: true,
   },
-  'src/analysis': { uses: ['engine/protocol'], types: ['engine/raft'] },
+  'src/analysis': { uses: ['engine/protocol', 'engine/raft/needs-snapshot.ts'], types: ['engine/raft'] },
   'src/checkers': { uses: ['engine/protocol', 'src/analysis'], types: ['engine/raft'] },
   'src/drawings': { uses: ['engine/protocol', 'src/analysis', 'src/checkers'], types: ['engine/raft'] },
   'src/playback': { uses: ['engine/protocol', 'src/analysis', 'src/checkers'], types: ['engine/raft'] },

@@ -19,11 +19,6 @@ export function bytesOf(entries: readonly Entry[]): number {
   return bytes;
 }
 
-/** Returns whether a leader must send a snapshot to continue a follower's log at `nextIndex`. [S7] */
-export function needsSnapshot(log: { readonly lastIncludedIndex: number }, nextIndex: number): boolean {
-  return nextIndex <= log.lastIncludedIndex;
-}
-
 export interface LogStart {
   lastIncludedIndex: number;
   lastIncludedTerm: number;

@@ -1,7 +1,7 @@
 // Replication as in Figure 2 of the Raft paper, "Leaders": a request carries the entries from `nextIndex` on, and only a
 // response changes `nextIndex`.
 import type { Core } from './core.ts';
-import { needsSnapshot } from './log.ts';
+import { needsSnapshot } from './needs-snapshot.ts';
 import type { Progress } from './progress.ts';
 import { hintedIndex, type ReplicationPolicy, sendFromNextIndex, wantSnapshot } from './send-append.ts';
 import type { AppendEntriesResponse } from './types.ts';

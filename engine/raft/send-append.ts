@@ -1,7 +1,7 @@
 // Builds and sends a leader's AppendEntries requests. A `ReplicationPolicy` decides what they carry.
 import { assert } from './assert.ts';
 import type { Core, Outgoing } from './core.ts';
-import { needsSnapshot } from './log.ts';
+import { needsSnapshot } from './needs-snapshot.ts';
 import type { Progress } from './progress.ts';
 import type { AppendEntriesResponse, Entry } from './types.ts';
 

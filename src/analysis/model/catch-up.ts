@@ -2,7 +2,7 @@
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { RecoveryReport, RecoveryStep } from '../../../engine/protocol/control/recovery-report.ts';
-import { needsSnapshot } from '../../../engine/raft/log.ts';
+import { needsSnapshot } from '../../../engine/raft/needs-snapshot.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
 import { leaderOf } from './leader.ts';
