@@ -14,13 +14,10 @@ interface CourseProps {
   onChoose: (lesson: LessonBrief) => void;
 }
 
-/** Opens on the path of the lesson `openName`. A page with lessons of only one path offers no choice. */
-export function Course({ openName, ...props }: CourseProps & { openName: string | undefined }) {
+/** Lists the paths one below the other, with a button for each that moves to its next lesson. */
+export function Course(props: CourseProps) {
   const { lessons } = props;
-  const [chosen, setChosen] = useState<CoursePath | null>(null);
   const paths = [...new Set(lessons.map(pathOf))];
-  const open = lessons.find(({ name }) => name === openName);
-  const path = chosen ?? (open ? pathOf(open) : paths[0]);
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (lessons.length === 0) return;
@@ -28,19 +25,28 @@ export function Course({ openName, ...props }: CourseProps & { openName: string 
     focusInPage(next);
     scrollInPage(next);
   }, [lessons]);
+  const showPath = (path: CoursePath): void => {
+    const part = list.current?.querySelector<HTMLElement>(`[data-path="${path}"]`);
+    focusInPage(part?.querySelector<HTMLElement>('[data-next="true"]'));
+    list.current?.scrollTo({ top: part?.offsetTop ?? 0 });
+  };
   return (
     <>
       {paths.length < 2 ? null : (
         <fieldset className="segments lesson-paths" aria-label="Path">
-          {paths.map((each) => (
-            <button key={each} type="button" aria-pressed={each === path} onClick={() => setChosen(each)}>
-              {PATH_TITLES[each]}
+          {paths.map((path) => (
+            <button key={path} type="button" onClick={() => showPath(path)}>
+              {PATH_TITLES[path]}
             </button>
           ))}
         </fieldset>
       )}
       <div ref={list} className="lesson-course" data-testid="lessons">
-        <Topics {...props} lessons={lessons.filter((lesson) => pathOf(lesson) === path)} />
+        {paths.map((path) => (
+          <div key={path} data-path={path}>
+            <Topics {...props} lessons={lessons.filter((lesson) => pathOf(lesson) === path)} />
+          </div>
+        ))}
       </div>
     </>
   );

@@ -46,7 +46,6 @@ function Lessons({ close }: { close: () => void }) {
   const { cluster, tape } = usePanel();
   const endLesson = useEndLesson();
   const runningTitle = useCluster(() => (cluster.lesson?.ended === null ? cluster.lesson.title : null));
-  const openName = useCluster(() => cluster.lesson?.name);
   const { lessons, error } = useLessons();
   const [isErasing, setErasing] = useState(false);
   const [pace, setPace] = useState('');
@@ -79,7 +78,6 @@ function Lessons({ close }: { close: () => void }) {
       {error === null ? null : <Prose className="mt-3 text-bad">{error}</Prose>}
       <Course
         lessons={lessons}
-        openName={openName}
         isDisabled={isStarting}
         onChoose={({ name, sandbox }) => void start({ name }, sandbox)}
       />
