@@ -204,9 +204,11 @@ it('kill the leader: says who leads and for how long writes stopped, and reads e
   const ended = () => view.experiment?.stage === 'done' || view.experiment?.stage === 'stopped';
   await waitUntil('it has counted', ended);
   expect(view.experiment).toEqual({ stage: 'done' });
-  expect(view.faultResult).toMatchObject({
-    faults: [{ kind: 'kill', nodeId }],
-    verdict: { availability: { kind: 'gap' }, loss: { kind: 'checked', lost: 0 } },
+  // The kill joins the incident of an earlier test if that cluster had not yet recovered.
+  expect(view.faultResult?.faults.at(-1)).toMatchObject({ kind: 'kill', nodeId });
+  expect(view.faultResult?.verdict).toMatchObject({
+    availability: { kind: 'gap' },
+    loss: { kind: 'checked', lost: 0 },
   });
   expect(leader().term).toBeGreaterThan(term);
   expect(await run('scan')).toBe(keys);
