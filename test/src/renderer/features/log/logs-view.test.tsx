@@ -131,7 +131,7 @@ test('a recording knows the times of an entry around an election, and says where
   await act(() => panel.tape.goTo(START + 100));
   const card = async (index: number) => {
     openEntry(index);
-    await screen.findByText(/Recordings do not include/);
+    await screen.findByText(/The recording does not include/);
     return screen.getByTestId('entry').textContent;
   };
   expect(await card(110)).toContain('Timings are unavailable');
