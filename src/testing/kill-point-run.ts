@@ -18,8 +18,9 @@ export type PlannedKill = NonNullable<KillPointOptions['only']>;
 const RUN_TIMEOUT_MS_DEFAULT = 30_000;
 /** A longer timer would fire immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
+const BODY_ENDED = 'the body ended';
 
-/** Rejects with a KillPointError if the body fails, or if there is a kill and it does not fire. */
+/** Rejects with a KillPointError if the body fails, if the kill does not fire, or if the count ends before the body. */
 export async function runBody(
   body: KillPointBody,
   kill: PlannedKill | null,
@@ -30,12 +31,13 @@ export async function runBody(
   const cluster = await RunningTestCluster.start(clusterOptions);
   try {
     const armed = await cluster.withKillPoints((killPoints) =>
-      request ? killPoints.arm(request) : killPoints.countWrites({ key, prefix }),
+      request ? killPoints.arm(request, { survivesHeal: true }) : killPoints.countWrites({ key, prefix }),
     );
     const failure = await failureOf(async () => body(cluster), runTimeoutMs);
-    cluster.disarmKill('the body ended');
+    cluster.disarmKill(BODY_ENDED);
     const outcome = await armed.outcome;
-    if (failure === null && (request === null || outcome.hasFired)) return outcome;
+    const isComplete = outcome.hasFired || (request === null && outcome.reason === BODY_ENDED);
+    if (failure === null && isComplete) return outcome;
 
     const directory = await createDirectory(options, kill);
     const { attachments, excerpt } = await saveFailureFiles(cluster.backend, directory, 'cluster');
@@ -93,7 +95,10 @@ async function createDirectory(
 }
 
 function describeFailure(request: KillRequest | null, outcome: KillOutcome, hasBodyFailed: boolean): string {
-  if (request === null) return 'The body failed in the run without a fault.';
+  if (request === null) {
+    if (hasBodyFailed || outcome.hasFired) return 'The body failed in the run without a fault.';
+    return `The body's writes could not be counted, because ${outcome.reason}. The body must not arm a kill, or reset or stop the cluster.`;
+  }
   const { point, nth } = request;
   if (outcome.hasFired) {
     const { nodeId, write } = outcome;

@@ -231,17 +231,24 @@ export class RunningTestCluster implements TestCluster {
   }
 
   heal(): Promise<void> {
-    return this.#inTurn(async () => {
-      await this.#supervisor.heal({ repair: true }).catch(async (error: unknown) => {
-        if (!this.#cluster.nodes.some(({ view }) => crashedWith(view, 'EADDRINUSE'))) throw error;
-        await this.#replaceTakenPorts();
-        await this.#supervisor.heal({ repair: true });
-      });
-      const { nodes } = this.#cluster;
-      // Only new statuses count: older ones may not know of the last writes.
-      const old = new Set(nodes.map(({ status }) => status));
-      await this.#cluster.untilWhole(HEAL_MS_MAX, () => nodes.every(({ status }) => !old.has(status)));
+    return this.#inTurn(() => this.#heal());
+  }
+
+  async #heal(): Promise<void> {
+    await this.#supervisor.heal({ repair: true }).catch(async (error: unknown) => {
+      if (!this.#cluster.nodes.some(({ view }) => crashedWith(view, 'EADDRINUSE'))) throw error;
+      await this.#replaceTakenPorts();
+      await this.#supervisor.heal({ repair: true });
     });
+    const { nodes } = this.#cluster;
+    // Only new statuses count: older ones may not know of the last writes.
+    const old = new Set(nodes.map(({ status }) => status));
+    const isFresh = (): boolean => nodes.every(({ status }) => !old.has(status));
+    // The kill of `everyKillPoint` stays armed, so a pending write can reach it during the heal.
+    const isKilled = (): boolean =>
+      nodes.some(({ alive, view }) => !alive && view.exit?.killPoint !== undefined);
+    await this.#cluster.untilWhole(HEAL_MS_MAX, isFresh, isKilled);
+    if (isKilled()) await this.#heal();
   }
 
   /** Restarts all nodes, because a node receives the addresses of its peers at startup. */

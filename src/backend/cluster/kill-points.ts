@@ -33,7 +33,12 @@ export type KillOutcome = SeenWrites &
     | { hasFired: false /** Why the trigger was disarmed. */; reason: string }
   );
 
-interface Armed {
+interface ArmOptions {
+  /** A heal does not disarm the kill, so the writes after it count too. */
+  survivesHeal?: boolean;
+}
+
+interface Armed extends ArmOptions {
   trigger: KillTrigger;
   token: KillToken;
   end(outcome: KillOutcome): void;
@@ -57,8 +62,8 @@ export class KillPoints {
   }
 
   /** Replaces an armed kill. Resolves when it is armed. */
-  async arm(request: KillRequest): Promise<ArmedKill> {
-    const { outcome } = await this.#arm(request);
+  async arm(request: KillRequest, options: ArmOptions = {}): Promise<ArmedKill> {
+    const { outcome } = await this.#arm(request, options);
     const text = armedText(request);
     this.#parts.onRemark(text);
     const killed = outcome.then((ended) => {
@@ -74,17 +79,17 @@ export class KillPoints {
 
   /** Replaces an armed kill with one that is never due, so that the writes are counted exactly as for `nth`. */
   countWrites(selection: WriteSelection): Promise<Pick<ArmedKill, 'outcome'>> {
-    return this.#arm({ ...selection, point: 'before-replication', nth: Infinity });
+    return this.#arm({ ...selection, point: 'before-replication', nth: Infinity }, { survivesHeal: true });
   }
 
-  async #arm(request: KillRequest): Promise<Pick<ArmedKill, 'outcome'>> {
+  async #arm(request: KillRequest, options: ArmOptions): Promise<Pick<ArmedKill, 'outcome'>> {
     this.disarm('another kill was armed');
     const dying = this.dyingNode();
-    if (dying !== undefined) return dying.gone().then(() => this.#arm(request));
+    if (dying !== undefined) return dying.gone().then(() => this.#arm(request, options));
     const token = this.#parts.createToken();
     const trigger = triggerOf(request, token);
     const outcome = new Promise<KillOutcome>((end) => {
-      this.#armed = { trigger, token, end };
+      this.#armed = { ...options, trigger, token, end };
     });
     await this.#send(trigger).catch((error: Error) => {
       this.disarm(error.message);
@@ -105,6 +110,11 @@ export class KillPoints {
     this.#armed?.token.revoke();
     if (this.dyingNode() !== undefined) return;
     this.#end((seen) => ({ ...seen, hasFired: false, reason }));
+  }
+
+  /** Disarms the kill, unless it was armed to survive a heal. */
+  heal(): void {
+    if (!this.#armed?.survivesHeal) this.disarm('the cluster was healed');
   }
 
   /** Arms a node that has started, and completes the kill when a node has exited at the kill point. */

@@ -289,7 +289,7 @@ export class Supervisor {
     this.mustNotReset();
     const ends = this.faults.actionsOf(() => true);
     await this.actions.run({ kind: 'heal', nodeIds: [], repair, ends }, async (actionId) => {
-      this.killPoints.disarm('the cluster was healed');
+      this.killPoints.heal();
       for (const node of this.#nodes) node.wake();
       if (this.stepper.isOn && !this.isSandbox) await this.stepper.leave();
       const healing: Promise<void>[] = [];

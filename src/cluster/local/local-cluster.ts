@@ -237,11 +237,11 @@ export class LocalCluster {
 
   /**
    * Resolves when all nodes follow one leader, have applied what it has committed, and have neither faults nor alarms, and
-   * `alsoHolds`. Rejects with what is missing after `deadlineMs`.
+   * `alsoHolds`, or else when `endsEarly`. Rejects with what is missing after `deadlineMs`.
    */
-  async untilWhole(deadlineMs: number, alsoHolds = () => true): Promise<void> {
-    const isWhole = () => whatIsMissing(this) === null && alsoHolds();
-    await this.until('a healthy cluster', isWhole, deadlineMs).catch((error: Error) => {
+  async untilWhole(deadlineMs: number, alsoHolds = () => true, endsEarly = () => false): Promise<void> {
+    const isDone = () => endsEarly() || (whatIsMissing(this) === null && alsoHolds());
+    await this.until('a healthy cluster', isDone, deadlineMs).catch((error: Error) => {
       throw new Error([error.message, whatIsMissing(this)].filter(Boolean).join(': '));
     });
   }

@@ -63,6 +63,20 @@ test('a failure names the point and the write, has a replay, and can be repeated
   expect([again.cause.actual, runs]).toEqual([2, 4]);
 });
 
+test('writes during and after a heal in the body are tried too', async () => {
+  const summary = await everyKillPoint(
+    async (cluster) => {
+      const client = cluster.client();
+      await cluster.heal();
+      await cluster.pause('all');
+      await Promise.all([client.incr('a'), cluster.heal()]);
+      expect(Number((await client.get('a')).value)).toBe(1);
+    },
+    { outputDir, runsMax: 2 },
+  );
+  expect(summary.passed).toBe(2);
+});
+
 test('a run that tested nothing does not pass', async () => {
   const write = (cluster) => cluster.client().set('a', 'x');
   const options = { clusterOptions: { nodes: 1 } };
@@ -70,6 +84,8 @@ test('a run that tested nothing does not pass', async () => {
   expect(missed.message).toMatch(/write 2 was not tested.*Matching writes: 1\n {2}1\. set "a" = "x"/s);
   const unmatched = await failureOf(write, { ...options, prefix: 'b' });
   expect(unmatched.message).toMatch(/no matching write.*Other writes include:\n {2}set "a" = "x"/s);
+  const armOwnKill = (cluster) => write(cluster).then(() => cluster.run('kill leader --at after-commit'));
+  expect((await failureOf(armOwnKill, options)).message).toContain('counted, because another kill was armed');
   const writeMany = async (cluster) => {
     const client = cluster.client();
     await Promise.all(Array.from({ length: 51 }, () => client.incr('a')));
