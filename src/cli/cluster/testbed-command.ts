@@ -25,6 +25,7 @@ stop when it exits.
                                                    corrupt-record and wipe; slow-disk and slow-links with
                                                    "delay_ms", drop-messages with "percent", disk-fault with "name"
   POST /clusters/1/kill-at      {"point":"after-commit","key":"sold"}
+                                                   "prefix" instead of "key"; "nth" selects a later write
   POST /clusters/1/killed       {}                 waits for that kill
   POST /clusters/1/run          {"line":"status"}  runs a console command
   POST /clusters/1/heal         {}                 removes all faults and restarts nodes that are down
