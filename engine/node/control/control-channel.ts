@@ -45,6 +45,13 @@ const UNREAD_MAX = 1000;
 /** The same for the reports of requests, which a test that blocks while its program runs reads afterwards. */
 const UNREAD_REQUESTS_MAX = 50_000;
 let unread = 0;
+/** Those of the unread messages that have reports of requests, in order. */
+const unreadRequests = new Set<NodeMessage>();
+
+/** Returns the messages with reports of requests that have not left this process, because the parent is not reading. */
+export function unsentRequestMessages(): NodeMessage[] {
+  return [...unreadRequests];
+}
 
 /** Drops statuses and events when too many wait: another status comes soon, and events have numbers that show a gap. */
 function send(message: NodeMessage): void {
@@ -53,9 +60,12 @@ function send(message: NodeMessage): void {
     message.type === 'events' && message.events.some(({ event }) => event.type === 'requests');
   if (mayBeDropped && unread >= (hasRequests ? UNREAD_REQUESTS_MAX : UNREAD_MAX)) return;
   unread++;
+  const sent = withClock(message);
+  if (hasRequests) unreadRequests.add(sent);
   // An error is ignored: when the parent is gone, `disconnect` says so.
-  process.send?.(withClock(message), undefined, undefined, () => {
+  process.send?.(sent, undefined, undefined, () => {
     unread--;
+    unreadRequests.delete(sent);
   });
 }
 

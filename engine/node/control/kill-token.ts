@@ -14,11 +14,16 @@ import {
   writeSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { NodeMessage } from '../../protocol/control/control.ts';
 import type { KillPointReport, KillToken, SeenWrite, WriteTally } from '../../protocol/control/kill-point.ts';
 import { removeFile } from '../disk/remove-path.ts';
 
 function claimPath(directory: string, pid: number): string {
   return join(directory, `killed-${pid}.json`);
+}
+
+function unsentPath(directory: string, pid: number): string {
+  return join(directory, `unsent-${pid}.jsonl`);
 }
 
 /** The file `count` has one byte for each selected write, and `listed` one line of JSON for each listed write. */
@@ -32,6 +37,13 @@ function takeFile(path: string): string {
   const text = readFileSync(path, 'utf8');
   removeFile(path);
   return text;
+}
+
+/** Returns the values of a file with one JSON value per line, and deletes it. */
+function takeLines<T>(path: string): T[] {
+  // The text after the last line break is empty, or a line that a node has not finished.
+  const lines = takeFile(path).split('\n').slice(0, -1);
+  return lines.map((line): T => JSON.parse(line));
 }
 
 /** Returns the size of the file after the append, or 0 if the parent has deleted it. */
@@ -59,9 +71,8 @@ export function createKillToken(directory: string): KillToken {
     revoke: () => removeFile(path),
     isClaimedBy: (pid) => existsSync(claimPath(directory, pid)),
     takeWrites() {
-      // The text after the last line break is empty, or a line that a node is still writing.
-      const lines = takeFile(listed).split('\n').slice(0, -1);
-      return { count: takeFile(count).length, listed: lines.map((line): SeenWrite => JSON.parse(line)) };
+      const writes = takeLines<SeenWrite>(listed);
+      return { count: takeFile(count).length, listed: writes };
     },
   };
 }
@@ -85,6 +96,22 @@ export function claimKillToken(tokenPath: string, report: KillPointReport): bool
   } catch {
     return false;
   }
+}
+
+/** Stores the messages that the SIGKILL would discard, such as those for a test that waits for its program synchronously. */
+export function saveUnsent(tokenPath: string, messages: readonly NodeMessage[]): void {
+  if (messages.length === 0) return;
+  const text = messages.map((message) => `${JSON.stringify(message)}\n`).join('');
+  try {
+    writeFileSync(unsentPath(dirname(tokenPath), process.pid), text);
+  } catch {
+    // The kill must still happen, and the list of requests warns of missing ones after every kill.
+  }
+}
+
+/** Returns and deletes the messages that a process stored before it killed itself. */
+export function takeUnsent(directory: string, pid: number): NodeMessage[] {
+  return takeLines(unsentPath(directory, pid));
 }
 
 /** Returns and deletes the report of a process that has exited, if it had claimed a token. */

@@ -6,8 +6,8 @@ import type { KillPointHost } from '../../protocol/control/kill-point.ts';
 import { ParentProtocol, type ServedNode } from '../../replica/runtime/parent-protocol.ts';
 import { FOREGROUND_CLOCK } from '../process/process-clock.ts';
 import { blockEventLoop } from './block-event-loop.ts';
-import type { ControlChannel } from './control-channel.ts';
-import { claimKillToken, tallyOf } from './kill-token.ts';
+import { type ControlChannel, unsentRequestMessages } from './control-channel.ts';
+import { claimKillToken, saveUnsent, tallyOf } from './kill-token.ts';
 
 export type { ServedNode };
 
@@ -40,7 +40,10 @@ export const PROCESS_KILL_POINTS: KillPointHost = {
   tallyOf,
   kill(tokenPath, report) {
     if (!claimKillToken(tokenPath, report)) return false;
-    setTimeout(() => process.kill(process.pid, 'SIGKILL'), EXIT_GRACE_MS);
+    setTimeout(() => {
+      saveUnsent(tokenPath, unsentRequestMessages());
+      process.kill(process.pid, 'SIGKILL');
+    }, EXIT_GRACE_MS);
     return true;
   },
 };

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { createKillToken, takeKillReport } from '../../../engine/node/control/kill-token.ts';
+import { createKillToken, takeKillReport, takeUnsent } from '../../../engine/node/control/kill-token.ts';
 import { removeFile } from '../../../engine/node/disk/remove-path.ts';
 import type { NodeMessage } from '../../../engine/protocol/control/control.ts';
 import type { KillToken } from '../../../engine/protocol/control/kill-point.ts';
@@ -54,6 +54,8 @@ export function controlProcess(
     },
     exited(end) {
       const killPoint = takeKillReport(dirname(logPath), pid);
+      if (killPoint !== undefined)
+        for (const message of takeUnsent(dirname(logPath), pid)) listener.onMessage(message);
       pid = 0;
       pause?.release();
       pause = null;

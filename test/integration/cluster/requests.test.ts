@@ -1,4 +1,5 @@
 // The requests that real nodes report, compared with what the clients saw and with the write-ahead log.
+import { execFileSync } from 'node:child_process';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
@@ -77,6 +78,24 @@ test("the client library's retry of a write that was committed without a reply a
     outcome: `1, applied once as entry ${first.entry.index}`,
   });
   expect(gaps).toMatchObject([{ node }]);
+});
+
+test('a test that blocks while its program runs gets every request up to a kill point', async () => {
+  const cluster = await start();
+  const [host, port] = cluster.addressOf(await cluster.leader()).split(':');
+  const { killed } = await cluster.killAt('after-commit', { nth: 200 });
+  const writeUntilClosed = `
+    const socket = require('node:net').connect(${port}, '${host}').on('error', () => {});
+    const write = () => socket.write('INCR count\\r\\n');
+    socket.on('connect', write).on('data', write);`;
+  execFileSync(process.execPath, ['-e', writeUntilClosed], { timeout: 60_000 });
+  const node = await killed;
+  await cluster.heal();
+  const { requests } = await cluster.requests();
+  expect(requests.map(({ outcome }) => outcome)).toEqual([
+    ...Array.from({ length: 199 }, (_, at) => String(at + 1)),
+    `committed, no reply: n${node} was killed`,
+  ]);
 });
 
 /** Sends one write on a connection of its own. Resolves to the first line of the reply, or to null without one. */
