@@ -11,7 +11,7 @@ steps:
     expect: n1 n2 n3 have committed over 1000 entries within 60s
   - do: load stop
     expect: all level within 60s
-    happened: Each log has $committed entries. The bar on the right fills up until a snapshot is due.
+    happened: Each log has over 1,000 entries. The bar on the right fills up until a snapshot is due.
   - say: n3 is about to be killed, and the clients will write again without it.
     do: [kill n3, load 1000 --clients 32]
     expect: [n3 is dead, n1 n2 have committed over 2500 entries within 60s]

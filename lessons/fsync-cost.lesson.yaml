@@ -20,7 +20,7 @@ steps:
       times do not add up.
     do: fault all sync-delay 50
     expect: [over 0 writes per second within 60s, under 25 writes per second within 60s]
-    happened: The client gets $rate writes per second. Its latency has grown with the fsync time.
+    happened: The client gets $rate writes per second. Each write waits for a whole fsync.
   - ask: The nodes could reply without waiting for fsync. What would that risk?
     options: [Nothing while there are three copies, Acknowledged writes in a power cut, Only the speed of reads]
     answer: 2

@@ -11,7 +11,7 @@ steps:
     expect: n1 n2 n3 have committed over 12000 entries within 120s
   - do: load stop
     expect: [all level within 60s, n1 n2 n3 have 0 snapshots]
-    happened: Each log has $committed entries, and no node has a snapshot.
+    happened: Each log has over 12,000 entries, and no node has a snapshot.
   - say: n2 is about to be killed and started again.
     do: [kill n2, restart n2]
     expect: all level within 60s
