@@ -36,7 +36,7 @@ export interface ComparisonProgress {
   failure?: string;
 }
 
-export const COMPARISON_METHOD = `${COMPARED_LOAD.clients} clients write to ${COMPARED_LOAD.nodes} temporary nodes, with ${COMPARED_LOAD.addedSyncMs} ms added to each fsync. Then a simulated power cut hits all nodes.`;
+export const COMPARISON_METHOD = `${COMPARED_LOAD.clients} clients write to ${COMPARED_LOAD.nodes} temporary Quorumlab nodes, with ${COMPARED_LOAD.addedSyncMs} ms added to each fsync. Then a simulated power cut hits all nodes.`;
 
 export const COMPARISON_COLUMNS = ['Mode', 'Writes/s', 'p99 latency', 'Acknowledged writes lost'] as const;
 

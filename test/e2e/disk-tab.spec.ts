@@ -95,4 +95,11 @@ test('Group commit follows its controls, and Records counts the writes of a batc
   await expect(window.getByTestId('mode-comparison')).toContainText('Writing…');
   await panel.button('Cancel').click();
   await expect(window.getByTestId('group-commit')).toContainText('The comparison was canceled.');
+
+  // Present mounts the tab again, which must neither close the table nor start a comparison.
+  await panel.button('Present').click();
+  await expect(window.getByRole('button', { name: /^Exit/ })).toBeVisible();
+  await expect(window.getByTestId('group-commit')).toContainText('The comparison was canceled.');
+  await panel.button('Back').click();
+  await expect(window.getByTestId('commit-equation')).toBeVisible();
 });

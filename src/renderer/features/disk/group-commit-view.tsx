@@ -1,39 +1,30 @@
 // The Disk tab's subject Group commit: the equation of the leader's throughput, its newest fsync calls, and the controls.
-import { useState } from 'react';
 import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { RecentSyncs } from '../../../../engine/protocol/control/recent-syncs.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
-import { Button } from '../../components/button.tsx';
-import { useIsSandbox, useIsSimulated, useMode, useView } from '../../hooks/panel-context.tsx';
+import { useInterface, useIsSandbox, useIsSimulated, useMode, useView } from '../../hooks/panel-context.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { CommitControls } from './commit-controls.tsx';
-import { ModeComparison } from './mode-comparison.tsx';
+import { CompareModesButton, ModeComparison } from './mode-comparison.tsx';
 import { SyncChart } from './sync-chart.tsx';
 import './group-commit.css';
 
 export function GroupCommitView() {
   const { host, time, hasOwnCluster, isAutoplay, cluster } = useMode();
-  const [isComparing, setComparing] = useState(false);
+  const isComparingModes = useInterface((state) => state.isComparingModes);
   const canCompare = host !== 'page' && hasOwnCluster && cluster !== 'lab' && !isAutoplay && time !== 'past';
   return (
     <section className="group-commit" aria-label="Group commit" data-testid="group-commit">
-      {isComparing && canCompare ? (
-        <ModeComparison onClose={() => setComparing(false)} />
+      {isComparingModes && canCompare ? (
+        <ModeComparison />
       ) : (
         <>
           <LeaderSyncs />
           <div className="commit-controls">
             <CommitControls />
-            {canCompare && (
-              <Button
-                title="Measures the speed and the loss in a power cut, with and without group commit and fsync"
-                onClick={() => setComparing(true)}
-              >
-                Compare modes
-              </Button>
-            )}
+            {canCompare && <CompareModesButton />}
           </div>
         </>
       )}

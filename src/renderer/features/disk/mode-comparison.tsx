@@ -1,5 +1,4 @@
 // Runs the comparison of durability modes, and shows its table. The backend keeps the results.
-import { useCallback, useEffect } from 'react';
 import {
   COMPARISON_COLUMNS,
   COMPARISON_METHOD,
@@ -10,7 +9,7 @@ import {
   resultCells,
 } from '../../../shared/durability-comparison.ts';
 import { Button } from '../../components/button.tsx';
-import { useActions } from '../../hooks/panel-context.tsx';
+import { useActions, usePanel } from '../../hooks/panel-context.tsx';
 import { usePolled } from './use-polled.ts';
 
 const STAGES: Record<ComparisonStage, string> = {
@@ -20,18 +19,36 @@ const STAGES: Record<ComparisonStage, string> = {
   reading: 'Reading the keys back…',
 };
 
-export function ModeComparison({ onClose }: { onClose: () => void }) {
-  const { startComparison, comparisonProgress, cancelComparison, notify } = useActions();
-  const { value: progress, error } = usePolled(comparisonProgress);
-  const report = useCallback(
-    ({ message }: Error) => notify('Could not compare the modes', message),
-    [notify],
+function useErrorReport(): (error: Error) => void {
+  const { notify } = useActions();
+  return ({ message }) => notify('Could not compare the modes', message);
+}
+
+/** Opens the table, and starts a comparison unless the last one is complete. */
+export function CompareModesButton() {
+  const { ui } = usePanel();
+  const { startComparison, comparisonProgress } = useActions();
+  const report = useErrorReport();
+  const open = async (): Promise<void> => {
+    const { results } = await comparisonProgress();
+    if (results.length < DURABILITY_MODE_IDS.length) await startComparison();
+    ui.setState({ isComparingModes: true });
+  };
+  return (
+    <Button
+      title="Measures the speed and the loss in a power cut, with and without group commit and fsync"
+      onClick={() => void open().catch(report)}
+    >
+      Compare modes
+    </Button>
   );
-  useEffect(() => {
-    comparisonProgress()
-      .then(({ results }) => (results.length < DURABILITY_MODE_IDS.length ? startComparison() : undefined))
-      .catch(report);
-  }, [comparisonProgress, startComparison, report]);
+}
+
+export function ModeComparison() {
+  const { ui } = usePanel();
+  const { startComparison, comparisonProgress, cancelComparison } = useActions();
+  const { value: progress, error } = usePolled(comparisonProgress);
+  const report = useErrorReport();
   const { results = [], stage = null, failure = error } = progress ?? {};
   const fastest = Math.max(...results.map(({ writesPerSecond }) => writesPerSecond));
   return (
@@ -74,7 +91,7 @@ export function ModeComparison({ onClose }: { onClose: () => void }) {
           >
             {stage === null ? 'Run again' : 'Cancel'}
           </Button>
-          <Button kind="quiet" onClick={onClose}>
+          <Button kind="quiet" onClick={() => ui.setState({ isComparingModes: false })}>
             Back
           </Button>
         </div>

@@ -48,7 +48,7 @@ function openView(ui: InterfaceStore, name: string, memberId: NodeId | null): vo
   ui.setState({ enlarged: enlargedBy(name) });
   if (name === 'disk') ui.setState({ diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });
   if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });
-  else if (isDiskSubjectId(name)) ui.setState({ tab: 'disk', diskSubject: name });
+  else if (isDiskSubjectId(name)) ui.setState({ tab: 'disk', diskSubject: name, isComparingModes: false });
   else if (name === 'keys' || name === 'console' || name === 'messages') ui.setState({ tab: name });
   else
     ui.setState({ ...DEFAULT_TAB, chosenSubject: null, selectedNode: name === 'members' ? memberId : null });
