@@ -20,7 +20,9 @@ export function describePrediction(steps: readonly RecoveryStep[]): RecoveryLine
   return steps.map((step) => describeStep(step, false));
 }
 
-export function describeRecovery({ steps, times, catchUp }: RecoveryStatus): RecoveryLine[] {
+export function describeRecovery(recovery: RecoveryStatus): RecoveryLine[] {
+  const { steps, catchUp } = recovery;
+  const times = measuredTimesOf(recovery);
   const wasSuspended = steps.some(({ kind }) => kind === 'suspendVoting');
   return [
     ...steps.map((step) => describeStep(step, true)),
@@ -30,6 +32,11 @@ export function describeRecovery({ steps, times, catchUp }: RecoveryStatus): Rec
     ...describeFetched(catchUp),
     describeState(catchUp, wasSuspended),
   ];
+}
+
+/** Returns null if the start was not timed, or if the node's clock stood still, as it does in a sandbox. */
+export function measuredTimesOf({ times }: RecoveryStatus): RecoveryTimes | null {
+  return times && totalMsOf(times) > 0 ? times : null;
 }
 
 export function totalMsOf({ snapshotMs, logMs, replayMs }: RecoveryTimes): number {

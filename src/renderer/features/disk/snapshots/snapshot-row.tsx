@@ -13,7 +13,7 @@ import { ActionButton } from '../../../components/action-button.tsx';
 import { useActions, useMode, useView } from '../../../hooks/panel-context.tsx';
 import { useHasOpenQuestion } from '../../../hooks/use-open-lesson.ts';
 import { APPEARANCE_STYLES, appearanceOf, briefName, nodeName } from '../../../model/text/appearance.ts';
-import { describeTimeParts, describeTimes } from '../../../model/text/recovery-steps.ts';
+import { describeTimeParts, describeTimes, measuredTimesOf } from '../../../model/text/recovery-steps.ts';
 import { usePolled } from '../use-polled.ts';
 import { type CatchUp, catchUpOf } from './catch-ups.ts';
 import { NodeBlocks } from './node-blocks.tsx';
@@ -41,7 +41,8 @@ export function SnapshotRow({ node, nodeIds, recoveryMsMax }: SnapshotRowProps):
   );
   const isWithheld = useHasOpenQuestion() && found?.stage === 'predicted';
   const catchUp = isWithheld ? null : found;
-  const times = node.status?.recovery?.times;
+  const recovery = node.status?.recovery;
+  const times = recovery && measuredTimesOf(recovery);
   const failures = node.status?.snapshots?.failedTotal ?? 0;
   const { word, colour } = APPEARANCE_STYLES[appearanceOf(node)];
   const row = gridRowOf(nodeId, nodeIds);
@@ -64,10 +65,10 @@ export function SnapshotRow({ node, nodeIds, recoveryMsMax }: SnapshotRowProps):
       )}
       <NodeButton node={node} />
       <p className="snapshots-note">
-        {times && node.status?.recovery && (
+        {times && (
           <span>
             <RecoveryBar times={times} msMax={recoveryMsMax} /> At its start:{' '}
-            {describeTimes(node.status.recovery.steps, times)}.
+            {describeTimes(recovery.steps, times)}.
           </span>
         )}{' '}
         {catchUp && <b data-by={catchUp.by}>{catchUp.text}</b>}{' '}
@@ -109,7 +110,6 @@ function NodeButton({ node }: { node: NodeView }): ReactNode {
 }
 
 function RecoveryBar({ times, msMax }: { times: RecoveryTimes; msMax: number }): ReactNode {
-  if (msMax === 0) return null;
   const parts = { snapshot: times.snapshotMs, stored: times.logMs, tail: times.replayMs };
   const label = describeTimeParts(times);
   return (
