@@ -10,8 +10,7 @@ steps:
       and wait for each reply before its next write.
     do: [fault n1 sync-delay 50, fault n2 sync-delay 50, fault n3 sync-delay 50, load max --clients 1]
     expect: [over 0 writes per second within 60s, under 25 writes per second within 60s]
-    happened: >-
-      One client gets $rate writes per second. The equation shows why: each fsync carries about one write.
+    happened: One client gets $rate writes per second. A batch costs one fsync, and holds a single write.
   - ask: Now 64 clients write to the same slow disks. How many writes per second do they get in total?
     options: [As many as one client, About twice as many, Many times as many]
     answer: 3
