@@ -98,7 +98,7 @@ describe('a node', () => {
       pid: 0,
       exit: { code: null, signal: 'SIGKILL', reason: 'killed by SIGKILL' },
     });
-    expect(() => supervisor.kill(1)).toThrow(/n1 is not running\. Start it with "restart n1"/);
+    await expect(supervisor.kill(1)).rejects.toThrow(/n1 is not running\. Start it with "restart n1"/);
   });
 
   it('that another process kills is distinguished from one that was stopped', async () => {
@@ -163,7 +163,7 @@ describe.skipIf(process.platform === 'win32')('pausing', () => {
     expect(view(1).state).toBe('paused');
     await waitUntil('n1 is stopped', () => processState(view(1).pid) === 'T');
     await expect(supervisor.act(1, { kind: 'snapshot' })).rejects.toThrow(/paused\. Run "resume n1" first/);
-    expect(() => supervisor.pause(1)).toThrow(/already paused/);
+    await expect(supervisor.pause(1)).rejects.toThrow(/already paused/);
     supervisor.resume(1);
     expect(view(1).state).toBe('running');
     await waitUntil('n1 resumes', () => processState(view(1).pid) !== 'T');
