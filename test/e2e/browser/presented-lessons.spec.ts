@@ -80,11 +80,12 @@ test('a clicker gives the room of the controls to the stage, until the pointer m
 }) => {
   await present(page, panelUrl, 'figure-8');
   await waitForStop(page);
-  const head = page.getByRole('region', { name: 'Latest result' });
+  const topOfStage = async () => (await page.getByTestId('node-1').boundingBox()).y;
+  const { height: barHeight } = await page.getByRole('banner').boundingBox();
   await page.keyboard.press('PageDown');
   await expect(page.getByRole('banner')).toHaveCSS('opacity', '0');
-  expect((await head.boundingBox()).y).toBe(0);
+  await expect.poll(topOfStage).toBeLessThan(barHeight);
   await page.mouse.move(100, 100);
   await expect(page.getByRole('banner')).toHaveCSS('opacity', '1');
-  expect((await head.boundingBox()).y).toBeGreaterThan(30);
+  await expect.poll(topOfStage).toBeGreaterThan(barHeight);
 });
