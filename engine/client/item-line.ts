@@ -56,7 +56,8 @@ export function requestJson(line: string, read: () => BulkItem): string {
 
 /** Encodes an item for a request. */
 export function itemJson([key, value, expiry]: BulkItem): string {
-  const [ofKey, ofValue] = [keyFields(key), valueFields(value)];
+  const ofKey = keyFields(key);
+  const ofValue = valueFields(value);
   // An object of one fixed shape is several times faster to build and encode than one that is spread together.
   return JSON.stringify({
     key: ofKey.key,

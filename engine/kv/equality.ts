@@ -17,7 +17,8 @@ export function equals(store: KeyStore, record: StoredValue | undefined, expecte
   if (record.kind !== ValueKind.json) return false;
   if (record.value === expected.json) return true;
   if (!expected.byValue) return false;
-  const [stored, given] = [record.value, expected.json ?? expected.value].map(textFromByteString);
+  const stored = textFromByteString(record.value);
+  const given = textFromByteString(expected.json ?? expected.value);
   store.addWork(VALUE_WORK_BYTES * countValues(record.value));
   return isSameJson(stored ?? '', given ?? '');
 }
@@ -33,7 +34,8 @@ function countValues(json: string): number {
 
 /** Ignores spelling and the order of fields. Uses a loop, because a value may be nested deeper than the stack allows. */
 function isSameJson(leftText: string, rightText: string): boolean {
-  const [left, right] = [parseKeepingNumbers(leftText), parseKeepingNumbers(rightText)];
+  const left = parseKeepingNumbers(leftText);
+  const right = parseKeepingNumbers(rightText);
   const pending: [unknown, unknown][] = [[left.tree, right.tree]];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     const [a, b] = next;

@@ -22,7 +22,8 @@ export function normalised(text: string): { sign: number; digits: string; expone
 /** Returns whether two JSON numbers have the same value. Beyond EXACT_EXPONENT_MAX, they must also have the same text. */
 export function isSameNumber(left: string, right: string): boolean {
   if (left === right) return true;
-  const [a, b] = [normalised(left), normalised(right)];
+  const a = normalised(left);
+  const b = normalised(right);
   const isExact = Math.abs(a.exponent) <= EXACT_EXPONENT_MAX;
   return isExact && a.sign === b.sign && a.exponent === b.exponent && a.digits === b.digits;
 }

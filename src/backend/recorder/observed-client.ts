@@ -13,8 +13,14 @@ import type { EndedOperation } from './slow-operations.ts';
 /** By method: whether it always has an entry of its own in the log. */
 const IS_WRITE: Readonly<Record<string, boolean>> = {
   ...Object.fromEntries([...KEY_OPERATION_NAMES].map((name) => [name, !isRead(name)])),
-  ...{ scanPage: false, txn: false },
-  ...{ set: true, bulkSet: true, bulkLoad: true, incr: true, cas: true, expire: true },
+  scanPage: false,
+  txn: false,
+  set: true,
+  bulkSet: true,
+  bulkLoad: true,
+  incr: true,
+  cas: true,
+  expire: true,
 };
 
 interface Answer {
