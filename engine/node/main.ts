@@ -75,6 +75,7 @@ async function main(): Promise<void> {
 
 exitOnInternalError((fields, message) => say('warn', fields, message));
 
-main().catch((error: unknown) => {
+/** Resolves when the node serves, or has failed to start. */
+export const started: Promise<void> = main().catch((error: unknown) => {
   fail(ExitCode.badConfiguration, error instanceof Error ? error.message : String(error));
 });

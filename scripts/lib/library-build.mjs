@@ -1,4 +1,5 @@
-// Builds `quorumlab`, `quorumlab/testing` and `quorumlab/playwright`, each as an ES module and as CommonJS.
+// Builds `quorumlab`, `quorumlab/testing` and `quorumlab/playwright`, each as an ES module and as CommonJS. Both
+// forms of `quorumlab/testing` only load test-cluster.cjs, because a code cache needs a CommonJS bundle.
 import { readFile, writeFile } from 'node:fs/promises';
 import { inProject, projectRoot } from './paths.mjs';
 
@@ -53,11 +54,12 @@ function sharedBundles(extension) {
 export async function bundleLibrary(outdir) {
   // This module also loads before the dependencies are installed.
   const { build } = await import('esbuild');
-  const bundles = Object.entries(FORMATS).map(([extension, format]) =>
+  /** @param {Record<string, string>} entries @param {string} extension @param {import('esbuild').Plugin[]} plugins */
+  const bundle = (entries, extension, plugins) =>
     build({
-      ...format,
+      ...FORMATS[extension],
       absWorkingDir: projectRoot,
-      entryPoints: Object.entries(ENTRIES).map(([out, path]) => ({ in: `${path}.ts`, out })),
+      entryPoints: Object.entries(entries).map(([out, path]) => ({ in: `${path}.ts`, out })),
       outdir,
       outExtension: { '.js': extension },
       bundle: true,
@@ -66,11 +68,15 @@ export async function bundleLibrary(outdir) {
       target: 'node20.19',
       inject: ['engine/client/real-timers.ts'],
       external: ['@playwright/test'],
-      define: { ...format.define, ...WITHOUT_NATIVE_WS },
-      plugins: [sharedBundles(extension)],
+      define: { ...FORMATS[extension]?.define, ...WITHOUT_NATIVE_WS },
+      plugins,
       logLevel: 'error',
-    }),
-  );
+    });
+  const modules = { ...ENTRIES, testing: 'src/testing/entry' };
+  const bundles = [
+    ...Object.keys(FORMATS).map((extension) => bundle(modules, extension, [sharedBundles(extension)])),
+    bundle({ 'test-cluster': ENTRIES.testing }, '.cjs', []),
+  ];
   return (await Promise.all(bundles)).flatMap(({ metafile }) => Object.keys(metafile.inputs));
 }
 

@@ -1,6 +1,6 @@
 // The program `quorumlab`.
 import { join } from 'node:path';
-import { cacheDirectory, loadBundle } from '../../engine/node/disk/code-cache.ts';
+import { loadBundle } from '../../engine/node/disk/code-cache.ts';
 import { CLIENT_LOADERS, selectLoaders } from './client-loaders.ts';
 import { withCommand } from './default-command.ts';
 
@@ -11,7 +11,7 @@ if (selectLoaders(CLIENT_LOADERS, args[0] ?? '') === null) {
   const { run } = await import('./program.ts');
   await run(await createProgram(args[0]), args);
 } else {
-  const bundle = loadBundle(join(import.meta.dirname, 'cli-client.cjs'), cacheDirectory(process.env));
+  const bundle = loadBundle(join(import.meta.dirname, 'cli-client.cjs'));
   await (bundle.exports as typeof import('./client-main.ts')).runClientCommand(args);
   if (!bundle.isCached) await bundle.saveCache();
 }

@@ -1,6 +1,6 @@
 // Checks the arguments of all calls from the window, before the host uses them.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { ENTRIES_READ_MAX } from '../../engine/protocol/control/entry-view.ts';
 import { PACE_MAX } from '../../engine/protocol/control/pace.ts';
 import { DEFAULT_RULES, EDITABLE_RULES, SWITCHES } from '../../engine/protocol/control/stepping.ts';

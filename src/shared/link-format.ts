@@ -1,6 +1,6 @@
 // Writes and reads the fragment of a playground link. docs/reference/link-format.md specifies the format.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { crc32 } from '../../engine/protocol/bytes/crc32.ts';
 import { SANDBOX_KINDS, type SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import { MOVES_MAX, SANDBOX_NODES } from './console/step-commands.ts';

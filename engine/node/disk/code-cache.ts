@@ -5,32 +5,35 @@ import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
-import { Script } from 'node:vm';
+import { pathToFileURL } from 'node:url';
+import { runInThisContext, Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 import { makeFolder } from './make-folder.ts';
 
-/** A cache file is a CRC-32 followed by V8's data. V8 itself does not verify the data, and can crash on damage. */
+/** A cache file is a CRC-32, its `delayMs` and V8's data. V8 itself does not verify the data, and can crash on damage. */
 const CHECKSUM_BYTES = 4;
+const HEADER_BYTES = 8;
 /** Each build and runtime has its own files. The oldest are deleted. */
 export const CACHE_FILES_MAX = 16;
 const CACHE_FILE_NAME = /^[0-9a-f]{8}-[0-9a-f]{8}\.v8cache(\.\w+\.tmp)?$/;
+
+interface CacheFile {
+  data: Buffer;
+  /** How long after the program's start the file was written. A later file has more functions. */
+  delayMs: number;
+}
 
 interface LoadedBundle {
   exports: unknown;
   /** Whether V8 accepted a cache file. */
   isCached: boolean;
-  /** Writes the code that V8 has compiled so far. Never rejects. */
-  saveCache(): Promise<void>;
-}
-
-/**
- * Runs the bundle and returns its exports. Without a usable cache file, one is written after `saveAfterMs`, so that it
- * includes the functions that the startup called.
- */
-export function runBundle(path: string, saveAfterMs: number): unknown {
-  const { exports, isCached, saveCache } = loadBundle(path, cacheDirectory(process.env));
-  if (!isCached) setTimeout(() => void saveCache(), saveAfterMs).unref();
-  return exports;
+  /** Writes the code that V8 has loaded or compiled so far. Never rejects. */
+  saveCache(delayMs?: number): Promise<void>;
+  /**
+   * Saves the cache after each of the ascending delays that no earlier process has reached. V8 compiles a function at its
+   * first call, so a later file is better, but a process may not live that long.
+   */
+  saveCacheAfter(delaysMs: readonly number[]): void;
 }
 
 /** Returns null if the cache is turned off or the user has no cache directory. */
@@ -45,22 +48,35 @@ export function cacheDirectory(env: NodeJS.ProcessEnv): string | null {
 }
 
 /** Runs the bundle, with its cache file in `directory` if there is a valid one. */
-export function loadBundle(path: string, directory: string | null): LoadedBundle {
+export function loadBundle(path: string, directory = cacheDirectory(process.env)): LoadedBundle {
   const source = readFileSync(path);
+  const code = `(function (exports, require, module, __filename, __dirname) {${source}\n})`;
+  const module = { exports: {} };
+  const parameters = [module.exports, createRequire(path), module, path, dirname(path)];
+  if (runInThisContext('Object') !== Object) {
+    // A Script would run outside the context of a test runner such as Jest, with another `process.env` and `Error`.
+    new Function(`return ${code}\n//# sourceURL=${pathToFileURL(path)}`)()(...parameters);
+    return { ...module, isCached: false, saveCache: async () => {}, saveCacheAfter: () => {} };
+  }
   // V8 compares only the length of the source, so the name identifies the content.
   const name = `${hex(crc32(source))}-${hex(crc32(runtimeIdentity()))}.v8cache`;
-  const cachedData = directory === null ? undefined : readCache(directory, name);
-  const script = new Script(`(function (exports, require, __filename, __dirname) {${source}\n})`, {
-    filename: path,
-    cachedData,
-  });
-  const exports = {};
-  script.runInThisContext()(exports, createRequire(path), path, dirname(path));
+  const file = directory === null ? undefined : readCache(directory, name);
+  const script = new Script(code, { filename: path, cachedData: file?.data });
+  script.runInThisContext()(...parameters);
+  const isCached = file !== undefined && script.cachedDataRejected !== true;
+  let reachedMs = isCached ? file.delayMs : -1;
+  const saveCache = async (delayMs = 0): Promise<void> => {
+    if (directory !== null) await writeCache(directory, name, script, delayMs).catch(() => undefined);
+  };
   return {
-    exports,
-    isCached: cachedData !== undefined && script.cachedDataRejected !== true,
-    async saveCache() {
-      if (directory !== null) await writeCache(directory, name, script).catch(() => undefined);
+    ...module,
+    isCached,
+    saveCache,
+    saveCacheAfter(delaysMs) {
+      for (const delayMs of delaysMs.filter((each) => each > reachedMs)) {
+        setTimeout(() => void saveCache(delayMs), delayMs).unref();
+        reachedMs = delayMs;
+      }
     },
   };
 }
@@ -77,11 +93,11 @@ function hex(checksum: number): string {
 }
 
 /** Includes the name, so that the data of another bundle is invalid. */
-function checksumOf(name: string, data: Uint8Array): number {
-  return crc32(data, crc32(name));
+function checksumOf(name: string, content: Buffer): number {
+  return crc32(content.subarray(CHECKSUM_BYTES), crc32(name));
 }
 
-function readCache(directory: string, name: string): Buffer | undefined {
+function readCache(directory: string, name: string): CacheFile | undefined {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(join(directory, name), 'r');
@@ -90,8 +106,9 @@ function readCache(directory: string, name: string): Buffer | undefined {
     if (process.geteuid !== undefined && (uid !== process.geteuid() || (mode & 0o022) !== 0))
       return undefined;
     const content = readFileSync(descriptor);
-    const data = content.subarray(CHECKSUM_BYTES);
-    return data.length > 0 && content.readUInt32LE() === checksumOf(name, data) ? data : undefined;
+    if (content.length <= HEADER_BYTES || content.readUInt32LE() !== checksumOf(name, content))
+      return undefined;
+    return { data: content.subarray(HEADER_BYTES), delayMs: content.readUInt32LE(CHECKSUM_BYTES) };
   } catch {
     return undefined;
   } finally {
@@ -100,17 +117,17 @@ function readCache(directory: string, name: string): Buffer | undefined {
 }
 
 /** The rename makes concurrent writers safe. There is no fsync, because the checksum detects a torn file. */
-async function writeCache(directory: string, name: string, script: Script): Promise<void> {
+async function writeCache(directory: string, name: string, script: Script, delayMs: number): Promise<void> {
   await makeFolder(directory);
   const temporary = join(directory, `${name}.${Math.random().toString(36).slice(2)}.tmp`);
   // Opened first, so that a read-only directory does not cost the serialization at every start.
   const file = await open(temporary, 'wx', 0o600);
   try {
     try {
-      const data = script.createCachedData();
-      const checksum = Buffer.alloc(CHECKSUM_BYTES);
-      checksum.writeUInt32LE(checksumOf(name, data));
-      await file.writeFile(Buffer.concat([checksum, data]));
+      const content = Buffer.concat([Buffer.alloc(HEADER_BYTES), script.createCachedData()]);
+      content.writeUInt32LE(delayMs, CHECKSUM_BYTES);
+      content.writeUInt32LE(checksumOf(name, content));
+      await file.writeFile(content);
     } finally {
       await file.close();
     }

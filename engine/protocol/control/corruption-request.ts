@@ -1,5 +1,5 @@
 // The argument of the node program's task --corrupt-record.
-import { z } from 'zod';
+import * as z from 'zod';
 
 const requestSchema = z.strictObject({
   folder: z.string().min(1),

@@ -1,5 +1,5 @@
 // Checks faults that come from outside: from the panel's window, the console or a parent process.
-import { z } from 'zod';
+import * as z from 'zod';
 import {
   DISK_EFFECTS,
   DISK_ERROR_CODES,

@@ -1,5 +1,5 @@
 // The configuration that a node is started with: its schema, defaults and errors.
-import { z } from 'zod';
+import * as z from 'zod';
 import { DEFAULT_TIMING, GRACE_PERIOD_MS, TIMING_BOUNDS_MS } from './election-timing.ts';
 import { linkFault } from './fault-schemas.ts';
 import {

@@ -1,5 +1,5 @@
 // What the next launch needs to report a data loss: an undismissed loss, and the entry that its first leader must have.
-import { z } from 'zod';
+import * as z from 'zod';
 import { assess, isUndisturbed } from '../../analysis/model/assessment.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { StateMarker } from '../state-marker.ts';

@@ -1,6 +1,6 @@
 // Carries the calls of src/shared/contract.ts over one WebSocket.
 import type { RawData, WebSocket } from 'ws';
-import { z } from 'zod';
+import * as z from 'zod';
 import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import type { AnswerMessage, PushMessage } from '../../shared/wire-messages.ts';
 import { answerRequest, type WindowHost } from '../backend.ts';

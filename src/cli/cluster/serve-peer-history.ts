@@ -1,5 +1,5 @@
 // Asks a peer, on its client port, whether it has any history: a term, a log entry or membership in an existing cluster.
-import { z } from 'zod';
+import * as z from 'zod';
 import type { MemberAddress } from '../../../engine/raft/types.ts';
 import { queryPeer, type StartingNode } from './serve-peer-query.ts';
 

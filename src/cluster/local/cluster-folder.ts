@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { checkedText, parseChecked } from '../../../engine/node/disk/checked-json.ts';
 import { renameDurably } from '../../../engine/node/disk/durable-rename.ts';
 import { makeEphemeralFolder, removeAbandonedFolders } from '../../../engine/node/disk/ephemeral-folder.ts';

@@ -1,5 +1,5 @@
 // Flips a bit of a record on disk. Runs the node's own program for it, which knows the format.
-import { z } from 'zod';
+import * as z from 'zod';
 import type { CorruptionRequest } from '../../../engine/protocol/control/corruption-request.ts';
 import type { NodeLauncher } from './node-launcher.ts';
 

@@ -1,5 +1,5 @@
 // Reads the report that a node logs as its last line when its power is cut.
-import { z } from 'zod';
+import * as z from 'zod';
 import { parseJson } from '../../../engine/protocol/bytes/parse-json.ts';
 import { lastErrorLine } from './exit-reason.ts';
 

@@ -1,6 +1,6 @@
 // Validates the commands that the window's controls send. Key commands and queries arrive only as console lines.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { diskFault, faultId, linkFault } from '../../../engine/protocol/control/fault-schemas.ts';
 import { KILL_POINTS } from '../../../engine/protocol/control/kill-point.ts';
 import { MESSAGE_TYPES } from '../../../engine/protocol/control/message-choice.ts';

@@ -1,5 +1,5 @@
 // Converts the answers and goals of work in versions 1 and 2, which recorded the order of actions but not their times.
-import { z } from 'zod';
+import * as z from 'zod';
 import type { TaskWork } from '../lessons/work-format.ts';
 import { checkMoveCount, choiceSchema, savedMoves } from '../link-format.ts';
 

@@ -1,5 +1,5 @@
 // Reads work in version 1, which identifies its lesson by checksums of its structure and title, and a task by its step.
-import { z } from 'zod';
+import * as z from 'zod';
 import { optionsOf } from '../../analysis/model/choice.ts';
 import { describeLesson, revisionWith } from '../lessons/describe-lesson.ts';
 import type { SavedMove } from '../lessons/draft-sandbox-lesson.ts';

@@ -1,5 +1,5 @@
 // Reads work in version 2, which describes a task by its text and parts, but not by its scenario.
-import { z } from 'zod';
+import * as z from 'zod';
 import { optionsOf } from '../../analysis/model/choice.ts';
 import { describeLesson, normalized, textChecksum, versionOf } from '../lessons/describe-lesson.ts';
 import type { Lesson } from '../lessons/lesson.ts';

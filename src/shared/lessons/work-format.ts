@@ -1,5 +1,5 @@
 // Writes and reads a student's work. docs/reference/link-format.md specifies the format.
-import { z } from 'zod';
+import * as z from 'zod';
 import { checkMoveCount, choiceSchema, decode, encode, formatMove, savedMoves } from '../link-format.ts';
 
 /** Work describes every question of a lesson, which can have 100,000 characters. */

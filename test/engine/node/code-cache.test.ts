@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CACHE_FILES_MAX, cacheDirectory, loadBundle } from '../../../engine/node/disk/code-cache.ts';
 
 const NOBODY = 65_534;
@@ -44,6 +44,25 @@ it('uses the cache after it has been saved', async () => {
   expect(load()).toMatchObject(compiled());
   await savedFile();
   expect(load()).toMatchObject(cached);
+});
+
+it('saves only after the delays that the file has not reached', async () => {
+  const timers = vi.spyOn(globalThis, 'setTimeout');
+  const delaysOf = (bundle) => {
+    timers.mockClear();
+    for (const _ of [1, 2]) bundle.saveCacheAfter([3_600_000, 7_200_000]);
+    for (const { value } of timers.mock.results) clearTimeout(value);
+    return timers.mock.calls.map(([, delayMs]) => delayMs);
+  };
+  try {
+    expect(delaysOf(load())).toEqual([3_600_000, 7_200_000]);
+    await load().saveCache(3_600_000);
+    expect(delaysOf(load())).toEqual([7_200_000]);
+    await load().saveCache(7_200_000);
+    expect(delaysOf(load())).toEqual([]);
+  } finally {
+    timers.mockRestore();
+  }
 });
 
 it('does not use the cache of another source of the same length, even under its name', async () => {
