@@ -1,6 +1,7 @@
 // Starts nodes as Electron utility processes, for the desktop app. All others use
 // src/cluster/local/child-process-launcher.ts.
 import { type UtilityProcess, utilityProcess } from 'electron';
+import { READ_RECEIPT } from '../../engine/protocol/control/control.ts';
 import type { NodeLauncher, ProcessEnd } from '../cluster/local/node-launcher.ts';
 import { argumentsOf, environmentOf, isNodeMessage, programOf } from '../cluster/local/node-program.ts';
 import { finishTask } from '../cluster/local/node-task.ts';
@@ -11,6 +12,7 @@ const EXIT_EVENT_MS_MAX = 2000;
 
 function fork(path: string, args: string[], serviceName: string, env = process.env): UtilityProcess {
   const child = utilityProcess.fork(path, args, { serviceName, env, stdio: ['ignore', 'pipe', 'pipe'] });
+  child.on('message', (message: unknown) => message === READ_RECEIPT && child.postMessage(READ_RECEIPT));
   // After a fatal V8 error, `exit` follows and reports the failure. Without a listener, Electron would open a dialog.
   return child.on('error', () => {});
 }

@@ -1,5 +1,8 @@
 // Each fault of the Disk fault menu ends with a verdict in the result strip, on a leader and on a follower.
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from '@playwright/test';
+import { createClient } from 'quorumlab';
 import { test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
 
@@ -112,3 +115,30 @@ for (const role of ['leader', 'follower'] as const) {
     if (role === 'leader') expect(await panel.barriers()).toEqual([]);
   });
 }
+
+test('the error of a node is reported although the app was busy when the node failed', async ({
+  desktop,
+  dataDir,
+}) => {
+  const panel = new PanelPage(desktop.window);
+  const { nodeId } = await panel.ready();
+  const processes = await panel.processes();
+  const client = createClient({ addresses: processes.map(({ clientAddress }) => clientAddress) });
+  await client.get('color');
+  await panel.chooseFrom(`Disk fault on n${nodeId}`, /^Failing fsync/);
+  await expect.poll(async () => (await panel.view()).faultResult?.faults).toHaveLength(1);
+
+  // The app's main thread blocks from before the write until the file exists.
+  const marker = join(dataDir, 'written');
+  const blocked = desktop.app.evaluate((_, path) => {
+    const fs = process.getBuiltinModule('node:fs');
+    fs.writeFileSync(`${path}.waiting`, '');
+    while (!fs.existsSync(path)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+  }, marker);
+  await expect.poll(() => existsSync(`${marker}.waiting`)).toBe(true);
+  await client.set('color', 'blue').finally(() => writeFileSync(marker, ''));
+  client.close();
+  await blocked;
+
+  await expect(await panel.story()).toContainText(`n${nodeId} exited after fsync failed with EIO`);
+});

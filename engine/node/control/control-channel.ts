@@ -1,8 +1,9 @@
 // The channel to the parent process, which has started this one: Electron's parent port or Node's IPC. When it closes, the
 // parent is gone.
-import type { NodeMessage, ParentMessage } from '../../protocol/control/control.ts';
+import { type NodeMessage, type ParentMessage, READ_RECEIPT } from '../../protocol/control/control.ts';
+import { inTime } from '../../replica/runtime/with-timeout.ts';
 import { readClocks } from '../process/clock-reading.ts';
-import { PROCESS_CLOCK } from '../process/process-clock.ts';
+import { FOREGROUND_CLOCK, PROCESS_CLOCK } from '../process/process-clock.ts';
 
 export interface ControlChannel {
   send(message: NodeMessage): void;
@@ -17,9 +18,25 @@ interface ParentPort {
   on(event: 'message', listener: (event: { data: unknown }) => void): void;
 }
 
+const { parentPort } = process as unknown as { parentPort?: ParentPort };
+
+const READ_RECEIPT_MS_MAX = 5000;
+
+/**
+ * Resolves when the messages sent so far will survive an exit. Electron discards the unread messages of a process that has
+ * exited, so a utility process waits until its parent returns a receipt. Node's IPC channel keeps them.
+ */
+export async function deliverMessages(): Promise<void> {
+  if (parentPort === undefined) return;
+  const receipt = new Promise<void>((resolve) => {
+    parentPort.on('message', ({ data }) => data === READ_RECEIPT && resolve());
+  });
+  parentPort.postMessage(READ_RECEIPT);
+  await inTime(receipt, READ_RECEIPT_MS_MAX, FOREGROUND_CLOCK);
+}
+
 /** Null when the process was started without such a channel. */
 export function openControlChannel(): ControlChannel | null {
-  const { parentPort } = process as unknown as { parentPort?: ParentPort };
   if (parentPort !== undefined) {
     return {
       send: (message) => parentPort.postMessage(withClock(message)),

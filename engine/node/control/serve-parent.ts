@@ -6,13 +6,17 @@ import type { KillPointHost } from '../../protocol/control/kill-point.ts';
 import { ParentProtocol, type ServedNode } from '../../replica/runtime/parent-protocol.ts';
 import { FOREGROUND_CLOCK } from '../process/process-clock.ts';
 import { blockEventLoop } from './block-event-loop.ts';
-import { type ControlChannel, unsentRequestMessages } from './control-channel.ts';
+import { type ControlChannel, deliverMessages, unsentRequestMessages } from './control-channel.ts';
 import { claimKillToken, saveUnsent, tallyOf } from './kill-token.ts';
 
 export type { ServedNode };
 
-/** Time for the last messages to reach the parent before the process exits. */
+/** Time for the last output to leave the process before it exits. */
 const EXIT_GRACE_MS = 20;
+
+function afterLastMessages(exit: () => void): void {
+  void deliverMessages().then(() => setTimeout(exit, EXIT_GRACE_MS));
+}
 
 /** The settings, not checked yet. */
 export function readConfig(): unknown {
@@ -33,17 +37,17 @@ export function say(level: 'info' | 'warn', fields: object, message: string): vo
 export function fail(code: number, message: string): void {
   say('warn', {}, message);
   process.exitCode = code;
-  setTimeout(() => process.exit(code), EXIT_GRACE_MS);
+  afterLastMessages(() => process.exit(code));
 }
 
 export const PROCESS_KILL_POINTS: KillPointHost = {
   tallyOf,
   kill(tokenPath, report) {
     if (!claimKillToken(tokenPath, report)) return false;
-    setTimeout(() => {
+    afterLastMessages(() => {
       saveUnsent(tokenPath, unsentRequestMessages());
       process.kill(process.pid, 'SIGKILL');
-    }, EXIT_GRACE_MS);
+    });
     return true;
   },
 };
@@ -87,7 +91,7 @@ function serveParent(
     }
     // A rejection is an internal error, which ends the process.
     void protocol.handle(message).then(() => {
-      if (message.type === 'stop') setTimeout(end, EXIT_GRACE_MS);
+      if (message.type === 'stop') afterLastMessages(end);
     });
   });
   protocol.start(node, process.pid);

@@ -9,6 +9,9 @@ import type { CapturedMessage, Explanation, StepRequest } from './step-request.t
 
 export const CONTROL_VERSION = 1;
 
+/** A utility process sends this before it exits, and its parent sends it back. */
+export const READ_RECEIPT = 'readReceipt';
+
 export type NodeAction =
   /** Transfers leadership to `target`, or to the most up-to-date follower. Leader only. */
   | { kind: 'stepDown'; target?: NodeId | undefined }

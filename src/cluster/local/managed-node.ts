@@ -388,7 +388,7 @@ export class ManagedNode {
   }
 
   #ended(end: ProcessEnd): void {
-    // Electron can drop the last reports of a process that exits.
+    // The last reports are missing if this process was too busy to read them in time.
     if (end.code === ExitCode.diskFailed) this.#diskFailed(end.errorTail, wallClockMs());
     this.lastPowerCut = powerCutLoss(end.errorTail);
     this.#process = null;
