@@ -23,6 +23,14 @@ import type { ComparisonProgress } from './durability-comparison.ts';
 import type { KeyCopies, KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 import type { WhatIfProgress, WhatIfReport, WhatIfRequest } from './what-if/report.ts';
 
+export interface ActiveWatch {
+  watchId: number;
+  /** Describes the watched keys. */
+  subject: string;
+  /** The first and the last revision of the events that were sent so far, or null if none was. */
+  sent: { from: number; to: number } | null;
+}
+
 export interface ConsoleReply {
   ok: boolean;
   /** Set on failure: the code of a `Refusal` or a `ClientError`, `SYNTAX` for an invalid line, or else `FAILED`. */
@@ -201,8 +209,8 @@ export interface Calls {
   command: [{ command: ConsoleCommand } & Permitted & Confirmed, ConsoleReply];
   /** Parses the line and performs it like `command`. */
   'console:execute': [{ line: string } & Permitted & Confirmed, ConsoleReply];
-  /** The console's active watches, which outlive a page. `subject` describes the watched keys. */
-  'console:watches': [undefined, readonly { watchId: number; subject: string }[]];
+  /** The console's active watches, which outlive a page. */
+  'console:watches': [undefined, readonly ActiveWatch[]];
   /**
    * In the order of keys. `filter`: how keys begin, or a pattern (see PATTERN_CHARACTERS). `after`: the last key of the page
    * before, or any other.

@@ -10,6 +10,7 @@ import { counted } from '../../analysis/model/counted.ts';
 import { APP_PREFIX } from '../../shared/app-prefix.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { shownKey, shownValue } from '../../shared/console/quoting.ts';
+import type { ActiveWatch } from '../../shared/contract.ts';
 
 export const WATCHES_MAX = 8;
 /** The number of lines that one watch sends to the window in one step. Further lines wait. */
@@ -29,6 +30,7 @@ export interface ConsoleWatchesOptions {
 interface Running {
   watch: Watch;
   subject: string;
+  sent: ActiveWatch['sent'];
   waiting: ConsoleLine[];
   /** Set when no more events arrive. The last waiting line then states why. */
   hasEnded: boolean;
@@ -63,6 +65,7 @@ export class ConsoleWatches {
     const running: Running = {
       watch,
       subject: subjectOf(command),
+      sent: null,
       waiting: [],
       hasEnded: false,
       timer: null,
@@ -81,8 +84,8 @@ export class ConsoleWatches {
     }
   }
 
-  list(): { watchId: number; subject: string }[] {
-    return Array.from(this.#running, ([watchId, { subject }]) => ({ watchId, subject }));
+  list(): ActiveWatch[] {
+    return Array.from(this.#running, ([watchId, { subject, sent }]) => ({ watchId, subject, sent }));
   }
 
   /** Returns an ID under which a pending request reports its result. */
@@ -146,6 +149,8 @@ export class ConsoleWatches {
     if (running.timer !== null) clearTimeout(running.timer);
     running.timer = null;
     const lines = running.waiting.splice(0, linesMax);
+    for (const { revision } of lines)
+      if (revision !== undefined) running.sent = { from: running.sent?.from ?? revision, to: revision };
     const isLast = running.hasEnded && running.waiting.length === 0;
     if (isLast) this.#running.delete(watchId);
     else if (running.waiting.length > 0) this.#schedule(watchId, running);

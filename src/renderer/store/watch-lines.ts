@@ -1,6 +1,6 @@
 // Puts the lines of watches into the console, below the latest command. They may arrive a moment before the watch's reply.
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
-import type { CallResult } from '../../shared/contract.ts';
+import type { ActiveWatch } from '../../shared/contract.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 import { type ConsoleEntry, type InterfaceStore, WATCH_LINES_MAX } from './interface-store.ts';
 
@@ -44,31 +44,46 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
 export function showEarlierWatches(
   cluster: ClusterFeed,
   ui: InterfaceStore,
-  listWatches: () => Promise<CallResult<'console:watches'>>,
+  listWatches: () => Promise<readonly ActiveWatch[]>,
 ): () => void {
   let clusterId: string | null = null;
   const show = async (): Promise<void> => {
     if (cluster.clusterId === clusterId) return;
     clusterId = cluster.clusterId;
     // A lab has no watches, and rejects the call.
-    const active = await listWatches().catch(() => []);
-    const entries = ui.getState().consoleEntries;
-    const unknown = active.filter(({ watchId }) => !entries.some(({ reply }) => reply?.watchId === watchId));
-    if (unknown.length === 0) return;
-    const added = unknown.map(({ watchId, subject }) => continuation(watchId, subject));
-    ui.setState({ consoleEntries: [...entries, ...added] });
+    for (const watch of await listWatches().catch(() => []))
+      ui.setState(({ consoleEntries }) => ({ consoleEntries: withEarlierWatch(consoleEntries, watch) }));
   };
   void show();
   return cluster.store.subscribe(() => void show());
+}
+
+/** Introduces a watch that no command of this console started, and names the changes that it reported before. */
+function withEarlierWatch(
+  entries: readonly ConsoleEntry[],
+  { watchId, subject, sent }: ActiveWatch,
+): readonly ConsoleEntry[] {
+  const introduction = continuation(watchId, subject, sent === null ? [] : [earlierChangesLine(sent)]);
+  // The watch's next lines may have arrived before the list did.
+  const first = entries.find(({ reply }) => reply?.watchId === watchId);
+  if (first === undefined) return [...entries, introduction];
+  if (isCommand(first)) return entries;
+  return entries.with(entries.indexOf(first), { ...first, reply: introduction.reply });
+}
+
+function earlierChangesLine({ from, to }: { from: number; to: number }): ConsoleLine {
+  const revisions = from === to ? `revision ${from}` : `revisions ${from} to ${to}`;
+  const text = `This console missed the changes at ${revisions}. To replay them, run the watch again with --from ${from}.`;
+  return { tone: 'error', text };
 }
 
 /** The IDs of commands are positive. */
 let continuationId = 0;
 
 /** Returns an entry for a watch whose own entry is above later commands, or is gone. */
-function continuation(watchId: number, subject?: string): ConsoleEntry {
+function continuation(watchId: number, subject?: string, notes: readonly ConsoleLine[] = []): ConsoleEntry {
   const text = `Watch ${watchId} continues${subject === undefined ? '' : `: ${subject}`}. Run unwatch ${watchId} to stop it.`;
-  const lines = [{ tone: 'note', text }] as const;
+  const lines: ConsoleLine[] = [{ tone: 'note', text }, ...notes];
   const reply = { ok: true, lines, receipt: null, watchId };
   return { id: --continuationId, line: 'watch', reply, watched: [], forgotten: 0, isQuiet: true };
 }

@@ -7,7 +7,8 @@ import { ConsolePrompt } from '../../../src/renderer/features/console/console-pr
 import { HISTORY_LINE_CHARS_MAX } from '../../../src/renderer/model/console/console-history.ts';
 import { ClusterFeed, WAITING_BATCHES_MAX, WATCHED_MS } from '../../../src/renderer/store/cluster-store.ts';
 import { createInterfaceStore } from '../../../src/renderer/store/interface-store.ts';
-import { followWatches } from '../../../src/renderer/store/watch-lines.ts';
+import { followWatches, showEarlierWatches } from '../../../src/renderer/store/watch-lines.ts';
+import type { ActiveWatch } from '../../../src/shared/contract.ts';
 import { HandTurnedHost, settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';
 import { notices, openPanel } from './open-panel.tsx';
@@ -73,7 +74,7 @@ async function watching() {
   ui.setState({ consoleEntries: [{ id: 1, line: 'watch', reply, watched: [], forgotten: 0 }] });
   await settled();
   const shown = () => ui.getState().consoleEntries[0]?.watched.map(({ text }) => text);
-  return { bridge, host, ui, shown };
+  return { bridge, host, ui, feed, shown };
 }
 
 const change = (number: number): ClusterItem => {
@@ -125,6 +126,34 @@ test('a watch whose entry is gone goes on in a new one', async () => {
   await host.pass(WATCHED_MS);
   expect(shown()).toEqual(['change 1', 'change 2']);
 });
+
+test.each([
+  ['after', false],
+  ['before', true],
+])(
+  'a watch names what a reloaded page missed, if its next change arrives %s the list',
+  async (_, isEarly) => {
+    const { bridge, host, ui, feed } = await watching();
+    ui.setState({ consoleEntries: [] });
+    let answer = () => {};
+    const list = new Promise<ActiveWatch[]>((resolve) => {
+      answer = () => resolve([{ watchId: 1, subject: 'k*', sent: { from: 4, to: 8 } }]);
+    });
+    showEarlierWatches(feed, ui, () => list);
+    if (!isEarly) answer();
+    await settled();
+    bridge.push(change(9));
+    await host.pass(WATCHED_MS);
+    answer();
+    await settled();
+    const lines = ui.getState().consoleEntries.flatMap(({ reply, watched }) => [...reply.lines, ...watched]);
+    expect(lines.map(({ text }) => text)).toEqual([
+      expect.stringContaining('Watch 1 continues: k*'),
+      expect.stringMatching(/missed the changes at revisions 4 to 8\..* --from 4\./),
+      'change 9',
+    ]);
+  },
+);
 
 test('where batches never came, the watch says that changes are missing', async () => {
   const { bridge, host, shown } = await watching();

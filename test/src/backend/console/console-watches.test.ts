@@ -53,6 +53,11 @@ test('a watch that falls too far behind shows whole revisions and names the next
   expect(ends.indexOf(true)).toBe(ends.length - 1);
 });
 
+test('the list has the revisions that were sent, and not those that still wait', async () => {
+  const { watches } = await burst([100, 100, 100]);
+  expect(watches.list()).toEqual([{ watchId: 1, subject: 'k*', sent: { from: 1, to: 2 } }]);
+});
+
 test('unwatch shows the waiting events immediately', async () => {
   const { watches, shown } = await burst([3000]);
   watches.end(null);
