@@ -4,9 +4,11 @@ import { Toaster } from 'sonner';
 import { deferred } from './components/deferred.tsx';
 import { DialogGuard, DrawingGuard } from './components/drawing-guard.tsx';
 import { PermissionDialog } from './features/attach/permission-dialog.tsx';
+import { AutoplayEnded } from './features/autoplay/autoplay-ended.tsx';
 import { DropArea } from './features/recordings/drop-area.tsx';
 import { useCluster, useInterface, usePanel, useTape } from './hooks/panel-context.tsx';
 import { useTheme } from './hooks/theme.ts';
+import { useHasAutoplayEnded } from './store/autoplay.ts';
 import { closeInspector } from './store/interface-store.ts';
 import { followWatches, showEarlierWatches } from './store/watch-lines.ts';
 import { InputDialog, WarningDialog } from './workspace/action-dialogs.tsx';
@@ -56,6 +58,7 @@ export function App() {
   useEffect(() => {
     if (running !== null) closeInspector(ui);
   }, [running, ui]);
+  if (useHasAutoplayEnded()) return <AutoplayEnded />;
   return (
     <Tooltip.Provider delayDuration={350} skipDelayDuration={150}>
       <DrawingGuard>{isOpening ? <Opening /> : ready ? <Workspace /> : <Connecting />}</DrawingGuard>

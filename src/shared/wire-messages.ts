@@ -8,6 +8,9 @@ export const SOCKET_PROTOCOL = 'quorumlab.v1';
 /** Comes before the token in the name of that subprotocol. */
 export const TOKEN_PROTOCOL_PREFIX = 'token.';
 
+/** The close code with which the host announces that it stops. */
+export const GOING_AWAY = 1001;
+
 export interface CallMessage {
   /** Chosen by the window, and repeated in the answer. */
   id: number;

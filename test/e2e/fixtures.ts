@@ -68,12 +68,19 @@ async function keepEvidence(desktop: Desktop, testInfo: TestInfo): Promise<void>
 }
 
 /** Starts the browser host and waits for the address it prints. */
-async function startBrowserHost(dataDir: string): Promise<{ host: ChildProcess; url: string }> {
-  const host = spawn(process.execPath, [join(projectRoot, 'out/main/cli.js'), 'panel', '--port', '0'], {
-    cwd: projectRoot,
-    env: { ...process.env, ...(await variablesOf(dataDir)) },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
+async function startBrowserHost(
+  dataDir: string,
+  args: string[],
+): Promise<{ host: ChildProcess; url: string }> {
+  const host = spawn(
+    process.execPath,
+    [join(projectRoot, 'out/main/cli.js'), 'panel', '--port', '0', ...args],
+    {
+      cwd: projectRoot,
+      env: { ...process.env, ...(await variablesOf(dataDir)) },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    },
+  );
   let output = '';
   host.stderr.on('data', (chunk: Buffer) => {
     output += chunk.toString();
@@ -110,6 +117,8 @@ interface TestFixtures {
   desktop: Desktop;
   window: Page;
   panelUrl: string;
+  /** Further arguments for the command that serves `panelUrl`. */
+  panelArgs: string[];
 }
 
 export const test = base.extend<TestFixtures>({
@@ -139,8 +148,9 @@ export const test = base.extend<TestFixtures>({
     await use(desktop);
   },
   window: ({ desktop }, use) => use(desktop.window),
-  panelUrl: async ({ dataDir }, use) => {
-    const { host, url } = await startBrowserHost(dataDir);
+  panelArgs: [[], { option: true }],
+  panelUrl: async ({ dataDir, panelArgs }, use) => {
+    const { host, url } = await startBrowserHost(dataDir, panelArgs);
     await use(url);
     await stopBrowserHost(host);
   },

@@ -4,6 +4,7 @@ import type { AutoplayState } from '../../shared/autoplay.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
 import { disableStorage } from '../browser/remember.ts';
 import { isShortcut } from '../model/keyboard.ts';
+import { PanelStoppedError } from '../transport/websocket-bridge.ts';
 
 const POLL_MS = 500;
 /** Ctrl or ⌘ with Shift and this letter ends autoplay. */
@@ -11,6 +12,9 @@ const EXIT_LETTER = 'x';
 
 /** Null until the backend has reported it, and outside autoplay. */
 export const useAutoplay = create<AutoplayState | null>(() => null);
+
+/** Whether the process that served autoplay to this browser has stopped. */
+export const useHasAutoplayEnded = create<boolean>(() => false);
 
 let hasEntered = false;
 
@@ -22,9 +26,12 @@ export function isInAutoplay(): boolean {
 export function enterAutoplay(bridge: Bridge, host: AppInfo['host']): void {
   hasEntered = true;
   disableStorage();
-  // The connection notice reports a backend that does not respond.
+  // The connection notice reports any other failure.
+  const onFailure = (error: unknown): void => {
+    if (error instanceof PanelStoppedError) useHasAutoplayEnded.setState(true);
+  };
   const update = (channel: 'autoplay:state' | 'autoplay:pause'): void =>
-    void bridge.call(channel, undefined).then(useAutoplay.setState, () => {});
+    void bridge.call(channel, undefined).then(useAutoplay.setState, onFailure);
   update('autoplay:state');
   setInterval(() => update('autoplay:state'), POLL_MS);
   const onInput = (event: Event): void => {
