@@ -12,6 +12,7 @@ import { useHasAutoplayEnded } from './store/autoplay.ts';
 import { closeInspector } from './store/interface-store.ts';
 import { followWatches, showEarlierWatches } from './store/watch-lines.ts';
 import { InputDialog, WarningDialog } from './workspace/action-dialogs.tsx';
+import { BlankScreen } from './workspace/blank-screen.tsx';
 import { Connecting, Opening } from './workspace/connection-states.tsx';
 import { useDeferredLoading } from './workspace/deferred.tsx';
 import { useShortcuts } from './workspace/shortcuts.ts';
@@ -73,6 +74,7 @@ export function App() {
           <AttachDialog />
         </DialogGuard>
         <PermissionDialog />
+        <BlankScreen />
         <Toaster
           theme={theme}
           position="bottom-right"

@@ -8,6 +8,7 @@ test('Page Down alone runs a lesson below the charts, and other keys of a clicke
 }) => {
   const panel = new PanelPage(window);
   const lesson = window.getByTestId('lesson');
+  const blankScreen = window.getByRole('button', { name: 'The screen is blank' });
   await window.setViewportSize({ width: 1280, height: 720 });
   await panel.button('Present').click();
   await panel.chooseFrom('More actions', 'Lessons');
@@ -25,7 +26,10 @@ test('Page Down alone runs a lesson below the charts, and other keys of a clicke
     for (const id of [...figures, 'lesson-step'])
       await expect(window.getByTestId(id)).toBeInViewport({ ratio: 0.99 });
     if (prompt === 'end') break;
-    for (const key of ['.', 'F5', 'Escape', 'PageDown']) await window.keyboard.press(key);
+    for (const key of ['F5', 'Escape', '.']) await window.keyboard.press(key);
+    await expect(blankScreen).toBeVisible();
+    await window.keyboard.press('PageDown');
+    await expect(blankScreen).toBeHidden();
     await expect(lesson).not.toHaveAttribute('data-stop', stop);
   }
   expect(prompts).toContain('question');

@@ -7,14 +7,25 @@ export function focusConsole(): void {
   document.getElementById(CONSOLE_INPUT_ID)?.focus();
 }
 
+export function isPrompt(target: EventTarget | null): target is HTMLInputElement {
+  return target instanceof HTMLInputElement && target.id === CONSOLE_INPUT_ID;
+}
+
 const FIELDS = 'input, textarea, select, [contenteditable]';
-const OPEN = '[role="menu"], [role="dialog"], [role="alertdialog"]';
+export const OVERLAYS = '[role="menu"], [role="dialog"], [role="alertdialog"]';
 
 /** Someone writes elsewhere, or something is open that must be answered first. */
 export function isTaken(target: EventTarget | null): boolean {
   return (target instanceof Element && target.closest(FIELDS) !== null) || isOpen();
 }
 
+/** Returns whether the target is a field that takes typed text. */
+export function isTextField(target: EventTarget | null): boolean {
+  if (target instanceof HTMLInputElement && ['checkbox', 'radio', 'range'].includes(target.type))
+    return false;
+  return target instanceof Element && target.closest(FIELDS) !== null;
+}
+
 export function isOpen(): boolean {
-  return document.querySelector(OPEN) !== null;
+  return document.querySelector(OVERLAYS) !== null;
 }

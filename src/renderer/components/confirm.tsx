@@ -1,6 +1,7 @@
 // A dialog before something that cannot be taken back. It says what will happen, and the safe way is the default.
 import { AlertDialog } from 'radix-ui';
-import { type ReactNode, useState } from 'react';
+import type { ReactNode } from 'react';
+import { returnFocus } from '../browser/return-focus.ts';
 import { Button } from './button.tsx';
 
 export interface Confirmation {
@@ -22,14 +23,11 @@ export interface ConfirmProps {
 }
 
 export function Confirm({ confirmation, refusal = null, onClose, children }: ConfirmProps) {
-  // The dialog has no trigger to which the focus could go back by itself.
-  const [asker] = useState(() => document.activeElement);
-  const goBack = () => (asker instanceof HTMLElement ? asker.focus() : undefined);
   return (
     <AlertDialog.Root open onOpenChange={(open) => (open ? undefined : onClose())}>
       <AlertDialog.Portal>
         <AlertDialog.Overlay className="backdrop" />
-        <AlertDialog.Content className="dialog floating" onCloseAutoFocus={goBack}>
+        <AlertDialog.Content className="dialog floating" onCloseAutoFocus={returnFocus}>
           <AlertDialog.Title className="text-figure font-semibold">{confirmation.title}</AlertDialog.Title>
           <AlertDialog.Description className="mt-1 text-text">
             {confirmation.description}

@@ -1,20 +1,16 @@
 // A modal dialog with a backdrop. It is open while it is mounted.
 import { Dialog } from 'radix-ui';
 import { type ReactNode, useState } from 'react';
-import { focusInPage, mayTakeFocus } from '../browser/host-page.ts';
+import { mayTakeFocus } from '../browser/host-page.ts';
+import { returnFocus } from '../browser/return-focus.ts';
 
 export function Modal({
   onClose,
   className = '',
   ...content
 }: Dialog.DialogContentProps & { onClose: () => void }) {
-  const [opener] = useState(() => document.activeElement);
   // A link can open a dialog while the user works in the host page. A focus trap would interrupt that work.
   const [takesFocus] = useState(mayTakeFocus);
-  // The dialog's action may already have moved the focus elsewhere.
-  const restoreFocus = (): void => {
-    if (document.activeElement === document.body && opener instanceof HTMLElement) focusInPage(opener);
-  };
   return (
     <Dialog.Root open modal={takesFocus} onOpenChange={() => onClose()}>
       <Dialog.Portal>
@@ -22,7 +18,7 @@ export function Modal({
         <Dialog.Content
           className={`dialog floating ${className}`}
           onOpenAutoFocus={(event) => takesFocus || event.preventDefault()}
-          onCloseAutoFocus={restoreFocus}
+          onCloseAutoFocus={returnFocus}
           {...content}
         />
       </Dialog.Portal>

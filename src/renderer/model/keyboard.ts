@@ -1,5 +1,7 @@
 // Interprets key events for all keyboard layouts and input methods.
 
+export const MODIFIER_KEYS: readonly string[] = ['Shift', 'Control', 'Alt', 'Meta'];
+
 const NON_LATIN_LETTER = /^(?!\p{Script=Latin})[\p{L}\p{M}]+$/u;
 const PUNCTUATION: Record<string, string> = { Comma: ',', Period: '.' };
 /** The `keyCode` of a key that an input method has processed. */

@@ -2,10 +2,20 @@
 // takes it: so no single key ever does anything to the cluster.
 import { useEffect } from 'react';
 import type { Panel } from '../actions/panel.ts';
-import { CONSOLE_INPUT_ID, focusConsole, isOpen, isTaken } from '../browser/focus-console.ts';
+import { trackTabbing } from '../browser/clicker-keys.ts';
+import {
+  CONSOLE_INPUT_ID,
+  focusConsole,
+  isOpen,
+  isPrompt,
+  isTaken,
+  isTextField,
+} from '../browser/focus-console.ts';
 import { enterFullScreen } from '../browser/full-screen.ts';
+import { trackFocus } from '../browser/return-focus.ts';
 import { usePanel } from '../hooks/panel-context.tsx';
-import { isShortcut, stopCompositionKey } from '../model/keyboard.ts';
+import { isShortcut, MODIFIER_KEYS, shortcutKey, stopCompositionKey } from '../model/keyboard.ts';
+import { isInAutoplay } from '../store/autoplay.ts';
 import { closeInspector } from '../store/interface-store.ts';
 
 /** `live`: only where there is a cluster. */
@@ -20,6 +30,10 @@ export const SHORTCUTS: readonly { keys: readonly string[]; does: string; live?:
   { keys: [',', '.'], does: 'Timeline: go to the previous or next marker' },
   { keys: ['Space'], does: 'Timeline or Replay button: play or pause' },
   { keys: ['Shift', 'F10'], does: 'Open the menu of the focused node', live: true },
+  { keys: ['PgDn', '→', '↓'], does: 'Presented lesson: continue', live: true },
+  { keys: ['PgUp', '←', '↑'], does: 'Presented lesson: go back', live: true },
+  { keys: ['B', '.'], does: 'Present: blank the screen' },
+  { keys: ['Esc'], does: 'Present: exit, except in a lesson' },
 ];
 
 /** A space so soon after a letter is text. */
@@ -35,7 +49,6 @@ export function useShortcuts(): void {
       const isInLine = event.key === ' ' && event.timeStamp - letterAt < LINE_PAUSE_MS_MAX;
       if (isInLine && isButtonOfDialog(event.target)) event.preventDefault();
       else if (event.key !== ' ' && event.key.length === 1) letterAt = event.timeStamp;
-      if (takeClickerKey(panel, event)) return;
       if (isShortcut(event, 'k')) {
         event.preventDefault();
         const { overlay } = panel.ui.getState();
@@ -46,40 +59,61 @@ export function useShortcuts(): void {
       const isSlider = event.target instanceof HTMLInputElement && event.target.type === 'range';
       if (isWriting(event) && !isTaken(isSlider ? null : event.target)) write(panel, event);
     };
-    /** Before anything else, so that a tooltip under the pointer does not take the key for itself. */
-    const onEscape = (event: KeyboardEvent) => {
-      if (event.key !== 'Escape' || isOpen() || takesEscape(event.target)) return;
-      const { at, range } = panel.tape.store.getState();
-      const { why, selectedNode, detailsId, enlarged, isPresenting } = panel.ui.getState();
-      if (detailsId !== null) closeInspector(panel.ui);
-      else if (at !== null || range.to !== null) panel.tape.live();
-      else if (why !== null || selectedNode !== null) closeInspector(panel.ui);
-      // Many clickers send Esc, which must not end a presented lesson or change its view.
-      else if (!isPresenting || panel.cluster.lesson) return;
-      else panel.ui.setState(enlarged === null ? { isPresenting: false } : { enlarged: null });
-    };
-    window.addEventListener('keydown', stopCompositionKey, { capture: true });
-    window.addEventListener('keydown', onEscape, { capture: true });
-    document.addEventListener('keydown', onKey);
-    document.addEventListener('selectstart', confineSelectAll);
-    return () => {
-      window.removeEventListener('keydown', stopCompositionKey, { capture: true });
-      window.removeEventListener('keydown', onEscape, { capture: true });
-      document.removeEventListener('keydown', onKey);
-      document.removeEventListener('selectstart', confineSelectAll);
-    };
+    const listening = new AbortController();
+    const { signal } = listening;
+    const first = { capture: true, signal };
+    window.addEventListener('keydown', stopCompositionKey, first);
+    window.addEventListener('keydown', (event) => onPresenterKey(panel, event), first);
+    // A tooltip under the pointer would otherwise take the key.
+    window.addEventListener('keydown', (event) => onEscape(panel, event), first);
+    document.addEventListener('keydown', onKey, { signal });
+    document.addEventListener('selectstart', confineSelectAll, { signal });
+    trackFocus(signal);
+    trackTabbing(signal);
+    return () => listening.abort();
   }, [panel]);
 }
 
-/** In Present, a clicker's F5 must not reload the page, and its `.` must not start a command. */
-function takeClickerKey({ ui }: Panel, event: KeyboardEvent): boolean {
-  const { isPresenting, consoleText } = ui.getState();
-  const isAtPrompt = event.target instanceof Element && event.target.id === CONSOLE_INPUT_ID;
-  const isPeriod = event.key === '.' && (isAtPrompt ? consoleText === '' : !isTaken(event.target));
-  if (!isPresenting || !(isPeriod || event.key === 'F5')) return false;
-  event.preventDefault();
+function isLessonPresented({ ui, tape, cluster }: Panel): boolean {
+  return ui.getState().isPresenting && cluster.lesson !== null && tape.store.getState().recording === null;
+}
+
+function onEscape(panel: Panel, event: KeyboardEvent): void {
+  if (event.key !== 'Escape' || isOpen() || takesEscape(event.target)) return;
+  const { at, range, recording, hasLive } = panel.tape.store.getState();
+  const { why, selectedNode, detailsId, enlarged, isPresenting } = panel.ui.getState();
+  // A presented recording stays open until Present has ended.
+  const mayGoLive = hasLive && !(isPresenting && recording !== null);
+  if (detailsId !== null) closeInspector(panel.ui);
+  else if (mayGoLive && (at !== null || range.to !== null)) panel.tape.live();
+  else if (why !== null || selectedNode !== null) closeInspector(panel.ui);
+  // Many clickers send Esc, which must not end a presented lesson or change its view.
+  else if (isPresenting && !isLessonPresented(panel))
+    panel.ui.setState(enlarged === null ? { isPresenting: false } : { enlarged: null });
+}
+
+/** Handles F5, which must not reload the page, and the blank screen, which any key but a modifier ends. */
+function onPresenterKey(panel: Panel, event: KeyboardEvent): void {
+  const { isPresenting, isBlank } = panel.ui.getState();
+  if (!isPresenting || MODIFIER_KEYS.includes(event.key)) return;
+  const blanks = isBlankKey(panel, event);
+  if (!event.repeat && (blanks || isBlank)) panel.ui.setState({ isBlank: !isBlank });
   if (event.key === 'F5') void enterFullScreen();
-  return true;
+  else if (!blanks && !(isBlank && event.key === 'Escape')) return;
+  event.preventDefault();
+  event.stopImmediatePropagation();
+}
+
+function isBlankKey(panel: Panel, event: KeyboardEvent): boolean {
+  const { target, altKey, ctrlKey, metaKey } = event;
+  // A visitor must not be able to leave an unattended screen blank.
+  if (altKey || ctrlKey || metaKey || isOpen() || isInAutoplay()) return false;
+  const key = shortcutKey(event);
+  if (key !== '.') return key === 'b' && !isTextField(target);
+  // No command begins with a period.
+  if (isPrompt(target)) return target.value === '';
+  const isMarkerKey = target instanceof Element && target.closest('.timeline, .replay-controls') !== null;
+  return !isTextField(target) && (!isMarkerKey || isLessonPresented(panel));
 }
 
 /** Select All starts on the body, and would include the text of every panel. */
@@ -91,11 +125,11 @@ function confineSelectAll(event: Event): void {
 }
 
 /** A button keeps the focus after a click, and keys that were meant otherwise must not press it again. */
-function onButton({ tape }: Panel, event: KeyboardEvent, button: HTMLButtonElement): void {
+function onButton(panel: Panel, event: KeyboardEvent, button: HTMLButtonElement): void {
   if (event.key === 'Enter' && event.repeat) event.preventDefault();
   // Within a tab, the arrow scrolls.
   if (event.key !== 'ArrowUp' || isOpen() || button.closest('[role="tabpanel"]') !== null) return;
-  if (!tape.store.getState().hasLive) return;
+  if (!panel.tape.store.getState().hasLive || isLessonPresented(panel)) return;
   event.preventDefault();
   focusConsole();
   document.getElementById(CONSOLE_INPUT_ID)?.dispatchEvent(new KeyboardEvent('keydown', event));

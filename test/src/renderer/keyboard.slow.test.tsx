@@ -1,15 +1,16 @@
 // The keyboard of the window: typed text belongs to the console, and no key alone touches the cluster.
 import { act, fireEvent, screen, waitFor } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
-import { expect, test } from 'vitest';
-import { MenuButton } from '../../../src/renderer/components/menu.tsx';
+import { describe, expect, test } from 'vitest';
+import { MenuArea, MenuButton } from '../../../src/renderer/components/menu.tsx';
 import { ConsolePrompt } from '../../../src/renderer/features/console/console-prompt.tsx';
 import { EventsPanel } from '../../../src/renderer/features/events/events-panel.tsx';
 import { FaultControls } from '../../../src/renderer/features/faults/fault-controls.tsx';
 import { LoadPopover } from '../../../src/renderer/features/load/load-popover.tsx';
-import { useCluster } from '../../../src/renderer/hooks/panel-context.tsx';
+import { useCluster, usePanel } from '../../../src/renderer/hooks/panel-context.tsx';
 import type { Question } from '../../../src/renderer/model/why/explanation.ts';
-import type { InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
+import type { InterfaceState, InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
+import type { TapeState } from '../../../src/renderer/store/tape-cursor.ts';
 import { WarningDialog } from '../../../src/renderer/workspace/action-dialogs.tsx';
 import { CommandPalette } from '../../../src/renderer/workspace/command-palette.tsx';
 import { useShortcuts } from '../../../src/renderer/workspace/shortcuts.ts';
@@ -19,6 +20,11 @@ import { settled } from './hand-turned-host.ts';
 import type { MemoryBridge } from './memory-bridge.ts';
 import { openPanel } from './open-panel.tsx';
 import { START } from './sample-view.ts';
+
+function Shortcuts() {
+  useShortcuts();
+  return null;
+}
 
 function Keyboard() {
   useShortcuts();
@@ -108,6 +114,84 @@ test('the prompt has the focus again when a reset is not wanted', async () => {
   await act(settled);
   fireEvent.click(screen.getByText('Cancel'));
   await waitFor(() => expect(document.activeElement).toBe(prompt()));
+});
+
+/** A button and a context menu that each open a dialog from a menu item. */
+function Openers({ state }: { state: Partial<InterfaceState> }) {
+  const { ui } = usePanel();
+  const entries = [{ kind: 'item', label: 'Open', onSelect: () => ui.setState(state) }] as const;
+  return (
+    <>
+      <MenuButton label="Dialogs" entries={entries}>
+        <button type="button">Drop-down</button>
+      </MenuButton>
+      <MenuArea label="Dialogs" entries={entries}>
+        <button type="button">Context</button>
+      </MenuArea>
+      <Keyboard />
+    </>
+  );
+}
+
+const OPEN_MENU = {
+  // As in a browser, the press does not focus the button.
+  'Drop-down': (button: HTMLElement) => fireEvent.pointerDown(button, { button: 0 }),
+  Context: (button: HTMLElement) => {
+    button.focus();
+    fireEvent.contextMenu(button);
+  },
+};
+
+describe.each(['Drop-down', 'Context'] as const)('the focus returns to the button of a %s menu', (name) => {
+  test.each([
+    ['a dialog', { overlay: 'shortcuts' }],
+    ['a confirmation', { warning: { ...warning, onConfirm: () => {} } }],
+    ['a dialog that the palette opened', { overlay: 'palette' }],
+  ] as const)('from %s', async (_, state) => {
+    const { ui } = await openPanel(<Openers state={state} />);
+    const button = screen.getByText(name);
+    act(() => prompt().focus());
+    OPEN_MENU[name](button);
+    act(() => screen.getByText('Open').focus());
+    fireEvent.click(screen.getByText('Open'));
+    await act(settled);
+    if (ui.getState().overlay === 'palette') fireEvent.click(screen.getByText('Keyboard shortcuts'));
+    await act(settled);
+    expect(document.activeElement?.closest('.dialog')).not.toBeNull();
+    fireEvent.keyDown(document.activeElement, { key: 'Escape' });
+    await waitFor(() => expect(document.activeElement).toBe(button));
+  });
+});
+
+test('in Present, b and . blank the screen until the next key, unless they are text', async () => {
+  const { ui } = await openPanel(<Keyboard />);
+  act(() => ui.setState({ isPresenting: true }));
+  const after = (text: string) => {
+    typeKeys(text);
+    return [ui.getState().isBlank, prompt().value];
+  };
+  expect(after('b')).toEqual([true, '']);
+  expect(after('.')).toEqual([false, '']);
+  expect(after('.')).toEqual([true, '']);
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(ui.getState()).toMatchObject({ isBlank: false, isPresenting: true });
+  expect(after('/.')).toEqual([true, '']);
+  expect(after('bulk-set a 1.5')).toEqual([false, 'bulk-set a 1.5']);
+});
+
+test.each([
+  ['a saved page', false],
+  ['the app', true],
+])('Escape ends Present in a recording of %s, and leaves the recording open', async (_, hasLive) => {
+  const { tape, ui } = await openPanel(<Shortcuts />);
+  const recording = {} as TapeState['recording'];
+  act(() => {
+    ui.setState({ isPresenting: true });
+    tape.store.setState({ at: START, hasLive, recording });
+  });
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(ui.getState().isPresenting).toBe(false);
+  expect(tape.store.getState().recording).toBe(recording);
 });
 
 test('lines that are pasted into a begun command are not run', async () => {

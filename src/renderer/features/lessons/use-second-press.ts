@@ -1,7 +1,6 @@
 // Confirms an action with a second press of a forward key, because a clicker cannot answer a dialog.
 import { useEffect, useState } from 'react';
-
-export const FORWARD_KEYS: readonly string[] = ['PageDown', 'ArrowRight'];
+import { directionOf } from '../../browser/clicker-keys.ts';
 
 /** A faster press is part of a series, so the user has not read the question. */
 export const SECOND_PRESS_MS_MIN = 700;
@@ -18,7 +17,7 @@ export function useSecondPress(subject: string): SecondPress {
   if (first !== null && first.subject !== subject) setFirst(null);
   useEffect(() => {
     const withdraw = (event: Event): void => {
-      if (!(event instanceof KeyboardEvent && FORWARD_KEYS.includes(event.key))) setFirst(null);
+      if (!(event instanceof KeyboardEvent && directionOf(event.key) === 'forward')) setFirst(null);
     };
     const types = ['click', 'keydown'];
     for (const type of types) window.addEventListener(type, withdraw, { capture: true });

@@ -8,12 +8,13 @@ import {
   type LessonStop,
   type LessonView,
 } from '../../../analysis/model/lesson-view.ts';
-import { CONSOLE_INPUT_ID, isTaken } from '../../browser/focus-console.ts';
+import { directionOf, isClickerKey } from '../../browser/clicker-keys.ts';
+import { isPrompt, isTaken } from '../../browser/focus-console.ts';
 import { useActions, useInterface, useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-store.ts';
 import { pause } from '../../store/play-store.ts';
 import { type Forfeit, forfeitAt } from './forfeit.tsx';
-import { FORWARD_KEYS, useSecondPress } from './use-second-press.ts';
+import { useSecondPress } from './use-second-press.ts';
 
 export interface Steps {
   /** While `isRunning`, this is the stop that the reader has just left. */
@@ -143,6 +144,9 @@ function useReplay(lesson: LessonView, isPast: boolean) {
   };
 }
 
+/** Outside Present, these keys scroll or browse the command history. */
+const SCROLL_KEYS: readonly string[] = ['ArrowUp', 'ArrowDown'];
+
 /** The arrow keys move between stops. In Present, they pass every stop, and 1 to 9 choose an answer. */
 function useKeys({ stop: { prompt }, canAnswer, back, next, pass, answer }: Steps): void {
   const isPresenting = useInterface((state) => state.isPresenting);
@@ -157,31 +161,31 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, pass, answer }: Step
   );
   useEffect(() => {
     // Neither a held key nor the key that skipped the motion may pass a stop that has not been read.
+    const isTooEarly = (event: KeyboardEvent) => event.repeat || event.timeStamp <= motionEndedAt.current;
     const isIgnored = (event: KeyboardEvent) =>
-      event.repeat ||
-      event.timeStamp <= motionEndedAt.current ||
+      isTooEarly(event) ||
       event.altKey ||
       event.ctrlKey ||
       event.metaKey ||
-      isTaken(passesPrompt(event, isPresenting) ? null : event.target);
-    const forward = isPresenting ? pass : next;
-    const moves: Record<string, () => void> = {
-      ...Object.fromEntries(FORWARD_KEYS.map((key) => [key, forward])),
-      ArrowLeft: back,
-      PageUp: back,
+      isTaken(passesPrompt(event) ? null : event.target);
+    const move = ({ key }: KeyboardEvent) => {
+      if (directionOf(key) === 'back') back();
+      else if (isPresenting) pass();
+      else next();
     };
     const onArrow = (event: KeyboardEvent) => {
       if (event.defaultPrevented || isIgnored(event) || isElsewhere(event.target)) return;
-      if (!Object.hasOwn(moves, event.key)) return;
+      if (directionOf(event.key) === undefined || (!isPresenting && SCROLL_KEYS.includes(event.key))) return;
       event.preventDefault();
-      moves[event.key]?.();
+      move(event);
     };
     // A clicker must work wherever the focus is, so its keys reach no other part of the window.
     const onClicker = (event: KeyboardEvent) => {
-      if (!isPresenting || !event.key.startsWith('Page') || isIgnored(event)) return;
+      if (!isPresenting || !isClickerKey(event)) return;
       event.preventDefault();
+      event.stopPropagation();
       if (isPrompt(event.target)) event.target.blur();
-      moves[event.key]?.();
+      if (!isTooEarly(event)) move(event);
     };
     const onDigit = (event: KeyboardEvent) => {
       const choice = Number(event.key);
@@ -201,14 +205,9 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, pass, answer }: Step
   });
 }
 
-/** The prompt keeps the focus after a command. While it is empty, it reserves only the arrow keys. It never takes those of a clicker. */
-function passesPrompt({ target, key }: KeyboardEvent, isPresenting: boolean): boolean {
-  if (!isPrompt(target)) return false;
-  return (isPresenting && key.startsWith('Page')) || (target.value === '' && !key.startsWith('Arrow'));
-}
-
-function isPrompt(target: EventTarget | null): target is HTMLInputElement {
-  return target instanceof HTMLInputElement && target.id === CONSOLE_INPUT_ID;
+/** The prompt keeps the focus after a command. While it is empty, it reserves only the arrow keys. */
+function passesPrompt({ target, key }: KeyboardEvent): boolean {
+  return isPrompt(target) && target.value === '' && !key.startsWith('Arrow');
 }
 
 /** Whether the target is in another part of the window that uses the arrow keys. */

@@ -230,6 +230,36 @@ test.each([
   expect(passCount()).toBe(1);
 });
 
+test.each([
+  ['PageDown', 'PageUp'],
+  ['ArrowRight', 'ArrowLeft'],
+  ['ArrowDown', 'ArrowUp'],
+])('in Present, %s and %s move the lesson wherever the focus is', async (forward, back) => {
+  const { bridge, ui, tape, happen } = await openPanel(<App />);
+  const goTo = vi.spyOn(tape, 'goTo').mockResolvedValue();
+  for (const number of [1, 2])
+    happen(lesson({ at: START + 100 * number, stop: stop(number, NOTE), waitsFor: 'next' }));
+  act(() => ui.setState({ isPresenting: true }));
+  const targets = [document.body, screen.getByTestId('console-input'), screen.getByLabelText('More actions')];
+  for (const target of targets) for (const key of [forward, back]) fireEvent.keyDown(target, { key });
+  expect(bridge.asked('lesson:next')).toHaveLength(targets.length);
+  expect(goTo).toHaveBeenCalledTimes(targets.length);
+  expect(screen.queryByRole('menu')).toBeNull();
+});
+
+test('in Present, typed text and a control that was reached with Tab keep the arrow keys', async () => {
+  const { bridge, ui, happen } = await openPanel(<App />);
+  happen(lesson({ stop: stop(1, NOTE), waitsFor: 'next' }));
+  act(() => ui.setState({ isPresenting: true }));
+  const input = screen.getByTestId('console-input');
+  fireEvent.change(input, { target: { value: 'status' } });
+  fireEvent.keyDown(input, { key: 'ArrowRight' });
+  fireEvent.keyDown(document.body, { key: 'Tab' });
+  fireEvent.keyDown(screen.getByLabelText('More actions'), { key: 'ArrowDown' });
+  expect(screen.queryByRole('menu')).not.toBeNull();
+  expect(bridge.asked('lesson:next')).toEqual([]);
+});
+
 test('presenter mode keeps the way back and forward when it begins in the past', async () => {
   const { ui, tape, cluster, happen } = await openPanel(<App />);
   const goTo = vi.spyOn(tape, 'goTo').mockResolvedValue();
