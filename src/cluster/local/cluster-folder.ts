@@ -22,6 +22,7 @@ import { makeFolder } from '../../../engine/node/disk/make-folder.ts';
 import { type NodeOwner, readNodeOwner } from '../../../engine/node/disk/node-owner.ts';
 import { readError } from '../../../engine/node/disk/read-error.ts';
 import { removeTree } from '../../../engine/node/disk/remove-path.ts';
+import { renameWithRetry } from '../../../engine/node/disk/retry-busy.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { explained, FileSystemError, type FolderLock } from '../../../engine/storage/files/file-system.ts';
@@ -139,7 +140,8 @@ export async function openClusterFolder({
     if (facts.nodes.every(({ nodeId }) => isEmpty(nodeId))) facts = restartedCluster(root, facts, count);
     const change = (changes: Partial<ClusterFacts>) => {
       const changed = { ...facts, ...changes };
-      writeClusterFile(root, changed);
+      // No later process opens a temporary directory.
+      writeClusterFile(root, changed, { isDurable: !ephemeral });
       // Not before: when writing fails, the next status of the node leads to another try.
       facts = changed;
     };
@@ -396,11 +398,11 @@ function newCluster(
 }
 
 /** Writes a new file and renames it, so that after a crash there is either the old file or the new one. */
-function writeClusterFile(root: string, facts: ClusterFacts): void {
+function writeClusterFile(root: string, facts: ClusterFacts, { isDurable = true } = {}): void {
   const { engine, clusterId, createdAt, members, nodes } = facts;
   const text = checkedText({ version: 1, engine, clusterId, createdAt, members, nodes }, 2);
   for (const path of [join(root, CLUSTER_FILE), join(root, CLUSTER_COPY)]) {
-    writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
-    renameDurably(`${path}.new`, path);
+    writeFileSync(`${path}.new`, text, { mode: 0o600, flush: isDurable });
+    (isDurable ? renameDurably : renameWithRetry)(`${path}.new`, path);
   }
 }
