@@ -7,16 +7,15 @@ import react from '@vitejs/plugin-react';
 import { defineConfig, type UserConfig } from 'electron-vite';
 import { build } from 'esbuild';
 import type { Plugin } from 'vite';
-import { bundleLibrary } from './scripts/lib/library-build.mjs';
+import { bundleLibrary, testClusterTransform } from './scripts/lib/library-build.mjs';
 import { LICENSES_FILE, licenseText, styleSheetImports } from './scripts/lib/licenses.mjs';
 import { FAST_PARSING_OUTPUT, programBundle } from './scripts/lib/program-bundle.mjs';
 
 const root = import.meta.dirname;
 
-/** Fixed names: the supervisor starts `out/main/engine-node.js` by path, on both hosts. */
+/** Fixed names, because these programs are started by path. */
 const MAIN_ENTRIES = {
   index: resolve(root, 'src/main/index.ts'),
-  'engine-node': resolve(root, 'engine/node/entry.ts'),
   'engine-etcd': resolve(root, 'src/cluster/etcd/main.ts'),
   cli: resolve(root, 'src/cli/main.ts'),
   'needs-cli': resolve(root, 'src/main/needs-cli.ts'),
@@ -111,8 +110,15 @@ const main: UserConfig['main'] = {
     executableCli(),
     library(mainSources),
     programBundle(resolve(root, 'src/main/app.ts'), 'app.cjs', mainSources),
+    programBundle(resolve(root, 'engine/node/entry.ts'), 'engine-node.js', mainSources),
     programBundle(resolve(root, 'engine/node/main.ts'), 'engine-node.cjs', mainSources),
     programBundle(resolve(root, 'src/cli/client-main.ts'), 'cli-client.cjs', mainSources),
+    programBundle(
+      resolve(root, 'src/testing/testing.ts'),
+      'test-cluster.cjs',
+      mainSources,
+      await testClusterTransform(),
+    ),
     licenses(mainSources),
   ],
   build: {

@@ -23,11 +23,26 @@ const FORMATS = {
   },
 };
 
-/** Makes ws use its JavaScript code instead of its optional native packages. */
-const WITHOUT_NATIVE_WS = {
-  'process.env.WS_NO_BUFFER_UTIL': 'true',
-  'process.env.WS_NO_UTF_8_VALIDATE': 'true',
-};
+const REAL_TIMERS = inProject('engine/client/real-timers.ts');
+
+/** Rolldown's `transform` option for test-cluster.cjs. */
+export async function testClusterTransform() {
+  const { build } = await import('esbuild');
+  const { metafile } = await build({
+    entryPoints: [REAL_TIMERS],
+    format: 'esm',
+    write: false,
+    metafile: true,
+  });
+  const names = Object.values(metafile.outputs).flatMap(({ exports }) => exports);
+  return {
+    inject: Object.fromEntries(
+      names.map((name) => [name, /** @type {[string, string]} */ ([REAL_TIMERS, name])]),
+    ),
+    // Makes ws use its JavaScript code instead of its optional native packages.
+    define: { 'process.env.WS_NO_BUFFER_UTIL': 'true', 'process.env.WS_NO_UTF_8_VALIDATE': 'true' },
+  };
+}
 
 /**
  * Makes each bundle import those below it instead of containing a copy.
@@ -54,29 +69,26 @@ function sharedBundles(extension) {
 export async function bundleLibrary(outdir) {
   // This module also loads before the dependencies are installed.
   const { build } = await import('esbuild');
-  /** @param {Record<string, string>} entries @param {string} extension @param {import('esbuild').Plugin[]} plugins */
-  const bundle = (entries, extension, plugins) =>
+  const bundles = Object.entries(FORMATS).map(([extension, format]) =>
     build({
-      ...FORMATS[extension],
+      ...format,
       absWorkingDir: projectRoot,
-      entryPoints: Object.entries(entries).map(([out, path]) => ({ in: `${path}.ts`, out })),
+      entryPoints: Object.entries({ ...ENTRIES, testing: 'src/testing/entry' }).map(([out, path]) => ({
+        in: `${path}.ts`,
+        out,
+      })),
       outdir,
       outExtension: { '.js': extension },
       bundle: true,
       metafile: true,
       platform: 'node',
       target: 'node20.19',
-      inject: ['engine/client/real-timers.ts'],
+      inject: [REAL_TIMERS],
       external: ['@playwright/test'],
-      define: { ...FORMATS[extension]?.define, ...WITHOUT_NATIVE_WS },
-      plugins,
+      plugins: [sharedBundles(extension)],
       logLevel: 'error',
-    });
-  const modules = { ...ENTRIES, testing: 'src/testing/entry' };
-  const bundles = [
-    ...Object.keys(FORMATS).map((extension) => bundle(modules, extension, [sharedBundles(extension)])),
-    bundle({ 'test-cluster': ENTRIES.testing }, '.cjs', []),
-  ];
+    }),
+  );
   return (await Promise.all(bundles)).flatMap(({ metafile }) => Object.keys(metafile.inputs));
 }
 

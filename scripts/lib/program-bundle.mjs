@@ -7,6 +7,9 @@ export const FAST_PARSING_OUTPUT = {
   comments: { legal: true, annotation: false, jsdoc: false },
 };
 
+/** Runs CommonJS code as an ES module. An `import` of a Node.js module would also load all that its getters defer. */
+const COMMONJS_SCOPE = 'const require = process.getBuiltinModule, __dirname = import.meta.dirname;';
+
 /**
  * Loads the Node.js modules for HTTP and TLS together with their importer. Otherwise, the bundle requires them at its start.
  * @returns {import('vite').Plugin}
@@ -27,11 +30,12 @@ function lazyBuiltins() {
 /**
  * Returns a plugin that adds the bundle and its source map to the output of a build.
  * @param {string} entry the program's source file
- * @param {string} fileName
+ * @param {string} fileName ends in `.cjs`, or in `.js` for a program that exports nothing
  * @param {Set<string>} sources receives the paths of the bundled files
+ * @param {import('vite').Rolldown.InputOptions['transform']} [transform]
  * @returns {import('vite').Plugin}
  */
-export function programBundle(entry, fileName, sources) {
+export function programBundle(entry, fileName, sources, transform = {}) {
   return {
     name: `quorumlab:${fileName}`,
     async buildStart() {
@@ -48,7 +52,8 @@ export function programBundle(entry, fileName, sources) {
           write: false,
           sourcemap: 'hidden',
           rolldownOptions: {
-            external: ['electron'],
+            external: ['electron', 'bufferutil', 'utf-8-validate'],
+            transform,
             // A module that is imported dynamically is still evaluated only on demand.
             output: {
               format: 'cjs',
@@ -56,6 +61,7 @@ export function programBundle(entry, fileName, sources) {
               codeSplitting: false,
               dynamicImportInCjs: false,
               strict: true,
+              postBanner: fileName.endsWith('.js') ? COMMONJS_SCOPE : '',
               ...FAST_PARSING_OUTPUT,
             },
           },

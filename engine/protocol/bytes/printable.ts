@@ -9,15 +9,18 @@ const VISIBLE_BEYOND_ASCII = String.raw`[^\0-\x7f\p{C}\p{Z}${BLANK_LETTERS}]`;
 const TAG = String.raw`[\u{e0020}-\u{e007f}]`;
 /** A joiner inside an emoji or a word, and the tags of a flag, are part of what the reader sees. */
 const JOINING = String.raw`(?<=${VISIBLE_BEYOND_ASCII})\p{Join_Control}${VISIBLE_BEYOND_ASCII}|(?<=\u{1f3f4}${TAG}{0,7})${TAG}`;
-const BLANK = new RegExp(String.raw`(?! )[\p{Zs}${BLANK_LETTERS}]`, 'gu');
-const INVISIBLE = new RegExp(
-  String.raw`(?=[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}])(?![\t\n]|\r\n|${JOINING}).`,
-  'gsu',
-);
+const BLANK = String.raw`(?! )[\p{Zs}${BLANK_LETTERS}]`;
+const INVISIBLE = String.raw`(?=[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}])(?![\t\n]|\r\n|${JOINING}).`;
+
+/** Built at their first use, because their character classes would delay the start of every process. */
+let invisible: RegExp | undefined;
+let blank: RegExp | undefined;
+const invisiblePattern = (): RegExp => (invisible ??= new RegExp(INVISIBLE, 'gsu'));
+const blankPattern = (): RegExp => (blank ??= new RegExp(BLANK, 'gu'));
 
 /** Returns the position and the code point, such as `U+200B`, of the first character that a reader cannot see. */
 export function findInvisible(text: string): { position: number; name: string } | null {
-  const position = text.search(INVISIBLE);
+  const position = text.search(invisiblePattern());
   if (position < 0) return null;
   return { position, name: `U+${text.codePointAt(position)?.toString(16).toUpperCase().padStart(4, '0')}` };
 }
@@ -25,7 +28,7 @@ export function findInvisible(text: string): { position: number; name: string } 
 /** Replaces the characters of `findInvisible`, and those that look like a space, with escapes such as `\u200b`. */
 export function escapeInvisible(text: string): string {
   const escapeAll = (found: string): string => found.split('').map(unicodeEscape).join('');
-  return text.replaceAll(INVISIBLE, escapeAll).replaceAll(BLANK, escapeAll);
+  return text.replaceAll(invisiblePattern(), escapeAll).replaceAll(blankPattern(), escapeAll);
 }
 
 function unicodeEscape(unit: string): string {
