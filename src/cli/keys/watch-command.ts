@@ -24,9 +24,10 @@ export function addWatch(program: Command): void {
       'after',
       `
 If its node fails, the watch resumes on another node without missing or repeating
-a change. It runs until Ctrl-C, or fails with COMPACTED if the revision it needs
-has left the watch history (node setting watchHistoryBytesMax). --deadline
-applies only to the initial connection.
+a change. It fails with COMPACTED if the revision it needs has left the watch
+history (node setting watchHistoryBytesMax).
+
+The watch runs until Ctrl-C. --deadline applies only to the initial connection.
 
 Examples:
   quorumlab watch user:

@@ -26,6 +26,10 @@ const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
   'recording html': { page: 'guides/recordings.md', paragraphs: ['The page contains'] },
   serve: { page: 'operations/deploying.md', paragraphs: ['Give every', 'Once the cluster', 'Listening on'] },
   member: { page: 'operations/membership.md', paragraphs: ['A learner receives', 'To add a node'] },
+  scan: { page: 'reference/guarantees.md', paragraphs: ['Keys are read in pages'] },
+  watch: { page: 'reference/guarantees.md', paragraphs: ['If its node fails'] },
+  backup: { page: 'operations/backup-and-recovery.md', paragraphs: ['The backup contains'] },
+  cas: { page: 'reference/console.md', paragraphs: [] },
   txn: { page: 'reference/console.md', paragraphs: ['The text form', 'The JSON form'] },
   'bulk-set': {
     page: 'reference/bulk-input.md',
@@ -38,7 +42,7 @@ const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
   session: { page: 'reference/json-protocol.md', paragraphs: ['A write with'] },
   recover: {
     page: 'operations/backup-and-recovery.md',
-    paragraphs: ['The command reads'],
+    paragraphs: ['The command reads', 'Use this command only'],
   },
   bench: { page: 'reference/benchmarks.md', paragraphs: ['Each store runs'] },
   lab: { page: 'guides/lab.md', paragraphs: ['For the Raft labs', 'With --workload'] },
@@ -49,7 +53,10 @@ const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
 const KEPT_EXAMPLES = ['session', 'completion'];
 
 /** No guide covers these commands, so the page describes their arguments and options. The others get a synopsis. */
-const DESCRIBED_COMMANDS = ['set', 'scan', 'watch', 'cas', 'bulk-set', 'panel'];
+const DESCRIBED_COMMANDS = ['set', 'scan', 'watch', 'panel'];
+
+/** A synopsis is followed by the descriptions of these options, because no other page has them. */
+const DESCRIBED_OPTIONS: Record<string, string[]> = { cluster: ['data-dir', 'recording'] };
 
 /** These have only shared options, and the same help as in the console, so they share one table. */
 const PLAIN_KEY_COMMANDS = 'get delete incr append getrange strlen expire ttl persist'.split(' ');
@@ -82,7 +89,7 @@ This page lists every command with its options and exit codes. \`-h\` and \`--he
 |---|---|
 ${index.join('\n')}
 
-\`quorumlab FILE\` opens a recording or runs a lesson. The options \`--endpoints\`, \`--deadline\`, \`--json\` and \`--stale\` can also precede the command, as in \`quorumlab -e 7001 get greeting\`. Two different values for one option are an error, unless it is marked as repeatable or is \`--deadline\`, whose last value applies. In \`watch\`, the client option \`--key\` is named \`--key-file\`. The exit codes under [quorumlab](#quorumlab) apply to every command that does not list its own.
+\`quorumlab FILE\` opens a recording or runs a lesson. The options \`--endpoints\`, \`--deadline\`, \`--json\` and \`--stale\` can also precede the command, as in \`quorumlab -e 7001 get greeting\`. Two different values for one option are an error, unless its help marks it as repeatable or it is \`--deadline\`, whose last value applies. \`--key-file\` is another name for the client option \`--key\`, and the only one in \`watch\`. The exit codes under [quorumlab](#quorumlab) apply to every command that does not list its own.
 
 ## Shared options
 
@@ -109,6 +116,12 @@ With \`--json\`, a command on one key prints \`key\`, a \`receipt\`, the \`revis
 | \`ttl\` | \`exists\`, \`ttlMs\`, \`expiresAt\`, \`time\` |
 
 \`bulk-set\` prints \`count\` and \`expired\`, \`scan\` prints \`items\` and \`cursor\`, and \`txn\` prints \`succeeded\` and \`results\`.
+
+\`cluster\` prints only this line, once a leader is elected. With \`--as sentinel\`, it also has the \`sentinel\` address.
+
+\`\`\`json
+{"nodes":[{"id":1,"pid":4711,"client":"127.0.0.1:9001","peer":"127.0.0.1:9101"},…],"leader":1}
+\`\`\`
 `;
 }
 
@@ -192,7 +205,12 @@ function withSynopsis(help: string, command: Command): string {
     });
   const lines = terms.join('\0').match(new RegExp(`.{1,${HELP_COLUMNS - 4}}(\0|$)`, 'g')) ?? [];
   const options = lines.map((line) => `\n    ${line.replaceAll('\0', ' ').trim()}`).join('');
-  const synopsis = (usage: string) => usage.replace(' [options]', '') + options;
+  const descriptions = command.options
+    .filter((option) => DESCRIBED_OPTIONS[command.name()]?.includes(option.name()))
+    .map((option) => `\n  ${option.long}: ${option.description}`)
+    .join('');
+  const synopsis = (usage: string) =>
+    usage.replace(' [options]', '') + options + (descriptions && `\n${descriptions}`);
   return withoutSections(help, /^(Arguments|Options):/).replace(/^Usage: .*/, synopsis);
 }
 
@@ -223,12 +241,18 @@ function sectionsOf(command: Command, groups: OptionGroup[]): string[] {
   const whole = withoutParagraphs(helpOf(command, taken), summary?.paragraphs ?? []);
   const text = KEPT_EXAMPLES.includes(command.name())
     ? whole
-    : withoutSections(whole, /^(Examples?|Getting started|Then, in another terminal):/);
+    : withoutSections(
+        whole,
+        /^(Examples?:|Getting started:|Then, in another terminal:|Run "quorumlab <command>)/,
+      );
   const isDescribed = command.parent === null || DESCRIBED_COMMANDS.includes(command.name());
   const help = isDescribed ? text : withSynopsis(text, command);
   const heading = `${path.length > 2 ? '###' : '##'} ${path.join(' ')}`;
+  // The usage and description of a group only list its subcommands.
+  const isPlainGroup = subcommands.length > 0 && help.split('\n\n').length <= 2;
+  const block = isPlainGroup ? '' : `\`\`\`text\n${help}\n\`\`\`\n`;
   return [
-    `${heading}\n\n${notes.join('')}\`\`\`text\n${help}\n\`\`\`\n`,
+    `${`${heading}\n\n${notes.join('')}${block}`.trimEnd()}\n`,
     ...subcommands.flatMap((each) => sectionsOf(each, groups)),
   ];
 }
