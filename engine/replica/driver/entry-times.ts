@@ -1,5 +1,6 @@
 // When each entry of the log was received, sent, synced, acknowledged, committed and applied. Nothing is kept for an
-// entry: each of these indexes is recorded with the time whenever it has risen.
+// entry: each of these indexes is recorded with the time whenever it has risen. An entry's times are looked up on
+// demand, because users inspect a few entries and the node writes millions.
 
 import type { Clock } from '../../platform/clock.ts';
 import type { EntryBatch, EntryLife, EntryMoment, EntrySteps } from '../../protocol/control/entry-view.ts';
