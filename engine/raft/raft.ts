@@ -127,8 +127,8 @@ export class Raft {
   }
 
   /** Starts an election now, with its pre-vote. No effect on a leader or a node without a vote. */
-  campaign(): void {
-    startPreVote(this.#core, { cause: { code: 'campaignRequested' }, rule: 'E2' });
+  campaign(code: 'campaignRequested' | 'clusterStarted' = 'campaignRequested'): void {
+    startPreVote(this.#core, { cause: { code }, rule: 'E2' });
   }
 
   /** Leader: hands leadership to `target`, or (0) to the best follower; steps down when none is up. */

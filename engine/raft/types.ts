@@ -307,6 +307,7 @@ export interface LogEnd {
 export type Reason =
   // Campaigns. etcd reports the previous leader of a transfer.
   | { code: 'electionTimeout' | 'preVoteRoundTimeout' | 'voteRoundTimeout' | 'campaignRequested' }
+  | { code: 'clusterStarted' }
   | { code: 'leaderConnectionClosed'; leaderId: NodeId }
   | { code: 'leadershipTransferred'; from?: NodeId }
   | { code: 'preVoteWon' }

@@ -95,4 +95,6 @@ function serveParent(
     });
   });
   protocol.start(node, process.pid);
+  // The parent chooses the first candidate from the statuses.
+  protocol.reportStatus();
 }

@@ -15,8 +15,8 @@ export const READ_RECEIPT = 'readReceipt';
 export type NodeAction =
   /** Transfers leadership to `target`, or to the most up-to-date follower. Leader only. */
   | { kind: 'stepDown'; target?: NodeId | undefined }
-  /** Starts an election immediately, beginning with the pre-vote. */
-  | { kind: 'campaign' }
+  /** Starts an election immediately, beginning with the pre-vote. `isAtStart`: all nodes have just started. */
+  | { kind: 'campaign'; isAtStart?: true }
   /** Discards or tears unsynced writes, then exits immediately. `seed` selects which are torn; null discards all. */
   | { kind: 'powerCut'; seed: number | null }
   /** With `compact`, the log in memory keeps no entry that the snapshot covers. The files are compacted as usual. */

@@ -9,6 +9,7 @@ const TEXTS: ReasonTexts = {
   preVoteRoundTimeout: () => 'the previous PreVote round did not reach a majority',
   voteRoundTimeout: () => 'the previous election timed out',
   campaignRequested: () => 'an election was requested',
+  clusterStarted: () => 'all nodes had just started and a majority was connected',
   leaderConnectionClosed: ({ leaderId }) => `the connection to leader n${leaderId} closed`,
   leadershipTransferred: ({ from }) =>
     `${from === undefined ? 'the leader' : `n${from}`} transferred leadership`,

@@ -19,6 +19,11 @@ export interface NodeActionParts {
   takeSnapshot(options: { compact: boolean }): Promise<unknown>;
 }
 
+/** A node that knows a leader need not campaign, and one with a fence or a backlog lets others go first. [E15] [L12] */
+function onlyAwaitsTimeout({ role, leaderId, hasDiverged, hasBacklog }: Raft): boolean {
+  return role === 'follower' && leaderId === 0 && !hasDiverged && !hasBacklog;
+}
+
 /** Rejects with ActionRefused, saying why, when the node cannot do it now. */
 export async function carryOutAction(action: NodeAction, parts: NodeActionParts): Promise<void> {
   const { nodeId, raft, wake } = parts;
@@ -34,7 +39,9 @@ export async function carryOutAction(action: NodeAction, parts: NodeActionParts)
     }
     case 'campaign':
       if (raft.role === 'leader') throw new ActionRefused(`n${nodeId} is already the leader`);
-      raft.campaign();
+      if (action.isAtStart && !onlyAwaitsTimeout(raft))
+        throw new ActionRefused(`n${nodeId} is not waiting for its first election timeout`);
+      raft.campaign(action.isAtStart ? 'clusterStarted' : 'campaignRequested');
       if (raft.role === 'follower') throw new ActionRefused(`n${nodeId} ${MAY_NOT_CAMPAIGN}`);
       wake();
       return;

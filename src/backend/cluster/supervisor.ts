@@ -31,7 +31,7 @@ import { KillPoints } from './kill-points.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
-import { type Timing, USUAL_TIMING, withoutPace, withTiming } from './timing.ts';
+import { isUsualTiming, type Timing, USUAL_TIMING, withoutPace, withTiming } from './timing.ts';
 
 export interface SupervisorOptions
   extends Omit<LocalClusterOptions, 'settings'>,
@@ -72,6 +72,8 @@ export class Supervisor {
   readonly killPoints: KillPoints;
   /** Whether all nodes are being restarted for a reset, a repair or a change of timing. */
   isResetting = false;
+  /** Whether the first election after a start of all nodes is left to their timers, even with the usual timing. */
+  keepsFirstTimeout = (): boolean => true;
   #timing = USUAL_TIMING;
 
   constructor(options: SupervisorOptions) {
@@ -111,6 +113,7 @@ export class Supervisor {
     this.#cluster = new LocalCluster({
       ...options,
       settings,
+      electsEarly: () => isUsualTiming(this.#timing) && !this.stepper.isOn && !this.keepsFirstTimeout(),
       lastingLinks: (nodeId) => this.network.of(nodeId),
       listener: {
         ...options.listener,

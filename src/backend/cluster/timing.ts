@@ -6,6 +6,7 @@ import {
   DEFAULT_TIMING,
   type ElectionTiming,
   GRACE_PERIOD_MS,
+  isSameTiming,
 } from '../../../engine/protocol/control/election-timing.ts';
 import type { LinkEffect, LinkFault, NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
@@ -26,6 +27,10 @@ export interface Timing {
 }
 
 export const USUAL_TIMING: Timing = { pace: 1, timeouts: {} };
+
+export function isUsualTiming({ pace, timeouts, election = DEFAULT_TIMING }: Timing): boolean {
+  return pace === 1 && Object.keys(timeouts).length === 0 && isSameTiming(election, DEFAULT_TIMING);
+}
 
 /** An election and the write that waited for it take at most so many messages in a row. */
 const MESSAGES_MAX = 16;

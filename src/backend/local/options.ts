@@ -21,6 +21,8 @@ export interface PanelHostOptions {
   /** Set for a temporary cluster that is shown in place of the user's. It does not start the demo load. */
   isStandIn?: true;
   isAutoplay?: true;
+  /** Set if the nodes' timers must start every first election, as they do in a stand-in. */
+  keepsFirstTimeout?: true;
   /** Set if a new cluster must stay empty. The user can still switch the demo load on. */
   startsIdle?: true;
   isSearchDisabled?: boolean;

@@ -88,6 +88,9 @@ export function createParts(
     reset: (keep) => resetParts(parts, keep),
   });
   const parts: Parts = { ...lower, ...actions };
+  // A lesson may teach the timeout, and in memory the seed must decide the election.
+  const alwaysKeeps = cluster.isInMemory || options.isStandIn || options.keepsFirstTimeout;
+  parts.supervisor.keepsFirstTimeout = () => alwaysKeeps || parts.recorder.view().lesson?.ended === null;
   parts.events.on('cluster', (clusterId) => {
     for (const steps of Object.values(RESET)) steps.between?.(parts, clusterId);
   });

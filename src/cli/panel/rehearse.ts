@@ -206,6 +206,7 @@ async function takeLesson(
     ...{ host: 'browser', version: VERSION, runtime: `Node.js ${process.versions.node}`, ports: 'any' },
     ...{ lessonsDir: flags.lessonsDir, seed, engine: flags.engine },
     ...(lesson.sandbox && { sandbox: lesson.sandbox }),
+    keepsFirstTimeout: true,
   });
   process.once('exit', host.killNow);
   const stop = () => void host.close().finally(() => process.exit(130));

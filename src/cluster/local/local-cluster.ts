@@ -6,6 +6,7 @@ import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts
 import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
 import { crashedWith } from '../../analysis/model/exit-cause.ts';
 import { type ClusterFolder, HOST, type NodePorts, type NodeRecord } from './cluster-host.ts';
+import { FirstElection } from './first-election.ts';
 import { ManagedNode, type ManagedNodeListener, type ManagedNodeOptions } from './managed-node.ts';
 import type { NodeLauncher } from './node-launcher.ts';
 import { addressesOf, settingsOf } from './node-settings.ts';
@@ -27,12 +28,15 @@ export interface LocalClusterOptions {
   settings?: (nodeId: NodeId) => object;
   /** Members that somebody has started by hand, of which the folder knows nothing. */
   outsiders?: () => readonly MemberAddress[];
+  /** Whether a start of all nodes skips the first election timeout. By default, it does not. */
+  electsEarly?: () => boolean;
   listener?: Partial<ManagedNodeListener>;
 }
 
 export class LocalCluster {
   readonly #options: LocalClusterOptions;
   readonly #listener: ManagedNodeListener;
+  readonly #firstElection: FirstElection;
   /** By id. */
   #nodes: readonly ManagedNode[] = [];
   /** Why cluster.json could not be written lately; empty when it could. */
@@ -45,6 +49,7 @@ export class LocalCluster {
     const ignore = () => {};
     const silent = { onProcess: ignore, onStatus: ignore, onEvents: ignore, onRemark: ignore };
     this.#listener = { ...silent, ...options.listener };
+    this.#firstElection = new FirstElection(() => this.#nodes, options.electsEarly ?? (() => false));
     this.#addAll(options.ports);
   }
 
@@ -137,10 +142,12 @@ export class LocalCluster {
       listener: {
         ...listener,
         onProcess: (view) => {
+          this.#firstElection.observeProcesses();
           listener.onProcess(view);
           this.#wakeWaiting();
         },
         onStatus: (status) => {
+          this.#firstElection.observeStatus(status);
           this.#remember(() => noteServing(folder, status));
           listener.onStatus(status);
           this.#wakeWaiting();

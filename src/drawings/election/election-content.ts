@@ -144,7 +144,8 @@ function laneOf(election: Election, nodeId: NodeId, own: readonly OutlineSpan[],
   }
   // A node reports its new role before the campaign that dates the cause, and a rival's clock may be behind.
   const cause = steps.find(
-    (step) => step.nodeId === nodeId && ['connectionClosed', 'timedOut'].includes(step.kind),
+    (step) =>
+      step.nodeId === nodeId && ['connectionClosed', 'timedOut', 'clusterStarted'].includes(step.kind),
   );
   const causeAt = cause?.at ?? originAt;
   const early = spans.findIndex(

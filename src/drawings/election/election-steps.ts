@@ -61,6 +61,7 @@ function triggerOf(first: Campaign | undefined): ElectionStep | null {
   if (first?.cause === undefined) return null;
   const { at, candidate: nodeId, cause } = first;
   if (cause.code === 'leaderConnectionClosed') return { kind: 'connectionClosed', nodeId, at };
+  if (cause.code === 'clusterStarted') return { kind: cause.code, nodeId, at };
   const isTimeout = ['electionTimeout', 'preVoteRoundTimeout', 'voteRoundTimeout'].includes(cause.code);
   return isTimeout ? { kind: 'timedOut', nodeId, at } : null;
 }

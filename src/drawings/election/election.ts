@@ -46,7 +46,7 @@ export interface Election {
 
 export type ElectionStep = { nodeId: NodeId; at: number } & (
   | { kind: LeaderEnd['how']; exitCause?: ExitCause | undefined }
-  | { kind: 'unresponsive' | 'fault' | 'connectionClosed' | 'timedOut' | 'firstCommit' }
+  | { kind: 'unresponsive' | 'fault' | 'connectionClosed' | 'timedOut' | 'clusterStarted' | 'firstCommit' }
   | { kind: 'elected'; votes: number }
 );
 

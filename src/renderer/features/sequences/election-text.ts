@@ -117,6 +117,7 @@ function stepLabel(step: ElectionStep): string {
     lostQuorum: `${name} stepped down`,
     connectionClosed: 'Connection closed',
     timedOut: `${name} timed out`,
+    clusterStarted: `${name} campaigned at startup`,
     firstCommit: 'First commit',
   };
   return labels[step.kind] ?? `${name} ${step.kind}`;

@@ -213,6 +213,8 @@ function whyAsked(campaign: Campaign, times: number): string {
   switch (campaign.cause?.code) {
     case 'campaignRequested':
       return `${name} was asked to start an election and`;
+    case 'clusterStarted':
+      return `All nodes had just started, so ${name} skipped its election timeout and`;
     case 'preVoteRoundTimeout':
       return times > 1 ? name : `${name} tried again and`;
     case 'electionTimeout':

@@ -242,6 +242,14 @@ describe('the steps of an election', () => {
     });
   });
 
+  it('show no timeout if the winner campaigned at the start of the cluster', () => {
+    const election = electionIn([campaign(0, true, 'clusterStarted'), won(12)]);
+    expect(captionsOf(election, 'steps')).toEqual([
+      'n2 campaigned at startup 0 ms',
+      'n2 elected with 2 votes 12.0 ms',
+    ]);
+  });
+
   it('take the first commit from the new leader and from the first entry of its term', () => {
     const { state } = electionIn([won(12)]);
     const commit = (nodeId, first, last, ms) =>
