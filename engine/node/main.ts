@@ -3,7 +3,9 @@
 import { ExitCode } from '../protocol/control/control.ts';
 import type { NodeConfig } from '../protocol/control/node-config.ts';
 import { secretsOf } from '../protocol/control/secrets.ts';
+import { SPARE_FLAG } from '../protocol/control/spare.ts';
 import { openControlChannel } from './control/control-channel.ts';
+import { receiveArguments } from './control/receive-arguments.ts';
 import { fail, PROCESS_KILL_POINTS, protocolOn, readConfig, say, serveNode } from './control/serve-parent.ts';
 import { startNode } from './node.ts';
 import { installHostCodecs } from './process/host-codecs.ts';
@@ -49,6 +51,7 @@ async function main(): Promise<void> {
   // When the parent is gone, the node must end at once, also when its disk hangs. Nobody reads its exit code, and everything
   // that was acknowledged is on disk.
   channel?.onGone(() => process.kill(process.pid, 'SIGKILL'));
+  if (process.argv.includes(SPARE_FLAG)) await receiveArguments();
   const { settings, isStepping, syncsEachEntry } = splitParentOptions(readConfig());
   const config = { ...(await configFrom(settings)), ...secretsOf(process.env) };
   installHostCodecs(config);

@@ -11,6 +11,7 @@ import type { LocalCluster } from '../cluster/local/local-cluster.ts';
 import { HOST, reservePort } from '../cluster/local/node-ports.ts';
 import { SentinelServer } from '../cluster/sentinel/sentinel-server.ts';
 import { outcomeText } from '../shared/requests/request-rows.ts';
+import { builtFiles } from './built-files.ts';
 import type { FailureSource } from './failure-files.ts';
 import { killRequestOf } from './kill-options.ts';
 import {
@@ -30,6 +31,7 @@ import {
 import { readRequests } from './request-report.ts';
 import { clientTlsOf, nodeTlsOf } from './running-tls.ts';
 import { saveRecording } from './save-recording.ts';
+import { ClusterSpares } from './spare-nodes.ts';
 import { type ServedWindow, serveWindow, startBackend, stopBackend } from './start-backend.ts';
 import { requireState, selectNodes, waitForLeader } from './targets.ts';
 import type {
@@ -54,6 +56,7 @@ export class RunningTestCluster implements TestCluster {
   readonly #cluster: LocalCluster;
   readonly #sentinel: SentinelServer;
   readonly #tls: LocalTlsSettings | undefined;
+  readonly #spares: ClusterSpares;
   readonly #clients: Client[] = [];
   readonly #portReleases: (() => void)[] = [];
   #window: Promise<ServedWindow> | null = null;
@@ -61,13 +64,22 @@ export class RunningTestCluster implements TestCluster {
   /** Ends with the last call. Calls run one after the other, because each depends on what the others have done to the nodes. */
   #lastCall: Promise<unknown> = Promise.resolve();
 
-  private constructor(backend: PanelHost, sentinel: SentinelServer, tls: LocalTlsSettings | undefined) {
+  private constructor(
+    backend: PanelHost,
+    sentinel: SentinelServer,
+    tls: LocalTlsSettings | undefined,
+    spares: ClusterSpares,
+  ) {
     this.#backend = backend;
     this.#supervisor = backend.processes.supervisor;
     this.#cluster = this.#supervisor.cluster;
     this.#sentinel = sentinel;
     this.#tls = tls;
     backend.processes.events.on('status', () => sentinel.look());
+    this.#spares = spares;
+    backend.processes.events.on('action', ({ kind, outcome }) =>
+      kind === 'heal' && outcome === 'done' ? spares.release() : spares.hold(),
+    );
   }
 
   static async start({
@@ -81,7 +93,23 @@ export class RunningTestCluster implements TestCluster {
       throw new RangeError(`"nodes" must be an integer from 1 to ${NODES_MAX}, not ${nodes}`);
     }
     const tls = files === undefined ? undefined : await nodeTlsOf(files, nodes);
-    const backend = await startBackend(nodes, tls);
+    const spares = new ClusterSpares(builtFiles().nodeEntry, nodes);
+    try {
+      const running = await RunningTestCluster.#open(nodes, tls, spares);
+      spares.release();
+      return running;
+    } catch (error) {
+      spares.close();
+      throw error;
+    }
+  }
+
+  static async #open(
+    nodes: number,
+    tls: LocalTlsSettings | undefined,
+    spares: ClusterSpares,
+  ): Promise<RunningTestCluster> {
+    const backend = await startBackend(nodes, tls, spares.launcher);
     const sentinel = await SentinelServer.listen({
       host: HOST,
       port: 0,
@@ -92,7 +120,7 @@ export class RunningTestCluster implements TestCluster {
       await stopBackend(backend);
       throw error;
     });
-    const running = new RunningTestCluster(backend, sentinel, tls);
+    const running = new RunningTestCluster(backend, sentinel, tls, spares);
     await running.#reservePorts();
     return running;
   }
@@ -213,7 +241,10 @@ export class RunningTestCluster implements TestCluster {
 
   /** Calls `act` after the pending calls. It is not part of the public interface. */
   withKillPoints<T>(act: (killPoints: KillPoints) => T | Promise<T>): Promise<T> {
-    return this.#inTurn(async () => act(this.#supervisor.killPoints));
+    return this.#inTurn(async () => {
+      this.#spares.hold();
+      return act(this.#supervisor.killPoints);
+    });
   }
 
   /** Does not wait for pending calls. It is not part of the public interface. */
@@ -295,6 +326,7 @@ export class RunningTestCluster implements TestCluster {
     for (const client of this.#clients) client.close();
     this.#sentinel.close();
     for (const release of this.#portReleases) release();
+    this.#spares.close();
     await Promise.all([stopBackend(this.#backend), this.#window?.then((window) => window.close())]);
   }
 }

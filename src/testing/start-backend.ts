@@ -3,20 +3,25 @@ import { createTlsDial } from '../../engine/client/tcp-dial.ts';
 import { BROWSER_PROGRAM, createBrowserHost } from '../backend/browser-backend.ts';
 import { createPanelHost, type PanelHost } from '../backend/local-backend.ts';
 import { startPanelServer } from '../backend/web/panel-server.ts';
-import { createChildProcessLauncher } from '../cluster/local/child-process-launcher.ts';
 import type { LocalTlsSettings } from '../cluster/local/cluster-tls.ts';
+import type { NodeLauncher } from '../cluster/local/node-launcher.ts';
 import { builtFiles } from './built-files.ts';
 import { clientTlsOf } from './running-tls.ts';
 
 /** A test waits for these reports, so they are more frequent than the window needs. */
 const STATUS_INTERVAL_MS = 20;
+const FOLLOW_MS_MAX = 60_000;
 
-/** Resolves when all nodes are running and one of them leads. */
-export async function startBackend(nodes: number, tls: LocalTlsSettings | undefined): Promise<PanelHost> {
-  const { nodeEntry, lessonsDir } = builtFiles();
+/** Resolves when all nodes are running and know the leader. */
+export async function startBackend(
+  nodes: number,
+  tls: LocalTlsSettings | undefined,
+  launcher: NodeLauncher,
+): Promise<PanelHost> {
+  const { lessonsDir } = builtFiles();
   const backend = await createPanelHost({
     ...BROWSER_PROGRAM,
-    launcher: createChildProcessLauncher({ entryPath: nodeEntry }),
+    launcher,
     dataDir: null,
     nodes,
     ports: 'any',
@@ -31,6 +36,10 @@ export async function startBackend(nodes: number, tls: LocalTlsSettings | undefi
     const failed = cluster.nodes.find(({ alive }) => !alive);
     if (failed) throw new Error(`${failed.name} exited during startup: ${failed.view.exit?.reason}.`);
     await cluster.untilLeader();
+    // A node that has not heard from the leader would not notice its death.
+    const isKnown = (): boolean =>
+      cluster.nodes.every(({ alive, status }) => !alive || status?.raft.leaderId);
+    await cluster.until('all nodes to know the leader', isKnown, FOLLOW_MS_MAX);
     return backend;
   } catch (error) {
     await stopBackend(backend);

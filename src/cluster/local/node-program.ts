@@ -8,7 +8,7 @@ import { ENGINES } from '../engines.ts';
 import type { NodeLaunch, NodeSettings } from './node-launcher.ts';
 
 /** The program of a node beside that of our own nodes, `entryPath`. */
-export function programOf(entryPath: string, { engine = 'quorumlab' }: NodeLaunch): string {
+export function programOf(entryPath: string, { engine = 'quorumlab' }: Pick<NodeLaunch, 'engine'>): string {
   const { adapter } = ENGINES[engine];
   return adapter === undefined ? entryPath : join(dirname(entryPath), adapter);
 }
@@ -25,7 +25,7 @@ export function argumentsOf(settings: NodeSettings): string[] {
 }
 
 /** Returns the environment of a node's program. */
-export function environmentOf({ secrets = {} }: NodeLaunch): NodeJS.ProcessEnv {
+export function environmentOf({ secrets = {} }: Pick<NodeLaunch, 'secrets'>): NodeJS.ProcessEnv {
   const variables = SECRETS.map((secret) => [SECRET_VARIABLES[secret], secrets[secret] ?? '']);
   return { ...process.env, ...Object.fromEntries(variables) };
 }

@@ -23,7 +23,7 @@ interface ProcessPause {
   release(): void;
 }
 
-interface ProcessControl {
+export interface ProcessControl {
   /** The part of `NodeProcess` that is the same for every launcher of operating system processes. */
   readonly methods: Omit<NodeProcess, 'send'>;
   /** The launcher calls this when the process exists. */

@@ -1,0 +1,19 @@
+// Starts the Node.js process of a node.
+import { type ChildProcess, fork } from 'node:child_process';
+
+/** Everything that defines a node's process, except its arguments and the working directory of this process. */
+export interface NodeCommand {
+  program: string;
+  execArgv: string[];
+  env: NodeJS.ProcessEnv;
+  detached: boolean;
+}
+
+export function forkNode({ program, ...options }: NodeCommand, args: string[]): ChildProcess {
+  return fork(program, args, {
+    ...options,
+    // Copies messages as Electron's port does, which is faster than JSON.
+    serialization: 'advanced',
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+  });
+}

@@ -1,0 +1,162 @@
+// The unused node processes that test clusters take.
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { commandOf, createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
+import { SpareProcesses } from '../../../src/cluster/local/spare-processes.ts';
+import { startLocalCluster } from '../../../src/cluster/local/start-local-cluster.ts';
+import { eventually, program } from './harness.ts';
+
+let entryPath = '';
+beforeAll(async () => {
+  entryPath = await program('engine-node.js');
+});
+
+/** Returns the children of `parent` that were started as spares, whether or not a node has taken them since. */
+function sparePids(parent = process.pid): number[] {
+  const { stdout } = spawnSync('pgrep', ['-P', String(parent), '-f', '--', '--spare'], { encoding: 'utf8' });
+  return stdout.split('\n').filter(Boolean).map(Number);
+}
+
+function isRunning(pid: number): boolean {
+  return /^\s*[^Z\s]/.test(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout);
+}
+
+describe('a launcher with spares', () => {
+  function createSpares() {
+    const spares = new SpareProcesses();
+    onTestFinished(() => spares.discardAll());
+    const add = () => {
+      const before = sparePids();
+      const loaded = new Promise<void>((resolve) => spares.add(commandOf({ entryPath }), resolve));
+      return { pid: sparePids().find((pid) => !before.includes(pid)), loaded };
+    };
+    const startNode = async (options = {}) => {
+      const launcher = createChildProcessLauncher({ entryPath, spares, ...options });
+      const cluster = await startLocalCluster({ nodes: 1, launcher });
+      onTestFinished(() => cluster.close());
+      return cluster;
+    };
+    return { spares, add, startNode };
+  }
+
+  test('uses each spare once, even one that is still loading', async () => {
+    const { add, startNode } = createSpares();
+    const [first, second] = [add(), add()];
+    const cluster = await startNode();
+    const node = cluster.node(1);
+    const pids = [node.view.pid];
+    for (const _ of [2, 3]) {
+      await node.stop();
+      await cluster.start(node);
+      pids.push(node.view.pid);
+    }
+    expect(pids.slice(0, 2)).toEqual([first.pid, second.pid]);
+    expect(sparePids()).not.toContain(pids[2]);
+  });
+
+  test('stops or kills a node whose spare has not confirmed its arguments yet', async () => {
+    const { add, startNode } = createSpares();
+    const cluster = await startNode();
+    const node = cluster.node(1);
+    await node.stop();
+    for (const end of [() => node.stop(), () => cluster.kill()]) {
+      const { pid } = add();
+      await Promise.allSettled([cluster.start(node), end()]);
+      expect([node.alive, isRunning(pid)]).toEqual([false, false]);
+    }
+  });
+
+  test.each([
+    [
+      'environment',
+      () => {
+        vi.stubEnv('QUORUMLAB_DEBUG', '1');
+        onTestFinished(() => void vi.unstubAllEnvs());
+      },
+    ],
+    [
+      'working directory',
+      () => {
+        const [before, directory] = [process.cwd(), mkdtempSync(join(tmpdir(), 'quorumlab-spares-'))];
+        process.chdir(directory);
+        onTestFinished(() => {
+          process.chdir(before);
+          rmSync(directory, { recursive: true });
+        });
+      },
+    ],
+    ['flags', () => ({ arguments: ['--stack-trace-limit=11'] })],
+  ])('discards the spares after a change of the %s', async (_, change) => {
+    const { add, startNode } = createSpares();
+    const { pid, loaded } = add();
+    await loaded;
+    const cluster = await startNode(change());
+    expect(cluster.node(1).view.pid).not.toBe(pid);
+    await eventually('the spare has exited', () => !isRunning(pid));
+  });
+
+  test('skips a dead spare, also before its exit is reported', async () => {
+    const { spares, add, startNode } = createSpares();
+    const cluster = await startNode();
+    const node = cluster.node(1);
+    await node.stop();
+    const [dead, alive] = [add(), add()];
+    await Promise.all([dead.loaded, alive.loaded]);
+    process.kill(dead.pid, 'SIGKILL');
+    expect(spares.count(commandOf({ entryPath }))).toBe(2);
+    await cluster.start(node);
+    expect(node.view).toMatchObject({ state: 'running', pid: alive.pid });
+  });
+});
+
+describe('the test library', () => {
+  /** Runs a program that prints one line, and then runs until its input ends. */
+  async function startRunner(body: string) {
+    const library = JSON.stringify(join(dirname(entryPath), 'testing.js'));
+    const script = `const { startCluster } = await import(${library}); ${body}; process.stdin.resume();`;
+    const runner = spawn(process.execPath, ['--input-type=module', '-e', script], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
+    onTestFinished(() => void runner.kill('SIGKILL'));
+    const exited = once(runner, 'exit');
+    const [line] = await once(createInterface(runner.stdout), 'line');
+    return { runner, exited, line };
+  }
+
+  test.each([
+    ['has nothing left to do', (runner) => runner.stdin.end(), [0, null]],
+    ['is killed', (runner) => runner.kill('SIGKILL'), [null, 'SIGKILL']],
+  ])('keeps spares after a stop, which end when the runner %s', async (_, end, exit) => {
+    const { runner, exited } = await startRunner(
+      'await (await startCluster({ nodes: 1 })).stop(); console.log()',
+    );
+    await eventually('there are two spares', () => sparePids(runner.pid).length === 2);
+    const pids = sparePids(runner.pid);
+    end(runner);
+    expect(await exited).toEqual(exit);
+    await eventually('the spares have exited', () => !pids.some(isRunning));
+  });
+
+  test('starts no spare between a fault and the heal', async () => {
+    const { line } = await startRunner(`
+      const { subscribe } = await import('node:diagnostics_channel');
+      const { setTimeout: sleep } = await import('node:timers/promises');
+      const cluster = await startCluster({ nodes: 1 });
+      await cluster.kill();
+      let started = 0;
+      subscribe('child_process', () => started++);
+      await sleep(300);
+      const duringFault = started;
+      await cluster.heal();
+      const afterHeal = started;
+      while (started === afterHeal) await sleep(20);
+      await cluster.stop();
+      console.log(duringFault)`);
+    expect(line).toBe('0');
+  });
+});
