@@ -28,7 +28,7 @@ export function addPanel(program: Command): void {
     .addOption(
       new Option(
         '--autoplay [lessons...]',
-        'play lessons (names or files) in a loop on temporary clusters (default: a tour of six faults)',
+        'play lessons (names or files) in a loop on temporary clusters (default: tour)',
       ).conflicts(['dataDir', 'engine']),
     )
     .option('--history <minutes>', 'retention period of the timeline', integer(1), 120)
