@@ -1,7 +1,7 @@
 // Replays a student's moves in each challenge of a lesson. The link's own claim that a goal was reached is ignored.
 
 import type { GoalResult } from '../../analysis/model/work-summary.ts';
-import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { hidesConditions, type Lesson } from '../../shared/lessons/lesson.ts';
 import type { PlacedAttempt, PlacedGoal, PlacedWork } from '../../shared/lessons/place-work.ts';
 import { type LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
 import { scriptOf } from '../../shared/lessons/script.ts';
@@ -18,6 +18,8 @@ import { awaitSandbox } from './prepare-lesson.ts';
 
 const RULE_UNUSED =
   "The same moves reach the goal with Raft's own rule too, so they do not show what that rule prevents.";
+
+const CONDITION_UNMET = 'A condition of the goal does not hold.';
 
 const EXPECTATIONS_CHANGED =
   'The expectations were edited after this attempt, and the link does not contain moves that the student undid.';
@@ -41,7 +43,7 @@ export async function checkGoals(
     if (instruction.type === 'challenge') {
       const work = goals[step] ?? UNTOUCHED_GOAL;
       const { attempt = work.attempts[0], ...verdict } =
-        failure ?? (await gradeGoal(work, (each) => checkAttempt(each, instruction, run, moves)));
+        failure ?? (await gradeGoal(work, (each) => checkAttempt(each, instruction, run, moves, lesson)));
       const isSolved = attempt?.isSolved || verdict.result === 'reached';
       results.push({
         step,
@@ -91,6 +93,7 @@ async function checkAttempt(
   instruction: ChallengeInstruction,
   run: LessonRun,
   moves: SandboxMoves,
+  lesson: Lesson,
 ): Promise<Verdict> {
   if (work.moves.length === 0) return { result: 'notAttempted', reason: null };
   const { expect } = instruction;
@@ -119,7 +122,8 @@ async function checkAttempt(
       const outcomes = await run.evaluate(expect, attemptReply(attempt()));
       const unmet = outcomes.filter(({ held }) => !held).map(({ text, instead }) => `${text}: ${instead}`);
       if (unmet.length === 0) counts.push(count);
-      failure = { result: 'notReached', reason: unmet.join('; ') || RULE_UNUSED };
+      const reason = hidesConditions(lesson) ? CONDITION_UNMET : unmet.join('; ');
+      failure = { result: 'notReached', reason: unmet.length === 0 ? RULE_UNUSED : reason };
     }
     if (counts.length === 0) return failure;
     moves.limit(null);

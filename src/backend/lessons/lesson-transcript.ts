@@ -10,7 +10,7 @@ import {
 } from '../../analysis/model/lesson-view.ts';
 import { type GoalResult, isOpen } from '../../analysis/model/work-summary.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
-import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { hidesConditions, type Lesson } from '../../shared/lessons/lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
 import type { LessonEvent, ScriptStop } from '../../shared/lessons/run-types.ts';
 import { countStops, hiddenAt, scriptOf } from '../../shared/lessons/script.ts';
@@ -201,7 +201,14 @@ export class LessonTranscript {
       hasOpenQuestion,
     });
     if (this.#hasSkips) this.#afterSkip.add(this.#view);
-    if (!this.#isClosed) this.#onChange(this.#view);
+    if (!this.#isClosed) this.#onChange(this.#withoutSecrets(this.#view));
+  }
+
+  /** Removes hidden conditions, so that neither a window nor a recording receives them. */
+  #withoutSecrets(view: LessonView): LessonView {
+    const { stop } = view;
+    if (stop?.prompt.kind !== 'challenge' || !hidesConditions(this.#lesson)) return view;
+    return { ...view, stop: { ...stop, prompt: { ...stop.prompt, checks: [] } } };
   }
 
   /** Sets the fields that follow from the work record, which does not go back with the view. */

@@ -11,6 +11,7 @@ export const LESSON_FIELDS = [
   'isolated',
   'earlier-checksums',
   'solutions',
+  'conditions',
   'steps',
 ];
 export const QUESTION_FIELDS = ['options', 'multiple', 'answer', 'because'];

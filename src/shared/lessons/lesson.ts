@@ -49,7 +49,14 @@ export interface Lesson {
   earlierChecksums?: readonly string[];
   /** The file omits the solutions, the answers and their explanations. */
   solutions?: false;
+  /** A challenge lists its conditions even without the solutions. */
+  conditions?: true;
   steps: readonly Step[];
+}
+
+/** Returns whether the reader must not see the expectations of a goal, which can reveal its solution. */
+export function hidesConditions({ solutions, conditions }: Lesson): boolean {
+  return solutions === false && conditions !== true;
 }
 
 /** The parts of a step happen in this order: show, say, question, do or challenge, expect, happened. */

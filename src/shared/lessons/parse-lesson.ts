@@ -102,6 +102,7 @@ class Reader {
       sandbox,
       ...(this.#isIsolated && { isolated: true }),
       ...(!this.#hasSolutions && { solutions: false }),
+      ...(this.#flag(map, 'conditions') && { conditions: true }),
       ...(map.has('earlier-checksums') && {
         earlierChecksums: this.#texts(map, 'earlier-checksums').map(({ text }) => text),
       }),
@@ -114,9 +115,8 @@ class Reader {
     const names = Array.from({ length: nodes }, (_, position) => `n${position + 1}`);
     const map = this.#map(value, '"timeouts"', names);
     const known = names.filter((name) => map.has(name));
-    return Object.fromEntries(
-      known.map((name) => [Number(name.slice(1)), this.#whole(map, name, TIMEOUT_MS) ?? 0]),
-    );
+    const entries = known.map((name) => [Number(name.slice(1)), this.#whole(map, name, TIMEOUT_MS) ?? 0]);
+    return Object.fromEntries(entries);
   }
 
   #step(item: unknown): Step {

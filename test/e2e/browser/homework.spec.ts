@@ -205,6 +205,28 @@ test('a reload opens a lesson that was not yet published at the first visit', as
   await expect(column).toContainText('Is n1 up?');
 });
 
+test('homework with only a goal marks its conditions, and ends on the link to hand in', async ({
+  page,
+}, info) => {
+  const { column, button, visit, publish } = course(page, info);
+  const goal = {
+    goal: 'Replace a node.',
+    solution: ['kill n3', 'timeout n2', 'settle'],
+    expect: ['n3 is dead', 'n2 leads'],
+  };
+  publish({ week: JSON.stringify({ title: 'Week', sandbox: 'paper', conditions: true, steps: [goal] }) });
+  await visit('lesson=week');
+  const conditions = column.getByRole('list', { name: 'Conditions' }).getByRole('listitem');
+  await expect(conditions).toHaveText([/^n3 is down \(now: n3 is running/, /^n2 is the leader/]);
+  await page.getByTestId('console-input').fill('kill n3');
+  await page.getByTestId('console-input').press('Enter');
+  await expect(conditions.first().getByRole('img')).toHaveAccessibleName('Holds');
+  await expect(conditions.last().getByRole('img')).toHaveAccessibleName('Does not hold yet');
+  await button('Skip for now').click();
+  await expect(button('Copy the link to hand in')).toHaveAttribute('data-forward');
+  await expect(column.getByRole('button', { name: /^(Next lesson|All lessons)$/ })).toHaveCount(0);
+});
+
 test('work that 0.10.12 stored is adopted, or offered if its lesson has changed', async ({ page }, info) => {
   const { column, button, visit, publish } = course(page, info);
   const read = (name: string) => readFileSync(fixturePath(RELEASE, name), 'utf8').trim();

@@ -11,6 +11,7 @@ import { useActions, useMode } from '../../hooks/panel-context.tsx';
 import { comparedStates, RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { ChangedRule } from './changed-rule.tsx';
 import { goalForfeit } from './forfeit.tsx';
+import { GoalConditions } from './goal-conditions.tsx';
 import { Part } from './lesson-part.tsx';
 
 /** `description` is the lesson's text about the start of the challenge or, once it is solved, about the result. */
@@ -55,6 +56,7 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
       <Part label="Your goal">
         <Prose className="lesson-lead">{goal}</Prose>
         <ChangedRule prompt={prompt} />
+        <GoalConditions checks={prompt.checks} />
         {assistance}
         {prompt.wasSolved && !objection ? (
           <Prose className="lesson-aside">You reached this goal earlier, and those moves are kept.</Prose>

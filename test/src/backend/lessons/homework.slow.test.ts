@@ -36,6 +36,41 @@ test('the handout keeps the question and nothing that solves the lesson', () => 
   });
 });
 
+const TWO_CONDITIONS = `title: Conditions
+sandbox: paper
+steps:
+  - goal: Replace a node.
+    solution: [kill n3, timeout n2, settle]
+    expect: [n3 is dead, n2 leads]
+`;
+
+test.each([
+  ['the complete lesson', TWO_CONDITIONS, true],
+  ['a handout', handout(TWO_CONDITIONS), false],
+  ['a handout that allows it', handout(`conditions: true\n${TWO_CONDITIONS}`), true],
+])('whether %s names the conditions of a goal', async (_, text, isNamed) => {
+  const { host: own } = await openSandbox(3);
+  const host = createSwitchableHost({ own, attach: () => Promise.reject(new Error('unused')) });
+  onTestFinished(() => host.close());
+  const seen = [];
+  const after = async (call, argument) => {
+    await host.call(call, argument);
+    seen.push((await host.call('cluster:view', undefined)).lesson);
+    return seen.at(-1);
+  };
+  const move = async (line) => (await after('console:execute', { line })).stop.prompt;
+  await after('lesson:start', { text });
+  await after('lesson:next', {});
+  expect((await move('kill n3')).checks.map(({ held }) => held)).toEqual(isNamed ? [true, false] : []);
+  await after('lesson:solve', undefined);
+  expect((await after('lesson:next', {})).summary.goals).toMatchObject([{ result: 'notReached' }]);
+  await after('lesson:back', { step: 1 });
+  await move('kill n3');
+  expect((await move('timeout n2')).solvedBy).toBeNull();
+  expect((await move('settle')).solvedBy).toBe('reader');
+  expect(/n3 is dead|n2 leads/.test(JSON.stringify(seen))).toBe(isNamed);
+});
+
 test.each(['say: Next', 'expect: a leader'])('a check after a goal needs a reset, not "%s"', (step) => {
   expect(() => handout(LESSON.replace(/do: logs.*/, step))).toThrow(
     /goal in line 5.*"sandbox reset" or "logs"/,
