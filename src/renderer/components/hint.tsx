@@ -2,12 +2,19 @@
 import { Tooltip } from 'radix-ui';
 import type { ReactNode } from 'react';
 
-export function Hint({ text, children }: { text: ReactNode; children: ReactNode }) {
+interface HintProps {
+  text: ReactNode;
+  /** An additional class of the tooltip. */
+  className?: string;
+  children: ReactNode;
+}
+
+export function Hint({ text, className = '', children }: HintProps) {
   return (
     <Tooltip.Root>
       <Tooltip.Trigger asChild>{children}</Tooltip.Trigger>
       <Tooltip.Portal>
-        <Tooltip.Content className="tooltip" sideOffset={6} collisionPadding={8}>
+        <Tooltip.Content className={`tooltip ${className}`} sideOffset={6} collisionPadding={8}>
           {text}
         </Tooltip.Content>
       </Tooltip.Portal>

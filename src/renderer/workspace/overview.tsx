@@ -6,6 +6,7 @@ import { deferred } from '../components/deferred.tsx';
 import { DrawingGuard } from '../components/drawing-guard.tsx';
 import { compactLogsHeight, LogsView } from '../features/log/logs-view.tsx';
 import { useInterface, useIsSandbox, useMode, usePanel, useView } from '../hooks/panel-context.tsx';
+import { useIsFirstScreen } from '../hooks/use-first-screen.ts';
 import { useHasLogs } from '../hooks/use-logs.ts';
 import { useSize } from '../hooks/use-size.ts';
 import { showComparison } from '../store/interface-store.ts';
@@ -81,14 +82,15 @@ export function OverviewActions() {
   const { cluster } = useMode();
   const content = useContent();
   const subjects = useSubjects();
+  const isFirstScreen = useIsFirstScreen();
   const choose = (chosenSubject: Subject): void =>
     ui.setState({ chosenSubject, isComparing: false, shownWrite: null });
   const toggle = (): void => (content === 'comparison' ? choose('election') : showComparison(ui));
   if (content === 'sandbox') return null;
   return (
     <>
-      {content === 'election' ? <ElectionActions /> : null}
-      {cluster === 'own' && (content === 'election' || content === 'comparison') ? (
+      {content === 'election' && !isFirstScreen ? <ElectionActions /> : null}
+      {cluster === 'own' && !isFirstScreen && (content === 'election' || content === 'comparison') ? (
         <Button kind="quiet" size="small" onClick={toggle}>
           {content === 'comparison' ? 'Back to the election' : 'Compare'}
         </Button>

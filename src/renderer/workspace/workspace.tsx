@@ -8,12 +8,12 @@ import { DrawingGuard } from '../components/drawing-guard.tsx';
 import { INSPECTOR_SLOT_ID } from '../components/inspector-slot.tsx';
 import { AutoplayBar } from '../features/autoplay/autoplay-bar.tsx';
 import { FaultControls } from '../features/faults/fault-controls.tsx';
-import { OpeningOffer } from '../features/lessons/opening-offer.tsx';
 import { LinkProgress } from '../features/sharing/link-progress.tsx';
 import { focusTimeline } from '../features/timeline/focus-timeline.ts';
 import { JudgementBadge } from '../features/timeline/judgement-badge.tsx';
 import { Timeline } from '../features/timeline/timeline.tsx';
 import { useInterface, useIsSimulated, useMode, useTape } from '../hooks/panel-context.tsx';
+import { FirstScreenContext, useIsUntouched } from '../hooks/use-first-screen.ts';
 import { useLayout } from '../hooks/use-layout.ts';
 import { useHiddenParts } from '../hooks/use-open-lesson.ts';
 import { useIsPresented } from '../hooks/use-presentation.ts';
@@ -29,6 +29,14 @@ import { useAutomaticTab } from './use-automatic-tab.ts';
 const MessagesPanel = deferred('MessagesPanel');
 
 export function Workspace() {
+  return (
+    <FirstScreenContext value={useIsUntouched()}>
+      <Regions />
+    </FirstScreenContext>
+  );
+}
+
+function Regions() {
   const isPresented = useIsPresented();
   const hasNodes = useTape(({ recording }) => recording === null || recording.all.spans.length > 0);
   const { time, isAutoplay } = useMode();
@@ -51,7 +59,6 @@ export function Workspace() {
       <DrawingGuard isBar>
         {isAutoplay ? <AutoplayBar controls={<FaultControls />} /> : <TopBar />}
       </DrawingGuard>
-      <OpeningOffer />
       <SimulationNotice />
       <LinkProgress />
       <ConnectionNotice />

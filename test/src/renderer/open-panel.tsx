@@ -1,5 +1,6 @@
 // Draws the window, or a part of it, in jsdom over a bridge in memory.
 import { act, cleanup, render } from '@testing-library/react';
+import { Tooltip } from 'radix-ui';
 import type { ReactNode } from 'react';
 import type { ClusterItem } from '../../../src/analysis/model/cluster-view.ts';
 import { createActions } from '../../../src/renderer/actions/actions.ts';
@@ -40,7 +41,11 @@ export async function openPanel(
   const notify = (title: string, description: string) => void notices.push(`${title}: ${description}`);
   const actions = createActions({ bridge, ui, tape, notify, cluster });
   const panel = { cluster, ui, actions, tape, activity: createActivityStore(cluster) };
-  render(<PanelProvider panel={panel}>{part}</PanelProvider>);
+  render(
+    <PanelProvider panel={panel}>
+      <Tooltip.Provider>{part}</Tooltip.Provider>
+    </PanelProvider>,
+  );
   await act(settled);
   const happen = (...items: ClusterItem[]) =>
     act(() => {

@@ -125,6 +125,8 @@ test('a cut link is drawn cut on its label, with the fault removable in the insp
   const fault = { id: 'c1', peer: 3, direction: 'both', effect: { kind: 'cut' } } as const;
   happen(statusItem(2, { at: START + 1, faults: { disk: [], links: [fault] } }));
   expect(screen.getByTestId('link-2-3').dataset.condition).toBe('cut');
+  // On the first screen, only a faulty link has a label.
+  happen({ type: 'experiment', experiment: { stage: 'done' } });
   expect(screen.getByTestId('link-1-2').dataset.condition).toBe('whole');
   fireEvent.click(screen.getByRole('button', { name: 'Inspect n2' }));
   fireEvent.click(screen.getByRole('button', { name: 'Remove fault: link with n3 cut' }));

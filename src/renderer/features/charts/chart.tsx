@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import type { ChartId } from '../../../shared/charts.ts';
 import { Figure } from '../../components/figure.tsx';
+import { Explained } from '../../components/term.tsx';
 import { Plot, type PlotProps } from './plot.tsx';
 
 interface ChartProps extends PlotProps {
@@ -20,8 +21,12 @@ export function Chart({ title, unit, id, children, empty, ...plot }: ChartProps)
   return (
     <Figure name={title} figureId={id} className="chart" data-testid={id && `chart-${id}`}>
       <figcaption>
-        <span className="chart-title">{title}</span>
-        <span className="truncate text-small text-faint">{unit}</span>
+        <span className="chart-title">
+          <Explained text={title} />
+        </span>
+        <span className="truncate text-small text-faint">
+          <Explained text={unit} isRepeated />
+        </span>
         <span className="chart-values">{children}</span>
       </figcaption>
       {emptyText ? <p className="chart-empty">{emptyText}</p> : <Plot {...plot} />}

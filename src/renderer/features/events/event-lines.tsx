@@ -1,7 +1,9 @@
 // Renders one row of the event log: the time, the sentence and "Why?".
 import { ChevronRight } from 'lucide-react';
 import { showFinding } from '../../actions/show-finding.ts';
+import { Explained } from '../../components/term.tsx';
 import { usePanel } from '../../hooks/panel-context.tsx';
+import { useIsFirstScreen } from '../../hooks/use-first-screen.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { withoutFileOffsets } from '../../model/text/events.ts';
 import { clockSeconds, clockTime, count } from '../../model/text/format.ts';
@@ -18,6 +20,7 @@ interface IncidentLineProps {
 
 export function IncidentLine({ row, isSearchResult, onToggle }: IncidentLineProps) {
   const { episode, headline, isOpen } = row;
+  const isFirstScreen = useIsFirstScreen();
   const [summary = '', ...details] = withoutFileOffsets(headline.text).split('. ');
   // The chevron wraps together with the last word.
   const lastWordAt = summary.lastIndexOf(' ');
@@ -26,13 +29,19 @@ export function IncidentLine({ row, isSearchResult, onToggle }: IncidentLineProp
   return (
     <li className="feed-row" title={headline.text}>
       <Time at={timeOf(episode)} />
-      <button type="button" aria-expanded={isOpen} className="min-w-0 text-left" onClick={onToggle}>
-        {summary.slice(0, lastWordAt + 1)}
-        <span className="whitespace-nowrap">
-          {summary.slice(lastWordAt + 1)}
-          <ChevronRight size={12} className="feed-chevron" aria-hidden="true" />
+      {isFirstScreen ? (
+        <span className="min-w-0">
+          <Explained text={summary} isRepeated />
         </span>
-      </button>
+      ) : (
+        <button type="button" aria-expanded={isOpen} className="min-w-0 text-left" onClick={onToggle}>
+          {summary.slice(0, lastWordAt + 1)}
+          <span className="whitespace-nowrap">
+            {summary.slice(lastWordAt + 1)}
+            <ChevronRight size={12} className="feed-chevron" aria-hidden="true" />
+          </span>
+        </button>
+      )}
       <WhyButton asked={{ episode, item: null }} />
       {details.length === 0 || (episode.after !== null && !isOpen && !isSearchResult) ? null : (
         <p className="feed-details">{details.join('. ')}.</p>

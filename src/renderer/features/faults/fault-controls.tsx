@@ -11,6 +11,7 @@ import { Button, dropSecondClick } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import { useActionMenu } from '../../components/use-action-menu.tsx';
 import { useMode, useView } from '../../hooks/panel-context.tsx';
+import { useIsFirstScreen } from '../../hooks/use-first-screen.ts';
 import { type ActionEntry, HEAL_ALL } from '../../model/actions/action.ts';
 import { partitionActions } from '../../model/actions/cluster-actions.ts';
 import { diskActions } from '../../model/actions/disk-actions.ts';
@@ -22,6 +23,8 @@ export function FaultControls() {
   const needsHealing = useView(
     (view) => cluster === 'own' && view.lesson?.ended !== null && wayOutOf(view)[0]?.command.type === 'heal',
   );
+  // The introduction has the primary button of the first screen.
+  const isFirstScreen = useIsFirstScreen();
   const partitions = useActionMenu(partitionActions);
   const disks = useActionMenu(diskMenu);
   const label = useView((view) => {
@@ -33,7 +36,7 @@ export function FaultControls() {
   return (
     <div className="fault-controls flex items-center gap-1.5 empty:hidden">
       <ActionButton
-        kind={needsHealing ? 'plain' : 'primary'}
+        kind={needsHealing || isFirstScreen ? 'plain' : 'primary'}
         command={{ type: 'killLeader' }}
         title={`Kill the leader${isLab ? "'s process" : ' during writes, then check that the log keeps the acknowledged writes'}`}
         onClickCapture={dropSecondClick}

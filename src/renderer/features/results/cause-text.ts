@@ -12,8 +12,8 @@ import { capitalized, damageNow, faultStory, leadershipNow } from './fault-text.
 import { resultLine } from './result-line.ts';
 
 export interface CauseText {
-  /** `state` is a moment without a result. */
-  kind: 'progress' | 'fault' | 'advice' | 'state';
+  /** `state` is a moment without a result, and `introduction` replaces the advice on the first screen. */
+  kind: 'progress' | 'fault' | 'advice' | 'state' | 'introduction';
   /** The result's line, in complete sentences. */
   headline: string;
   /** Sentences, oldest first. */

@@ -7,8 +7,9 @@ import { showKeyOnDisk } from '../../actions/find-key.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button } from '../../components/button.tsx';
 import { WhyCard } from '../../components/why-card.tsx';
-import { useMode, usePanel } from '../../hooks/panel-context.tsx';
+import { useMode, usePanel, useView } from '../../hooks/panel-context.tsx';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
+import { count } from '../../model/text/format.ts';
 import { showOnDisk } from '../../store/interface-store.ts';
 import type { StripContent } from './strip-content.ts';
 
@@ -39,6 +40,7 @@ export function ResultDetails({ strip, feed }: ResultDetailsProps) {
         {figures.map(({ label, value, note }) => (
           <li key={label}>{`${label}: ${value} (${note})`}</li>
         ))}
+        <Linearizability />
       </ul>
       <div className="flex gap-2 empty:hidden">
         {remedies.slice(1).map(({ label, command }) => (
@@ -60,5 +62,20 @@ export function ResultDetails({ strip, feed }: ResultDetailsProps) {
       )}
       {!isElectionFirst && election}
     </div>
+  );
+}
+
+/** The verdict of the checkers on all operations so far, and not only those of this result. */
+function Linearizability() {
+  const judgement = useView((view) => view.judgement);
+  if (judgement === undefined) return null;
+  const { operations, broken } = judgement;
+  if (broken !== null) return <li className="font-semibold text-bad">Safety violation: {broken.message}</li>;
+  if (operations === 0) return null;
+  return (
+    <li data-testid="linearizability">
+      Linearizable: {count(operations)} {operations === 1 ? 'operation' : 'operations'} of the console, the
+      load and Kill leader (their results match those of a single database)
+    </li>
   );
 }

@@ -2,6 +2,7 @@
 import { memo } from 'react';
 import { drawElection } from '../../../drawings/diagram/election-diagram.ts';
 import type { Election } from '../../../drawings/election/election.ts';
+import { Explained } from '../../components/term.tsx';
 import { useCluster } from '../../hooks/panel-context.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { lineOf, wordsOf } from '../../model/text/mark-words.ts';
@@ -30,7 +31,9 @@ export function ElectionDrawing({ election, showsAll }: ElectionDrawingProps) {
       data-state={state.kind}
       aria-label={state.kind === 'won' ? `Election of ${nodeName(state.leaderId)}` : 'Election'}
     >
-      <p className="election-title">{title}</p>
+      <p className="election-title">
+        <Explained text={title} />
+      </p>
       <Lanes {...progress} showsAll={showsAll} />
     </fieldset>
   );

@@ -5,9 +5,11 @@ import type { LaneFrame, PlacedCaption } from '../../../drawings/diagram/electio
 import type { LaneArrow } from '../../../drawings/diagram/lane-arrows.ts';
 import { nearestOf } from '../../../drawings/diagram/message-arrows.ts';
 import { paintShapes, textWidth } from '../../components/paint-shapes.ts';
+import { Explained } from '../../components/term.tsx';
 import { useCanvas } from '../../hooks/use-canvas.ts';
 import { useSize } from '../../hooks/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';
+import { CanvasTerms } from './canvas-terms.tsx';
 
 interface LaneCanvasProps<Arrow> {
   draw(frame: LaneFrame): {
@@ -39,9 +41,13 @@ export function LaneCanvas<Arrow extends LaneArrow>({ draw, describe }: LaneCanv
   return (
     <div ref={ref} className="election-drawing" data-stacked={diagram.isStacked}>
       <canvas ref={canvas} style={size} onMouseMove={describeArrow} />
+      <CanvasTerms shapes={diagram.shapes} />
       {diagram.captions.map(({ label, value, at, box }) => (
         <p key={`${label} ${at}`} style={box}>
-          {label} <span>{value}</span>
+          <Explained text={label} />{' '}
+          <span className="caption-value">
+            <Explained text={value} />
+          </span>
         </p>
       ))}
     </div>

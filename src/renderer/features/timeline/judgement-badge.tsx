@@ -4,7 +4,7 @@ import type { Judgement } from '../../../analysis/model/cluster-view.ts';
 import { showFinding } from '../../actions/show-finding.ts';
 import { Button } from '../../components/button.tsx';
 import { Hint } from '../../components/hint.tsx';
-import { useActions, useCluster, usePanel, useTape, useView } from '../../hooks/panel-context.tsx';
+import { useActions, useCluster, useMode, usePanel, useTape, useView } from '../../hooks/panel-context.tsx';
 import { useFindings, useIsThirdParty } from '../../hooks/use-findings.ts';
 import { count, shortCount } from '../../model/text/format.ts';
 
@@ -16,7 +16,11 @@ export function JudgementBadge() {
   // The warning stays whatever moment the user looks at: that of the break is before the verdict.
   const live = useCluster(({ broken }) => broken);
   const broken = judgement?.broken ?? (recording === null ? live : recording.broken);
+  const { cluster } = useMode();
+  const isStepping = useView(({ step }) => step !== undefined);
   if (broken !== null) return <Alarm broken={broken} />;
+  // The Why? of a result has the count. The other modes have no such result.
+  if (cluster === 'own' && !isStepping) return null;
   if (recording?.doubt)
     return (
       <Lamp
@@ -82,7 +86,7 @@ function Lamp({
       </span>
       <span
         aria-hidden="true"
-        className={`flex items-center gap-1 leading-4.5 ${isGood ? 'text-good' : 'text-faint'}`}
+        className={`flex items-center gap-1 leading-4.5 ${isGood ? 'text-dim' : 'text-faint'}`}
       >
         {isGood ? <ShieldCheck size={13} /> : <Shield size={13} />} {value}
       </span>

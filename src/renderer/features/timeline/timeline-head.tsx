@@ -8,6 +8,7 @@ import { Hint } from '../../components/hint.tsx';
 import { KindSwitches } from '../../components/kind-switches.tsx';
 import { MenuButton } from '../../components/menu.tsx';
 import { useCluster, usePanel, useTape } from '../../hooks/panel-context.tsx';
+import { useIsFirstScreen } from '../../hooks/use-first-screen.ts';
 import { usePast } from '../../hooks/use-past.ts';
 import { edgesOf, zoomed } from '../../model/playback/time-range.ts';
 import { SPEEDS } from '../../store/tape-cursor.ts';
@@ -21,6 +22,7 @@ export function PlaybackState({ isCompact }: { isCompact: boolean }) {
   const { tape } = usePanel();
   const state = useTape(({ at, plays }) => (at === null ? 'Live' : plays ? 'Playing' : 'Paused'));
   const isLost = useCluster(({ connection }) => connection.state === 'lost');
+  const isFirstScreen = useIsFirstScreen();
   const action = state === 'Paused' ? 'Play' : 'Pause playback';
   return (
     <div className="timeline-state">
@@ -32,14 +34,16 @@ export function PlaybackState({ isCompact }: { isCompact: boolean }) {
       ) : (
         <p className="text-accent">{state}</p>
       )}
-      <IconButton
-        size="normal"
-        kind="plain"
-        name={action}
-        hint={state === 'Live' ? 'Pause playback to inspect the past. The cluster keeps running.' : action}
-        icon={state === 'Paused' ? <Play size={14} /> : <Pause size={14} />}
-        onClick={() => togglePlay(tape)}
-      />
+      {isFirstScreen ? null : (
+        <IconButton
+          size="normal"
+          kind="plain"
+          name={action}
+          hint={state === 'Live' ? 'Pause playback to inspect the past. The cluster keeps running.' : action}
+          icon={state === 'Paused' ? <Play size={14} /> : <Pause size={14} />}
+          onClick={() => togglePlay(tape)}
+        />
+      )}
       {isCompact ? <Failure className="tooltip absolute bottom-full left-0 w-max" /> : null}
     </div>
   );

@@ -9,6 +9,7 @@ import {
   SWITCHES,
 } from '../../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
+import { Explained } from '../../components/term.tsx';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { quorumSentence } from './member-text.ts';
 
@@ -27,7 +28,10 @@ export function ClusterFigures({ view }: { view: ClusterView }) {
         data-holds={holds}
         title={why}
       >
-        {isJoint ? 'Joint quorum' : 'Quorum'} <b>{majority}</b>{' '}
+        <Explained text={isJoint ? 'Joint quorum' : 'Quorum'} />{' '}
+        <b>
+          <Explained text={majority} isRepeated />
+        </b>{' '}
         <span className={holds ? '' : 'font-semibold text-bad'}>· {up}</span>
         {spare === '' || !knowsLinks ? null : <span className="quorum-spare">, {spare}</span>}
       </p>

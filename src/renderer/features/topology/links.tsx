@@ -3,6 +3,7 @@ import { ArrowRight, Scissors } from 'lucide-react';
 import { memo, useState } from 'react';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import { usePanel } from '../../hooks/panel-context.tsx';
+import { useIsFirstScreen } from '../../hooks/use-first-screen.ts';
 import { type LinkCondition, type LinkState, linkCondition } from '../../model/cluster/links.ts';
 import {
   type Box,
@@ -42,6 +43,7 @@ export function Links({
   reserved: readonly Box[];
 }) {
   const activity = usePanel().activity.getState();
+  const isFirstScreen = useIsFirstScreen();
   const [selected, select] = useState<string | null>(null);
   const leaders = view.nodes.flatMap(({ process, status }) =>
     // Rates are meaningless in step mode, which shows each message.
@@ -78,6 +80,7 @@ export function Links({
         ),
       )}
       {drawn.map(({ id, link, place, summary }) => {
+        if (isFirstScreen && summary.kind !== 'fault') return null;
         const { start, end } = place.path;
         const angle = Math.atan2(end.y - start.y, end.x - start.x) + (summary.from === link.b ? Math.PI : 0);
         const { x, y, text } = labels.get(id) ?? { ...pointAt(place.path, 0.5), text: null };

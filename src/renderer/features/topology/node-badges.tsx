@@ -6,6 +6,7 @@ import { diskFaultName, diskFaultWords } from '../../../../engine/protocol/contr
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { isRecordedCut } from '../../../analysis/model/fault.ts';
+import { Explained } from '../../components/term.tsx';
 import { useActions, useRefusal } from '../../hooks/panel-context.tsx';
 import { useToldFaults } from '../../hooks/use-told-faults.ts';
 import { target } from '../../model/actions/action.ts';
@@ -145,7 +146,9 @@ function VoteTally({ granted, voters, kind, isBrief }: Tally & { isBrief: boolea
           ))}
         </span>
       )}
-      {isBrief ? `${granted}/${voters}` : text}
+      <span>
+        <Explained text={isBrief ? `${granted}/${voters}` : text} isRepeated />
+      </span>
     </span>
   );
 }

@@ -4,6 +4,7 @@ import type { MouseEvent } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { MenuArea } from '../../components/menu.tsx';
+import { Explained, Term } from '../../components/term.tsx';
 import { useInterface, useMode, usePanel } from '../../hooks/panel-context.tsx';
 import { usePresentedText } from '../../hooks/use-presentation.ts';
 import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
@@ -21,6 +22,7 @@ import {
   nodeName,
 } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
+import { termOf } from '../../model/text/glossary.ts';
 import type { CardContent } from './card-content.ts';
 import { CountdownRing } from './countdown-ring.tsx';
 import { KeyFigure } from './key-figure.tsx';
@@ -127,12 +129,13 @@ export function NodeCard({ node, content, written, walledPeers, center, card, is
           >
             {card.metricCount > 2 ? fittingName(process.nodeId) : briefName(process.nodeId)}
           </button>
-          <span className="node-role">{word}</span>
+          <Term term={termOf(word)} className="node-role">
+            {word}
+          </Term>
           {lastTerm === null ? null : (
-            <span className="node-term" title={`Term ${count(lastTerm)}`}>
-              {isWide ? 'term ' : 'T'}
-              {count(lastTerm)}
-            </span>
+            <Term term="term" isRepeated={appearance !== 'leader'} className="node-term">
+              {`${isWide ? 'term ' : 'T'}${count(lastTerm)}`}
+            </Term>
           )}
         </header>
         {sharesRow ? <div className="node-body">{body}</div> : body}
@@ -188,7 +191,9 @@ function Body({ node, content, written, card: { density, metricCount }, isNarrow
       {metricCount > 2 ? null : keyFigure}
       {shown.map(({ label, shortLabel = label, value, isBad }) => (
         <div key={label} data-metric={label}>
-          <dt>{isTight ? shortLabel : label}</dt>
+          <dt>
+            <Explained text={isTight ? shortLabel : label} isRepeated={node.status?.raft.role !== 'leader'} />
+          </dt>
           <dd data-tone={isBad ? 'bad' : undefined}>{value}</dd>
         </div>
       ))}
