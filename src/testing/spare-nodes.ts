@@ -43,8 +43,9 @@ export class ClusterSpares {
 
   /** Starts the processes that the cluster lacks, so that they load while its directory and ports are prepared. */
   constructor(entryPath: string, nodes: number) {
-    this.launcher = createChildProcessLauncher({ entryPath, spares: this.#spares });
-    this.#command = () => commandOf({ entryPath });
+    const options = { entryPath, hasDefaultHeap: true, spares: this.#spares };
+    this.launcher = createChildProcessLauncher(options);
+    this.#command = () => commandOf(options);
     this.#wanted = Math.min(nodes + 1, SPARES_MAX);
     this.#fill(nodes);
     clusters.add(this);

@@ -2,7 +2,6 @@
 import { createTlsDial } from '../../engine/client/tcp-dial.ts';
 import { BROWSER_PROGRAM, createBrowserHost } from '../backend/browser-backend.ts';
 import { createPanelHost, type PanelHost } from '../backend/local-backend.ts';
-import { startPanelServer } from '../backend/web/panel-server.ts';
 import type { LocalTlsSettings } from '../cluster/local/cluster-tls.ts';
 import type { NodeLauncher } from '../cluster/local/node-launcher.ts';
 import { builtFiles } from './built-files.ts';
@@ -62,6 +61,8 @@ export interface ServedWindow {
 export async function serveWindow(backend: PanelHost): Promise<ServedWindow> {
   const files = builtFiles();
   const host = createBrowserHost(backend, files);
+  // Most tests open no window, and do not need the WebSocket server.
+  const { startPanelServer } = await import('../backend/web/panel-server.ts');
   const server = await startPanelServer({ host, rendererDir: files.rendererDir, port: 0 });
   return {
     url: server.url,
