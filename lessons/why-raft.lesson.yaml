@@ -34,7 +34,7 @@ steps:
     do: [at n2 set x 20, at n2 set x 30]
     expect: [n2 has log 2 2, n3 has an empty log, n2 sends AppendEntries to n3, pending]
     happened: >-
-      n2 put x←20 first and x←30 second in its row below the servers. This list is its log, and each box is an entry.
+      n2 put x←20 first and x←30 second in its row of boxes. This list is its log, and each box is an entry.
       Copies are on their way. The log of n1 still has x←10.
     introduce: logs
   - ask: n3 is about to store both entries and confirm that. n1 is still down. Can n2 then reply OK?
