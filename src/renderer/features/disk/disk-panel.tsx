@@ -27,8 +27,9 @@ import { usePolled } from './use-polled.ts';
 
 /** The width of a row without its records, and the least average width of a record. */
 const ROW_MARGIN_PX = 200;
-/** In a presented lesson, a row has its note below its records. */
-const PRESENTED_ROW_MARGIN_PX = 70;
+/** In a presented lesson, a row has its note below its records, if the height suffices for that many rows. */
+const STACKED_ROW_MARGIN_PX = 70;
+const STACKED_ROWS_MAX = 5;
 const RECORD_PX = 58;
 const RECORDS_MIN = 4;
 /** The height of a row, and the height that the toolbar and a record's bytes need. */
@@ -67,7 +68,8 @@ function ClusterDisks() {
     ui.setState({ diskRequest: null });
   }, [ui, request, opensDetails]);
   const { ref, size } = useSize<HTMLDivElement>();
-  const marginPx = opensDetails ? ROW_MARGIN_PX : PRESENTED_ROW_MARGIN_PX;
+  const hasStackedRows = useCluster(() => cluster.liveNodes.length <= STACKED_ROWS_MAX) && !opensDetails;
+  const marginPx = hasStackedRows ? STACKED_ROW_MARGIN_PX : ROW_MARGIN_PX;
   const limit = Math.max(RECORDS_MIN, Math.floor((size.width - marginPx) / RECORD_PX));
   const read = useCallback(
     () => readDisks(actions, { nodes: cluster.liveNodes, selection, limit }),
@@ -91,7 +93,7 @@ function ClusterDisks() {
   );
   const hasInlineFiles = isStacked || (onlySnapshots && showsBytes);
   return (
-    <div ref={ref} className="disk" data-testid="disk">
+    <div ref={ref} className="disk" data-testid="disk" data-stacked-rows={hasStackedRows}>
       <Toolbar disks={disks} anchor={selection.anchor} onNavigate={navigate} />
       {disks === null ? (
         <p className="px-4 text-dim">
