@@ -2,7 +2,7 @@
 import { expect as baseExpect } from '@playwright/test';
 
 const expect = baseExpect.configure({ timeout: 60_000 });
-const NO_LOSS = /Acknowledged writes lost\s*0 of [1-9]/;
+export const NO_LOSS = /Acknowledged writes lost\s*0 of [1-9]/;
 const ISOLATION_ATTEMPTS_MAX = 8;
 
 /** @typedef {import('@playwright/test').Page} Page */
