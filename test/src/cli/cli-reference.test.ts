@@ -18,7 +18,7 @@ const SHARED_OPTIONS = [
 
 /** Paragraphs of a command's help that summarize another page, by their first words. A link replaces them. */
 const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
-  lesson: { page: 'reference/lesson-format.md', paragraphs: ['A lesson is'] },
+  lesson: { page: 'guides/lessons.md', paragraphs: ['A lesson is', 'With --link'] },
   'what-if': { page: 'guides/what-if.md', paragraphs: ['The search simulates'] },
   playground: { page: 'guides/playground.md', paragraphs: ['The page simulates'] },
   attach: { page: 'guides/attach.md', paragraphs: ['The panel opens'] },
@@ -29,6 +29,10 @@ const SUMMARIES: Record<string, { page: string; paragraphs: string[] }> = {
   scan: { page: 'reference/guarantees.md', paragraphs: ['Keys are read in pages'] },
   watch: { page: 'reference/guarantees.md', paragraphs: ['If its node fails'] },
   backup: { page: 'operations/backup-and-recovery.md', paragraphs: ['The backup contains'] },
+  restore: {
+    page: 'operations/backup-and-recovery.md',
+    paragraphs: ['The file is validated', 'Keys are written'],
+  },
   cas: { page: 'reference/console.md', paragraphs: [] },
   txn: { page: 'reference/console.md', paragraphs: ['The text form', 'The JSON form'] },
   'bulk-set': {
