@@ -17,12 +17,12 @@ export class FirstElection {
 
   /** Call it when the state of a process has changed. */
   observeProcesses(): void {
-    if (this.#nodes().every(({ view }) => view.state === 'starting')) this.#isPending = true;
+    if (this.#nodes().every(({ view }) => view.state === 'starting')) this.#isPending = this.#isAllowed();
   }
 
   /** Call it with each status. */
   observeStatus({ raft }: NodeStatus): void {
-    this.#isPending &&= raft.role === 'follower' && raft.leaderId === 0 && this.#isAllowed();
+    this.#isPending &&= raft.role === 'follower' && raft.leaderId === 0;
     if (!this.#isPending) return;
     const running = this.#nodes().filter(({ view, ending }) => view.state === 'running' && !ending);
     const statuses = running.flatMap(({ status }) => status ?? []);
