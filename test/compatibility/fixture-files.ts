@@ -26,9 +26,9 @@ export interface ExpectedData {
 
 const RELEASES_FILE = new URL('releases.txt', import.meta.url);
 
-/** Returns the directories of fixtures/, oldest first. A line holds a release's commit and its version. */
+/** Returns the directories of fixtures/, oldest first. */
 function listReleases(): string[] {
-  return readFileSync(RELEASES_FILE, 'utf8').match(/^\S+/gm) ?? [];
+  return readFileSync(RELEASES_FILE, 'utf8').trim().split('\n');
 }
 
 function nameOf(file: string): string {
@@ -68,8 +68,8 @@ export function readExpected<T>(release: string, name: string): T {
 }
 
 /** Adds a new release to the list, and deletes its files that equal those of the release before it. */
-export function storeOnce(release: string, version: string): void {
-  if (!listReleases().includes(release)) appendFileSync(RELEASES_FILE, `${release} ${version}\n`);
+export function storeOnce(release: string): void {
+  if (!listReleases().includes(release)) appendFileSync(RELEASES_FILE, `${release}\n`);
   const earlier = listReleases().slice(0, listReleases().indexOf(release));
   for (const file of readdirSync(join(FIXTURES, release))) {
     const path = join(FIXTURES, release, file);

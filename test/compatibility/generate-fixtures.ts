@@ -327,4 +327,4 @@ if (descendsFrom('ba2382a1')) await generateReplay(OUTSIDE_FAULTS_RECORDING, rec
 if (descendsFrom('36484cd3')) {
   await generateReplay('recording-kill-points', (directory) => recordLesson('blind-retry', directory));
 }
-storeOnce(release, JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).version);
+storeOnce(release);
