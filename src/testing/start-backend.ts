@@ -9,6 +9,8 @@ import { clientTlsOf } from './running-tls.ts';
 
 /** A test waits for these reports, so they are more frequent than the window needs. */
 const STATUS_INTERVAL_MS = 20;
+/** A node fills two segments with zeros at its first start, and reads them at each restart. */
+const SEGMENT_BYTES = 256 * 1024;
 const FOLLOW_MS_MAX = 60_000;
 
 /** Resolves when all nodes are running and know the leader. */
@@ -26,7 +28,7 @@ export async function startBackend(
     ports: 'any',
     lessonsDir,
     startsIdle: true,
-    nodeSettings: { statusIntervalMs: STATUS_INTERVAL_MS, ...tls },
+    nodeSettings: { statusIntervalMs: STATUS_INTERVAL_MS, logSegmentBytes: SEGMENT_BYTES, ...tls },
     dial: tls && createTlsDial(clientTlsOf(tls)),
   });
   try {
