@@ -1,6 +1,7 @@
 // Decides when the test clusters of this process get spare node processes. A spare uses a core while it loads, so none
 // loads between a cluster's first fault and its heal or stop, when a test may be measuring a failover.
 import { ChildProcess } from 'node:child_process';
+import { isMainThread } from 'node:worker_threads';
 import { commandOf, createChildProcessLauncher } from '../cluster/local/child-process-launcher.ts';
 import type { NodeCommand } from '../cluster/local/node-command.ts';
 import type { NodeLauncher } from '../cluster/local/node-launcher.ts';
@@ -72,6 +73,8 @@ export class ClusterSpares {
 
   /** Replaces the missing spares: all at the same time if no cluster is running, and otherwise one by one. */
   #plan(): void {
+    // A runner terminates its worker threads without notice, and their children remain zombies until the runner exits.
+    if (!isMainThread) return;
     const plan = ++planNumber;
     clearTimeout(refillTimer);
     if ([...clusters].some((cluster) => cluster.#isHeld)) return;

@@ -1,12 +1,13 @@
 // Holds node processes that have loaded their code and wait for their arguments. Each is used once. A spare does not keep
 // this process alive, and like a node it exits when its channel to this process closes.
 import type { ChildProcess } from 'node:child_process';
+import { statSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { SPARE_FLAG, SPARE_LOADED, SPARE_TAKEN } from '../../../engine/protocol/control/spare.ts';
 import { forkNode, type NodeCommand } from './node-command.ts';
 
 interface Spare {
-  /** The command and the working directory with which it was started. */
+  /** The command, the working directory and the program's file with which it was started. */
   readonly identity: string;
   isLoaded: boolean;
 }
@@ -25,7 +26,9 @@ export class SpareProcesses {
   /** Starts a spare. Calls `onLoaded` when it has loaded its code, unless it has been taken or discarded by then. */
   add(command: NodeCommand, onLoaded?: () => void): void {
     const spare: Spare = { identity: identityOf(command), isLoaded: false };
-    const child = forkNode(command, [SPARE_FLAG]);
+    // If no process can start, the node that needs one reports it.
+    const child = orNull(() => forkNode(command, [SPARE_FLAG]));
+    if (child === null) return;
     const forget = (): void => void this.#spares.delete(child);
     child.on('error', forget).on('exit', forget);
     if (child.pid === undefined) return;
@@ -80,8 +83,19 @@ export class SpareProcesses {
   }
 }
 
+/** Every build and installation writes the program's file anew. That file or the working directory may have been deleted. */
 function identityOf(command: NodeCommand): string {
-  return JSON.stringify([command, process.cwd()]);
+  const changedAt = orNull(() => statSync(command.program).ctimeMs);
+  return JSON.stringify([command, orNull(() => process.cwd()), changedAt]);
+}
+
+/** Spares start from timers, where an error would end this process. */
+function orNull<T>(attempt: () => T): T | null {
+  try {
+    return attempt();
+  } catch {
+    return null;
+  }
 }
 
 /** Returns what keeps this process alive while the child runs. */

@@ -1,10 +1,11 @@
 // The unused node processes that test clusters take.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { commandOf, createChildProcessLauncher } from '../../../src/cluster/local/child-process-launcher.ts';
 import { SpareProcesses } from '../../../src/cluster/local/spare-processes.ts';
@@ -100,6 +101,29 @@ describe('a launcher with spares', () => {
     await eventually('the spare has exited', () => !isRunning(pid));
   });
 
+  test('discards the spares after their program has been replaced', async () => {
+    const { spares } = createSpares();
+    const directory = mkdtempSync(join(tmpdir(), 'quorumlab-spares-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const command = commandOf({ entryPath: join(directory, 'node.mjs') });
+    const source = `import ${JSON.stringify(pathToFileURL(entryPath))};`;
+    writeFileSync(command.program, source);
+    await new Promise<void>((resolve) => spares.add(command, resolve));
+    expect(spares.count(command)).toBe(1);
+    // Some file systems store times in whole seconds.
+    await eventually('the spare is discarded', () => {
+      writeFileSync(command.program, source);
+      return spares.count(command) === 0;
+    });
+  });
+
+  test('ignores a spare that cannot be started', () => {
+    const { spares } = createSpares();
+    const command = commandOf({ entryPath, arguments: ['\0'] });
+    spares.add(command);
+    expect(spares.count(command)).toBe(0);
+  });
+
   test('skips a dead spare, also before its exit is reported', async () => {
     const { spares, add, startNode } = createSpares();
     const cluster = await startNode();
@@ -140,6 +164,36 @@ describe('the test library', () => {
     end(runner);
     expect(await exited).toEqual(exit);
     await eventually('the spares have exited', () => !pids.some(isRunning));
+  });
+
+  test('survives the deletion of the working directory', async () => {
+    const { line } = await startRunner(`
+      const { mkdtempSync, rmdirSync } = await import('node:fs');
+      const { setTimeout: sleep } = await import('node:timers/promises');
+      const cluster = await startCluster({ nodes: 1 });
+      const directory = mkdtempSync(${JSON.stringify(join(tmpdir(), 'quorumlab-spares-'))});
+      process.on('uncaughtException', (error) => console.log(error.message));
+      process.chdir(directory);
+      rmdirSync(directory);
+      await cluster.stop();
+      await sleep(20);
+      console.log('survived')`);
+    expect(line).toBe('survived');
+  });
+
+  test('leaves no process behind when a worker thread is terminated', async () => {
+    const inWorker = `
+      const { startCluster } = await import(${JSON.stringify(join(dirname(entryPath), 'testing.js'))});
+      const { parentPort } = await import('node:worker_threads');
+      await (await startCluster({ nodes: 1 })).stop();
+      setTimeout(() => parentPort.postMessage(null), 20);`;
+    const { runner } = await startRunner(`
+      const { Worker } = await import('node:worker_threads');
+      const worker = new Worker(${JSON.stringify(inWorker)}, { eval: true });
+      await new Promise((resolve) => worker.once('message', resolve));
+      await worker.terminate();
+      console.log()`);
+    expect(spawnSync('pgrep', ['-P', String(runner.pid)], { encoding: 'utf8' }).stdout).toBe('');
   });
 
   test('starts no spare between a fault and the heal', async () => {
