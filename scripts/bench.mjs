@@ -1,6 +1,7 @@
 // `npm run bench [-- WHAT --seconds N …]`: builds when stale, then `quorumlab bench`.
 // `npm run bench -- desktop [--before DIR]` measures the desktop app instead.
 // `npm run bench -- sandbox --before DIR` compares opening a link and Undo with another checkout.
+// `npm run bench -- testing [--before DIR]` measures what a test waits for.
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { runInForeground } from './lib/processes.mjs';
@@ -8,7 +9,7 @@ import { runMain } from './lib/terminal.mjs';
 
 runMain(async () => {
   await prepare();
-  if (['desktop', 'sandbox'].includes(process.argv[2] ?? '')) {
+  if (['desktop', 'sandbox', 'testing'].includes(process.argv[2] ?? '')) {
     const script = inProject('scripts', `bench-${process.argv[2]}.mjs`);
     return runInForeground(process.execPath, [script, ...process.argv.slice(3)], {
       cwd: process.env.INIT_CWD ?? projectRoot,
