@@ -30,6 +30,9 @@ test('Page Down alone runs a lesson below the charts, and other keys of a clicke
     await expect(blankScreen).toBeVisible();
     await window.keyboard.press('PageDown');
     await expect(blankScreen).toBeHidden();
+    await expect(lesson).toHaveAttribute('data-stop', stop);
+    await expect(lesson).toHaveAttribute('data-prompt', prompt);
+    await window.keyboard.press('PageDown');
     await expect(lesson).not.toHaveAttribute('data-stop', stop);
   }
   expect(prompts).toContain('question');

@@ -92,14 +92,17 @@ function onEscape(panel: Panel, event: KeyboardEvent): void {
     panel.ui.setState(enlarged === null ? { isPresenting: false } : { enlarged: null });
 }
 
-/** Handles F5, which must not reload the page, and the blank screen, which any key but a modifier ends. */
+/**
+ * Handles F5, which must not reload the page, and the blank screen, which any key but a modifier ends. Unless that key is
+ * text, it has no other effect, so that it cannot skip a question or press a button unseen.
+ */
 function onPresenterKey(panel: Panel, event: KeyboardEvent): void {
   const { isPresenting, isBlank } = panel.ui.getState();
   if (!isPresenting || MODIFIER_KEYS.includes(event.key)) return;
   const blanks = isBlankKey(panel, event);
   if (!event.repeat && (blanks || isBlank)) panel.ui.setState({ isBlank: !isBlank });
   if (event.key === 'F5') void enterFullScreen();
-  else if (!blanks && !(isBlank && event.key === 'Escape')) return;
+  else if (!blanks && (!isBlank || isWriting(event))) return;
   event.preventDefault();
   event.stopImmediatePropagation();
 }

@@ -175,6 +175,9 @@ test('in Present, b and . blank the screen until the next key, unless they are t
   expect(after('.')).toEqual([true, '']);
   fireEvent.keyDown(document.body, { key: 'Escape' });
   expect(ui.getState()).toMatchObject({ isBlank: false, isPresenting: true });
+  after('b');
+  const isDelivered = fireEvent.keyDown(screen.getByText('Kill leader'), { key: 'Enter' });
+  expect([isDelivered, ui.getState().isBlank]).toEqual([false, false]);
   expect(after('/.')).toEqual([true, '']);
   expect(after('bulk-set a 1.5')).toEqual([false, 'bulk-set a 1.5']);
 });
