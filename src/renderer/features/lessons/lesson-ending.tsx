@@ -95,11 +95,13 @@ export function EndButtons({ lesson }: { lesson: LessonView }): ReactNode {
   );
 }
 
-function useOffers({ name, summary }: LessonView) {
+function useOffers({ name, summary, ended }: LessonView) {
   const { lessons } = useLessons();
   const { answers = [], goals = [] } = summary ?? {};
-  const hasWork = useMode().host === 'page' && answers.length + goals.length > 0;
   const isAdded = lessons.some((each) => each.name === name && each.section.id === 'added');
+  // A lesson that fails has not graded its goals, but the link contains the moves.
+  const mayHaveUngradedWork = isAdded && ended?.held === false && !ended.hasSkips;
+  const hasWork = useMode().host === 'page' && (answers.length + goals.length > 0 || mayHaveUngradedWork);
   return {
     following: followingLesson(lessons, name),
     challenge: lessons.find(({ follows, refusal }) => follows && follows === name && refusal === null),

@@ -384,6 +384,24 @@ test('choosing another lesson ends the running one first', async () => {
   ]);
 });
 
+test('homework that fails before its goals are graded still ends on the link to hand in', async () => {
+  vi.stubGlobal('matchMedia', () => Object.assign(new EventTarget(), { matches: false }));
+  onTestFinished(() => {
+    closePanels();
+    vi.unstubAllGlobals();
+  });
+  const { bridge, cluster, happen } = await openPanel(<App />);
+  bridge.answers['lesson:list'] = () => [{ name: 'week', section: { id: 'added' } }] as never;
+  const ended = { held: false, why: 'The sandbox has stopped.' };
+  happen(
+    lesson({ name: 'week', stop: stop(2, { kind: 'end' }), ended, summary: { answers: [], goals: [] } }),
+  );
+  act(() => cluster.store.setState(({ info }) => ({ info: info && { ...info, host: 'page' } })));
+  await screen.findByText('Copy the link to hand in');
+  expect(stepText()).toContain(ended.why);
+  expect(screen.queryByText('All lessons')).toBeNull();
+});
+
 test('a translator reaches only the lesson, whose text stays current', async () => {
   const { happen } = await openPanel(<App />);
   const show = (prompt: LessonPrompt, ownMoves = 0) => {
