@@ -108,7 +108,7 @@ steps:
   await panel.button('Lessons').click();
   await challenge.click();
   await click('Hint');
-  await expect(step.getByRole('listitem')).toHaveCount(1);
+  await expect(step.locator('.lesson-hints').getByRole('listitem')).toHaveCount(1);
   for (const name of ['Time out n1', 'Time out n2']) await panel.button(name).click();
   for (const link of ['n1 → n3', 'n2 → n3', 'n3 → n1', 'n3 → n2']) {
     const deliver = lesson.getByRole('button', { name: new RegExp(`^Deliver .* ${link}`) });
