@@ -11,7 +11,7 @@ const CONTROLS = 'button, input, select, textarea, summary, a[href], [role="butt
 
 test('a newcomer finds an introduction, few controls and explained terms', async ({ page }, info) => {
   const file = info.outputPath('raft.html');
-  execFileSync(process.execPath, [CLI, 'playground', '--out', file]);
+  execFileSync(process.execPath, [CLI, 'playground', '--out', file], { stdio: 'pipe' });
   await page.goto(pathToFileURL(file).href);
   const panel = new PanelPage(page);
   const strip = page.getByTestId('experiment');
