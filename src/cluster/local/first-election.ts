@@ -45,7 +45,8 @@ function canWin(candidate: NodeStatus, statuses: readonly NodeStatus[]): boolean
 }
 
 function supports(voter: NodeStatus, candidate: NodeStatus): boolean {
-  const [own, other] = [voter.raft, candidate.raft];
+  const own = voter.raft;
+  const other = candidate.raft;
   const isAhead = (own.lastLogTerm - other.lastLogTerm || own.lastIndex - other.lastIndex) > 0;
   const isReachable = canSend(voter, candidate) && canSend(candidate, voter);
   return isReachable && isIntact(voter) && !isAhead && own.currentTerm <= other.currentTerm;

@@ -83,7 +83,10 @@ export class SpareProcesses {
   }
 }
 
-/** Every build and installation writes the program's file anew. That file or the working directory may have been deleted. */
+/**
+ * Returns a text that changes with the command, the working directory or the program's file, which every build and
+ * installation rewrites. The file or the directory may have been deleted.
+ */
 function identityOf(command: NodeCommand): string {
   const changedAt = orNull(() => statSync(command.program).ctimeMs);
   return JSON.stringify([command, orNull(() => process.cwd()), changedAt]);
