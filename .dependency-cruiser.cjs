@@ -272,8 +272,8 @@ module.exports = {
       pathNot: '^src/renderer/features/$1/',
     }),
     forbid('only tests import tests', '^(engine|src|scripts)/', { path: '^test/' }),
-    // The end-to-end tests import the built package by its name.
-    forbid('every import resolves', '', { couldNotResolve: true, pathNot: '^quorumlab/' }),
+    // The end-to-end tests import the package by its name, which resolves only after a build.
+    forbid('every import resolves', '', { couldNotResolve: true, pathNot: '^quorumlab(/|$)' }),
     // dependency-cruiser also marks a declared package as npm-no-pkg if peerDependenciesMeta lists it.
     forbid('every package is declared', '', {
       dependencyTypes: ['npm-no-pkg', 'npm-unknown'],
