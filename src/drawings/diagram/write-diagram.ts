@@ -142,7 +142,7 @@ function laneShapes(
     ];
   });
   if (write === null) return nodes;
-  return [...row(yOf(CLIENT), 'You', labels.client, write.outcome === null ? 'dim' : 'text'), ...nodes];
+  return [...row(yOf(CLIENT), 'Client', labels.client, write.outcome === null ? 'dim' : 'text'), ...nodes];
 }
 
 function barOf(stage: Stage, progress: WriteProgress, labels: WriteLabels, scale: LaneScale): Shape[] {
