@@ -37,8 +37,20 @@ export const PAUSE: NodeFault = {
   states: RUNNING,
   inject: (supervisor, nodeIds) => supervisor.pause(...nodeIds),
 };
-export const RESTART = onEach(ANY_STATE, (supervisor, id) => supervisor.restart(id));
 export const CORRUPT_RECORD = onEach(ANY_STATE, (supervisor, id) => supervisor.corruptRecord(id, {}));
+
+/** No node starts until all have stopped, so a restart of all nodes is a start of the cluster, with its first election. */
+export const RESTART: NodeFault = {
+  states: ANY_STATE,
+  inject(supervisor, nodeIds) {
+    let allStopped: Promise<unknown> | undefined;
+    const untilAllStopped = async (): Promise<void> => {
+      allStopped ??= Promise.all(nodeIds.map((id) => supervisor.cluster.node(id).gone()));
+      await allStopped;
+    };
+    return Promise.all(nodeIds.map((id) => supervisor.restart(id, untilAllStopped)));
+  },
+};
 
 export const WIPE: NodeFault = {
   states: ANY_STATE,

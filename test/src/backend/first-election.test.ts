@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createClusterBackend } from '../../../src/backend/cluster-backend.ts';
 import { memoryPlatform } from '../../../src/backend/local/platform.ts';
 import { openMemoryCluster } from '../../../src/cluster/local/memory-cluster.ts';
+import { RESTART } from '../../../src/testing/node-faults.ts';
 
 /** Starts a backend in virtual time, which takes its nodes for processes. `causeAfter` returns why the next election began. */
 function openBackend(options = {}, isInMemory = false) {
@@ -29,7 +30,7 @@ function openBackend(options = {}, isInMemory = false) {
     await causeAfter(host.processes.supervisor.kill(1, 2, 3));
     return causeAfter(host.processes.supervisor.heal());
   };
-  return { host, causeAfter, run, killAndHeal };
+  return { host, causes, causeAfter, run, killAndHeal };
 }
 
 test('a launch, a reset and a heal of all nodes skip the timeout, unless the user has chosen a timing', async () => {
@@ -40,6 +41,18 @@ test('a launch, a reset and a heal of all nodes skip the timeout, unless the use
   expect(await run('timing default')).toBe('clusterStarted');
   expect(await run('pace 2')).toBe('electionTimeout');
   expect(await run('reset')).toBe('clusterStarted');
+});
+
+test("a test's restart of all nodes skips the timeout, also if one node stops later", async () => {
+  const { host, causes, causeAfter } = openBackend();
+  await causeAfter(host.started);
+  const { supervisor } = host.processes;
+  const node = supervisor.cluster.node(3);
+  const stop = node.stop.bind(node);
+  vi.spyOn(node, 'stop').mockImplementation(() => new Promise((done) => setTimeout(done, 50)).then(stop));
+  await causeAfter(RESTART.inject(supervisor, [1, 2, 3]));
+  // The leader may transfer its leadership while it stops.
+  expect(causes).toContain('clusterStarted');
 });
 
 test('a restart during a lesson keeps the timeout', async () => {
