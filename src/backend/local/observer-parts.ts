@@ -124,7 +124,7 @@ function deferDrawingDuringFailovers(
   supervisor: Supervisor,
 ): void {
   const defer = (nodeId: NodeId): void => {
-    if (!supervisor.isResetting) recorder.windows.defer(recorder.view(), nodeId);
+    if (!supervisor.isResetting) recorder.windows.defer(() => recorder.view(), nodeId);
   };
   events.on('fault', ({ kind, nodeId }) => {
     if (kind === 'kill' || kind === 'powerCut' || kind === 'wipe') defer(nodeId);

@@ -20,6 +20,8 @@ export class WindowQueue {
   #timer: Timer | null = null;
   /** Identifies the leadership whose end was deferred last, because several reports announce the same end. */
   #lostLeadership = '';
+  /** True while `defer` reads the view, which makes the recorder send its pending items. */
+  #isDeciding = false;
 
   get isDeferring(): boolean {
     return this.#timer !== null;
@@ -33,15 +35,25 @@ export class WindowQueue {
 
   send(batch: ClusterBatch): void {
     this.#queued.push(batch);
-    if (!this.isDeferring) this.resume();
+    if (!this.isDeferring && !this.#isDeciding) this.resume();
   }
 
-  /** Starts to queue the batches if the death of `nodeId` causes a fast failover. `view` precedes that death. */
-  defer(view: ClusterView, nodeId: NodeId): void {
-    const leadership = `${view.clusterId} ${leaderOf(view)?.status?.raft.currentTerm}`;
-    if (leadership === this.#lostLeadership || !causesFastFailover(view, nodeId)) return;
-    this.#lostLeadership = leadership;
-    this.#timer ??= setTimeout(() => this.resume(), DEFERRAL_MS_MAX);
+  /**
+   * Starts to queue the batches, including the pending one, if the death of `nodeId` causes a fast failover.
+   * `readView` returns the view before that death.
+   */
+  defer(readView: () => ClusterView, nodeId: NodeId): void {
+    this.#isDeciding = true;
+    try {
+      const view = readView();
+      const leadership = `${view.clusterId} ${leaderOf(view)?.status?.raft.currentTerm}`;
+      if (leadership === this.#lostLeadership || !causesFastFailover(view, nodeId)) return;
+      this.#lostLeadership = leadership;
+      this.#timer ??= setTimeout(() => this.resume(), DEFERRAL_MS_MAX);
+    } finally {
+      this.#isDeciding = false;
+      if (!this.isDeferring) this.resume();
+    }
   }
 
   /** Sends the queued batches unchanged and in order, and stops queuing. */

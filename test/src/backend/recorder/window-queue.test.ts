@@ -40,6 +40,16 @@ test('the window receives a kill together with the end of its failover, and miss
     expect(batches.flatMap(({ items }) => items).filter(({ type }) => type === 'view')).toEqual([]);
   }));
 
+test.each(['kill', 'wipe', 'power-cut'])('the record of "%s leader" also waits for the failover', (verb) =>
+  withCluster([], async (leader) => {
+    const hasAction = () => batches.some(({ items }) => items.some(({ type }) => type === 'clusterAction'));
+    await run(`${verb} n${leader}`);
+    expect(hasAction()).toBe(false);
+    await sleep(101);
+    expect(hasAction()).toBe(true);
+  }),
+);
+
 test('the window waits at most 100 ms for a failover that takes longer', () =>
   withCluster(
     [1, 2, 3].map((id) => `fault n${id} sync-delay 200`),
