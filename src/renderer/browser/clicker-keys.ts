@@ -1,5 +1,5 @@
 // Recognizes the keys with which a presentation clicker moves through a lesson.
-import { isOpen, isPrompt, isTextField } from './focus-console.ts';
+import { isDialogOpen, isPrompt, isTextField } from './focus-console.ts';
 
 type Direction = 'forward' | 'back';
 
@@ -24,7 +24,7 @@ export function directionOf(key: string): Direction | undefined {
  * arrow keys. So does a control that was reached with Tab, because a keyboard has no other way to operate it.
  */
 export function isClickerKey({ key, target, altKey, ctrlKey, metaKey }: KeyboardEvent): boolean {
-  if (!DIRECTIONS.has(key) || altKey || ctrlKey || metaKey || isOpen()) return false;
+  if (!DIRECTIONS.has(key) || altKey || ctrlKey || metaKey || isDialogOpen()) return false;
   if (key.startsWith('Page')) return true;
   return isPrompt(target) ? target.value === '' : !isTextField(target) && !isTabbing;
 }

@@ -29,3 +29,13 @@ export function isTextField(target: EventTarget | null): boolean {
 export function isOpen(): boolean {
   return document.querySelector(OVERLAYS) !== null;
 }
+
+/** Returns whether a dialog with a backdrop is open. Unlike a menu or a popover, it may be waiting for a decision. */
+export function isDialogOpen(): boolean {
+  return document.querySelector('.dialog') !== null;
+}
+
+/** Closes the open menu or popover, as Esc does. */
+export function closeMenu(): void {
+  if (isOpen()) document.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', cancelable: true }));
+}

@@ -89,3 +89,21 @@ test('a clicker gives the room of the controls to the stage, until the pointer m
   await expect(page.getByRole('banner')).toHaveCSS('opacity', '1');
   await expect.poll(topOfStage).toBeGreaterThan(barHeight);
 });
+
+test('a clicker closes a menu or a popover that was left open, and continues', async ({ page, panelUrl }) => {
+  const lesson = page.getByTestId('lesson');
+  await present(page, panelUrl, 'figure-8');
+  for (const [button, role, key] of [
+    ['More actions', 'menu', 'ArrowDown'],
+    [/^Rules/, 'dialog', 'PageDown'],
+  ] as const) {
+    await waitForStop(page);
+    const stop = await lesson.getAttribute('data-stop');
+    await page.mouse.move(100, 100, { steps: 2 });
+    await page.getByRole('button', { name: button }).click();
+    await expect(page.getByRole(role)).toBeVisible();
+    await page.keyboard.press(key);
+    await expect(page.getByRole(role)).toBeHidden();
+    await expect(lesson).not.toHaveAttribute('data-stop', stop);
+  }
+});

@@ -9,7 +9,7 @@ import {
   type LessonView,
 } from '../../../analysis/model/lesson-view.ts';
 import { directionOf, isClickerKey } from '../../browser/clicker-keys.ts';
-import { isPrompt, isTaken } from '../../browser/focus-console.ts';
+import { closeMenu, isPrompt, isTaken } from '../../browser/focus-console.ts';
 import { useActions, useInterface, useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-store.ts';
 import { pause } from '../../store/play-store.ts';
@@ -184,6 +184,7 @@ function useKeys({ stop: { prompt }, canAnswer, back, next, pass, answer }: Step
       if (!isPresenting || !isClickerKey(event)) return;
       event.preventDefault();
       event.stopPropagation();
+      closeMenu();
       if (isPrompt(event.target)) event.target.blur();
       if (!isTooEarly(event)) move(event);
     };
