@@ -114,8 +114,9 @@ export function reconciled(nodes: readonly NodeView[]): readonly NodeView[] {
       const end = (logTerms[position + 1]?.[0] ?? lastIndex + 1) - 1;
       ends.set(term, Math.max(end, ends.get(term) ?? 0));
     }
-    // One without an entry of this term has its commit from an earlier leader.
-    if (logTerms.at(-1)?.[1] !== currentTerm) continue;
+    // A commit index before the first entry of this term may come from an earlier leader.
+    const [termBegin = 0, lastTerm] = logTerms.at(-1) ?? [];
+    if (lastTerm !== currentTerm || commitIndex < termBegin) continue;
     commits.set(currentTerm, Math.max(commitIndex, commits.get(currentTerm) ?? 0));
   }
   const leader = leaderOf({ nodes })?.status ?? null;
@@ -123,7 +124,7 @@ export function reconciled(nodes: readonly NodeView[]): readonly NodeView[] {
     const said = node.status ?? node.lastWords;
     if (said === null || profileOf(said).isPartial || said.clusterId !== clusterId) return node;
     if (said.raft.role !== 'leader') return leader === null ? node : withAcknowledged(node, leader);
-    // A simulated leader reports its exact state, and a follower may know a commit from an earlier term that it does not.
+    // A simulated leader reports its exact state.
     if (node.process.isSimulated) return node;
     const term = said.raft.currentTerm;
     const commitIndex = Math.max(said.raft.commitIndex, commits.get(term) ?? 0);
