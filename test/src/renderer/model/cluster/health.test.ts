@@ -247,6 +247,17 @@ test.each([
   expect(healthOf(view).words).toBe(words);
 });
 
+test('a restarted node is rejoining between the election of a leader and its next status', () => {
+  const event = { type: 'roleChanged', from: 'candidate', to: 'leader', term: 4, leaderId: 1 };
+  const view = viewAfter(
+    { type: 'process', process: processOf(3, { restarts: 1 }) },
+    statusItem(3, { raft: { leaderId: 0 }, uptimeMs: 400 }),
+    statusItem(1, { raft: { role: 'candidate', leaderId: 0 } }),
+    { type: 'event', event: { at: START, sequence: 1, nodeId: 1, event } },
+  );
+  expect(healthOf(view).words).toBe('Degraded: n3 is rejoining');
+});
+
 test.each([
   ['before', 500, 'Degraded: n3 is rejoining'],
   ['after', 300, 'Healthy'],
