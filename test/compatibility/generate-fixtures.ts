@@ -198,6 +198,24 @@ async function recordLab(directory: string): Promise<string> {
   return join(out, 'run-1', `${test}.tape.jsonl`);
 }
 
+/** Records a program's requests around a failover. */
+async function recordRequests(directory: string): Promise<string> {
+  const file = join(directory, 'recording.tape.jsonl');
+  const { startCluster } = await importRelease(checkout, 'out/main/testing.js');
+  const cluster = await startCluster();
+  try {
+    const client = cluster.client();
+    await client.set('order', 'placed');
+    await cluster.kill('leader');
+    await client.set('order', 'paid');
+    await client.get('order');
+    await cluster.saveRecording(file, { requests: true });
+  } finally {
+    await cluster.stop();
+  }
+  return file;
+}
+
 async function writeLink(name: string, scenario: LinkScenario): Promise<ExpectedLink> {
   const backend = await backendOf(checkout);
   const link = await createLink(scenario, backend);
@@ -327,4 +345,5 @@ if (descendsFrom('ba2382a1')) await generateReplay(OUTSIDE_FAULTS_RECORDING, rec
 if (descendsFrom('36484cd3')) {
   await generateReplay('recording-kill-points', (directory) => recordLesson('blind-retry', directory));
 }
+if (descendsFrom('6473c1bf')) await generateReplay('recording-requests', recordRequests);
 storeOnce(release);

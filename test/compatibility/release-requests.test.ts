@@ -1,0 +1,19 @@
+// The requests of other programs in a recording of an earlier release keep every field.
+import { readFileSync } from 'node:fs';
+import { brotliDecompressSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { TapeIndex } from '../../src/playback/recording-index.ts';
+import { findFixtures } from './fixture-files.ts';
+import { parseJsonLines } from './user-files.ts';
+
+test.each(findFixtures('recording-requests.tape.jsonl.br'))(
+  'the requests of $release are read as they were recorded',
+  ({ path }) => {
+    const text = brotliDecompressSync(readFileSync(path)).toString();
+    const recorded = parseJsonLines(text).flatMap(({ clientRequests }) => clientRequests?.requests ?? []);
+    const index = new TapeIndex();
+    for (const row of text.trim().split('\n')) index.add(row);
+    expect(recorded.map(({ command }) => command)).toEqual(expect.arrayContaining(['set', 'get']));
+    expect(index.requests.list().requests).toMatchObject(recorded);
+  },
+);
