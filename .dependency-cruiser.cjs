@@ -17,6 +17,8 @@ const ANALYSIS = ['src/analysis', 'src/checkers', 'src/playback'];
 const PURE = [...REPLICA, ...ANALYSIS, 'src/sandbox/memory'];
 /** These files, and everything that they import, also run in a browser. */
 const PORTABLE = ['src/sandbox/memory/memory-host.ts', 'src/backend/memory-backend.ts', 'src/worker/main.ts'];
+/** The test tools that follow the rules of the source. */
+const HARNESS = ['test/harness/simulator', 'test/harness/chaos'];
 const CLUSTER = [...PURE, 'engine/client', 'engine/node', 'src/cluster'];
 /** Applications use a node through its protocols and never build a replica. These parts read a data directory. */
 const APPLICATION = ['engine/protocol', ...ANALYSIS, 'engine/client', 'src/cluster', 'engine/node/disk'];
@@ -143,6 +145,8 @@ const AREAS = {
     packages: ['electron', 'zod'],
     node: true,
   },
+  'test/harness/simulator': { uses: PURE },
+  'test/harness/chaos': { uses: [...CLUSTER, 'test/harness/simulator'], node: true },
 };
 
 /** The parts of an area, lowest first. A part may import only parts in earlier groups. */
@@ -163,7 +167,6 @@ const ORDERS = {
     ['entry.ts'],
   ],
   'src/cluster': [['find-etcd.ts'], ['engines.ts'], ['local', 'sentinel', 'failover'], ['etcd'], ['attach']],
-  'src/harness': [['simulator'], ['chaos', 'bench']],
   'src/backend': [
     ['backend.ts', 'app-paths.ts', 'read-lines.ts', 'state-marker.ts'],
     ['faults', 'disk', 'durability'],
@@ -250,10 +253,6 @@ module.exports = {
   forbidden: [
     ...Object.entries(AREAS).flatMap(areaRules),
     ...Object.entries(ORDERS).flatMap(orderRules),
-    forbid('the simulator runs only pure code', at('src/harness/simulator'), {
-      path: '^(engine|src)/',
-      pathNot: [...PURE, 'src/harness/simulator'].map(at),
-    }),
     forbid('portable code reaches no Node.js module', PORTABLE.map(at), {
       path: `^(node:)?(${builtinModules.join('|')})$`,
       reachable: true,
@@ -266,12 +265,16 @@ module.exports = {
     forbid('the meaning of old lines is frozen', '^src/shared/legacy/(words|grammar|json-request)-v1', {
       path: at('src/shared/console'),
     }),
-    forbid('no cycles, even of types', '^(engine|src)/', { circular: true }),
+    forbid('no cycles, even of types', ['^(engine|src)/', ...HARNESS.map(at)], { circular: true }),
     forbid('no feature imports another', '^src/renderer/features/([^/]+)/', {
       path: '^src/renderer/features/',
       pathNot: '^src/renderer/features/$1/',
     }),
-    forbid('only tests import tests', '^(engine|src|scripts)/', { path: '^test/' }),
+    forbid('the product imports no test code', '^(engine|src)/', { path: '^test/' }),
+    forbid('scripts import no test code but the harness', '^scripts/', {
+      path: '^test/',
+      pathNot: HARNESS.map(at),
+    }),
     // The end-to-end tests import the package by its name, which resolves only after a build.
     forbid('every import resolves', '', { couldNotResolve: true, pathNot: '^quorumlab(/|$)' }),
     // dependency-cruiser also marks a declared package as npm-no-pkg if peerDependenciesMeta lists it.

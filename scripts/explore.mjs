@@ -110,7 +110,7 @@ const PARTS = [
   }),
   tests('planted-bugs', {
     what: 'mutation tests: the number of new seeds with which the expected checker detects each bug',
-    files: ['test/src/harness/simulator/planted-bugs.slow.test.ts'],
+    files: ['test/harness/tests/simulator/planted-bugs.slow.test.ts'],
     volume: 100,
   }),
   tests('sandbox', {
@@ -143,8 +143,8 @@ const PARTS = [
   tests('recordings', {
     what: 'simulated runs, which must be deterministic and write recordings that pass the checker',
     files: [
-      'test/src/harness/simulator/judged-tapes.slow.test.ts',
-      'test/src/harness/simulator/simulation.test.ts',
+      'test/harness/tests/simulator/judged-tapes.slow.test.ts',
+      'test/harness/tests/simulator/simulation.test.ts',
     ],
     volume: 20,
   }),

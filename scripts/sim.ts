@@ -1,20 +1,20 @@
 // `npm run sim`: simulates clusters. One seed is shown as a trace; many are a campaign over all processors.
-// This script runs and prints; the simulator itself (src/harness/simulator) knows no host.
+// This script runs and prints; the simulator itself (test/harness/simulator) knows no host.
 import { createWriteStream } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { finished } from 'node:stream/promises';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { counted } from '../src/analysis/model/counted.ts';
-import { CampaignTotals, summarize } from '../src/harness/simulator/campaign.ts';
+import { CampaignTotals, summarize } from '../test/harness/simulator/campaign.ts';
 import {
   drawPlan,
   FAULT_KINDS,
   isFaultKind,
   type PlanOverrides,
   THEMES,
-} from '../src/harness/simulator/plan.ts';
-import { replayCommand, shrinkRun } from '../src/harness/simulator/shrink.ts';
-import { type SimulationResult, simulate } from '../src/harness/simulator/simulation.ts';
+} from '../test/harness/simulator/plan.ts';
+import { replayCommand, shrinkRun } from '../test/harness/simulator/shrink.ts';
+import { type SimulationResult, simulate } from '../test/harness/simulator/simulation.ts';
 import { readFlags } from './lib/flags.mjs';
 import { bold, dim, green, PlainError, red, runMain, say } from './lib/terminal.mjs';
 

@@ -1,5 +1,5 @@
 // One member of a cluster: the Raft core, its log, its keys and its clients. Clock, files and connections are passed in:
-// real ones by engine/node, simulated ones by src/sandbox/memory and src/harness/simulator.
+// real ones by engine/node, simulated ones by src/sandbox/memory and test/harness/simulator.
 
 import { wait } from '../platform/clock.ts';
 import type { PeerTransport, PeerTransportListener } from '../platform/peers.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type Client, createClient } from '../../engine/client/client.ts';
 import { ClientError } from '../../engine/client/client-error.ts';
 import type { Random } from '../../engine/platform/random.ts';
-import { staleScan } from '../../src/harness/chaos/stale-scan.ts';
+import { staleScan } from '../../test/harness/chaos/stale-scan.ts';
 import { waitFor } from '../windows/support.mjs';
 
 const WRITERS = 4;

@@ -3,8 +3,8 @@
 // carry them out.
 //
 // What happens to a whole cluster is not here: a kill with a start later, a partition of some shape, a member that comes and
-// goes. Each is a few lines of code, with its name beside it: in harness/chaos/fault-kinds.ts for real processes, in
-// harness/simulator/plan.ts for simulated ones, whose clocks and messages can do what those of a machine cannot.
+// goes. Each is a few lines of code, with its name beside it: in test/harness/chaos/fault-kinds.ts for real processes, in
+// test/harness/simulator/plan.ts for simulated ones, whose clocks and messages can do what those of a machine cannot.
 import type { NodeId } from '../../raft/types.ts';
 
 /** The file-system calls that can fail. `syncFolder` makes a rename or a new file durable. */

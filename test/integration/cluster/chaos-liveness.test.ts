@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { dirname } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { trySignal } from '../../../src/cluster/local/process-guard.ts';
-import { type ChaosOptions, runChaos } from '../../../src/harness/chaos/run-chaos.ts';
+import { type ChaosOptions, runChaos } from '../../harness/chaos/run-chaos.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.ts';
 import { program } from './harness.ts';
 
