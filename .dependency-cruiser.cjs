@@ -52,7 +52,7 @@ const AREAS = {
     packages: ['get-port', 'lru-cache', 'zod'],
     node: true,
   },
-  'src/lab': {
+  'src/addons/lab': {
     uses: [
       'engine/protocol',
       ...ANALYSIS,
@@ -62,8 +62,8 @@ const AREAS = {
     ],
     node: true,
   },
-  'src/lab/inference': { uses: ['engine/protocol', ...ANALYSIS], types: ['engine/raft'] },
-  'src/harness': { uses: [...CLUSTER, 'src/lab'], packages: ['get-port'], node: true },
+  'src/addons/lab/inference': { uses: ['engine/protocol', ...ANALYSIS], types: ['engine/raft'] },
+  'src/harness': { uses: [...CLUSTER, 'src/addons/lab'], packages: ['get-port'], node: true },
   'src/shared': {
     uses: ['engine/protocol', ...ANALYSIS, 'src/sandbox/rule-language', 'src/sandbox/search/types.ts'],
     types: ['engine/raft'],
@@ -106,7 +106,7 @@ const AREAS = {
       'src/sandbox/log-emulation.ts',
       'src/sandbox/rule-language',
       'src/sandbox/search',
-      'src/lab',
+      'src/addons/lab',
       'engine/platform/random.ts',
     ],
     types: ['engine/raft'],
@@ -131,9 +131,9 @@ const AREAS = {
       'engine/server/json-lines/auth.ts',
       'engine/server/requests/client-protocol.ts',
       'src/drawings',
-      'src/harness/bench',
+      'src/addons/benchmarks',
       'src/testing',
-      'src/lab',
+      'src/addons/lab',
       'src/sandbox/rule-language',
     ],
     types: ['engine/raft'],

@@ -16,7 +16,7 @@ const root = import.meta.dirname;
 /** Fixed names, because these programs are started by path. */
 const MAIN_ENTRIES = {
   index: resolve(root, 'src/main/index.ts'),
-  'engine-etcd': resolve(root, 'src/cluster/etcd/main.ts'),
+  'engine-etcd': resolve(root, 'src/addons/etcd/node/main.ts'),
   cli: resolve(root, 'src/cli/main.ts'),
   'needs-cli': resolve(root, 'src/main/needs-cli.ts'),
   search: resolve(root, 'src/backend/what-if/thread-entry.ts'),

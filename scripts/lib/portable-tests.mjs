@@ -11,7 +11,7 @@ export const PORTABLE_TESTS = [
   'test/src/checkers/',
   'test/src/drawings/',
   'test/src/playback/',
-  'test/src/lab/inference/',
+  'test/src/addons/lab/inference/',
   'test/src/main/',
   'test/src/renderer/',
   'test/src/shared/',

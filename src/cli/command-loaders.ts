@@ -9,7 +9,7 @@ const LOADERS: readonly CommandLoader[] = [
   ...CLIENT_LOADERS,
   [['recording', 'check'], async () => (await import('./recordings/tape-command.ts')).addTape],
   [['testbed'], async () => (await import('./cluster/testbed-command.ts')).addTestbed],
-  [['bench'], async () => (await import('./cluster/bench-command.ts')).addBench],
+  [['bench'], async () => (await import('../addons/benchmarks/cli/bench-command.ts')).addBench],
   [['recover'], async () => (await import('./cluster/recover-command.ts')).addRecover],
   [['wal'], async () => (await import('./storage/wal-command.ts')).addWal],
   [['snapshot'], async () => (await import('./storage/snapshot-command.ts')).addSnapshot],
@@ -19,7 +19,7 @@ const LOADERS: readonly CommandLoader[] = [
   [['what-if'], async () => (await import('./panel/what-if-command.ts')).addWhatIf],
   [['playground'], async () => (await import('./panel/playground-command.ts')).addPlayground],
   [['recording', 'check'], async () => (await import('./recordings/tape-page-command.ts')).addTapePages],
-  [['lab'], async () => (await import('./lab/lab-command.ts')).addLab],
+  [['lab'], async () => (await import('../addons/lab/cli/lab-command.ts')).addLab],
   // The completion script describes all commands.
   [[], async () => (await import('./completion-command.ts')).addCompletion],
 ];

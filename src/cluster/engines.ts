@@ -4,7 +4,7 @@ import {
   type EngineProfile,
   PROFILES,
 } from '../../engine/protocol/control/engine-profile.ts';
-import { findEtcd } from './find-etcd.ts';
+import { findEtcd } from '../addons/etcd/find-etcd.ts';
 
 interface Engine {
   profile: EngineProfile;

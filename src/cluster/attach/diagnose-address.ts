@@ -1,6 +1,6 @@
 // Explains why an address that the user entered did not work, and which address or setting to use instead.
 import type { Failure } from '../../../engine/client/failure-cause.ts';
-import { GRPC_ONLY, type TlsCredentials } from '../etcd/connection-errors.ts';
+import { GRPC_ONLY, type TlsCredentials } from '../../addons/etcd/node/connection-errors.ts';
 import { probeGreeting, probeHttps, probePort, type Scheme, type Service } from './port-probe.ts';
 
 /**

@@ -21,13 +21,13 @@ import {
 } from '../../../engine/client/tls/tls-options.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import { EtcdSource } from '../../addons/etcd/attach/etcd-source.ts';
+import type { TlsCredentials } from '../../addons/etcd/node/connection-errors.ts';
+import { addressIn, EtcdError } from '../../addons/etcd/node/gateway.ts';
 import type { AttachRequest } from '../../analysis/model/attach-request.ts';
-import type { TlsCredentials } from '../etcd/connection-errors.ts';
-import { addressIn, EtcdError } from '../etcd/gateway.ts';
 import { AttachError, failuresOf } from './attach-error.ts';
 import { AttachedCluster } from './attached-cluster.ts';
 import { diagnoseAddress, diagnoseTlsAddress } from './diagnose-address.ts';
-import { EtcdSource } from './etcd-source.ts';
 import { NodeSource } from './node-source.ts';
 
 export interface Attached {

@@ -9,7 +9,11 @@ import { splitAddress } from '../../../engine/client/dial.ts';
 import { lookup } from '../../../engine/client/dns-lookup.ts';
 import type { Failure } from '../../../engine/client/failure-cause.ts';
 import { contextDefaults } from '../../../engine/client/tls/context-defaults.ts';
-import { classifyFailure, isHttp2Preface, type TlsCredentials } from '../etcd/connection-errors.ts';
+import {
+  classifyFailure,
+  isHttp2Preface,
+  type TlsCredentials,
+} from '../../addons/etcd/node/connection-errors.ts';
 
 export type Scheme = 'http:' | 'https:';
 

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
+import { createLabHost } from '../../../src/addons/lab/backend/lab-backend.ts';
+import { MaelstromCluster } from '../../../src/addons/lab/maelstrom/cluster.ts';
 import { readTape } from '../../../src/analysis/recording/reader.ts';
-import { createLabHost } from '../../../src/backend/lab-backend.ts';
-import { MaelstromCluster } from '../../../src/lab/maelstrom/cluster.ts';
 import { Playback } from '../../../src/playback/playback.ts';
 
 const NODE = fileURLToPath(new URL('./backend-fixtures/unelected-node.mjs', import.meta.url));

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { LabReport } from '../../../src/lab/go/summary.ts';
+import type { LabReport } from '../../../src/addons/lab/go/summary.ts';
 import { isInstalled } from '../redis-clients/redis-server.ts';
 import { runHere } from './run-here.ts';
 

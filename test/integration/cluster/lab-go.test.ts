@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { LabReport } from '../../../src/lab/go/summary.ts';
+import type { LabReport } from '../../../src/addons/lab/go/summary.ts';
 import { isInstalled } from '../redis-clients/redis-server.ts';
 import { eventually } from './harness.ts';
 import { cli, type Finished, startCli } from './run-cli.ts';

@@ -2,10 +2,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { describeMaelstromReport } from '../../../src/cli/lab/maelstrom-report.ts';
-import { injectFaults } from '../../../src/lab/maelstrom/nemesis.ts';
-import { runTimed } from '../../../src/lab/maelstrom/timed-run.ts';
-import type { ClusterOptions, Notice } from '../../../src/lab/maelstrom/types.ts';
+import { describeMaelstromReport } from '../../../src/addons/lab/cli/maelstrom-report.ts';
+import { injectFaults } from '../../../src/addons/lab/maelstrom/nemesis.ts';
+import { runTimed } from '../../../src/addons/lab/maelstrom/timed-run.ts';
+import type { ClusterOptions, Notice } from '../../../src/addons/lab/maelstrom/types.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { NO_TIMEOUT_MS, raftNode, shellNode, TestLab } from './lab-maelstrom.ts';
 

@@ -1,7 +1,7 @@
 // Each scenario exposes one injected bug. The node without bugs passes through all of them without a finding.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { describeMaelstromReport } from '../../../src/cli/lab/maelstrom-report.ts';
+import { describeMaelstromReport } from '../../../src/addons/lab/cli/maelstrom-report.ts';
 import { raftNode, TestLab } from './lab-maelstrom.ts';
 import { runHere } from './run-here.ts';
 

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { checkRun } from '../../../src/addons/lab/cli/maelstrom-verdict.ts';
+import { MaelstromCluster } from '../../../src/addons/lab/maelstrom/cluster.ts';
+import type { ClientRequest, ClusterOptions } from '../../../src/addons/lab/maelstrom/types.ts';
 import type { TapeLine } from '../../../src/analysis/model/recording-line.ts';
-import { checkRun } from '../../../src/cli/lab/maelstrom-verdict.ts';
-import { MaelstromCluster } from '../../../src/lab/maelstrom/cluster.ts';
-import type { ClientRequest, ClusterOptions } from '../../../src/lab/maelstrom/types.ts';
 
 export const NO_TIMEOUT_MS = 600_000;
 

@@ -2,7 +2,7 @@
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../../engine/client/client.ts';
-import { EtcdSource } from '../../../../src/cluster/attach/etcd-source.ts';
+import { EtcdSource } from '../../../../src/addons/etcd/attach/etcd-source.ts';
 import { NodeSource } from '../../../../src/cluster/attach/node-source.ts';
 import { startCluster } from '../../../engine/node/in-process-cluster.ts';
 
