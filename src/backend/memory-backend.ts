@@ -3,7 +3,7 @@
 import { initialRules, legacyKind } from '../../engine/protocol/control/stepping.ts';
 import { openMemoryCluster } from '../cluster/local/memory-cluster.ts';
 import { LOG_OF_0_10, LOG_OF_0_11 } from '../sandbox/log-emulation.ts';
-import { SANDBOX_NODES } from '../shared/console/step-commands.ts';
+import { SANDBOX_NODES } from '../shared/console/sandbox-limits.ts';
 import { createClusterBackend, type PanelHost } from './cluster-backend.ts';
 import type { LessonSource } from './lessons/lesson-catalog.ts';
 import type { PanelHostOptions } from './local/options.ts';

@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import { crc32 } from '../../engine/protocol/bytes/crc32.ts';
 import { SANDBOX_KINDS, type SandboxKind } from '../../engine/protocol/control/stepping.ts';
-import { MOVES_MAX, SANDBOX_NODES } from './console/step-commands.ts';
+import { MOVES_MAX, SANDBOX_NODES } from './console/sandbox-limits.ts';
 import { upgradeLine } from './legacy/console-v1.ts';
 import type { SavedMove } from './lessons/draft-sandbox-lesson.ts';
 import { DAMAGED, repairFragment } from './link-repair.ts';

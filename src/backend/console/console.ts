@@ -9,16 +9,12 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
-import {
-  type ConsoleCommand,
-  findTarget,
-  type NodeTarget,
-  type SteppingCommand,
-} from '../../shared/console/command.ts';
+import type { ConsoleCommand, SteppingCommand } from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
 import { withTextComparisons } from '../../shared/console/comparisons.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
+import { findTarget, type NodeTarget } from '../../shared/console/node-target.ts';
 import { NOT_WHEN_ATTACHED } from '../../shared/console/refusal.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';

@@ -3,9 +3,10 @@
 import { sleep } from '../../../engine/client/timer.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { sameJson } from '../../analysis/reducer/reduce.ts';
-import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { confirmationOf } from '../../shared/console/confirmation.ts';
+import { findTarget } from '../../shared/console/node-target.ts';
 import { refusalOf } from '../../shared/console/refusal.ts';
 import type { AppInfo, Confirmed, ConsoleReply } from '../../shared/contract.ts';
 import { modeOf } from '../../shared/mode.ts';

@@ -1,8 +1,9 @@
 // Explains a linearizable read that failed, and names the stale read that needs no majority.
 
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
+import { findTarget } from '../../shared/console/node-target.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 
 const UNSERVED_CODES: readonly (string | undefined)[] = ['UNAVAILABLE', 'TIMEOUT', 'NOT_LEADER'];

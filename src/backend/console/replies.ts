@@ -3,10 +3,11 @@
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
-import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { keywordAsKeyHint, punctuationHint } from '../../shared/console/dialects.ts';
 import type { ParsedLine } from '../../shared/console/grammar.ts';
 import { parseTypedLine } from '../../shared/console/guards/typed-line.ts';
+import { findTarget } from '../../shared/console/node-target.ts';
 import { modeRefusalOf } from '../../shared/console/refusal.ts';
 import type { Confirmed, ConsoleReply, Permitted } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';

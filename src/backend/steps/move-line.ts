@@ -5,9 +5,10 @@ import { findMessage, nameMessage } from '../../../engine/protocol/control/messa
 import type { HeldMessage, MessageChoice } from '../../../engine/protocol/control/stepping.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { nextNodeId } from '../../analysis/model/membership.ts';
-import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
-import { logsLine } from '../../shared/console/logs-grammar.ts';
-import { ruleLine } from '../../shared/console/step-grammar.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { logsLine } from '../../shared/console/commands/logs.ts';
+import { ruleLine } from '../../shared/console/commands/rule.ts';
+import type { NodeTarget } from '../../shared/console/node-target.ts';
 import { nodeOf } from '../console/console.ts';
 import { predefinedName } from '../console/fault-commands.ts';
 

@@ -1,10 +1,11 @@
 // Opens a sandbox in place of the cluster that the window shows, and returns to the user's cluster when it is closed.
 
 import { DEFAULT_RULES, type SandboxKind } from '../../../engine/protocol/control/stepping.ts';
-import type { ConsoleCommand, LogsCommand } from '../../shared/console/command.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
+import type { LogsCommand } from '../../shared/console/commands/logs.ts';
+import { logsLine } from '../../shared/console/commands/logs.ts';
+import { ruleLine } from '../../shared/console/commands/rule.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
-import { logsLine } from '../../shared/console/logs-grammar.ts';
-import { ruleLine } from '../../shared/console/step-grammar.ts';
 import type { CallArgument, CallChannel, ConsoleReply } from '../../shared/contract.ts';
 import { parseCallArgument } from '../../shared/contract-schemas.ts';
 import { decodeSandbox, encodeSandbox } from '../../shared/link-format.ts';

@@ -13,7 +13,7 @@ import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import { counted } from '../../analysis/model/counted.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
-import { SANDBOX_RULES } from '../../shared/console/step-commands.ts';
+import { SANDBOX_RULES } from '../../shared/console/sandbox-limits.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { done, nodeOf } from '../console/console.ts';
 import { isKeyCommand } from '../console/console-keys.ts';

@@ -3,10 +3,10 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { latestClaimant } from '../../analysis/model/leader.ts';
-import type { NodeTarget } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
 import { withTextComparisons } from '../../shared/console/comparisons.ts';
 import { withoutPrefixes } from '../../shared/console/line.ts';
+import type { NodeTarget } from '../../shared/console/node-target.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { keyReply, nodeOf } from '../console/console.ts';
 import type { KeyClient, KeyCommand } from '../console/console-keys.ts';

@@ -15,7 +15,7 @@ import {
   searchedRules,
   type UnsafeFinding,
 } from '../../sandbox/search/types.ts';
-import { ruleLine } from '../../shared/console/step-grammar.ts';
+import { ruleLine } from '../../shared/console/commands/rule.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import { encodeSandbox } from '../../shared/link-format.ts';
 import type { Counterexample, Divergence } from '../../shared/what-if/report.ts';

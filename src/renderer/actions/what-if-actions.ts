@@ -1,7 +1,7 @@
 // Opens the What if panel, and switches to and from its sandbox.
 import { SAFETY_RULES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
-import { SANDBOX_NODES } from '../../shared/console/step-commands.ts';
+import { SANDBOX_NODES } from '../../shared/console/sandbox-limits.ts';
 import { changedRules } from '../model/rule-draft.ts';
 import { closeInspector } from '../store/interface-store.ts';
 import { useWhatIf, type WhatIfState } from '../store/what-if-store.ts';

@@ -9,7 +9,7 @@ import {
   type SandboxRule,
 } from '../../../engine/protocol/control/stepping.ts';
 import { RULE_DEFINITIONS } from '../../sandbox/rule-language/editable-rules.ts';
-import { SANDBOX_RULES } from '../../shared/console/step-commands.ts';
+import { SANDBOX_RULES } from '../../shared/console/sandbox-limits.ts';
 import type { WhatIfRequest } from '../../shared/what-if/report.ts';
 
 export interface RuleSettings extends Pick<WhatIfRequest, 'rules'> {

@@ -1,7 +1,7 @@
 // The dialogs that complete or confirm a command before it is sent.
 import { useState } from 'react';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { findTarget } from '../../shared/console/command.ts';
+import { findTarget } from '../../shared/console/node-target.ts';
 import { Confirm } from '../components/confirm.tsx';
 import { AskFault } from '../features/faults/ask-fault.tsx';
 import { AskNumber } from '../features/faults/ask-number.tsx';

@@ -1,8 +1,9 @@
 // Turns the words of a console line into the arguments of a command. Wrong ones get an error that shows how to write them.
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { CommandHelp, NodeTarget } from './command.ts';
-import { argumentText, signatureOf } from './commands.ts';
+import type { CommandHelp } from './command-help.ts';
+import { argumentText, signatureOf } from './command-help.ts';
 import type { Word } from './line.ts';
+import type { NodeTarget } from './node-target.ts';
 import { flagOf, type OptionTable, type ValuesOf } from './options.ts';
 
 /** Thrown for a wrong line. parseConsoleLine catches it, and returns its message. */

@@ -8,8 +8,8 @@ import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { HOLDABLE_TYPES, hasSwitch } from '../../../engine/protocol/control/stepping.ts';
 import { ROUNDS_MAX } from '../failover-experiment.ts';
 import type { ConsoleCommand } from './command.ts';
-import { ENTRIES_MAX, LAST_TERM_MAX, TERM_MAX } from './logs-grammar.ts';
-import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './step-commands.ts';
+import { ENTRIES_MAX, LAST_TERM_MAX, TERM_MAX } from './commands/logs.ts';
+import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './sandbox-limits.ts';
 
 export const nodeId = z.int().min(1).max(1_000_000);
 const positive = z.int().min(1);

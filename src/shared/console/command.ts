@@ -10,24 +10,10 @@ import type {
   TransactionRequest,
 } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
-import { latestClaimant } from '../../analysis/model/leader.ts';
-import { isResponsive } from '../../analysis/model/process-state.ts';
-
-/** One node, or the leader or a follower at the moment in which the command is carried out. */
-export type NodeTarget = { kind: 'node'; nodeId: NodeId } | { kind: 'leader' | 'follower' };
+import type { LogsCommand } from './commands/logs.ts';
+import type { NodeTarget } from './node-target.ts';
 
 type Flag = boolean | undefined;
-
-export interface LogsCommand {
-  type: 'logs';
-  /** The terms of each node's entries. */
-  logs: readonly (readonly number[])[];
-  /** The last term that may have a leader. Null: the earliest in which the logs are possible. */
-  lastTerm: number | null;
-  /** A sandbox of another size may replace the current one and its moves. */
-  mayDiscard?: boolean;
-}
 
 /** A command of step mode or the sandbox. */
 export type SteppingCommand =
@@ -121,33 +107,3 @@ export type ConsoleCommand =
   | { type: 'timingShow' }
   /** `keep` saves a copy of the old data directories. */
   | { type: 'reset'; keep?: Flag };
-
-/** Returns the node that the target means now. Among followers, a responsive node is preferred, and then a managed one. */
-export function findTarget(view: Pick<ClusterView, 'nodes'>, target: NodeTarget): NodeView | undefined {
-  if (target.kind === 'node') return view.nodes.find(({ process }) => process.nodeId === target.nodeId);
-  const leader = latestClaimant(view) ?? undefined;
-  if (target.kind === 'leader') return leader;
-  const followers = view.nodes.filter((node) => node !== leader && node.process.state === 'running');
-  const responsive = followers.filter(isResponsive);
-  return responsive.find(({ process }) => !process.isElsewhere) ?? responsive[0] ?? followers[0];
-}
-
-export interface ArgumentHelp {
-  name: string;
-  kind: 'text' | 'number' | 'node' | 'target' | 'targetOrAll' | 'nodeOrAll' | 'choice';
-  choices?: readonly string[];
-  optional?: true;
-  /** It may be given several times. Only for the last argument. */
-  repeated?: true;
-  /** The text that help shows for an argument with a grammar of its own. */
-  syntax?: string;
-}
-
-export interface CommandHelp {
-  name: string;
-  aliases: readonly string[];
-  group: 'keys' | 'cluster' | 'nodes' | 'faults' | 'steps';
-  arguments: readonly ArgumentHelp[];
-  summary: string;
-  examples: readonly string[];
-}

@@ -1,14 +1,12 @@
 // The table of all console commands, with their arguments and descriptions. The parser, completion, hints and `help` use it.
 import { LINK_EFFECTS, NAMED_DISK_FAULTS } from '../../../engine/protocol/control/faults.ts';
-import type { ArgumentHelp, CommandHelp } from './command.ts';
+import { type ArgumentHelp, type CommandHelp, findHelp } from './command-help.ts';
 import { KEY_COMMANDS } from './key-commands.ts';
 import { KILL_OPTIONS, LOAD_OPTIONS, optionArguments } from './options.ts';
 import { STEP_COMMANDS } from './step-commands.ts';
 import { TIMING_HELP } from './timing-options.ts';
 
 export const FAULT_CHOICES = [...Object.keys(NAMED_DISK_FAULTS), 'clear'];
-
-export const LOAD_DEFAULTS = { ratePerSecond: 500, clients: 16, valueBytes: 128, writeRatio: 1 } as const;
 
 const targetOrAll: ArgumentHelp = { name: 'node|all', kind: 'targetOrAll' };
 const target: ArgumentHelp = { name: 'node', kind: 'target' };
@@ -299,19 +297,6 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
   ...STEP_COMMANDS,
 ];
 
-/** Finds a command by its name or an alias, in upper or lower case. */
 export function findCommand(name: string): CommandHelp | null {
-  const wanted = name.toLowerCase();
-  return COMMAND_HELP.find((help) => help.name === wanted || help.aliases.includes(wanted)) ?? null;
-}
-
-/** `set <key> <value>`, `scan [prefix] [--limit n]`, `delete <key> …` */
-export function signatureOf(help: CommandHelp): string {
-  return [help.name, ...help.arguments.map(argumentText)].join(' ');
-}
-
-export function argumentText(argument: ArgumentHelp): string {
-  if (argument.syntax !== undefined) return argument.syntax;
-  const text = argument.optional ? `[${argument.name}]` : `<${argument.name}>`;
-  return argument.repeated ? `${text} …` : text;
+  return findHelp(COMMAND_HELP, name);
 }

@@ -1,8 +1,9 @@
 // Helps while a line is being typed: completes the word at the cursor, and tells which argument comes next.
 
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ArgumentHelp, CommandHelp } from './command.ts';
-import { argumentText, COMMAND_HELP } from './commands.ts';
+import type { ArgumentHelp, CommandHelp } from './command-help.ts';
+import { argumentText } from './command-help.ts';
+import { COMMAND_HELP } from './commands.ts';
 import { DIALECT_HELP, findAnyCommand } from './dialects.ts';
 import { splitWords, type Word } from './line.ts';
 import { shownKey } from './quoting.ts';

@@ -3,8 +3,9 @@ import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
 import type { ClusterView, NodeView } from '../../analysis/model/cluster-view.ts';
 import { damagesMajority, survivesRestart } from '../../analysis/model/quorum.ts';
 import { listed } from '../../checkers/messages/sentences.ts';
-import { type ConsoleCommand, findTarget } from './command.ts';
+import type { ConsoleCommand } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
+import { findTarget } from './node-target.ts';
 
 export interface Warning {
   title: string;

@@ -1,7 +1,8 @@
 // Parses the forms of redis-cli and etcdctl. The name of a command and the shape of its arguments select them.
 import { refuse } from './arguments.ts';
 import { isOpeningBracket, startsLikeJson } from './brackets.ts';
-import type { CommandHelp, ConsoleCommand } from './command.ts';
+import type { ConsoleCommand } from './command.ts';
+import type { CommandHelp } from './command-help.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { findCommand } from './commands.ts';
 import { NO_OPEN_TRANSACTION, NO_TABLES } from './equivalents.ts';

@@ -23,9 +23,11 @@ import {
   wholeOf,
   wrongArguments,
 } from './arguments.ts';
-import type { CommandHelp, ConsoleCommand, NodeTarget } from './command.ts';
+import type { ConsoleCommand } from './command.ts';
+import type { CommandHelp } from './command-help.ts';
 import { COMMAND_TABLE } from './command-table.ts';
-import { FAULT_CHOICES, findCommand, LOAD_DEFAULTS } from './commands.ts';
+import { LOAD_DEFAULTS } from './commands/load.ts';
+import { FAULT_CHOICES, findCommand } from './commands.ts';
 import { withLegacyComparisons } from './comparisons.ts';
 import { curlyQuoteIn, longDashRefusal } from './copy-damage.ts';
 import { findAnyCommand, parseDialect } from './dialects.ts';
@@ -34,6 +36,7 @@ import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
 import { MODIFIERS, splitWords, WORDS_MAX, type Word } from './line.ts';
+import type { NodeTarget } from './node-target.ts';
 import { KILL_OPTIONS, LOAD_OPTIONS } from './options.ts';
 import { parseStepCommand } from './step-grammar.ts';
 import { parseTiming } from './timing-grammar.ts';
@@ -158,7 +161,7 @@ function parsePlain(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   if (linkEffect !== undefined) return parseLinkEffect(help, linkEffect, words);
   switch (help.name) {
     case 'txn':
-      return parseTransaction(help, words);
+      return parseTransaction(help, words, findCommand(words[0]?.text ?? '') !== null);
     case 'watch':
       return parseWatch(help, words);
     case 'unwatch': {

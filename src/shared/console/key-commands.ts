@@ -1,6 +1,6 @@
 // The commands about keys, as data. The command line has the operations among them too.
 import { argumentsOf, isKeyOperation, OPERATIONS } from '../../../engine/protocol/operations/command.ts';
-import type { ArgumentHelp, CommandHelp } from './command.ts';
+import type { ArgumentHelp, CommandHelp } from './command-help.ts';
 import {
   CAS_OPTIONS,
   optionArguments,

@@ -17,8 +17,8 @@ import {
   SAFE_INTEGER,
 } from '../../../engine/protocol/operations/command.ts';
 import { checkCount, locatedAt, Refusal, refuse, splitOptions, textOf, wrongArguments } from './arguments.ts';
-import type { CommandHelp, ConsoleCommand } from './command.ts';
-import { findCommand } from './commands.ts';
+import type { ConsoleCommand } from './command.ts';
+import { type CommandHelp, findHelp } from './command-help.ts';
 import { matchingJson } from './comparisons.ts';
 import { longDashRefusal } from './copy-damage.ts';
 import { parseDuration } from './durations.ts';
@@ -258,9 +258,13 @@ export function parseWatch(help: CommandHelp, words: readonly Word[]): ConsoleCo
 }
 
 /** Parses `[if CONDITION and CONDITION …] then OPERATION; OPERATION … [else OPERATION; …]`. Without `if`, `then` is optional. */
-export function parseTransaction(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+export function parseTransaction(
+  help: CommandHelp,
+  words: readonly Word[],
+  beginsWithCommand: boolean,
+): ConsoleCommand {
   const clauses = new Map<string, Word[]>();
-  let clause: Word[] | null = findCommand(words[0]?.text ?? '') === null ? null : [];
+  let clause: Word[] | null = beginsWithCommand ? [] : null;
   if (clause !== null) clauses.set('then', clause);
   for (const word of words) {
     const name = word.quoted ? '' : word.text.toLowerCase();
@@ -320,8 +324,8 @@ function operationsOf(help: CommandHelp, words: readonly Word[] = []): Transacti
 }
 
 function operationOf(help: CommandHelp, [name, ...rest]: readonly Word[]): TransactionOperation[] {
-  const operation = findCommand(name?.text ?? '');
-  if (operation !== null && OPERATION_COMMANDS.includes(operation)) return parseOperations(operation, rest);
+  const operation = findHelp(OPERATION_COMMANDS, name?.text ?? '');
+  if (operation !== null) return parseOperations(operation, rest);
   const known = OPERATION_COMMANDS.map((each) => each.name).join(', ');
   return wrongArguments(
     help,

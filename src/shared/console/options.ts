@@ -1,6 +1,6 @@
 // The options of commands on keys, as data: the console and the command line read the same tables.
 import { KILL_POINTS } from '../../../engine/protocol/control/kill-point.ts';
-import type { ArgumentHelp } from './command.ts';
+import type { ArgumentHelp } from './command-help.ts';
 import { parseDuration } from './durations.ts';
 
 export interface OptionHelp<Value = unknown> {

@@ -3,7 +3,7 @@
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import { escapeInvisible } from '../../../engine/protocol/bytes/printable.ts';
 import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
-import { findCommand } from './commands.ts';
+import { findHelp } from './command-help.ts';
 import { curlyQuoteIn, longDashRefusal } from './copy-damage.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import { isGarbledPath } from './windows-paths.ts';
@@ -55,11 +55,7 @@ const PLAIN_KEY = /^([^\s"'[{]|[[{][\w.:-]*[\]}])[^\s"]*$/;
 
 /** Returns whether a word without quotes begins a comment, an option, a condition or another command. */
 export function isSyntax(word: string): boolean {
-  return (
-    NO_FURTHER_KEY.test(word) ||
-    CONDITION.test(word) ||
-    OPERATION_COMMANDS.some((each) => each === findCommand(word))
-  );
+  return NO_FURTHER_KEY.test(word) || CONDITION.test(word) || findHelp(OPERATION_COMMANDS, word) !== null;
 }
 
 /** Quotes a key if it would otherwise be read as something else. */

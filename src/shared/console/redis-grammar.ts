@@ -9,7 +9,8 @@ import type {
 import { arityFits, RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
 import { type ExpiryUnit, parseSetOptions } from '../../../engine/protocol/redis/set-options.ts';
 import { refuse, wrongArguments } from './arguments.ts';
-import type { CommandHelp, ConsoleCommand } from './command.ts';
+import type { ConsoleCommand } from './command.ts';
+import type { CommandHelp } from './command-help.ts';
 import { findCommand } from './commands.ts';
 import { parseDuration } from './durations.ts';
 import { parseOperationCommand } from './key-grammar.ts';

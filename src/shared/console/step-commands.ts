@@ -1,12 +1,8 @@
 // The console commands of step mode and the sandbox, as data.
 import { MESSAGE_TYPES } from '../../../engine/protocol/control/message-choice.ts';
-import { EXTENSIONS, HOLDABLE_TYPES, SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
-import type { ArgumentHelp, CommandHelp } from './command.ts';
-
-export const SANDBOX_NODES = { min: 3, max: 7, usual: 3 } as const;
-/** The number of moves that a sandbox holds. It bounds the time of an undo. */
-export const MOVES_MAX = 2000;
-export const SANDBOX_RULES = [...SAFETY_RULES, ...EXTENSIONS] as const;
+import { HOLDABLE_TYPES } from '../../../engine/protocol/control/stepping.ts';
+import type { ArgumentHelp, CommandHelp } from './command-help.ts';
+import { SANDBOX_RULES } from './sandbox-limits.ts';
 
 const onOrOff: ArgumentHelp = { name: 'on|off', kind: 'choice', choices: ['on', 'off'] };
 const messageName: readonly ArgumentHelp[] = [

@@ -12,11 +12,12 @@ import {
 import { findRuleError } from '../../sandbox/rule-language/compile-rule.ts';
 import { RULE_DEFINITIONS } from '../../sandbox/rule-language/editable-rules.ts';
 import { checkCount, nodeOf, refuse, targetOf, textOf, wrongArguments } from './arguments.ts';
-import type { CommandHelp, SteppingCommand } from './command.ts';
+import type { SteppingCommand } from './command.ts';
+import type { CommandHelp } from './command-help.ts';
+import { parseLogs } from './commands/logs.ts';
+import { ruleLine } from './commands/rule.ts';
 import type { Word } from './line.ts';
-import { parseLogs } from './logs-grammar.ts';
-import { shownValue } from './quoting.ts';
-import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './step-commands.ts';
+import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './sandbox-limits.ts';
 
 export function parseStepCommand(help: CommandHelp, words: readonly Word[]): SteppingCommand {
   switch (help.name) {
@@ -156,14 +157,4 @@ function parseEdit(name: SandboxRule, [, equals, source, extra]: readonly Word[]
 
 function exampleEdit(rule: EditableRule): string {
   return ruleLine({ rule, isOn: true, expression: RULE_DEFINITIONS[rule].mistakes[0]?.expression ?? '' });
-}
-
-/** Returns the console line that switches or edits a rule. */
-export function ruleLine({
-  rule,
-  isOn,
-  expression,
-}: Omit<Extract<SteppingCommand, { type: 'rule' }>, 'type'>): string {
-  if (expression === undefined) return `rule ${rule} ${isOn ? 'on' : 'off'}`;
-  return `rule ${rule} = ${shownValue(expression)}`;
 }

@@ -1,7 +1,8 @@
 // Parses the `timing` command. The backend validates the combination, because it depends on the current settings.
 import { type ElectionTiming, TIMING_PRESETS } from '../../../engine/protocol/control/election-timing.ts';
 import { checkCount, splitOptions, wrongArguments } from './arguments.ts';
-import type { CommandHelp, ConsoleCommand } from './command.ts';
+import type { ConsoleCommand } from './command.ts';
+import type { CommandHelp } from './command-help.ts';
 import type { Word } from './line.ts';
 import { TIMING_OPTIONS } from './timing-options.ts';
 

@@ -1,7 +1,7 @@
 // The options and the help of the `timing` command.
 import { TIMING_PRESETS } from '../../../engine/protocol/control/election-timing.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
-import type { CommandHelp } from './command.ts';
+import type { CommandHelp } from './command-help.ts';
 import { parseDuration } from './durations.ts';
 import { oneOf, optionArguments, whole } from './options.ts';
 

@@ -1,7 +1,7 @@
 // Expands the steps of a lesson into a flat list of instructions, which fixes the points at which a reader stops.
 import { DETAIL_PARTS, LESSON_PARTS, type LessonPart } from '../../analysis/model/lesson-view.ts';
+import { ruleLine } from '../console/commands/rule.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
-import { ruleLine } from '../console/step-grammar.ts';
 import type { Challenge, Lesson, Question, Step } from './lesson.ts';
 
 /** `step` counts from 1. */

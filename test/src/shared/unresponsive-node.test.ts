@@ -4,7 +4,7 @@ import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import { spareVoters } from '../../../src/analysis/model/quorum.ts';
 import { OutlineBuilder } from '../../../src/analysis/timeline/outline.ts';
 import { healReply, resumeReply } from '../../../src/backend/console/heal-reply.ts';
-import { findTarget } from '../../../src/shared/console/command.ts';
+import { findTarget } from '../../../src/shared/console/node-target.ts';
 import { killLeaderRefusal } from '../../../src/shared/failover-experiment.ts';
 import { wayOutOf } from '../../../src/shared/way-out.ts';
 import { processOf, START, viewAfter } from '../renderer/sample-view.ts';

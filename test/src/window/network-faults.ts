@@ -5,7 +5,8 @@ import type { ClusterView } from '../../../src/analysis/model/cluster-view.ts';
 import type { NodeProcessListener } from '../../../src/cluster/local/node-launcher.ts';
 import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
 import { linkStates } from '../../../src/renderer/model/cluster/links.ts';
-import { type ConsoleCommand, findTarget, type NodeTarget } from '../../../src/shared/console/command.ts';
+import type { ConsoleCommand } from '../../../src/shared/console/command.ts';
+import { findTarget, type NodeTarget } from '../../../src/shared/console/node-target.ts';
 import type { HeadlessWindow } from './headless-window.ts';
 
 /** A fault in one direction of a link. */

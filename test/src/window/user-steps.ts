@@ -5,8 +5,8 @@ import { TIMING_PRESETS } from '../../../engine/protocol/control/election-timing
 import { leaderOf } from '../../../src/analysis/model/leader.ts';
 import { type Action, partitionCommand } from '../../../src/renderer/model/actions/action.ts';
 import { diskActions } from '../../../src/renderer/model/actions/disk-actions.ts';
-import { findTarget } from '../../../src/shared/console/command.ts';
 import { COMMAND_HELP } from '../../../src/shared/console/commands.ts';
+import { findTarget } from '../../../src/shared/console/node-target.ts';
 import { refusalOf } from '../../../src/shared/console/refusal.ts';
 import type { Delivery } from './delivery.ts';
 import { commandOf, type HeadlessWindow } from './headless-window.ts';

@@ -1,5 +1,5 @@
 // The help for the console commands that work on a user's programs.
-import type { CommandHelp } from '../../../shared/console/command.ts';
+import type { CommandHelp } from '../../../shared/console/command-help.ts';
 import { COMMAND_HELP } from '../../../shared/console/commands.ts';
 import { RESTART_LOSES_DISK, TIMERS_KEEP_RUNNING } from '../../../shared/lab.ts';
 

@@ -2,7 +2,7 @@
 
 import { IDLE_WORKLOAD, sameJson } from '../../../analysis/reducer/reduce.ts';
 import type { Recorder } from '../../../backend/recorder/recorder.ts';
-import { LOAD_DEFAULTS } from '../../../shared/console/commands.ts';
+import { LOAD_DEFAULTS } from '../../../shared/console/commands/load.ts';
 import { LAB_RATE_MAX } from '../../../shared/lab.ts';
 import type { MaelstromCluster } from '../maelstrom/cluster.ts';
 

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
-import { LOAD_DEFAULTS } from '../../../shared/console/commands.ts';
+import { LOAD_DEFAULTS } from '../../../shared/console/commands/load.ts';
 import { useActions, useRefusal, useView } from '../../hooks/panel-context.tsx';
 
 const CLIENTS = [0, 1, 8, 64];

@@ -3,7 +3,7 @@ import { ChevronDown, Play, Square } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { useId, useState } from 'react';
 import type { WorkloadStatus } from '../../../analysis/model/cluster-view.ts';
-import { LOAD_DEFAULTS } from '../../../shared/console/commands.ts';
+import { LOAD_DEFAULTS } from '../../../shared/console/commands/load.ts';
 import type { WorkloadRequest } from '../../../shared/contract.ts';
 import { LAB_RATE_MAX } from '../../../shared/lab.ts';
 import { ActionButton } from '../../components/action-button.tsx';

@@ -1,6 +1,6 @@
 // The form of the `logs` command.
 import { type FormEvent, useState } from 'react';
-import { SANDBOX_NODES } from '../../../shared/console/step-commands.ts';
+import { SANDBOX_NODES } from '../../../shared/console/sandbox-limits.ts';
 import { Button } from '../../components/button.tsx';
 import { Modal, ModalHeading } from '../../components/modal.tsx';
 import { useActions } from '../../hooks/panel-context.tsx';

@@ -1,5 +1,5 @@
 // Opens the lesson or the sandbox that the fragment of the page's address names.
-import { SANDBOX_NODES } from '../../../shared/console/step-commands.ts';
+import { SANDBOX_NODES } from '../../../shared/console/sandbox-limits.ts';
 import {
   decodeSandbox,
   decodeSummary,

@@ -2,7 +2,8 @@
 
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
-import type { ConsoleCommand, NodeTarget } from '../../../shared/console/command.ts';
+import type { ConsoleCommand } from '../../../shared/console/command.ts';
+import type { NodeTarget } from '../../../shared/console/node-target.ts';
 import { refusalOf } from '../../../shared/console/refusal.ts';
 import type { Mode } from '../../../shared/mode.ts';
 

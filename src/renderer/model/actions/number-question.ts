@@ -2,7 +2,8 @@
 
 import { DISK_EFFECTS, diskFaultName, LINK_EFFECTS } from '../../../../engine/protocol/control/faults.ts';
 import type { ClusterView } from '../../../analysis/model/cluster-view.ts';
-import { type ConsoleCommand, findTarget, type NodeTarget } from '../../../shared/console/command.ts';
+import type { ConsoleCommand } from '../../../shared/console/command.ts';
+import { findTarget, type NodeTarget } from '../../../shared/console/node-target.ts';
 import { nodeName } from '../text/appearance.ts';
 import { count } from '../text/format.ts';
 

@@ -1,6 +1,6 @@
 // Rejects an option with a value that is given twice. The grammar keeps only the last value, which stored lines rely on.
 import { locatedAt, refuse } from '../arguments.ts';
-import type { CommandHelp } from '../command.ts';
+import type { CommandHelp } from '../command-help.ts';
 import type { Word } from '../line.ts';
 
 const REDIS_EXPIRY = ['ex', 'px', 'exat', 'pxat'];

@@ -3,8 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { NAMED_DISK_FAULTS } from '../../../../engine/protocol/control/faults.ts';
-import type { CommandHelp } from '../../../../src/shared/console/command.ts';
-import { COMMAND_HELP, signatureOf } from '../../../../src/shared/console/commands.ts';
+import type { CommandHelp } from '../../../../src/shared/console/command-help.ts';
+import { signatureOf } from '../../../../src/shared/console/command-help.ts';
+import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { GROUPS } from '../../../../src/shared/console/help.ts';
 import { modeRefusalOf } from '../../../../src/shared/console/refusal.ts';

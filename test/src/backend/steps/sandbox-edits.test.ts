@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { ruleLine } from '../../../../src/shared/console/commands/rule.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
-import { ruleLine } from '../../../../src/shared/console/step-grammar.ts';
 import { draftSandboxLesson } from '../../../../src/shared/lessons/draft-sandbox-lesson.ts';
 import { decodeSandbox, encodeSandbox } from '../../../../src/shared/link-format.ts';
 import { openSandbox } from './sandbox.ts';

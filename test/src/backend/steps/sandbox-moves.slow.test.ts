@@ -7,7 +7,7 @@ import { leaderOf } from '../../../../src/analysis/model/leader.ts';
 import { readTape } from '../../../../src/analysis/recording/reader.ts';
 import { follows, reduceBatch } from '../../../../src/analysis/reducer/reduce.ts';
 import { Playback } from '../../../../src/playback/playback.ts';
-import { MOVES_MAX } from '../../../../src/shared/console/step-commands.ts';
+import { MOVES_MAX } from '../../../../src/shared/console/sandbox-limits.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import type { LessonEvent } from '../../../../src/shared/lessons/run-lesson.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';

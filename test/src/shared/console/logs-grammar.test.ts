@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { logsLine } from '../../../../src/shared/console/commands/logs.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
-import { logsLine } from '../../../../src/shared/console/logs-grammar.ts';
 import { property } from '../../../support/property.ts';
 
 const RUNS = { runs: 300 };

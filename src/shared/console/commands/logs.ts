@@ -1,12 +1,22 @@
 // Parses and writes the `logs` command.
-import { wrongArguments } from './arguments.ts';
-import type { CommandHelp, LogsCommand } from './command.ts';
-import type { Word } from './line.ts';
-import { SANDBOX_NODES } from './step-commands.ts';
+import { wrongArguments } from '../arguments.ts';
+import type { CommandHelp } from '../command-help.ts';
+import type { Word } from '../line.ts';
+import { SANDBOX_NODES } from '../sandbox-limits.ts';
 
 export const ENTRIES_MAX = 20;
 export const TERM_MAX = 20;
 export const LAST_TERM_MAX = 30;
+
+export interface LogsCommand {
+  type: 'logs';
+  /** The terms of each node's entries. */
+  logs: readonly (readonly number[])[];
+  /** The last term that may have a leader. Null: the earliest in which the logs are possible. */
+  lastTerm: number | null;
+  /** A sandbox of another size may replace the current one and its moves. */
+  mayDiscard?: boolean;
+}
 
 export function parseLogs(help: CommandHelp, words: readonly Word[]): LogsCommand {
   const others = words.filter(({ text }) => text.toLowerCase() !== '--discard');
