@@ -299,6 +299,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
       this.#waiting.delete(operation);
       operation.attempts++;
       operation.link = link;
+      operation.trace?.onSend(link.nodeId);
       link.send(operation);
       return;
     }

@@ -40,14 +40,22 @@ export interface RejectedAttempt {
   code: string;
 }
 
+export interface SentAttempt {
+  nodeId: NodeId;
+  sentAt: number;
+}
+
 export type WriteAttempt = AcceptedAttempt | RejectedAttempt;
 
 /** What the client received. After `unknown`, the `fate` of the attempts shows the later result. */
 export type WriteOutcome =
   /** `isUnchanged`: the entry was committed, but its comparison or its operation failed. `code`: the operation's error. */
   | { type: 'acknowledged'; at: number; nodeId: NodeId | null; isUnchanged?: true; code?: string }
-  /** `failed`: the write was not applied. `unknown`: it may have been applied, or may be applied later. */
-  | { type: 'failed' | 'unknown'; at: number; code: string };
+  /**
+   * `failed`: the write was not applied. `unknown`: it may have been applied, or may be applied later.
+   * `unanswered`: the last attempt, if it received no reply.
+   */
+  | { type: 'failed' | 'unknown'; at: number; code: string; unanswered?: SentAttempt };
 
 export interface TypedWrite {
   /** Increases with each typed write. */

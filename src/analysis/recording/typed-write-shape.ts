@@ -29,7 +29,12 @@ const accepted = shape({
 });
 const rejected = shape({ type: oneOf('rejected'), nodeId: integer, at: time, code: text });
 const acknowledged = shape({ type: oneOf('acknowledged'), at: time, nodeId: oneOf(integer, null) });
-const failed = shape({ type: oneOf('failed', 'unknown'), at: time, code: text });
+const failed = shape({
+  type: oneOf('failed', 'unknown'),
+  at: time,
+  code: text,
+  unanswered: oneOf(shape({ nodeId: integer, sentAt: time }), undefined),
+});
 
 export const isTypedWrite = shape({
   id: integer,

@@ -12,6 +12,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
 import {
   type AcceptedAttempt,
+  type SentAttempt,
   TYPED_WRITES_MAX,
   type TypedWrite,
   type WriteAttempt,
@@ -57,6 +58,8 @@ interface Tracked {
   progress: Map<string, string>;
   /** Called when an attempt is recorded as committed. */
   onCommit?: () => void;
+  /** The attempt that waits for its reply. */
+  unanswered?: SentAttempt | undefined;
   /** The client's error, if the write has failed. */
   error?: unknown;
 }
@@ -93,7 +96,8 @@ export class WriteTracker {
     };
     const fail: PendingWrite['fail'] = (type, code) => {
       if (type === 'unknown') noteKey(key);
-      const outcome = { type, at: wallClockMs(), code };
+      const { unanswered } = tracked;
+      const outcome = { type, at: wallClockMs(), code, ...(unanswered && { unanswered }) };
       const record = (): void => this.#update(tracked, { outcome });
       // An error has no log position, so the nodes' reports must first show whether an entry caused it.
       const mayHaveEntry = type === 'failed' && !write.isUntraced && !REJECTION_CODES.includes(code);
@@ -106,6 +110,9 @@ export class WriteTracker {
         onSessionWait: () => this.#update(tracked, { sessionWait: { endedAt: null } }),
         onSession: () => {
           if (tracked.write.sessionWait) this.#update(tracked, { sessionWait: { endedAt: wallClockMs() } });
+        },
+        onSend: (nodeId) => {
+          tracked.unanswered = nodeId === null ? undefined : { nodeId, sentAt: wallClockMs() };
         },
         onReply: (reply, nodeId) => this.#takeReply(tracked, reply, nodeId),
       },
@@ -190,6 +197,7 @@ export class WriteTracker {
   }
 
   #takeReply(tracked: Tracked, reply: Reply, nodeId: NodeId | null): void {
+    tracked.unanswered = undefined;
     if (reply.status === 'ok' || nodeId === null) return;
     const code = reply.status === 'redirect' ? 'NOT_LEADER' : reply.code;
     const { attempts } = tracked.write;

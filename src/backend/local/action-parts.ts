@@ -91,7 +91,7 @@ export function createActionParts(context: Context): ActionParts {
     watches,
     view: () => recorder.view(),
     mode: () => ({ ...modeOf(context.info, null), time: steps.isOn ? 'stepping' : 'running' }),
-    clientAt: (nodeId) => context.judge.observe(clientAt(context, nodeId)),
+    clientAt: (nodeId) => context.judge.observeOneNode(clientAt(context, nodeId)),
     perform: (command) => demoLoad.withEvenWrites(() => commands.perform(command)),
     runStepping: (command, line) => stepConsole.perform(command, line),
   });

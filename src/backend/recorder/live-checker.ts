@@ -12,7 +12,7 @@ import type { FaultTracker } from '../../cluster/failover/fault-tracker.ts';
 import { wallClockMs } from '../../cluster/local/wall-clock.ts';
 import type { KeyClient } from '../console/console-keys.ts';
 import { type AnsweredOperation, ClientJudge } from './client-checker.ts';
-import { observedClient } from './observed-client.ts';
+import { type Observer, observedClient, oneNodeObserver } from './observed-client.ts';
 import { SlowOperations } from './slow-operations.ts';
 import { StaleReads } from './stale-reads.ts';
 
@@ -48,16 +48,22 @@ export class LiveJudge {
     this.#tell = tell;
   }
 
+  readonly #observer: Observer = {
+    attempted: (attempt) => this.#writes?.step({ type: 'attempt', ...attempt }),
+    answered: (operation, receipt, keys) => this.#answered(operation, receipt, keys),
+    ended: (operation) => {
+      this.#operations.add(operation);
+      this.#tellSoon();
+    },
+  };
+
   /** Returns a client whose answers are checked. */
   readonly observe = <Observed extends Partial<Client>>(client: Observed): Observed =>
-    observedClient(client, {
-      attempted: (attempt) => this.#writes?.step({ type: 'attempt', ...attempt }),
-      answered: (operation, receipt, keys) => this.#answered(operation, receipt, keys),
-      ended: (operation) => {
-        this.#operations.add(operation);
-        this.#tellSoon();
-      },
-    });
+    observedClient(client, this.#observer);
+
+  /** Like `observe`, for a client that uses only one node. Its writes start no outage. */
+  readonly observeOneNode = (client: Client): Client =>
+    observedClient(client, oneNodeObserver(this.#observer));
 
   /** Like `observe`, for a request in step mode. In a sandbox, the values that reads return are checked too. */
   readonly observeStep = (client: KeyClient, isRetry = false): KeyClient =>

@@ -46,6 +46,21 @@ export interface Observer {
   ended: (operation: EndedOperation) => void;
 }
 
+/**
+ * Returns an observer for a client that uses only one node. An acknowledgement shows that the cluster accepts writes,
+ * but a wait or a failure concerns that node alone, so a write is reported only once it is acknowledged.
+ */
+export function oneNodeObserver(observer: Observer): Observer {
+  return {
+    ...observer,
+    attempted: (attempt) => {
+      if (attempt.stage !== 'acknowledged') return;
+      observer.attempted?.({ stage: 'sent' });
+      observer.attempted?.(attempt);
+    },
+  };
+}
+
 export function observedClient<Observed extends Partial<Client>>(
   client: Observed,
   observer: Observer,

@@ -185,7 +185,7 @@ function messageOf(
   );
   const isLost = endAt === null && (follower?.fault === 'down' || follower?.fault === 'partitioned');
   // Once the write is decided, a message without an arrival may have been lost to a fault that has ended since.
-  if (endAt === null && !isLost && progress.state !== 'waiting') return [];
+  if (endAt === null && !isLost && kind !== 'request' && progress.state !== 'waiting') return [];
   const isFaint = follower !== undefined && progress.commit?.disks.includes(follower.nodeId) === false;
   const colour = isLost || kind === 'rejection' ? 'bad' : isFaint ? 'dim' : 'text';
   const delivery = isLost ? 'lost' : endAt === null ? 'inFlight' : 'delivered';

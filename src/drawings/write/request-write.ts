@@ -23,6 +23,7 @@ export function writeOfRequest(request: ClientRequest): TypedWrite {
 function outcomeOf({ node, reply, noReply, isUnchanged }: ClientRequest): WriteOutcome | null {
   if (reply === undefined) return noReply ? { type: 'unknown', at: noReply.at, code: 'CLOSED' } : null;
   if (reply.kind === 'timeout') return { type: 'unknown', at: reply.at, code: 'TIMEOUT' };
+  if (reply.isAfterClose) return { type: 'unknown', at: reply.at, code: 'CLOSED' };
   // An error reply to a write that has an entry is the result of applying it.
   return { type: 'acknowledged', at: reply.at, nodeId: node, ...(isUnchanged && { isUnchanged }) };
 }

@@ -75,7 +75,7 @@ export function writeStages(entry: TimedEntry | null, write: TypedWrite | null):
   const session = write?.sessionWait
     ? stage('session', [CLIENT], write.sentAt, write.sessionWait.endedAt ?? undefined)
     : [];
-  if (entry === null) return { stages: [...session, ...rejections(write, lastAt(session))], commit: null };
+  if (entry === null) return { stages: [...session, ...lastAttempt(write, lastAt(session))], commit: null };
   const { leaderId, history } = entry;
   const leader = history.rows.find(({ nodeId }) => nodeId === leaderId);
   const appendedAt = leader?.received ?? 0;
@@ -133,6 +133,15 @@ function completion(entry: TimedEntry, write: TypedWrite | null, copies: Stage[]
     outcome?.type === 'acknowledged' && (outcome.nodeId ?? nodeId) === nodeId ? outcome.at : null;
   const reply = stage('reply', [nodeId, CLIENT], applied, repliedAt, Math.max(commitAt, lastAt(apply)));
   return [...notice, ...apply, ...reply];
+}
+
+/** Returns the last request of a write without an entry, and its rejection if that was the last reply to the write. */
+function lastAttempt(write: TypedWrite | null, causeAt: number): Stage[] {
+  if (write?.outcome?.type !== 'unknown') return rejections(write, causeAt);
+  const { unanswered } = write.outcome;
+  return unanswered
+    ? stage('request', [CLIENT, unanswered.nodeId], unanswered.sentAt, undefined, causeAt)
+    : [];
 }
 
 /** Returns the latest rejected request and its reply, for which only one time is known. */

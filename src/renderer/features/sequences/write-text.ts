@@ -64,7 +64,11 @@ function titleWithoutEntry(write: TypedWrite): string {
   const { outcome, sessionWait, isUntraced } = write;
   const command = commandText(write);
   if (outcome?.type === 'acknowledged') return `${command} is committed, but its times are missing.`;
-  if (outcome?.type === 'unknown') return `${command} received no reply, so the outcome is unknown.`;
+  if (outcome?.type === 'unknown') {
+    if (outcome.unanswered === undefined) return `The outcome of ${command} is unknown.`;
+    const subject = write.attempts.length > 0 ? `A retry of ${command}` : command;
+    return `${subject} received no reply, so the outcome is unknown.`;
+  }
   if (outcome !== null && isUntraced) return `${command} failed: ${ERRORS[outcome.code] ?? outcome.code}.`;
   if (outcome !== null && sessionWait?.endedAt === null)
     return `No node accepted ${command}: no session could be opened.`;

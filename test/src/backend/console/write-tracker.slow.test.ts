@@ -108,6 +108,7 @@ it('reports a rejection, and a commit after an unknown outcome', async () => {
   const { unknownWrite } = await type(`at n${leader} set a 1`);
   expect(unknownWrite).toEqual({ id: last().id, sentAt: last().sentAt });
   expect([last().outcome.type, entries()[0].fate]).toEqual(['unknown', undefined]);
+  expect(last().outcome.unanswered).toMatchObject({ nodeId: leader });
   await type(`at n${leader} set b 1`);
   expect(last()).toMatchObject({
     attempts: [{ nodeId: leader, code: 'NOT_LEADER' }],
@@ -115,6 +116,16 @@ it('reports a rejection, and a commit after an unknown outcome', async () => {
   });
   await type(`resume n${others[0]}`);
   await waitUntil('the entry is committed', () => view.writes[0].attempts[0].fate === 'committed');
+}, 20_000);
+
+it('starts no outage with a write that is sent to an isolated node', async () => {
+  const [isolated] = followers();
+  await type('set a 1');
+  await run(`partition n${isolated}`);
+  const before = view.outages ?? [];
+  expect(await type(`at n${isolated} set a 2`)).toMatchObject({ ok: false });
+  await type('set a 3');
+  expect(view.outages ?? []).toEqual(before);
 }, 20_000);
 
 it('follows a Redis write whose leader dies before the reply', async () => {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { EntryLife } from '../../../../engine/protocol/control/entry-view.ts';
 import type { AcceptedAttempt, WriteOutcome } from '../../../../src/analysis/model/typed-write.ts';
 import { historyOf } from '../../../../src/drawings/write/entry-life.ts';
+import { writeOfRequest } from '../../../../src/drawings/write/request-write.ts';
 import { typedProgress } from '../../../../src/drawings/write/write-progress.ts';
 import { type TimedEntry, writeStages } from '../../../../src/drawings/write/write-stages.ts';
 import {
@@ -128,4 +129,27 @@ test('the error of an untraced write does not imply that no node accepted it', (
   expect(writeTitle(typedProgress(viewAfter(), { ...write, isUntraced: true }))).toBe(
     'incrbyfloat a failed: ERR.',
   );
+});
+
+test.each<[string, WriteOutcome, string[], string]>([
+  ['a rejection', { type: 'failed', at: 200, code: 'UNAVAILABLE' }, ['request 3', 'rejection -1'], 'No node'],
+  [
+    'a retry without a reply',
+    { type: 'unknown', at: 200, code: 'TIMEOUT', unanswered: { nodeId: 2, sentAt: 190 } },
+    ['request 2'],
+    'A retry of set a received no reply',
+  ],
+  ['an unknown last attempt', { type: 'unknown', at: 200, code: 'TIMEOUT' }, [], 'The outcome of set a'],
+])('a write that ends with %s shows only its last attempt', (_name, outcome, expected, title) => {
+  const attempts = [{ type: 'rejected', nodeId: 3, at: 110, code: 'NOT_LEADER' }] as const;
+  const write = { id: 1, command: 'set', key: 'a', keyCount: 1, sentAt: 100, attempts, outcome };
+  const progress = typedProgress({ nodes: [] }, write);
+  expect(progress.stages.map(({ kind, to }) => `${kind} ${to}`)).toEqual(expected);
+  expect(writeTitle(progress)).toContain(title);
+});
+
+test("another program's write has no reply if its client had already closed the connection", () => {
+  const reply = { at: 110, kind: 'ok', text: 'OK', isAfterClose: true };
+  const write = writeOfRequest({ id: 1, at: 100, node: 1, command: 'set', keys: ['a'], reply });
+  expect(write.outcome).toMatchObject({ type: 'unknown' });
 });
