@@ -360,7 +360,9 @@ export class Replica {
 
   /** Throws ActionRefused for a range that makes no sense. */
   readEntries(range: { from: number; count: number }): EntriesRead {
-    return readEntries(this.#parts.raft, this.#entryTimes, range);
+    const { raft, keyspace } = this.#parts;
+    const read = readEntries(raft, this.#entryTimes, range);
+    return range.from < read.firstIndex ? { ...read, termSpans: keyspace.checksums.termSpans } : read;
   }
 
   outsideClients(): OutsideClient[] {

@@ -1,5 +1,5 @@
 // Entries of a node's log as people read them. Plain data.
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId, TermSpan } from '../../raft/types.ts';
 
 export const ENTRIES_READ_MAX = 200;
 
@@ -69,4 +69,6 @@ export interface EntriesRead {
   /** The first index of the log. Earlier entries have been compacted and cannot be read. */
   firstIndex: number;
   lastIndex: number;
+  /** The recent terms of the applied commands, which outlast compaction. Present if the range starts before `firstIndex`. */
+  termSpans?: readonly TermSpan[] | undefined;
 }

@@ -83,7 +83,7 @@ export class LossCheck {
     if (counts === null) return null;
     const count = this.#ledger.endReadBack(counts);
     if (count.acknowledged === 0) {
-      this.#loss = { kind: 'notChecked', reason: 'noWrites' };
+      this.#loss = { kind: 'notChecked', reason: 'noEvidence' };
       return null;
     }
     const before = this.#worst;

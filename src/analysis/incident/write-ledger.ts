@@ -64,7 +64,7 @@ export interface TermWrites {
   reusedFrom: number | null;
   /** Set if Repair has replaced the log with a snapshot of the entries up to this index. */
   keptIndex?: number;
-  /** The result of the last read-back, which stands once the entries have been compacted. */
+  /** The result of the last read-back, which stands once the leader no longer knows the terms of the entries. */
   counted: LossCount;
 }
 

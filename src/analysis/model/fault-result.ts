@@ -225,9 +225,10 @@ export type WriteLoss =
   | { kind: 'pending'; reason: 'checking' | 'noQuorum' }
   /**
    * `noWrites`: the app's clients have no acknowledged write to check. `readFailed`: the read-back is being retried.
+   * `noEvidence`: the leader no longer knows the terms of the writes' entries, or etcd no longer has their keys.
    * `notRecorded`: this source reads no writes back, or its recording has no count.
    */
-  | { kind: 'notChecked'; reason: 'noWrites' | 'readFailed' | 'notRecorded' }
+  | { kind: 'notChecked'; reason: 'noWrites' | 'readFailed' | 'noEvidence' | 'notRecorded' }
   /**
    * `lost` of `acknowledged` writes were missing when they were read back at `at`. The count covers the writes of the
    * app's own clients from shortly before the first fault until the check, which is repeated after each later phase.

@@ -71,5 +71,6 @@ export class Tally {
 /** Returns whether the incident has acknowledged writes that have not been read back since its last fault. */
 export function isUnverified(result: FaultResult | null | undefined): boolean {
   const loss = result?.verdict.loss;
-  return loss?.kind === 'pending' || (loss?.kind === 'notChecked' && loss.reason === 'readFailed');
+  if (loss?.kind === 'notChecked') return loss.reason === 'readFailed' || loss.reason === 'noEvidence';
+  return loss?.kind === 'pending';
 }

@@ -1,6 +1,7 @@
 // Performs the read-backs that the incident reducer requests.
 import type { Client } from '../../../engine/client/client-api.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
+import type { TermSpan } from '../../../engine/raft/types.ts';
 import {
   countFrom,
   type LossCount,
@@ -13,7 +14,9 @@ const READS_IN_FLIGHT_MAX = 20;
 /** Reads the entry at one index from the leader's log. */
 export type EntryReader = (
   index: number,
-) => Promise<Pick<EntriesRead, 'firstIndex'> & { entries: readonly { index: number; term: number }[] }>;
+) => Promise<
+  Pick<EntriesRead, 'firstIndex' | 'termSpans'> & { entries: readonly { index: number; term: number }[] }
+>;
 
 interface Source {
   get: Client['get'];
@@ -43,7 +46,7 @@ async function countKey(write: { key: string; revision: number }, get: Client['g
   return { acknowledged: revision ? 1 : lost, lost };
 }
 
-/** Writes that were compacted before any check are not counted. */
+/** Writes are not counted if the leader no longer knows the term at their index, and no earlier check has counted them. */
 async function countTerm(writes: TermWrites, read: EntryReader): Promise<LossCount> {
   const { term, ranges, reusedFrom, keptIndex, counted } = writes;
   const first = ranges[0]?.[0] ?? 0;
@@ -58,17 +61,14 @@ async function countTerm(writes: TermWrites, read: EntryReader): Promise<LossCou
     return countFrom(ranges, keptIndex + 1) > counted.lost
       ? lostFrom(keptIndex + 1)
       : { ...counted, acknowledged };
-  const { firstIndex } = await read(last);
+  const { firstIndex, termSpans = [] } = await read(first);
+  const reusedIndex = reusedFrom ?? Number.POSITIVE_INFINITY;
   const has = async (index: number): Promise<boolean> => {
     const found = await read(index);
     if (found.firstIndex > index) throw new Error('The log was compacted during the read-back.');
-    return (
-      found.entries.some((entry) => entry.index === index && entry.term === term) &&
-      index < (reusedFrom ?? Number.POSITIVE_INFINITY)
-    );
+    return index < reusedIndex && found.entries.some((entry) => entry.index === index && entry.term === term);
   };
   if (await has(Math.max(last, firstIndex))) return { acknowledged, lost: 0 };
-  if (last < firstIndex) return counted;
   let low = Math.max(first, firstIndex);
   let high = last;
   while (low < high) {
@@ -76,10 +76,21 @@ async function countTerm(writes: TermWrites, read: EntryReader): Promise<LossCou
     if (await has(middle)) low = middle + 1;
     else high = middle;
   }
-  const { lost, keys = [] } = lostFrom(low);
-  if (low > firstIndex || first >= firstIndex) return { acknowledged, lost, keys };
-  // No entry of the term is left that could vouch for the compacted writes.
+  if (low > firstIndex || first >= firstIndex) return lostFrom(low);
+
+  // The log has no entry of the term, so the term spans decide about the compacted writes.
+  const span = termSpans.findLast((each) => each.term === term);
+  if (span !== undefined) return lostFrom(Math.min(span.lastIndex + 1, reusedIndex));
+  const knownIndex = Math.min(firstIndex, firstIndexInSpans(termSpans));
+  if (knownIndex <= first) return lostFrom(first);
+  const { lost, keys = [] } = lostFrom(knownIndex);
   const kept = Math.min(counted.acknowledged - counted.lost, acknowledged - lost);
   const lostInAll = Math.max(lost, counted.lost);
   return { acknowledged: kept + lostInAll, lost: lostInAll, keys };
+}
+
+/** Returns the index from which every applied command lies in a span. Term 0 stands for a state whose terms are unknown. */
+function firstIndexInSpans([oldest]: readonly TermSpan[]): number {
+  if (oldest === undefined) return Number.POSITIVE_INFINITY;
+  return oldest.term === 0 ? oldest.lastIndex + 1 : oldest.firstIndex;
 }

@@ -301,10 +301,10 @@ export class ManagedNode {
     const answer = await this.#requests.send({ type: 'readEntries', from, count });
     if (answer.type !== 'entries')
       throw new Error(`${this.name} sent an unexpected reply of type ${answer.type}.`);
-    const { firstIndex, lastIndex } = answer;
+    const { firstIndex, lastIndex, termSpans } = answer;
     const { leadMs } = this.#lead(answer.clock);
     const entries = answer.entries.map((entry) => ({ ...entry, life: shiftedLife(entry.life, leadMs) }));
-    return { entries, firstIndex, lastIndex };
+    return { entries, firstIndex, lastIndex, termSpans };
   }
 
   /** Flips a bit of a record in its log. It may be running, and finds the damage at its next start. */

@@ -63,6 +63,17 @@ it('reports a corrupted entry until it is detected and repaired from the leader'
   expect(view.faultResult).toMatchObject({ verdict: { loss: { acknowledged: 10, lost: 0 } } });
 });
 
+it('checks the writes that every node has compacted', async () => {
+  const last = (await write(5))[4];
+  await until('all nodes have applied the writes', () =>
+    view.nodes.every(({ status }) => status?.raft.lastApplied >= last),
+  );
+  for (const nodeId of [1, 2, 3]) await run(`snapshot n${nodeId} --compact`);
+  await run(`kill n${leaderId()}`);
+  await until('the writes are read back', () => view.faultResult?.verdict.loss.kind === 'checked');
+  expect(view.faultResult.verdict.loss).toMatchObject({ acknowledged: 5, lost: 0 });
+});
+
 const story = () => faultStory(incidentStatus(view), view).join(' ');
 
 it('ends a partition in Events when another keeps only some of its cuts', async () => {
