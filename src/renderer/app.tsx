@@ -9,6 +9,7 @@ import { DropArea } from './features/recordings/drop-area.tsx';
 import { useCluster, useInterface, usePanel, useTape } from './hooks/panel-context.tsx';
 import { useTheme } from './hooks/theme.ts';
 import { useHasAutoplayEnded } from './store/autoplay.ts';
+import { CONSOLE_STATE } from './store/console-state.ts';
 import { closeInspector } from './store/interface-store.ts';
 import { followWatches, showEarlierWatches } from './store/watch-lines.ts';
 import { InputDialog, WarningDialog } from './workspace/action-dialogs.tsx';
@@ -34,16 +35,19 @@ export function App() {
   useFramedForms();
   useFullScreen();
   useDeferredLoading();
-  const { cluster, ui, tape, actions } = usePanel();
-  useEffect(() => followWatches(cluster, ui), [cluster, ui]);
-  useEffect(() => showEarlierWatches(cluster, ui, actions.listWatches), [cluster, ui, actions]);
-  // An answer is about what was shown when it was asked for.
+  const { cluster, stores, ui, tape, actions } = usePanel();
+  const consoleStore = stores.of(CONSOLE_STATE);
+  useEffect(() => followWatches(cluster, consoleStore), [cluster, consoleStore]);
+  useEffect(
+    () => showEarlierWatches(cluster, consoleStore, actions.listWatches),
+    [cluster, consoleStore, actions],
+  );
   useEffect(
     () =>
       tape.store.subscribe(({ recording }, before) => {
-        if (recording !== before.recording) ui.setState({ why: null });
+        if (recording !== before.recording) stores.resetPerSource();
       }),
-    [tape, ui],
+    [tape, stores],
   );
   const clusterId = useCluster(() => cluster.clusterId);
   useEffect(() => {

@@ -18,7 +18,9 @@ import { historyOf, remembered } from '../model/console/console-history.ts';
 import { CLEAR } from '../model/console/pasted-commands.ts';
 import { nodeName } from '../model/text/appearance.ts';
 import type { ClusterFeed } from '../store/cluster-store.ts';
-import { CONSOLE_ENTRIES_MAX, lookForKeysAgain, openTab, showConsole } from '../store/interface-store.ts';
+import { CONSOLE_ENTRIES_MAX, CONSOLE_STATE } from '../store/console-state.ts';
+import { DIALOG_STATE } from '../store/dialog-state.ts';
+import { INTERFACE_STATE, lookForKeysAgain, openTab, showConsole } from '../store/interface-store.ts';
 import { keyActions } from './key-actions.ts';
 import type { KeyActionsOptions } from './key-work.ts';
 import { type Ask, lessonActions } from './lesson-actions.ts';
@@ -40,21 +42,21 @@ function hitsSnapshotFault(command: ConsoleCommand, nodes: ClusterFeed['liveNode
 }
 
 export function createActions(options: ActionsOptions) {
-  const { bridge, ui, tape, notify, cluster } = options;
+  const { bridge, stores, tape, notify, cluster } = options;
   const attached = () => cluster.store.getState().info?.attached ?? null;
   const clusterId = () => cluster.clusterId;
   const ask = createAsk(options);
-  const permit = createPermit(ui, attached);
+  const permit = createPermit(stores, attached);
   const warn: Warn = (warning, proceed) => {
     const onConfirm = (): void => {
       // The console also accepts commands during a replay.
       tape.live();
       proceed({ confirmed: true, shownWarning: warning });
     };
-    ui.setState({ warning: { ...warning, onConfirm } });
+    stores.of(DIALOG_STATE).setState({ warning: { ...warning, onConfirm } });
   };
   const dropLines = (reason: string): void => {
-    if (ui.getState().waitingLines > 0)
+    if (stores.of(CONSOLE_STATE).getState().waitingLines > 0)
       notify('The remaining lines were not run', `${reason} Paste them again.`);
     lines.forgetLines();
   };
@@ -90,9 +92,9 @@ export function createActions(options: ActionsOptions) {
     warn(warning, (accepted) => send(command, accepted));
     return false;
   };
-  const recordings = recordingActions({ bridge, ui, tape, notify });
+  const recordings = recordingActions({ bridge, stores, tape, notify });
   const lessons = lessonActions({ ask, bridge, notify });
-  const lines = consoleActions({ bridge, ui, attached, tape }, permit, warn);
+  const lines = consoleActions({ bridge, stores, attached, tape }, permit, warn);
   return {
     /** Tells a person what could not be done, and why. */
     notify,
@@ -123,7 +125,7 @@ export function createActions(options: ActionsOptions) {
     perform,
     dropLines,
     ...lines,
-    ...keyActions({ bridge, ui, permit, attached, clusterId }),
+    ...keyActions({ bridge, stores, permit, attached, clusterId }),
     ...attachActions(ask, bridge, attached),
     ...recordings,
     ...lessons,
@@ -200,13 +202,15 @@ const IN_RECORDING =
 function consoleActions(
   {
     bridge,
-    ui,
+    stores,
     attached,
     tape,
-  }: Pick<KeyActionsOptions, 'bridge' | 'ui' | 'attached'> & Pick<ActionsOptions, 'tape'>,
+  }: Pick<KeyActionsOptions, 'bridge' | 'stores' | 'attached'> & Pick<ActionsOptions, 'tape'>,
   permit: Permit,
   warn: Warn,
 ) {
+  const ui = stores.of(INTERFACE_STATE);
+  const store = stores.of(CONSOLE_STATE);
   const askFirst = (line: string, warning: Warning): ConsoleReply => {
     const rest = queue.waiting === 0 ? '' : ' The remaining lines were not run. Paste them again afterwards.';
     queue.clear();
@@ -232,10 +236,10 @@ function consoleActions(
     return await bridge.call('console:execute', { line, ...permission }).finally(() => lookForKeysAgain(ui));
   };
   let entryId = 0;
-  const clearConsole = () => ui.setState({ consoleEntries: [] });
+  const clearConsole = () => store.setState({ consoleEntries: [] });
   const addEntry = (line: string, reply: ConsoleReply | null, isQuiet = false): number => {
     const entry = { id: ++entryId, line, reply, watched: [], forgotten: 0, isQuiet };
-    ui.setState((state) => ({
+    store.setState((state) => ({
       consoleEntries: [...state.consoleEntries, entry].slice(-CONSOLE_ENTRIES_MAX),
     }));
     return entry.id;
@@ -248,9 +252,9 @@ function consoleActions(
     // Help is of no use as one line.
     if (shortCommandOf(line)?.type === 'help') showConsole(ui);
     const id = addEntry(line, null, isQuiet);
-    ui.setState((state) => ({ consoleLines: remembered(historyOf(state.consoleLines), line).lines }));
+    store.setState((state) => ({ consoleLines: remembered(historyOf(state.consoleLines), line).lines }));
     const reply = await run(line, answer).catch(refusal);
-    ui.setState((state) => ({
+    store.setState((state) => ({
       consoleEntries: state.consoleEntries.map((entry) => (entry.id === id ? { ...entry, reply } : entry)),
     }));
     return reply;
@@ -261,7 +265,7 @@ function consoleActions(
       // The prompt shows only the last reply, which would hide this error.
       if (!(await execute(line)).ok && queue.waiting > 0) openTab(ui, 'console');
     },
-    () => ui.setState({ waitingLines: queue.waiting }),
+    () => store.setState({ waitingLines: queue.waiting }),
   );
   return {
     execute,

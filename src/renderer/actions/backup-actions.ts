@@ -4,7 +4,8 @@ import type { Bridge } from '../../shared/contract.ts';
 import { readFileLines } from '../browser/read-file.ts';
 import { count } from '../model/text/format.ts';
 import { keyWords } from '../model/text/keys.ts';
-import { type BegunRestore, type CheckedBackup, lookForKeysAgain } from '../store/interface-store.ts';
+import { INTERFACE_STATE, lookForKeysAgain } from '../store/interface-store.ts';
+import { type BegunRestore, type CheckedBackup, KEYS_STATE, type KeysStore } from '../store/keys-state.ts';
 import { saveFile, timedName, whenSaved } from './files.ts';
 import { type KeyActionsOptions, type Perform, Stopped, type Work } from './key-work.ts';
 
@@ -14,10 +15,12 @@ const PIECE_CHARACTERS = 256 * 1024;
 const BACKUPS_TRIED_MAX = 3;
 
 export function backupActions(options: KeyActionsOptions, perform: Perform) {
-  const { bridge, ui, permit, clusterId } = options;
+  const { bridge, stores, permit, clusterId } = options;
+  const ui = stores.of(INTERFACE_STATE);
+  const store = stores.of(KEYS_STATE);
   /** What an earlier restore of it has done, which did not come to its end. */
   const restoredOf = ({ file, takenAt, goesOn }: CheckedBackup, cluster = clusterId()): Restored => {
-    const begun = ui.getState().begunRestore;
+    const begun = store.getState().begunRestore;
     const isSame = goesOn && begun?.takenAt === takenAt && begun.fileBytes === file.size;
     return isSame && begun.clusterId === cluster ? begun.restored : NOTHING_RESTORED;
   };
@@ -31,7 +34,7 @@ export function backupActions(options: KeyActionsOptions, perform: Perform) {
       async (show) => {
         const permission = await permit(`restore ${counted(total, 'key')} from ${file.name}`);
         const from = before.reached;
-        if (!backup.goesOn) ui.setState({ begunRestore: null });
+        if (!backup.goesOn) store.setState({ begunRestore: null });
         await sendFile(file, async ({ id, text }) => {
           show(restoredWords(so, total), (so.reached?.done ?? 0) / total);
           const { trouble, ...now } = await bridge.call('restore:write', {
@@ -42,19 +45,19 @@ export function backupActions(options: KeyActionsOptions, perform: Perform) {
             ...permission,
           });
           so = together(before, now);
-          if (so.reached !== null) ui.setState({ begunRestore: { ...begun, restored: so } });
+          if (so.reached !== null) store.setState({ begunRestore: { ...begun, restored: so } });
           if (trouble === undefined) return;
           show(restoredWords(so, total), null);
           throw new Error(trouble);
         });
-        ui.setState({ begunRestore: null });
+        store.setState({ begunRestore: null });
         return restoredWords(so, total);
       },
       { cluster, goOn: () => void restore({ ...backup, goesOn: true }, cluster) },
     ).finally(() => lookForKeysAgain(ui));
   };
   return {
-    backUpKeys: () => perform(async (show) => saveBackup(ui, await backUp(bridge, show))),
+    backUpKeys: () => perform(async (show) => saveBackup(store, await backUp(bridge, show))),
     /** Reads the whole file, and asks then: nothing is written yet. */
     checkBackup: (file: File, goesOn = false) =>
       perform(async (show) => {
@@ -66,7 +69,7 @@ export function backupActions(options: KeyActionsOptions, perform: Perform) {
         });
         if (summary === null) throw new Error('The backup file is incomplete. Select a complete backup.');
         const { keys, takenAt } = summary;
-        ui.setState({ checkedBackup: { file, checkId, keys, takenAt, goesOn } });
+        store.setState({ checkedBackup: { file, checkId, keys, takenAt, goesOn } });
         return `${file.name} is a backup of ${counted(keys, 'key')}.`;
       }),
     restoredOf: (backup: CheckedBackup) => restoredOf(backup),
@@ -86,16 +89,16 @@ interface Backup {
 }
 
 /** Returns what can be said at once. The desktop app tells when the file is there; a browser tells the person itself. */
-function saveBackup(ui: KeyActionsOptions['ui'], { keys, parts }: Backup): string {
+function saveBackup(store: KeysStore, { keys, parts }: Backup): string {
   const name = `${timedName('quorumlab')}.backup.jsonl`;
   const backup = `The backup of ${counted(keys, 'key')}`;
   whenSaved(name, ({ path, error }) => {
-    if (ui.getState().keyWork?.stop != null) return;
+    if (store.getState().keyWork?.stop != null) return;
     // This line keeps the cause after the notice has closed.
     const failure = `${backup} was not saved.${error ? ` ${error} Choose another location.` : ''}`;
     // The path is empty if Playwright has taken the download.
     const words = path === null ? failure : `${backup} was saved${path === '' ? '' : ` to ${path}`}.`;
-    ui.setState({ keyWork: { words, share: null, stop: null } });
+    store.setState({ keyWork: { words, share: null, stop: null } });
   });
   saveFile(name, ...parts);
   return `${backup} is ready: ${name}.`;

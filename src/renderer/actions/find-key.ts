@@ -3,12 +3,12 @@ import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { shownKey } from '../../shared/console/quoting.ts';
 import { indexOf, isAt } from '../model/cluster/disk-records.ts';
-import { showOnDisk } from '../store/interface-store.ts';
+import { showOnDisk } from '../store/disk-state.ts';
 import type { Panel } from './panel.ts';
 
 /** Searches the logs of all managed nodes, because only some may still have the record. `preferred` wins a tie. */
 export async function showKeyOnDisk(
-  { actions, cluster, ui }: Pick<Panel, 'actions' | 'cluster' | 'ui'>,
+  { actions, cluster, stores }: Pick<Panel, 'actions' | 'cluster' | 'stores'>,
   key: string,
   preferred?: NodeId,
 ): Promise<void> {
@@ -24,7 +24,7 @@ export async function showKeyOnDisk(
     const [newest] = found.sort(
       (a, b) => b.index - a.index || Number(b.nodeId === preferred) - Number(a.nodeId === preferred),
     );
-    if (newest !== undefined) showOnDisk(ui, newest.nodeId, { kind: 'around', place: newest.place });
+    if (newest !== undefined) showOnDisk(stores, newest.nodeId, { kind: 'around', place: newest.place });
     else
       actions.notify(
         `No log has a record of ${shownKey(key)}`,

@@ -7,12 +7,15 @@ import { describeDuration } from '../../shared/console/durations.ts';
 import type { AttachedTo, CallArgument } from '../../shared/contract.ts';
 import { count } from '../model/text/format.ts';
 import { keyWords } from '../model/text/keys.ts';
-import { lookForKeysAgain } from '../store/interface-store.ts';
+import { INTERFACE_STATE, lookForKeysAgain } from '../store/interface-store.ts';
+import { KEYS_STATE } from '../store/keys-state.ts';
 import { backupActions } from './backup-actions.ts';
 import { type KeyActionsOptions, keyWork } from './key-work.ts';
 
 export function keyActions(options: KeyActionsOptions) {
-  const { bridge, ui, permit, attached } = options;
+  const { bridge, stores, permit, attached } = options;
+  const ui = stores.of(INTERFACE_STATE);
+  const store = stores.of(KEYS_STATE);
   const perform = keyWork(options);
   return {
     listKeys: (asked: CallArgument<'keys:list'>) => bridge.call('keys:list', asked),
@@ -31,7 +34,7 @@ export function keyActions(options: KeyActionsOptions) {
           `delete ${counted(total, 'key')}${filter === '' ? '' : ` matching ${filter}`}`,
         );
         // What it had restored may be among them.
-        ui.setState({ begunRestore: null });
+        store.setState({ begunRestore: null });
         let [deleted, kept] = [0, 0];
         let after: ByteString | null = null;
         do {
@@ -48,7 +51,7 @@ export function keyActions(options: KeyActionsOptions) {
     ...backupActions(options, perform),
     /** A restore that could go on begins anew after that. */
     closeKeyWork: () =>
-      ui.setState(({ keyWork, begunRestore }) => ({
+      store.setState(({ keyWork, begunRestore }) => ({
         ...{ keyWork: null, begunRestore: keyWork === null || keyWork.goOn ? null : begunRestore },
       })),
   };

@@ -1,6 +1,7 @@
 // Long work on keys: it goes batch by batch, goes on while another tab is open, and can be stopped.
 import type { AttachedTo, Bridge } from '../../shared/contract.ts';
-import type { InterfaceStore } from '../store/interface-store.ts';
+import { KEYS_STATE } from '../store/keys-state.ts';
+import type { Stores } from '../store/stores.ts';
 import type { Permit } from './permission.ts';
 
 /** `show` tells how far it is; it throws when the work was stopped. Resolves to how it ended. */
@@ -15,7 +16,7 @@ interface WorkOptions {
 
 export interface KeyActionsOptions {
   bridge: Bridge;
-  ui: InterfaceStore;
+  stores: Stores;
   permit: Permit;
   attached: () => AttachedTo | null;
   clusterId: () => string | null;
@@ -23,23 +24,24 @@ export interface KeyActionsOptions {
 
 export type Perform = (work: Work, options?: WorkOptions) => Promise<void>;
 
-export function keyWork({ ui, clusterId }: KeyActionsOptions): Perform {
+export function keyWork({ stores, clusterId }: KeyActionsOptions): Perform {
+  const store = stores.of(KEYS_STATE);
   /** `goOn`: for work that can do so when it ends early. It ends for good when `cluster` is there no more. */
   return async (work, { cluster = clusterId(), goOn } = {}) => {
-    if (ui.getState().keyWork?.stop != null) return;
+    if (store.getState().keyWork?.stop != null) return;
     let isStopped = false;
     let reached = '';
     const stop = () => {
       isStopped = true;
     };
     const end = (words: string, way = {}) =>
-      ui.setState({ keyWork: { words, share: null, stop: null, ...way } });
+      store.setState({ keyWork: { words, share: null, stop: null, ...way } });
     const isThere = () => cluster === clusterId();
     try {
       const words = await work((words, share) => {
         reached = words;
         if (isStopped || !isThere()) throw new Stopped('Stopped.');
-        ui.setState({ keyWork: { words, share, stop } });
+        store.setState({ keyWork: { words, share, stop } });
       });
       if (!isThere()) throw new Stopped();
       end(words);

@@ -7,8 +7,10 @@ import { RequestMirror } from '../../shared/requests/request-mirror.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
 import type { Edges } from '../model/playback/time-range.ts';
 import { clockTime } from '../model/text/format.ts';
-import { type InterfaceStore, NO_REQUEST_FILTER, openTab } from '../store/interface-store.ts';
+import { CONSOLE_STATE } from '../store/console-state.ts';
+import { INTERFACE_STATE, openTab } from '../store/interface-store.ts';
 import type { Recording } from '../store/recording.ts';
+import type { Stores } from '../store/stores.ts';
 import { showsOwnCluster, type TapeCursor } from '../store/tape-cursor.ts';
 import { fetchShipped, isShippedName, type Shipped } from '../transport/shipped-recordings.ts';
 import { dataUrl, readBuiltFile, saveFile, timedName } from './files.ts';
@@ -28,12 +30,13 @@ const loadReader = () => import('../store/recording.ts');
 
 export interface RecordingActionsOptions {
   bridge: Bridge;
-  ui: InterfaceStore;
+  stores: Stores;
   tape: TapeCursor;
   notify: Notify;
 }
 
-export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsOptions) {
+export function recordingActions({ bridge, stores, tape, notify }: RecordingActionsOptions) {
+  const ui = stores.of(INTERFACE_STATE);
   let worksBegun = 0;
   /** Shows how far it is while it lasts. `goOn` hears that, from 0 to 1, and says whether the rest is wanted. */
   const shown = async (
@@ -63,8 +66,10 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsO
       const { openRecording, outOfPage } = await loadReader();
       const recording = await openRecording(await outOfPage(await load()), name, goOn);
       if (recording === null) return;
-      arrangeFor(ui, recording);
-      await tape.open(recording, { hasLeadIn: isShippedName(name) });
+      const opening = tape.open(recording, { hasLeadIn: isShippedName(name) });
+      // The change of source has reset the selections, and the first frame must show the new ones.
+      arrangeFor(stores, recording);
+      await opening;
       notifyOfRemarks(recording, name, notify);
     });
   return {
@@ -137,16 +142,16 @@ function notifyOfRemarks(recording: Recording, name: string, notify: Notify): vo
 }
 
 /** Selects the broken link or else the first violation, and its node, and opens the tab that shows it. */
-function arrangeFor(ui: InterfaceStore, recording: Recording): void {
+function arrangeFor(stores: Stores, recording: Recording): void {
+  const ui = stores.of(INTERFACE_STATE);
   const violation = brokenLinkOf(recording.diagnosis) ?? recording.findings?.find(({ isHint }) => !isHint);
   const isOfNodes = violation !== undefined && violation.rule !== 'linearizable';
   if (recording.verdict !== null && !isOfNodes) openTab(ui, 'messages');
   else if (recording.requests !== undefined) openTab(ui, 'requests');
   else if (recording.isTest) ui.setState({ tab: 'overview' });
-  ui.setState({ requestFilter: NO_REQUEST_FILTER });
-  ui.setState({ selectedRule: null, selectedNode: violation?.nodeId ?? null, stageView: 'nodes' });
+  ui.setState({ selectedNode: violation?.nodeId ?? null });
   // The prompt's last reply belongs to the live cluster. It remains in the Console tab.
-  ui.setState(({ consoleEntries }) => ({
+  stores.of(CONSOLE_STATE).setState(({ consoleEntries }) => ({
     consoleEntries: consoleEntries.map((entry) => ({ ...entry, isQuiet: true })),
   }));
 }

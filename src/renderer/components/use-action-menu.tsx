@@ -22,6 +22,7 @@ import type { ConsoleCommand } from '../../shared/console/command.ts';
 import type { Panel } from '../actions/panel.ts';
 import { useMode, usePanel, useView } from '../hooks/panel-context.tsx';
 import { type ActionEntry, type ActionList, actionsIn, offered } from '../model/actions/action.ts';
+import { DIALOG_STATE } from '../store/dialog-state.ts';
 import { stateOf } from '../store/view-updates.ts';
 import { type MenuEntry, useIsAnyMenuOpen } from './menu.tsx';
 
@@ -75,7 +76,7 @@ function menuOf(entries: readonly ActionEntry[], panel: Panel, hasIcons = false)
       // The disk menu stays open after it starts the load, for the choice of a fault.
       if (command.type === 'loadDemo') event?.preventDefault();
       if (input === undefined) void panel.actions.perform(command);
-      else panel.ui.setState({ asked: { command, input } });
+      else panel.stores.of(DIALOG_STATE).setState({ asked: { command, input } });
     };
     return { ...entry, kind: 'item', icon, disabled: obstacle !== undefined, onSelect };
   });

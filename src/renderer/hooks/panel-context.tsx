@@ -2,6 +2,7 @@
 import { createContext, type ReactNode, useContext } from 'react';
 import { useStore } from 'zustand';
 import { useShallow } from 'zustand/react/shallow';
+import type { StoreApi } from 'zustand/vanilla';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { type Refusal, refusalOf } from '../../shared/console/refusal.ts';
@@ -11,6 +12,7 @@ import type { Actions } from '../actions/actions.ts';
 import type { Panel } from '../actions/panel.ts';
 import type { ClusterState } from '../store/cluster-store.ts';
 import type { InterfaceState } from '../store/interface-store.ts';
+import type { StateDefinition } from '../store/stores.ts';
 import type { TapeState } from '../store/tape-cursor.ts';
 
 const PanelContext = createContext<Panel | null>(null);
@@ -71,6 +73,17 @@ export function useAttached(): AttachedTo | null {
 
 export function useInterface<T>(select: (state: InterfaceState) => T): T {
   return useStore(usePanel().ui, select);
+}
+
+export function useStoreOf<State extends object>(definition: StateDefinition<State>): StoreApi<State> {
+  return usePanel().stores.of(definition);
+}
+
+export function useStateOf<State extends object, T>(
+  definition: StateDefinition<State>,
+  select: (state: State) => T,
+): T {
+  return useStore(useStoreOf(definition), select);
 }
 
 export function useTape<T>(select: (state: TapeState) => T): T {

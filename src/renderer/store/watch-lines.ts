@@ -2,7 +2,7 @@
 import type { ConsoleLine } from '../../analysis/model/console-line.ts';
 import type { ActiveWatch } from '../../shared/contract.ts';
 import type { ClusterFeed } from './cluster-store.ts';
-import { type ConsoleEntry, type InterfaceStore, WATCH_LINES_MAX } from './interface-store.ts';
+import { type ConsoleEntry, type ConsoleStore, WATCH_LINES_MAX } from './console-state.ts';
 
 /** `revision` is that of the last event that arrived. Further events of that revision may be among the missing ones. */
 function missedLine(revision: number | undefined): ConsoleLine {
@@ -12,7 +12,7 @@ function missedLine(revision: number | undefined): ConsoleLine {
 }
 
 /** Returns the unsubscribe. */
-export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => void {
+export function followWatches(cluster: ClusterFeed, store: ConsoleStore): () => void {
   /** Lines whose entry has no reply yet. */
   const early = new Map<number, readonly ConsoleLine[]>();
   const ended = new Set<number>();
@@ -20,7 +20,7 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
   const add = (watchId: number, lines: readonly ConsoleLine[]) =>
     early.set(watchId, [...(early.get(watchId) ?? []), ...lines]);
   const stopWatches = cluster.onWatched((watched, missed) => {
-    const entries = ui.getState().consoleEntries;
+    const entries = store.getState().consoleEntries;
     const running = entries.flatMap(({ reply }) => reply?.watchId ?? []).filter((id) => !ended.has(id));
     if (missed)
       for (const watchId of new Set(running)) add(watchId, [missedLine(lastRevisions.get(watchId))]);
@@ -29,10 +29,10 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
       for (const { revision } of lines) if (revision !== undefined) lastRevisions.set(watchId, revision);
       if (lines.length > 0) add(watchId, lines);
     }
-    hand(ui, early, ended);
+    hand(store, early, ended);
   });
-  const stopEntries = ui.subscribe((state, before) => {
-    if (state.consoleEntries !== before.consoleEntries && early.size > 0) hand(ui, early, ended);
+  const stopEntries = store.subscribe((state, before) => {
+    if (state.consoleEntries !== before.consoleEntries && early.size > 0) hand(store, early, ended);
   });
   return () => {
     stopWatches();
@@ -43,7 +43,7 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
 /** Shows the watches that an earlier page has started, whenever the window shows another cluster. Returns the unsubscribe. */
 export function showEarlierWatches(
   cluster: ClusterFeed,
-  ui: InterfaceStore,
+  store: ConsoleStore,
   listWatches: () => Promise<readonly ActiveWatch[]>,
 ): () => void {
   let clusterId: string | null = null;
@@ -52,7 +52,7 @@ export function showEarlierWatches(
     clusterId = cluster.clusterId;
     // A lab has no watches, and rejects the call.
     for (const watch of await listWatches().catch(() => []))
-      ui.setState(({ consoleEntries }) => ({ consoleEntries: withEarlierWatch(consoleEntries, watch) }));
+      store.setState(({ consoleEntries }) => ({ consoleEntries: withEarlierWatch(consoleEntries, watch) }));
   };
   void show();
   return cluster.store.subscribe(() => void show());
@@ -93,11 +93,11 @@ export function isCommand({ id }: ConsoleEntry): boolean {
 }
 
 function hand(
-  ui: InterfaceStore,
+  store: ConsoleStore,
   early: Map<number, readonly ConsoleLine[]>,
   ended: ReadonlySet<number>,
 ): void {
-  const known = ui.getState().consoleEntries;
+  const known = store.getState().consoleEntries;
   let entries = known;
   for (const [watchId, lines] of early) {
     const position = entries.findLastIndex(({ reply }) => reply?.watchId === watchId);
@@ -110,7 +110,7 @@ function hand(
       entries = entries.with(position, withLines(entry, lines));
     else if (!ended.has(watchId)) entries = [...entries, withLines(continuation(watchId), lines)];
   }
-  if (entries !== known) ui.setState({ consoleEntries: entries });
+  if (entries !== known) store.setState({ consoleEntries: entries });
 }
 
 function withLines(entry: ConsoleEntry, lines: readonly ConsoleLine[]): ConsoleEntry {

@@ -9,23 +9,24 @@ import { removalWords } from '../features/topology/member-text.ts';
 import {
   useActions,
   useCluster,
-  useInterface,
   useIsSimulated,
-  usePanel,
+  useStateOf,
+  useStoreOf,
   useView,
 } from '../hooks/panel-context.tsx';
 import { partitionCommand, target } from '../model/actions/action.ts';
 import { numberQuestionOf } from '../model/actions/number-question.ts';
 import { nodeName } from '../model/text/appearance.ts';
+import { DIALOG_STATE } from '../store/dialog-state.ts';
 
 export function WarningDialog() {
-  const { ui } = usePanel();
-  const warning = useInterface((state) => state.warning);
+  const store = useStoreOf(DIALOG_STATE);
+  const warning = useStateOf(DIALOG_STATE, (state) => state.warning);
   const dataDir = useCluster(({ info }) => info?.dataDir);
   const isSimulated = useIsSimulated();
   if (warning === null) return null;
   return (
-    <Confirm confirmation={warning} onClose={() => ui.setState({ warning: null })}>
+    <Confirm confirmation={warning} onClose={() => store.setState({ warning: null })}>
       {!dataDir || isSimulated ? null : (
         <p className="selectable mt-3 rounded-md bg-sunken px-2.5 py-1.5 font-mono text-small break-all text-dim">
           {dataDir}
@@ -36,12 +37,12 @@ export function WarningDialog() {
 }
 
 export function InputDialog() {
-  const { ui } = usePanel();
-  const asked = useInterface((state) => state.asked);
+  const store = useStoreOf(DIALOG_STATE);
+  const asked = useStateOf(DIALOG_STATE, (state) => state.asked);
   const view = useCluster((state) => asked && state.view);
   if (asked === null || view === null) return null;
   const { command, input } = asked;
-  const close = () => ui.setState({ asked: null });
+  const close = () => store.setState({ asked: null });
   const question = input === 'number' ? numberQuestionOf(command, view) : null;
   if (question !== null) return <AskNumber question={question} onClose={close} />;
   if (command.type === 'partition') return <CustomPartition onClose={close} />;

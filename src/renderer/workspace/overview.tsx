@@ -5,12 +5,20 @@ import { Button } from '../components/button.tsx';
 import { deferred } from '../components/deferred.tsx';
 import { DrawingGuard } from '../components/drawing-guard.tsx';
 import { compactLogsHeight, LogsView } from '../features/log/logs-view.tsx';
-import { useInterface, useIsSandbox, useMode, usePanel, useView } from '../hooks/panel-context.tsx';
+import {
+  useInterface,
+  useIsSandbox,
+  useMode,
+  usePanel,
+  useStateOf,
+  useView,
+} from '../hooks/panel-context.tsx';
 import { useIsFirstScreen } from '../hooks/use-first-screen.ts';
 import { useHasLogs } from '../hooks/use-logs.ts';
 import { useSize } from '../hooks/use-size.ts';
 import { showComparison } from '../store/interface-store.ts';
 import { SubjectButtons } from './subject-buttons.tsx';
+import { SUBJECT_STATE } from './use-automatic-tab.ts';
 
 const CompareView = deferred('CompareView');
 const ElectionActions = deferred('ElectionActions');
@@ -33,7 +41,8 @@ function useSubjects(): Subject[] {
 
 function useContent(): Subject | 'sandbox' | 'comparison' {
   const isComparing = useInterface((state) => state.isComparing);
-  const subject = useInterface((state) => state.chosenSubject ?? state.automaticSubject);
+  const automaticSubject = useStateOf(SUBJECT_STATE, (state) => state.automaticSubject);
+  const subject = useInterface((state) => state.chosenSubject) ?? automaticSubject;
   const subjects = useSubjects();
   const { cluster } = useMode();
   if (useIsSandbox()) return 'sandbox';

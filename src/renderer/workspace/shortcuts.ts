@@ -16,7 +16,9 @@ import { trackFocus } from '../browser/return-focus.ts';
 import { usePanel } from '../hooks/panel-context.tsx';
 import { isShortcut, MODIFIER_KEYS, shortcutKey, stopCompositionKey } from '../model/keyboard.ts';
 import { isInAutoplay } from '../store/autoplay.ts';
+import { CONSOLE_STATE } from '../store/console-state.ts';
 import { closeInspector } from '../store/interface-store.ts';
+import { BLANK_STATE } from './blank-screen.tsx';
 
 /** `live`: only where there is a cluster. */
 export const SHORTCUTS: readonly { keys: readonly string[]; does: string; live?: true }[] = [
@@ -97,10 +99,11 @@ function onEscape(panel: Panel, event: KeyboardEvent): void {
  * text, it has no other effect, so that it cannot skip a question or press a button unseen.
  */
 function onPresenterKey(panel: Panel, event: KeyboardEvent): void {
-  const { isPresenting, isBlank } = panel.ui.getState();
-  if (!isPresenting || MODIFIER_KEYS.includes(event.key)) return;
+  if (!panel.ui.getState().isPresenting || MODIFIER_KEYS.includes(event.key)) return;
+  const blank = panel.stores.of(BLANK_STATE);
+  const { isBlank } = blank.getState();
   const blanks = isBlankKey(panel, event);
-  if (!event.repeat && (blanks || isBlank)) panel.ui.setState({ isBlank: !isBlank });
+  if (!event.repeat && (blanks || isBlank)) blank.setState({ isBlank: !isBlank });
   if (event.key === 'F5') void enterFullScreen();
   else if (!blanks && (!isBlank || isWriting(event))) return;
   event.preventDefault();
@@ -160,8 +163,8 @@ function takesEscape(target: EventTarget | null): boolean {
 }
 
 /** Moves the focus and lets the key go on: the browser writes it where the focus is by then. */
-function write({ ui, tape }: Panel, event: KeyboardEvent): void {
-  const isFirst = ui.getState().consoleText === '';
+function write({ stores, ui, tape }: Panel, event: KeyboardEvent): void {
+  const isFirst = stores.of(CONSOLE_STATE).getState().consoleText === '';
   if (isFirst && event.key === '?') {
     event.preventDefault();
     ui.setState({ overlay: 'shortcuts' });

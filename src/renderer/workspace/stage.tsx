@@ -9,12 +9,20 @@ import { ReplayStrip, ResultStrip } from '../features/results/result-strip.tsx';
 import { LabStrip } from '../features/step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../features/step/step-strip.tsx';
 import { Topology } from '../features/topology/topology.tsx';
-import { useCluster, useInterface, useMode, usePanel, useView } from '../hooks/panel-context.tsx';
+import { useCluster, useMode, useStateOf, useStoreOf, useView } from '../hooks/panel-context.tsx';
 import { useIsThirdParty } from '../hooks/use-findings.ts';
 import { useOpenLesson } from '../hooks/use-open-lesson.ts';
 import { useIsPresented } from '../hooks/use-presentation.ts';
 import { useStageView } from '../hooks/use-stage-view.ts';
-import type { StageView } from '../store/interface-store.ts';
+import type { StateDefinition } from '../store/stores.ts';
+
+type StageView = 'nodes' | 'diagram' | 'table';
+
+/** What the stage shows for third-party nodes. */
+const STAGE_STATE: StateDefinition<{ stageView: StageView }> = {
+  initial: { stageView: 'nodes' },
+  perSource: ['stageView'],
+};
 
 const CallTable = deferred('CallTable');
 const MessagesPanel = deferred('MessagesPanel');
@@ -55,10 +63,10 @@ export function Stage() {
 }
 
 function StageContent() {
-  const { ui } = usePanel();
+  const store = useStoreOf(STAGE_STATE);
   const isThirdParty = useIsThirdParty();
   const isRecording = useMode().cluster === 'recording';
-  const shown = useInterface((state) => state.stageView);
+  const shown = useStateOf(STAGE_STATE, (state) => state.stageView);
   const hasWideHead = useHasWideHead();
   if (!isThirdParty) return <Nodes hasHead={!hasWideHead} />;
   return (
@@ -70,7 +78,7 @@ function StageContent() {
               key={id}
               type="button"
               aria-pressed={id === shown}
-              onClick={() => ui.setState({ stageView: id })}
+              onClick={() => store.setState({ stageView: id })}
             >
               {label}
             </button>

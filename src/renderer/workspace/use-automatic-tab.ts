@@ -10,19 +10,27 @@ import {
   chooseSubject,
   LINK_REPORTS_MS,
   latestFaultAt,
+  type Subject,
   type SubjectChoice,
 } from '../../drawings/overview/subject.ts';
 import { hasDiskFiles } from '../../shared/mode.ts';
 import type { Actions } from '../actions/actions.ts';
 import { useInterface, useMode, usePanel, useView } from '../hooks/panel-context.tsx';
 import { episodesIn } from '../model/playback/feed-episodes.ts';
-import { DEFAULT_TAB, type DiskRequest, type InterfaceStore } from '../store/interface-store.ts';
+import { DISK_STATE, type DiskRequest } from '../store/disk-state.ts';
+import { DEFAULT_TAB, INTERFACE_STATE } from '../store/interface-store.ts';
+import type { StateDefinition, Stores } from '../store/stores.ts';
 
 /** The number of records that are searched for the damage of a power cut. */
 const SEARCHED_RECORDS = 100;
 
+/** The Overview's subject for the latest action. */
+export const SUBJECT_STATE: StateDefinition<{ automaticSubject: Subject }> = {
+  initial: { automaticSubject: 'election' },
+};
+
 export function useAutomaticTab(): void {
-  const { ui, actions } = usePanel();
+  const { stores, ui, actions } = usePanel();
   const mode = useMode();
   useAutomaticSubject();
   useConsoleUntilFault();
@@ -36,8 +44,10 @@ export function useAutomaticTab(): void {
     if (mode.time === 'past' || fault === undefined || key === handled.current) return;
     handled.current = key;
     if (!hasDiskFiles(mode)) return;
-    void diskRequestOf(fault, actions).then((request) => key === handled.current && showFault(ui, request));
-  }, [ui, actions, mode, fault, key]);
+    void diskRequestOf(fault, actions).then(
+      (request) => key === handled.current && showFault(stores, request),
+    );
+  }, [stores, actions, mode, fault, key]);
   // A sandbox starts with its logs in view.
   const isSandbox = mode.cluster === 'sandbox';
   useEffect(() => {
@@ -61,7 +71,7 @@ function useConsoleUntilFault(): void {
 }
 
 function useAutomaticSubject(): void {
-  const { ui } = usePanel();
+  const { stores, ui } = usePanel();
   const { cluster, time } = useMode();
   const choice = useView(useMemo(subjectSelector, []));
   const source = useView(({ clusterId }) => `${cluster} ${clusterId}`);
@@ -74,11 +84,11 @@ function useAutomaticSubject(): void {
     const isNew =
       source !== previous.source || (choice.key !== previous.choice.key && choice.at >= previous.choice.at);
     if (isNew || chosen === null || chosen !== previous.chosen) handled.current = { choice, source, chosen };
-    ui.setState({ automaticSubject: choice.subject });
+    stores.of(SUBJECT_STATE).setState({ automaticSubject: choice.subject });
     if (!isNew) return;
     ui.setState({ chosenSubject: null, shownWrite: null });
     if (!keepsTab && ui.getState().tabSource === 'automatic') ui.setState({ tab: 'overview' });
-  }, [ui, choice, source, chosen, keepsTab]);
+  }, [stores, ui, choice, source, chosen, keepsTab]);
 }
 
 /** Returns a selector whose result keeps its identity, and that skips the status reports of a steady cluster. */
@@ -136,8 +146,10 @@ export async function diskRequestOf(
   return damaged ? { nodeId, anchor: { kind: 'around', place: damaged }, focus } : null;
 }
 
-export function showFault(ui: InterfaceStore, diskRequest: DiskRequest | null): void {
+export function showFault(stores: Stores, diskRequest: DiskRequest | null): void {
+  const ui = stores.of(INTERFACE_STATE);
   const { tabSource, isComparing } = ui.getState();
   if (tabSource !== 'automatic' || isComparing) return;
-  ui.setState(diskRequest ? { tab: 'disk', diskSubject: 'disk', diskRequest } : { tab: 'overview' });
+  if (diskRequest) stores.of(DISK_STATE).setState({ diskRequest });
+  ui.setState(diskRequest ? { tab: 'disk', diskSubject: 'disk' } : { tab: 'overview' });
 }

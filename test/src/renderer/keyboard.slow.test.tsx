@@ -2,6 +2,7 @@
 import { act, fireEvent, screen, waitFor } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { describe, expect, test } from 'vitest';
+import type { Panel } from '../../../src/renderer/actions/panel.ts';
 import { MenuArea, MenuButton } from '../../../src/renderer/components/menu.tsx';
 import { ConsolePrompt } from '../../../src/renderer/features/console/console-prompt.tsx';
 import { EventsPanel } from '../../../src/renderer/features/events/events-panel.tsx';
@@ -9,9 +10,11 @@ import { FaultControls } from '../../../src/renderer/features/faults/fault-contr
 import { LoadPopover } from '../../../src/renderer/features/load/load-popover.tsx';
 import { useCluster, usePanel } from '../../../src/renderer/hooks/panel-context.tsx';
 import type { Question } from '../../../src/renderer/model/why/explanation.ts';
-import type { InterfaceState, InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
+import { DIALOG_STATE } from '../../../src/renderer/store/dialog-state.ts';
+import type { InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
 import type { TapeState } from '../../../src/renderer/store/tape-cursor.ts';
 import { WarningDialog } from '../../../src/renderer/workspace/action-dialogs.tsx';
+import { BLANK_STATE } from '../../../src/renderer/workspace/blank-screen.tsx';
 import { CommandPalette } from '../../../src/renderer/workspace/command-palette.tsx';
 import { useShortcuts } from '../../../src/renderer/workspace/shortcuts.ts';
 import { ShortcutsDialog } from '../../../src/renderer/workspace/shortcuts-dialog.tsx';
@@ -117,9 +120,9 @@ test('the prompt has the focus again when a reset is not wanted', async () => {
 });
 
 /** A button and a context menu that each open a dialog from a menu item. */
-function Openers({ state }: { state: Partial<InterfaceState> }) {
-  const { ui } = usePanel();
-  const entries = [{ kind: 'item', label: 'Open', onSelect: () => ui.setState(state) }] as const;
+function Openers({ open }: { open: (panel: Panel) => void }) {
+  const panel = usePanel();
+  const entries = [{ kind: 'item', label: 'Open', onSelect: () => open(panel) }] as const;
   return (
     <>
       <MenuButton label="Dialogs" entries={entries}>
@@ -144,11 +147,15 @@ const OPEN_MENU = {
 
 describe.each(['Drop-down', 'Context'] as const)('the focus returns to the button of a %s menu', (name) => {
   test.each([
-    ['a dialog', { overlay: 'shortcuts' }],
-    ['a confirmation', { warning: { ...warning, onConfirm: () => {} } }],
-    ['a dialog that the palette opened', { overlay: 'palette' }],
-  ] as const)('from %s', async (_, state) => {
-    const { ui } = await openPanel(<Openers state={state} />);
+    ['a dialog', ({ ui }: Panel) => ui.setState({ overlay: 'shortcuts' })],
+    [
+      'a confirmation',
+      ({ stores }: Panel) =>
+        stores.of(DIALOG_STATE).setState({ warning: { ...warning, onConfirm: () => {} } }),
+    ],
+    ['a dialog that the palette opened', ({ ui }: Panel) => ui.setState({ overlay: 'palette' })],
+  ] as const)('from %s', async (_, open) => {
+    const { ui } = await openPanel(<Openers open={open} />);
     const button = screen.getByText(name);
     act(() => prompt().focus());
     OPEN_MENU[name](button);
@@ -164,20 +171,20 @@ describe.each(['Drop-down', 'Context'] as const)('the focus returns to the butto
 });
 
 test('in Present, b and . blank the screen until the next key, unless they are text', async () => {
-  const { ui } = await openPanel(<Keyboard />);
+  const { stores, ui } = await openPanel(<Keyboard />);
   act(() => ui.setState({ isPresenting: true }));
   const after = (text: string) => {
     typeKeys(text);
-    return [ui.getState().isBlank, prompt().value];
+    return [stores.of(BLANK_STATE).getState().isBlank, prompt().value];
   };
   expect(after('b')).toEqual([true, '']);
   expect(after('.')).toEqual([false, '']);
   expect(after('.')).toEqual([true, '']);
   fireEvent.keyDown(document.body, { key: 'Escape' });
-  expect(ui.getState()).toMatchObject({ isBlank: false, isPresenting: true });
+  expect([stores.of(BLANK_STATE).getState().isBlank, ui.getState().isPresenting]).toEqual([false, true]);
   after('b');
   const isDelivered = fireEvent.keyDown(screen.getByText('Kill leader'), { key: 'Enter' });
-  expect([isDelivered, ui.getState().isBlank]).toEqual([false, false]);
+  expect([isDelivered, stores.of(BLANK_STATE).getState().isBlank]).toEqual([false, false]);
   expect(after('/.')).toEqual([true, '']);
   expect(after('bulk-set a 1.5')).toEqual([false, 'bulk-set a 1.5']);
 });

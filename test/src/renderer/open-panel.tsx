@@ -8,7 +8,8 @@ import { PanelProvider } from '../../../src/renderer/hooks/panel-context.tsx';
 import { nameNodes } from '../../../src/renderer/model/text/appearance.ts';
 import { createActivityStore } from '../../../src/renderer/store/activity-store.ts';
 import { ClusterFeed } from '../../../src/renderer/store/cluster-store.ts';
-import { createInterfaceStore } from '../../../src/renderer/store/interface-store.ts';
+import { INTERFACE_STATE } from '../../../src/renderer/store/interface-store.ts';
+import { Stores } from '../../../src/renderer/store/stores.ts';
 import { hostTape, TapeCursor } from '../../../src/renderer/store/tape-cursor.ts';
 import { HandTurnedHost, settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';
@@ -28,7 +29,7 @@ export function closePanels(): void {
 export async function openPanel(
   part: ReactNode,
   bridge = new MemoryBridge(viewAfter()),
-  ui = createInterfaceStore(),
+  stores = new Stores(),
 ) {
   const host = new HandTurnedHost();
   bridge.now = () => host.now();
@@ -39,8 +40,9 @@ export async function openPanel(
     requestFrame: (callback) => host.requestFrame(callback),
   });
   const notify = (title: string, description: string) => void notices.push(`${title}: ${description}`);
-  const actions = createActions({ bridge, ui, tape, notify, cluster });
-  const panel = { cluster, ui, actions, tape, activity: createActivityStore(cluster) };
+  const actions = createActions({ bridge, stores, tape, notify, cluster });
+  const ui = stores.of(INTERFACE_STATE);
+  const panel = { cluster, stores, ui, actions, tape, activity: createActivityStore(cluster) };
   render(
     <PanelProvider panel={panel}>
       <Tooltip.Provider>{part}</Tooltip.Provider>
@@ -52,5 +54,5 @@ export async function openPanel(
       bridge.push(...items);
       host.frame();
     });
-  return { actions, bridge, host, ui, tape, cluster, happen };
+  return { actions, bridge, host, stores, ui, tape, cluster, happen };
 }

@@ -3,9 +3,13 @@
 import { act, fireEvent, screen, within } from '@testing-library/react';
 import { expect, test } from 'vitest';
 import { App } from '../../../src/renderer/app.tsx';
+import { EVENTS_STATE } from '../../../src/renderer/features/events/events-state.ts';
+import { LOAD_STATE } from '../../../src/renderer/features/load/load-state.ts';
 import { target } from '../../../src/renderer/model/actions/action.ts';
 import { RETRY_MS, SILENCE_MS } from '../../../src/renderer/store/cluster-store.ts';
-import { createInterfaceStore } from '../../../src/renderer/store/interface-store.ts';
+import { CONSOLE_STATE } from '../../../src/renderer/store/console-state.ts';
+import { INTERFACE_STATE } from '../../../src/renderer/store/interface-store.ts';
+import { Stores } from '../../../src/renderer/store/stores.ts';
 import { settled } from './hand-turned-host.ts';
 import { INFO, MemoryBridge } from './memory-bridge.ts';
 import { notices, openPanel } from './open-panel.tsx';
@@ -224,7 +228,7 @@ test('the console shows the answer, its tone and its receipt, and remembers the 
   expect(input.value).toBe('');
   fireEvent.keyDown(input, { key: 'ArrowUp' });
   expect(input.value).toBe('set greeting hello');
-  expect(createInterfaceStore().getState().consoleLines).toEqual(['set greeting hello']);
+  expect(new Stores().of(CONSOLE_STATE).getState().consoleLines).toEqual(['set greeting hello']);
 });
 
 test('a reply links to its write only while that cluster is shown', async () => {
@@ -371,28 +375,27 @@ test('the theme is written on the document and remembered', async () => {
   const { ui } = await openWindow();
   act(() => ui.setState({ theme: 'light' }));
   expect(document.documentElement.dataset.theme).toBe('light');
-  expect(createInterfaceStore().getState().theme).toBe('light');
+  expect(new Stores().of(INTERFACE_STATE).getState().theme).toBe('light');
 });
 
 test('what an older version remembered, or nonsense, does not break the window', () => {
   localStorage.setItem('quorumlab:load', '{"ratePerSecond":"many"}');
   localStorage.setItem('quorumlab:console-history', '{');
   localStorage.setItem('quorumlab:hidden-kinds', '["vote","unheard-of"]');
-  expect(createInterfaceStore().getState()).toMatchObject({
-    consoleLines: [],
-    hiddenKinds: ['vote'],
-    loadRequest: { ratePerSecond: 500 },
-  });
+  const stores = new Stores();
+  expect(stores.of(CONSOLE_STATE).getState().consoleLines).toEqual([]);
+  expect(stores.of(EVENTS_STATE).getState().hiddenKinds).toEqual(['vote']);
+  expect(stores.of(LOAD_STATE).getState().loadRequest.ratePerSecond).toBe(500);
 });
 
 test('a figure of the load can be emptied and typed anew', async () => {
-  const { ui } = await openWindow();
+  const { stores } = await openWindow();
   fireEvent.click(screen.getByTestId('load'));
   const rate = screen.getByLabelText<HTMLInputElement>('Rate');
   fireEvent.change(rate, { target: { value: '' } });
   expect(rate.value).toBe('');
   fireEvent.change(rate, { target: { value: '50' } });
-  expect(ui.getState().loadRequest.ratePerSecond).toBe(50);
+  expect(stores.of(LOAD_STATE).getState().loadRequest.ratePerSecond).toBe(50);
   fireEvent.change(rate, { target: { value: '' } });
   fireEvent.blur(rate);
   expect(rate.value).toBe('50');

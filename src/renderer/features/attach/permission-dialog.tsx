@@ -1,12 +1,13 @@
 // Before something changes a cluster that somebody else has started: what will be carried out, and where.
 import { CommandLine } from '../../components/command-line.tsx';
 import { Confirm } from '../../components/confirm.tsx';
-import { useAttached, useInterface, usePanel } from '../../hooks/panel-context.tsx';
+import { useAttached, useStateOf, useStoreOf } from '../../hooks/panel-context.tsx';
+import { DIALOG_STATE } from '../../store/dialog-state.ts';
 
 export function PermissionDialog() {
-  const { ui } = usePanel();
+  const store = useStoreOf(DIALOG_STATE);
   const attached = useAttached();
-  const permission = useInterface((state) => state.permission);
+  const permission = useStateOf(DIALOG_STATE, (state) => state.permission);
   if (permission === null) return null;
   const { command, answer } = permission;
   return (
@@ -18,7 +19,7 @@ export function PermissionDialog() {
         onConfirm: () => answer(true),
       }}
       onClose={() => {
-        ui.setState({ permission: null });
+        store.setState({ permission: null });
         // Without effect after a yes.
         answer(false);
       }}

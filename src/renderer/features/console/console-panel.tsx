@@ -4,7 +4,8 @@ import { findCommand } from '../../../shared/console/commands.ts';
 import { parseConsoleLine } from '../../../shared/console/grammar.ts';
 import { modeRefusalOf } from '../../../shared/console/refusal.ts';
 import { modeOf } from '../../../shared/mode.ts';
-import { useActions, useCluster, useInterface } from '../../hooks/panel-context.tsx';
+import { useActions, useCluster, useStateOf } from '../../hooks/panel-context.tsx';
+import { CONSOLE_STATE } from '../../store/console-state.ts';
 import { isCommand } from '../../store/watch-lines.ts';
 import { ConsoleEntryView } from './console-entry.tsx';
 
@@ -29,7 +30,7 @@ const LAB_EXAMPLES = [
 ];
 
 export function ConsolePanel() {
-  const entries = useInterface((state) => state.consoleEntries);
+  const entries = useStateOf(CONSOLE_STATE, (state) => state.consoleEntries);
   const output = useRef<HTMLDivElement>(null);
   const stick = useRef(true);
   const lastTop = useRef(0);

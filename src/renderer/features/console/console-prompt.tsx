@@ -2,9 +2,10 @@
 import { useId } from 'react';
 import { hintConsoleLine } from '../../../shared/console/completion.ts';
 import { CONSOLE_INPUT_ID } from '../../browser/focus-console.ts';
-import { useActions, useInterface, useMode, usePanel } from '../../hooks/panel-context.tsx';
+import { useActions, useInterface, useMode, usePanel, useStateOf } from '../../hooks/panel-context.tsx';
 import { pastedCommands } from '../../model/console/pasted-commands.ts';
 import { count } from '../../model/text/format.ts';
+import { CONSOLE_STATE } from '../../store/console-state.ts';
 import { openTab } from '../../store/interface-store.ts';
 import { LineReading } from './line-reading.tsx';
 import { ReplyLine } from './reply-line.tsx';
@@ -22,8 +23,9 @@ export function ConsolePrompt() {
   const { notify } = useActions();
   const { cluster, time, host } = useMode();
   const { ui } = usePanel();
-  const latest = useInterface(({ consoleEntries, consoleText, tab }) =>
-    consoleText === '' && tab !== 'console' ? consoleEntries.findLast(({ isQuiet }) => !isQuiet) : undefined,
+  const isTabOpen = useInterface(({ tab }) => tab === 'console');
+  const latest = useStateOf(CONSOLE_STATE, ({ consoleEntries, consoleText }) =>
+    consoleText === '' && !isTabOpen ? consoleEntries.findLast(({ isQuiet }) => !isQuiet) : undefined,
   );
   const echo = latest?.line.slice(0, ECHO_CHARS_MAX);
   const listId = useId();

@@ -2,7 +2,7 @@
 import { COMMAND_TABLE, readsOnly } from '../../../shared/console/command-table.ts';
 import { shortCommandOf } from '../../actions/actions.ts';
 import { TemporaryClusterNote } from '../../components/temporary-cluster-note.tsx';
-import type { ConsoleEntry } from '../../store/interface-store.ts';
+import type { ConsoleEntry } from '../../store/console-state.ts';
 
 export function TemporaryWriteNote({ entry }: { entry: ConsoleEntry }) {
   if (!isAcceptedWrite(entry)) return null;

@@ -11,6 +11,7 @@ import {
   useIsSandbox,
   useIsSimulated,
   usePanel,
+  useStateOf,
 } from '../../hooks/panel-context.tsx';
 import { useLayout } from '../../hooks/use-layout.ts';
 import { useOpenLesson } from '../../hooks/use-open-lesson.ts';
@@ -18,6 +19,7 @@ import { useSize } from '../../hooks/use-size.ts';
 import { indexOf } from '../../model/cluster/disk-records.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
+import { DISK_STATE } from '../../store/disk-state.ts';
 import { DiskRow } from './disk-row.tsx';
 import { KeyField } from './key-field.tsx';
 import { NodeFiles } from './node-files.tsx';
@@ -44,8 +46,8 @@ export function DiskPanel() {
 }
 
 function ClusterDisks() {
-  const { ui, cluster, actions } = usePanel();
-  const request = useInterface((state) => state.diskRequest);
+  const { stores, ui, cluster, actions } = usePanel();
+  const request = useStateOf(DISK_STATE, (state) => state.diskRequest);
   const [selection, setSelection] = useState<DiskSelection>(request ?? { nodeId: null, anchor: NEWEST });
   const isStacked = useLayout() === 'stacked';
   const isSandbox = useIsSandbox();
@@ -65,8 +67,8 @@ function ClusterDisks() {
     if (request === null) return;
     setSelection(request);
     setInspecting(opensDetails);
-    ui.setState({ diskRequest: null });
-  }, [ui, request, opensDetails]);
+    stores.of(DISK_STATE).setState({ diskRequest: null });
+  }, [stores, request, opensDetails]);
   const { ref, size } = useSize<HTMLDivElement>();
   const hasStackedRows = useCluster(() => cluster.liveNodes.length <= STACKED_ROWS_MAX) && !opensDetails;
   const marginPx = hasStackedRows ? STACKED_ROW_MARGIN_PX : ROW_MARGIN_PX;

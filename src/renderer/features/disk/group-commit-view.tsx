@@ -3,9 +3,10 @@ import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts
 import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { RecentSyncs } from '../../../../engine/protocol/control/recent-syncs.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
-import { useInterface, useIsSandbox, useIsSimulated, useMode, useView } from '../../hooks/panel-context.tsx';
+import { useIsSandbox, useIsSimulated, useMode, useStateOf, useView } from '../../hooks/panel-context.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
+import { DISK_STATE } from '../../store/disk-state.ts';
 import { CommitControls } from './commit-controls.tsx';
 import { CompareModesButton, ModeComparison } from './mode-comparison.tsx';
 import { SyncChart } from './sync-chart.tsx';
@@ -13,7 +14,7 @@ import './group-commit.css';
 
 export function GroupCommitView() {
   const { host, time, hasOwnCluster, isAutoplay, cluster } = useMode();
-  const isComparingModes = useInterface((state) => state.isComparingModes);
+  const isComparingModes = useStateOf(DISK_STATE, (state) => state.isComparingModes);
   const canCompare = host !== 'page' && hasOwnCluster && cluster !== 'lab' && !isAutoplay && time !== 'past';
   return (
     <section className="group-commit" aria-label="Group commit" data-testid="group-commit">

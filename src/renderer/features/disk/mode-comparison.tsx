@@ -9,7 +9,8 @@ import {
   resultCells,
 } from '../../../shared/durability-comparison.ts';
 import { Button } from '../../components/button.tsx';
-import { useActions, usePanel } from '../../hooks/panel-context.tsx';
+import { useActions, useStoreOf } from '../../hooks/panel-context.tsx';
+import { DISK_STATE } from '../../store/disk-state.ts';
 import { usePolled } from './use-polled.ts';
 
 const STAGES: Record<ComparisonStage, string> = {
@@ -26,13 +27,13 @@ function useErrorReport(): (error: Error) => void {
 
 /** Opens the table, and starts a comparison unless the last one is complete. */
 export function CompareModesButton() {
-  const { ui } = usePanel();
+  const store = useStoreOf(DISK_STATE);
   const { startComparison, comparisonProgress } = useActions();
   const report = useErrorReport();
   const open = async (): Promise<void> => {
     const { results } = await comparisonProgress();
     if (results.length < DURABILITY_MODE_IDS.length) await startComparison();
-    ui.setState({ isComparingModes: true });
+    store.setState({ isComparingModes: true });
   };
   return (
     <Button
@@ -45,7 +46,7 @@ export function CompareModesButton() {
 }
 
 export function ModeComparison() {
-  const { ui } = usePanel();
+  const store = useStoreOf(DISK_STATE);
   const { startComparison, comparisonProgress, cancelComparison } = useActions();
   const { value: progress, error } = usePolled(comparisonProgress);
   const report = useErrorReport();
@@ -91,7 +92,7 @@ export function ModeComparison() {
           >
             {stage === null ? 'Run again' : 'Cancel'}
           </Button>
-          <Button kind="quiet" onClick={() => ui.setState({ isComparingModes: false })}>
+          <Button kind="quiet" onClick={() => store.setState({ isComparingModes: false })}>
             Back
           </Button>
         </div>

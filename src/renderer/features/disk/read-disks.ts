@@ -15,7 +15,7 @@ import type { DiskView } from '../../../shared/disk-view.ts';
 import type { Actions } from '../../actions/actions.ts';
 import { indexOf, isAt } from '../../model/cluster/disk-records.ts';
 import { isDown } from '../../model/text/appearance.ts';
-import type { DiskRequest } from '../../store/interface-store.ts';
+import type { DiskRequest } from '../../store/disk-state.ts';
 import { removalOf } from './disk-text.ts';
 
 export const NEWEST: DiskAnchor = { kind: 'newest' };

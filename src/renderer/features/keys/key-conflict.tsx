@@ -4,7 +4,7 @@ import type { KeyRecord } from '../../../shared/key-view.ts';
 import { Button } from '../../components/button.tsx';
 import { count } from '../../model/text/format.ts';
 import { usualForm, valueText } from '../../model/text/keys.ts';
-import type { KeyDraft } from '../../store/interface-store.ts';
+import type { KeyDraft } from './key-draft.ts';
 
 export function KeyConflict(props: {
   current: KeyRecord | null;

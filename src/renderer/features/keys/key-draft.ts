@@ -2,20 +2,54 @@
 import { type ByteString, byteStringFromText } from '../../../../engine/protocol/bytes/byte-string.ts';
 import { parseDuration } from '../../../shared/console/durations.ts';
 import type { KeyRecord, StoredBytes } from '../../../shared/key-view.ts';
-import { useInterface, usePanel, useView } from '../../hooks/panel-context.tsx';
+import { useStateOf, useStoreOf, useView } from '../../hooks/panel-context.tsx';
 import { storedFrom, usualForm, type ValueForm, valueText } from '../../model/text/keys.ts';
-import type { KeyDraft } from '../../store/interface-store.ts';
+import type { StateDefinition } from '../../store/stores.ts';
+
+export interface KeyDraft {
+  /** Of the cluster whose key it is. */
+  clusterId: string;
+  /** Of a key that is yet to be named. */
+  newName: string;
+  form: ValueForm;
+  text: string;
+  /** The exact value that `text` displays, which JSON indentation would otherwise change. Null once the user has typed. */
+  bytes: ByteString | null;
+  /** The text of the TTL field. Empty keeps the TTL. */
+  ttl: string;
+  /** Whether the user has entered anything that closing the editor would discard. */
+  isEdited: boolean;
+  /** Whether the key holds JSON; null: it is new. */
+  isJson: boolean | null;
+  /** The revision that it may replace; 0: there must be none. */
+  base: number;
+  /** The value when the editing began, or null for a new key. */
+  baseBytes: ByteString | null;
+  /** Whether `baseBytes` is only the start of a large value, so that only the TTL can be edited. */
+  isTruncated: boolean;
+  /** The key's expiry when the editing began. */
+  expiresAt: number | null;
+  /** The values of saves that ended with an error. They may still commit. */
+  unconfirmed: readonly ByteString[];
+  /** The cluster has not answered yet. */
+  isSaving: boolean;
+}
+
+/** Holds the draft of each key by its name. Null is a new key. */
+const DRAFTS_STATE: StateDefinition<{ keyDrafts: ReadonlyMap<ByteString | null, KeyDraft> }> = {
+  initial: { keyDrafts: new Map() },
+};
 
 /** `name`: null for a new key. */
 export function useKeyDraft(name: ByteString | null) {
-  const { ui } = usePanel();
+  const store = useStoreOf(DRAFTS_STATE);
   const clusterId = useView((view) => view.clusterId);
-  const kept = useInterface(({ keyDrafts }) => keyDrafts.get(name) ?? null);
+  const kept = useStateOf(DRAFTS_STATE, ({ keyDrafts }) => keyDrafts.get(name) ?? null);
   const put = (next: KeyDraft | null) => {
-    const drafts = new Map(ui.getState().keyDrafts);
+    const drafts = new Map(store.getState().keyDrafts);
     if (next === null) drafts.delete(name);
     else drafts.set(name, next);
-    ui.setState({ keyDrafts: drafts });
+    store.setState({ keyDrafts: drafts });
   };
   return {
     /** Null when there is none for the present cluster: another one has other revisions. */
@@ -32,7 +66,7 @@ export function useKeyDraft(name: ByteString | null) {
         isSaving: false,
       }),
     change: (part: Partial<KeyDraft>) => {
-      const now = ui.getState().keyDrafts.get(name);
+      const now = store.getState().keyDrafts.get(name);
       if (now !== undefined) put({ ...now, ...part });
     },
     end: () => put(null),

@@ -6,10 +6,9 @@ import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { useActions } from '../../hooks/panel-context.tsx';
 import { keyWords, usualForm, type ValueForm } from '../../model/text/keys.ts';
-import type { KeyDraft } from '../../store/interface-store.ts';
 import { FormChoice } from './form-choice.tsx';
 import { KeyConflict } from './key-conflict.tsx';
-import { changesOnlyTtl, inForm, ttlOfDraft, useKeyDraft, valueOfDraft } from './key-draft.ts';
+import { changesOnlyTtl, inForm, type KeyDraft, ttlOfDraft, useKeyDraft, valueOfDraft } from './key-draft.ts';
 import { TtlField } from './ttl-field.tsx';
 
 export interface KeyEditorProps {

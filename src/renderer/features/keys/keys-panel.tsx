@@ -19,11 +19,14 @@ import {
   useInterface,
   useMode,
   usePanel,
+  useStateOf,
+  useStoreOf,
   useView,
 } from '../../hooks/panel-context.tsx';
 import { useSize } from '../../hooks/use-size.ts';
 import { count } from '../../model/text/format.ts';
-import { type KeyWork, lookForKeysAgain } from '../../store/interface-store.ts';
+import { lookForKeysAgain } from '../../store/interface-store.ts';
+import { KEYS_STATE, type KeyWork } from '../../store/keys-state.ts';
 import { DeleteKeys } from './delete-keys.tsx';
 import { KeyDetails } from './key-details.tsx';
 import { useKeyDraft } from './key-draft.ts';
@@ -62,10 +65,11 @@ function KeysInStepMode() {
 
 function Keys() {
   const { ui } = usePanel();
+  const store = useStoreOf(KEYS_STATE);
   const { listKeys } = useActions();
-  const filter = useInterface((state) => state.keyFilter);
-  const selected = useInterface((state) => state.selectedKey);
-  const isWriting = useInterface((state) => state.isWritingNewKey);
+  const filter = useStateOf(KEYS_STATE, (state) => state.keyFilter);
+  const selected = useStateOf(KEYS_STATE, (state) => state.selectedKey);
+  const isWriting = useStateOf(KEYS_STATE, (state) => state.isWritingNewKey);
   const { draft, begin } = useKeyDraft(null);
   const [isDeleting, setDeleting] = useState(false);
   const changes = useChanges();
@@ -78,7 +82,7 @@ function Keys() {
   const list = useMemo(() => new KeyList(filter, listKeys), [filter, listKeys, looks]);
   const write = () => {
     if (draft === null) begin(null);
-    ui.setState({ isWritingNewKey: true });
+    store.setState({ isWritingNewKey: true });
   };
   return (
     <div className="keys">
@@ -102,9 +106,9 @@ function Keys() {
             onOpen={(keyFilter) => {
               // The list is replaced, so the focus moves to the filter, where Esc leaves the group.
               filterField.current?.focus();
-              ui.setState({ keyFilter });
+              store.setState({ keyFilter });
             }}
-            onSelect={(key) => ui.setState({ selectedKey: key, isWritingNewKey: false })}
+            onSelect={(key) => store.setState({ selectedKey: key, isWritingNewKey: false })}
           />
         </div>
       </div>
@@ -113,7 +117,7 @@ function Keys() {
           name={null}
           current={null}
           onClose={(written) =>
-            ui.setState({ isWritingNewKey: false, selectedKey: written ?? ui.getState().selectedKey })
+            store.setState({ isWritingNewKey: false, selectedKey: written ?? store.getState().selectedKey })
           }
         />
       ) : selected === null ? (
@@ -139,7 +143,7 @@ interface HeadProps {
 }
 
 function Head(props: HeadProps) {
-  const { ui } = usePanel();
+  const store = useStoreOf(KEYS_STATE);
   const actions = useActions();
   const isCounted = useView(({ nodes }) =>
     nodes.every(({ status }) => status === null || reports(status, 'keyCount')),
@@ -149,7 +153,7 @@ function Head(props: HeadProps) {
     const told = nodes.flatMap(({ status }) => status?.keyspace ?? []);
     return told.sort((one, other) => other.revision - one.revision)[0]?.keys ?? 0;
   });
-  const isBusy = useInterface(({ keyWork }) => keyWork !== null && keyWork.stop !== null);
+  const isBusy = useStateOf(KEYS_STATE, ({ keyWork }) => keyWork !== null && keyWork.stop !== null);
   const entries: readonly MenuEntry[] = [
     {
       ...({ kind: 'item', label: 'Back up all keys', icon: <Download size={14} /> } as const),
@@ -180,8 +184,8 @@ function Head(props: HeadProps) {
         maxLength={1000}
         spellCheck={false}
         value={props.filter}
-        onChange={(event) => ui.setState({ keyFilter: event.target.value })}
-        {...emptiedByEscape(props.filter, (keyFilter) => ui.setState({ keyFilter }))}
+        onChange={(event) => store.setState({ keyFilter: event.target.value })}
+        {...emptiedByEscape(props.filter, (keyFilter) => store.setState({ keyFilter }))}
       />
       <span className="shrink-0 px-1.5 text-small text-faint" data-testid="keys-total">
         {isCounted ? `${count(total)} ${total === 1 ? 'key' : 'keys'}` : ''}
@@ -201,9 +205,9 @@ function Head(props: HeadProps) {
 
 /** The backup is whole; nothing of it is written yet. */
 function RestoreDialog() {
-  const { ui } = usePanel();
+  const store = useStoreOf(KEYS_STATE);
   const actions = useActions();
-  const checked = useInterface((state) => state.checkedBackup);
+  const checked = useStateOf(KEYS_STATE, (state) => state.checkedBackup);
   if (checked === null) return null;
   const { keys, takenAt } = checked;
   const { keys: restored } = actions.restoredOf(checked);
@@ -219,7 +223,7 @@ function RestoreDialog() {
         confirm: 'Restore',
         onConfirm: () => void actions.restoreKeys(checked),
       }}
-      onClose={() => ui.setState({ checkedBackup: null })}
+      onClose={() => store.setState({ checkedBackup: null })}
     />
   );
 }
@@ -228,7 +232,7 @@ function RestoreDialog() {
 function WorkLine() {
   const actions = useActions();
   const begun = useBegunRestore();
-  const work = useInterface((state) => state.keyWork) ?? begun;
+  const work = useStateOf(KEYS_STATE, (state) => state.keyWork) ?? begun;
   if (work === null) return null;
   const { words, share, stop, goOn } = work;
   return (
@@ -260,7 +264,7 @@ function WorkLine() {
 function useBegunRestore(): KeyWork | null {
   const actions = useActions();
   const clusterId = useView((view) => view.clusterId);
-  const begun = useInterface((state) => state.begunRestore);
+  const begun = useStateOf(KEYS_STATE, (state) => state.begunRestore);
   if (begun === null || begun.clusterId !== clusterId) return null;
   const { restored, keys, fileName } = begun;
   return {

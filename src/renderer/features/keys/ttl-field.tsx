@@ -2,8 +2,7 @@
 import { Button } from '../../components/button.tsx';
 import { useWallTime } from '../../hooks/use-now.ts';
 import { endWords } from '../../model/text/keys.ts';
-import type { KeyDraft } from '../../store/interface-store.ts';
-import { NO_TTL } from './key-draft.ts';
+import { type KeyDraft, NO_TTL } from './key-draft.ts';
 
 export function TtlField({ draft, onChange }: { draft: KeyDraft; onChange: (ttl: string) => void }) {
   const { ttl, expiresAt, isSaving } = draft;

@@ -6,25 +6,28 @@ import { leaderOf } from '../../../analysis/model/leader.ts';
 import { isChartId } from '../../../shared/charts.ts';
 import { DISK_SUBJECTS, isDiskSubjectId } from '../../../shared/disk-subjects.ts';
 import { usePanel, useView } from '../../hooks/panel-context.tsx';
+import { DISK_STATE } from '../../store/disk-state.ts';
 import {
   closeInspector,
   DEFAULT_TAB,
   type FigureId,
+  INTERFACE_STATE,
   type InterfaceStore,
 } from '../../store/interface-store.ts';
+import type { Stores } from '../../store/stores.ts';
 
 /** Outlives the panel, which is mounted again when Present mode changes, so that a closed view stays closed. */
 const lastShownAt = new WeakMap<InterfaceStore, number>();
 
 export function useStepView({ show, lines }: LessonView): void {
-  const { ui } = usePanel();
+  const { stores, ui } = usePanel();
   const memberId = useView((view) => (leaderOf(view) ?? view.nodes[0])?.process.nodeId ?? null);
   useEffect(() => {
     if (show === undefined || lastShownAt.get(ui) === show.at) return;
     lastShownAt.set(ui, show.at);
     // After the window's own effects, which close the inspector when a lesson starts.
-    queueMicrotask(() => openView(ui, show.view, memberId));
-  }, [show, ui, memberId]);
+    queueMicrotask(() => openView(stores, show.view, memberId));
+  }, [show, stores, ui, memberId]);
   // The step's first write stays in view if other writes follow.
   const write = lines.find(
     (line) => show?.view === 'write' && line.kind === 'did' && line.at >= show.at && line.receipt?.write,
@@ -43,12 +46,15 @@ function enlargedBy(name: string): FigureId | null {
 }
 
 /** A view that is neither a node nor a tab shows the Overview. `members` adds the detail of `memberId`. */
-function openView(ui: InterfaceStore, name: string, memberId: NodeId | null): void {
+function openView(stores: Stores, name: string, memberId: NodeId | null): void {
+  const ui = stores.of(INTERFACE_STATE);
+  const disk = stores.of(DISK_STATE);
   closeInspector(ui);
   ui.setState({ enlarged: enlargedBy(name) });
-  if (name === 'disk') ui.setState({ diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });
+  if (name === 'disk') disk.setState({ diskRequest: { nodeId: null, anchor: { kind: 'newest' } } });
+  if (isDiskSubjectId(name)) disk.setState({ isComparingModes: false });
   if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });
-  else if (isDiskSubjectId(name)) ui.setState({ tab: 'disk', diskSubject: name, isComparingModes: false });
+  else if (isDiskSubjectId(name)) ui.setState({ tab: 'disk', diskSubject: name });
   else if (name === 'keys' || name === 'console' || name === 'messages') ui.setState({ tab: name });
   else
     ui.setState({ ...DEFAULT_TAB, chosenSubject: null, selectedNode: name === 'members' ? memberId : null });

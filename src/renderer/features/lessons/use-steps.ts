@@ -10,9 +10,18 @@ import {
 } from '../../../analysis/model/lesson-view.ts';
 import { directionOf, isClickerKey } from '../../browser/clicker-keys.ts';
 import { closeMenu, isPrompt, isTaken } from '../../browser/focus-console.ts';
-import { useActions, useInterface, useMode, usePanel, useTape } from '../../hooks/panel-context.tsx';
+import {
+  useActions,
+  useInterface,
+  useMode,
+  usePanel,
+  useStateOf,
+  useStoreOf,
+  useTape,
+} from '../../hooks/panel-context.tsx';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-store.ts';
 import { pause } from '../../store/play-store.ts';
+import type { StateDefinition } from '../../store/stores.ts';
 import { type Forfeit, forfeitAt } from './forfeit.tsx';
 import { useSecondPress } from './use-second-press.ts';
 
@@ -115,20 +124,24 @@ function useShownStop(latest: LessonStop, isPlaying: boolean): Pick<Steps, 'stop
   return { stop: settled, isRunning: latest.prompt.kind === 'running' || latest.number !== settled.number };
 }
 
+/** When the running lesson waited for its reader. The times stay while an earlier moment is shown. */
+const STOPS_STATE: StateDefinition<{ lessonStops: readonly number[] }> = { initial: { lessonStops: [] } };
+
 /** Goes back and forth between the moments at which the lesson waited. */
 function useReplay(lesson: LessonView, isPast: boolean) {
-  const { tape, ui } = usePanel();
-  const moments = useInterface((state) => state.lessonStops);
+  const { tape } = usePanel();
+  const store = useStoreOf(STOPS_STATE);
+  const moments = useStateOf(STOPS_STATE, (state) => state.lessonStops);
   const shownAt = useTape(({ at }) => at);
   const { stop, at } = lesson;
   const isWaiting = stop !== undefined && stop.prompt.kind !== 'running';
   const number = stop?.number ?? 0;
   useEffect(() => {
     if (isPast) return;
-    const known = ui.getState().lessonStops.slice(0, number);
+    const known = store.getState().lessonStops.slice(0, number);
     if (isWaiting && number > 0) known[number - 1] = at + 1;
-    ui.setState({ lessonStops: known });
-  }, [isPast, isWaiting, number, at, ui]);
+    store.setState({ lessonStops: known });
+  }, [isPast, isWaiting, number, at, store]);
   const now = shownAt ?? (isWaiting ? at : Number.POSITIVE_INFINITY);
   const previous = moments.findLast((moment) => moment < now);
   return {

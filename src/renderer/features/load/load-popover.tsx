@@ -11,20 +11,23 @@ import { Button } from '../../components/button.tsx';
 import {
   useActions,
   useCluster,
-  useInterface,
   useMode,
   usePanel,
   useRefusal,
+  useStateOf,
+  useStoreOf,
   useView,
 } from '../../hooks/panel-context.tsx';
 import { count, shortCount } from '../../model/text/format.ts';
+import { LOAD_STATE } from './load-state.ts';
 import { shortfallText } from './shortfall-text.ts';
 
 /** No rate limit, and enough clients to fill the leader's batches. */
 const MAXIMUM: WorkloadRequest = { ...LOAD_DEFAULTS, ratePerSecond: 0, clients: 512 };
 
 export function LoadPopover() {
-  const { ui, cluster } = usePanel();
+  const { cluster } = usePanel();
+  const store = useStoreOf(LOAD_STATE);
   const isLab = useMode().cluster === 'lab';
   const running = useView(({ workload }) => workload.running);
   const rate = useView(({ workload }) => rateText(workload));
@@ -33,7 +36,7 @@ export function LoadPopover() {
     const workload = cluster.store.getState().view?.workload;
     if (!open || isLab || !workload?.running || workload.isDemo) return;
     const { ratePerSecond, valueBytes, clients, writeRatio } = workload;
-    ui.setState({ loadRequest: { ratePerSecond, valueBytes, clients, writeRatio } });
+    store.setState({ loadRequest: { ratePerSecond, valueBytes, clients, writeRatio } });
   };
   return (
     <Popover.Root onOpenChange={onOpenChange}>
@@ -87,10 +90,10 @@ const LAB_FIELDS: readonly FieldSpec[] = [
 
 function LoadForm() {
   const workload = useView((view) => view.workload);
-  const { ui } = usePanel();
+  const store = useStoreOf(LOAD_STATE);
   const actions = useActions();
   const lab = useCluster(({ info }) => info?.lab ?? null);
-  const remembered = useInterface((state) => state.loadRequest);
+  const remembered = useStateOf(LOAD_STATE, (state) => state.loadRequest);
   // The remembered rate suits Quorumlab nodes, and can overwhelm a script.
   const [labRate, setLabRate] = useState(workload.ratePerSecond || (lab?.ratePerSecond ?? 0));
   const request = lab === null ? remembered : { ...remembered, ratePerSecond: labRate };
@@ -133,7 +136,7 @@ function LoadForm() {
             onChange={(value) =>
               lab !== null
                 ? setLabRate(value)
-                : ui.setState({ loadRequest: { ...request, [field.name]: value / field.scale } })
+                : store.setState({ loadRequest: { ...request, [field.name]: value / field.scale } })
             }
           />
         ))}

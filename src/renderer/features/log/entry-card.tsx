@@ -24,7 +24,8 @@ import { useEntryHistory } from '../../hooks/use-entry.ts';
 import { useIsThirdParty } from '../../hooks/use-findings.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';
-import { showOnDisk, showWrite } from '../../store/interface-store.ts';
+import { showOnDisk } from '../../store/disk-state.ts';
+import { showWrite } from '../../store/interface-store.ts';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { committedWords, riskText } from './entry-text.ts';
 import { useCommands } from './use-commands.ts';
@@ -116,14 +117,14 @@ function EntryFacts({ logs, log, index, term }: EntryFactsProps) {
 }
 
 function DiskLink({ nodeId, index }: Chosen) {
-  const { ui } = usePanel();
+  const { stores } = usePanel();
   const mode = useMode();
   if (!hasDiskFiles(mode) || mode.time === 'past') return null;
   return (
     <button
       type="button"
       className="min-h-6 rounded-sm text-accent hover:underline"
-      onClick={() => showOnDisk(ui, nodeId, { kind: 'index', index })}
+      onClick={() => showOnDisk(stores, nodeId, { kind: 'index', index })}
     >
       Show on disk
     </button>

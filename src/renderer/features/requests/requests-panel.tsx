@@ -3,10 +3,10 @@ import { useMemo, useRef } from 'react';
 import { type ClientRequest, NO_REQUESTS } from '../../../analysis/model/client-request.ts';
 import { isNotable, type RequestRow, requestRows } from '../../../shared/requests/request-rows.ts';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
-import { useInterface, usePanel, useTape } from '../../hooks/panel-context.tsx';
+import { useStateOf, useStoreOf, useTape } from '../../hooks/panel-context.tsx';
 import { useSize } from '../../hooks/use-size.ts';
 import { count } from '../../model/text/format.ts';
-import type { RequestFilter } from '../../store/interface-store.ts';
+import type { StateDefinition } from '../../store/stores.ts';
 import { Row } from './request-row.tsx';
 import { useRequests } from './use-requests.ts';
 import { useRowWindow } from './use-row-window.ts';
@@ -24,10 +24,22 @@ function matches(request: ClientRequest, { key, connection, isNotableOnly }: Req
   return isOfConnection && hasKey && (!isNotableOnly || isNotable(request));
 }
 
+/** Selects the rows of the Requests tab. `key` and `connection` are parts of a name. */
+interface RequestFilter {
+  key: string;
+  connection: string;
+  isNotableOnly: boolean;
+}
+
+const REQUESTS_STATE: StateDefinition<{ requestFilter: RequestFilter }> = {
+  initial: { requestFilter: { key: '', connection: '', isNotableOnly: false } },
+  perSource: ['requestFilter'],
+};
+
 export function RequestsPanel() {
   const list = useRequests();
   const marks = useTape(({ outline }) => outline?.marks);
-  const filter = useInterface((state) => state.requestFilter);
+  const filter = useStateOf(REQUESTS_STATE, (state) => state.requestFilter);
   const { requests, dropped, gaps } = list ?? NO_REQUESTS;
   const shown = useMemo(() => requests.filter((request) => matches(request, filter)), [requests, filter]);
   const notableCount = useMemo(() => requests.filter(isNotable).length, [requests]);
@@ -93,9 +105,9 @@ function Spacer({ rowCount }: { rowCount: number }) {
 
 function Filters(props: { filter: RequestFilter; notableCount: number; summary: string }) {
   const { filter, notableCount, summary } = props;
-  const { ui } = usePanel();
+  const store = useStoreOf(REQUESTS_STATE);
   const change = (changes: Partial<RequestFilter>): void =>
-    ui.setState({ requestFilter: { ...filter, ...changes } });
+    store.setState({ requestFilter: { ...filter, ...changes } });
   const field = (name: 'key' | 'connection', placeholder: string) => (
     <input
       className="field min-w-0"

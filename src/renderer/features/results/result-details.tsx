@@ -10,7 +10,7 @@ import { WhyCard } from '../../components/why-card.tsx';
 import { useMode, usePanel, useView } from '../../hooks/panel-context.tsx';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { count } from '../../model/text/format.ts';
-import { showOnDisk } from '../../store/interface-store.ts';
+import { showOnDisk } from '../../store/disk-state.ts';
 import type { StripContent } from './strip-content.ts';
 
 interface ResultDetailsProps {
@@ -20,7 +20,6 @@ interface ResultDetailsProps {
 
 export function ResultDetails({ strip, feed }: ResultDetailsProps) {
   const panel = usePanel();
-  const { ui } = panel;
   const mode = useMode();
   const { story, figures, remedies, abortReason } = strip;
   const onDisk = hasDiskFiles(mode) ? strip.onDisk : null;
@@ -48,7 +47,9 @@ export function ResultDetails({ strip, feed }: ResultDetailsProps) {
             {label}
           </ActionButton>
         ))}
-        {onDisk && <Button onClick={() => showOnDisk(ui, onDisk.nodeId, onDisk.anchor)}>Show on disk</Button>}
+        {onDisk && (
+          <Button onClick={() => showOnDisk(panel.stores, onDisk.nodeId, onDisk.anchor)}>Show on disk</Button>
+        )}
       </div>
       {lostKeys.length > 0 && (
         <div className="flex flex-wrap items-center gap-1 text-dim">

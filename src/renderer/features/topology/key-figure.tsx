@@ -6,23 +6,20 @@ import type { ComparedCopies } from '../../model/cluster/key-copies.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { UNKNOWN } from '../../model/text/format.ts';
 import { copyText, inlineText, keyWords } from '../../model/text/keys.ts';
-import { openTab } from '../../store/interface-store.ts';
+import { showKey } from '../../store/keys-state.ts';
 
 /** In Present, a longer value takes the room of its key on the smallest card. */
 const SHORT_CHARACTERS_MAX = 12;
 
 export function KeyFigure({ process, written }: { process: ProcessView; written: ComparedCopies }) {
-  const { ui } = usePanel();
+  const { stores } = usePanel();
   const { nodeId } = process;
   const copy = isResponsive({ process }) ? written.copies.find((each) => each.nodeId === nodeId) : undefined;
   const name = inlineText(keyWords(written.key));
   const value = copy && (copy.record === null ? 'no value' : copyText(copy.record));
   const description = `${name} on ${nodeName(nodeId)}: ${value ?? 'cannot be read'}${copy?.isStale ? ' (stale)' : ''}`;
   const characters = `${value ?? UNKNOWN}${copy?.isStale ? ' stale' : ''}`.length;
-  const open = (): void => {
-    ui.setState({ selectedKey: written.key, isWritingNewKey: false });
-    openTab(ui, 'keys');
-  };
+  const open = (): void => showKey(stores, written.key);
   return (
     <div
       className="node-key"

@@ -3,6 +3,7 @@ import { parseFragment } from '../../../shared/link-format.ts';
 import type { Panel } from '../../actions/panel.ts';
 import { playUndone } from '../../actions/play.ts';
 import type { RuleSettings } from '../../model/rule-draft.ts';
+import { DIALOG_STATE } from '../../store/dialog-state.ts';
 import { motionEnded } from '../../store/motion-store.ts';
 import { pause } from '../../store/play-store.ts';
 import { type SavedSandbox, useWhatIf, type WhatIfState } from '../../store/what-if-store.ts';
@@ -57,7 +58,7 @@ async function replaceSandbox(
   { link, position }: SavedSandbox,
   changes: (current: SavedSandbox[]) => Partial<WhatIfState>,
 ): Promise<void> {
-  const { actions, ui } = panel;
+  const { actions, stores } = panel;
   const load = async (current: SavedSandbox[]): Promise<void> => {
     if (useWhatIf.getState().afterSwitch !== null) return;
     useWhatIf.setState({ afterSwitch: changes(current) });
@@ -68,7 +69,7 @@ async function replaceSandbox(
     useWhatIf.setState({ afterSwitch: null });
   };
   await saveMoves(panel).then(load, ({ message }: Error) =>
-    ui.setState({
+    stores.of(DIALOG_STATE).setState({
       warning: {
         title: 'Discard your moves?',
         description: 'This replaces your sandbox, which could not be saved.',

@@ -4,6 +4,8 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
 import { endSlowNotices } from '../../../../src/renderer/actions/actions.ts';
 import { HEAL_ALL } from '../../../../src/renderer/model/actions/action.ts';
+import { CONSOLE_STATE } from '../../../../src/renderer/store/console-state.ts';
+import { DIALOG_STATE } from '../../../../src/renderer/store/dialog-state.ts';
 import type { ConsoleReply } from '../../../../src/shared/contract.ts';
 import { closePanels, notices, openPanel } from '../open-panel.tsx';
 import { statusItem } from '../sample-view.ts';
@@ -11,23 +13,35 @@ import { statusItem } from '../sample-view.ts';
 afterEach(closePanels);
 
 test('Heal all shows its reply only if a condition remains', async () => {
-  const { actions, bridge, ui } = await openPanel(null);
+  const { actions, bridge, stores } = await openPanel(null);
   const call = vi.spyOn(bridge, 'call');
   for (const tone of ['ok', 'note'] as const) {
     call.mockResolvedValueOnce({ ok: true, lines: [{ tone, text: tone }], receipt: null });
     await actions.perform(HEAL_ALL);
   }
-  expect(ui.getState().consoleEntries.map(({ reply }) => reply?.lines[0]?.text)).toEqual(['note']);
+  expect(
+    stores
+      .of(CONSOLE_STATE)
+      .getState()
+      .consoleEntries.map(({ reply }) => reply?.lines[0]?.text),
+  ).toEqual(['note']);
 });
 
 test('a rejected Repair leaves its commands in the console', async () => {
-  const { actions, bridge, ui } = await openPanel(null);
+  const { actions, bridge, stores } = await openPanel(null);
   const lines = [{ tone: 'error', text: 'quorumlab recover n1 n2' }] as const;
   vi.spyOn(bridge, 'call').mockResolvedValueOnce({ ok: false, code: 'FAILED', lines, receipt: null });
   onTestFinished(() => void toast.dismiss());
   await actions.perform({ type: 'repair' });
-  ui.getState().warning.onConfirm();
-  await expect.poll(() => ui.getState().consoleEntries.map(({ reply }) => reply?.lines)).toEqual([lines]);
+  stores.of(DIALOG_STATE).getState().warning.onConfirm();
+  await expect
+    .poll(() =>
+      stores
+        .of(CONSOLE_STATE)
+        .getState()
+        .consoleEntries.map(({ reply }) => reply?.lines),
+    )
+    .toEqual([lines]);
 });
 
 test('a slow command shows a notice until its reply arrives', async () => {

@@ -5,19 +5,21 @@ import { expect, test, vi } from 'vitest';
 import { watchSaves } from '../../../../src/renderer/actions/files.ts';
 import { keyActions } from '../../../../src/renderer/actions/key-actions.ts';
 import { createPermit } from '../../../../src/renderer/actions/permission.ts';
-import { createInterfaceStore } from '../../../../src/renderer/store/interface-store.ts';
+import { DIALOG_STATE } from '../../../../src/renderer/store/dialog-state.ts';
+import { KEYS_STATE } from '../../../../src/renderer/store/keys-state.ts';
+import { Stores } from '../../../../src/renderer/store/stores.ts';
 import type { AttachedTo } from '../../../../src/shared/contract.ts';
 import { MemoryBridge } from '../memory-bridge.ts';
 import { viewAfter } from '../sample-view.ts';
 
 function open() {
   const bridge = new MemoryBridge(viewAfter());
-  const ui = createInterfaceStore();
+  const stores = new Stores();
   const cluster = { id: 'first' };
   const actions = keyActions({
-    ...{ bridge, ui, permit: async () => ({}), attached: () => null, clusterId: () => cluster.id },
+    ...{ bridge, stores, permit: async () => ({}), attached: () => null, clusterId: () => cluster.id },
   });
-  return { bridge, ui, cluster, actions, work: () => ui.getState().keyWork };
+  return { bridge, stores, cluster, actions, work: () => stores.of(KEYS_STATE).getState().keyWork };
 }
 
 const done = (keys: number) => ({
@@ -89,26 +91,26 @@ test('a backup reports its result, and every failed save reports its cause', asy
 });
 
 test('a permission is for the cluster that was shown when it was asked for', async () => {
-  const ui = createInterfaceStore();
+  const stores = new Stores();
   const theirs = { id: 'one', engine: 'quorumlab', target: '10.0.0.5:7001', canDetach: true } as const;
   let shown = theirs as AttachedTo;
-  const permission = createPermit(ui, () => shown)('delete 5 keys');
+  const permission = createPermit(stores, () => shown)('delete 5 keys');
   shown = { ...theirs, id: 'other' };
-  ui.getState().permission?.answer(true);
+  stores.of(DIALOG_STATE).getState().permission?.answer(true);
   expect(await permission).toEqual({ permitted: 'one' });
 });
 
 test('a compressed backup is checked and restored as what is in it', async () => {
-  const { bridge, ui, actions } = open();
+  const { bridge, stores, actions } = open();
   const text = '{"quorumlab_backup":1}\n';
   bridge.answers['restore:check'] = () => ({ keys: 3, revision: 7, takenAt: '2026-01-01T00:00:00Z' });
   await actions.checkBackup(new File([gzipSync(text)], 'monday.jsonl.gz'));
   expect(bridge.asked('restore:check')).toMatchObject([{ text }, { text: null }]);
   bridge.answers['restore:write'] = () => ({ ...done(3), expired: 2 });
-  const { checkedBackup } = ui.getState();
+  const { checkedBackup } = stores.of(KEYS_STATE).getState();
   if (checkedBackup !== null) await actions.restoreKeys(checkedBackup);
   expect(bridge.asked('restore:write')).toMatchObject([{ text }, { text: null }]);
-  expect(ui.getState().keyWork?.words).toContain('2 skipped as expired.');
+  expect(stores.of(KEYS_STATE).getState().keyWork?.words).toContain('2 skipped as expired.');
 });
 
 test('a UTF-16 backup is sent in pieces that keep every character intact', async () => {

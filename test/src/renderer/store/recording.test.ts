@@ -8,8 +8,9 @@ import { recordingActions } from '../../../../src/renderer/actions/recording-act
 import { rowsOf } from '../../../../src/renderer/features/events/event-rows.ts';
 import { nameNodes, nodeName } from '../../../../src/renderer/model/text/appearance.ts';
 import { ClusterFeed } from '../../../../src/renderer/store/cluster-store.ts';
-import { createInterfaceStore } from '../../../../src/renderer/store/interface-store.ts';
+import { INTERFACE_STATE } from '../../../../src/renderer/store/interface-store.ts';
 import { openRecording, unpacked } from '../../../../src/renderer/store/recording.ts';
+import { Stores } from '../../../../src/renderer/store/stores.ts';
 import { hostTape, TapeCursor } from '../../../../src/renderer/store/tape-cursor.ts';
 import { tapePage } from '../../../../src/shared/tape-page.ts';
 import { HandTurnedHost, settled } from '../hand-turned-host.ts';
@@ -233,7 +234,7 @@ test('a promise that was broken long ago is shown from what the host has kept of
   tape.live();
   const bridge = new MemoryBridge(viewAfter());
   const notify = (title: string, why: string) => expect.unreachable(`${title}: ${why}`);
-  const { openEvidence } = recordingActions({ bridge, ui: createInterfaceStore(), tape, notify });
+  const { openEvidence } = recordingActions({ bridge, stores: new Stores(), tape, notify });
   const text = [HEADER, ...ROWS, ''].join('\n');
   bridge.answers['tape:chunk'] = ({ at }) =>
     at < 6000 ? { from: 5000, to: 6000, text } : { from: START, to: null, text: `${HEADER}\n` };
@@ -256,7 +257,8 @@ test('a tape that was checked opens where the violation ends', async () => {
 
 test('saving much shows how far it is, and ends when it is not wanted any more', async () => {
   const { tape } = await shown(fileOf(HEADER, ...ROWS));
-  const [bridge, ui, notices] = [new MemoryBridge(viewAfter()), createInterfaceStore(), [] as string[]];
+  const [bridge, stores, notices] = [new MemoryBridge(viewAfter()), new Stores(), [] as string[]];
+  const ui = stores.of(INTERFACE_STATE);
   const shares: number[] = [];
   ui.subscribe(({ fileWork }) => {
     if (fileWork !== null) shares.push(fileWork.share);
@@ -264,7 +266,7 @@ test('saving much shows how far it is, and ends when it is not wanted any more',
   });
   bridge.answers['tape:chunk'] = ({ at }) => ({ from: at, to: at + 25, text: `${HEADER}\n` });
   const notify = (title: string) => void notices.push(title);
-  await recordingActions({ bridge, ui, tape, notify }).saveRecording({ from: 5000, to: 5100 });
+  await recordingActions({ bridge, stores, tape, notify }).saveRecording({ from: 5000, to: 5100 });
   expect(shares).toEqual([0, 0.25, 0.5]);
   expect(notices).toEqual([]);
 });

@@ -2,16 +2,18 @@ import { act, fireEvent, screen, waitFor } from '@testing-library/react';
 import { expect, test } from 'vitest';
 import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import { App } from '../../../../src/renderer/app.tsx';
-import { createInterfaceStore, openTab } from '../../../../src/renderer/store/interface-store.ts';
+import { INTERFACE_STATE, openTab } from '../../../../src/renderer/store/interface-store.ts';
+import { Stores } from '../../../../src/renderer/store/stores.ts';
 import { showFault } from '../../../../src/renderer/workspace/use-automatic-tab.ts';
 import { openPanel } from '../open-panel.tsx';
 import { killed, processOf, START } from '../sample-view.ts';
 
 test('a fault opens Disk or Overview until the user chooses a tab', () => {
-  const ui = createInterfaceStore();
+  const stores = new Stores();
+  const ui = stores.of(INTERFACE_STATE);
   const tabs = () =>
     [{ nodeId: 2, anchor: { kind: 'newest' } } as const, null].map((request) => {
-      showFault(ui, request);
+      showFault(stores, request);
       return ui.getState().tab;
     });
   expect(tabs()).toEqual(['disk', 'overview']);

@@ -5,10 +5,9 @@ import { expect, test, vi } from 'vitest';
 import { TapeWriter } from '../../../../../src/analysis/recording/writer.ts';
 import { KeysPanel } from '../../../../../src/renderer/features/keys/keys-panel.tsx';
 import { useCluster } from '../../../../../src/renderer/hooks/panel-context.tsx';
-import {
-  createInterfaceStore,
-  type InterfaceStore,
-} from '../../../../../src/renderer/store/interface-store.ts';
+import { DIALOG_STATE } from '../../../../../src/renderer/store/dialog-state.ts';
+import { KEYS_STATE } from '../../../../../src/renderer/store/keys-state.ts';
+import { Stores } from '../../../../../src/renderer/store/stores.ts';
 import type { KeyRecord } from '../../../../../src/shared/key-view.ts';
 import { INFO, MemoryBridge } from '../../memory-bridge.ts';
 import { openPanel } from '../../open-panel.tsx';
@@ -146,7 +145,7 @@ test.each([true, false])('only a temporary cluster is marked as temporary: %s', 
 
 test('what is being written stays while other keys and other tabs are looked at', async () => {
   const { bridge } = store();
-  const ui = (await openPanel(<Keys />, bridge)).ui;
+  const stores = (await openPanel(<Keys />, bridge)).stores;
   const value = () => screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Value' });
   fireEvent.click(await screen.findByText('colour'));
   fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
@@ -156,7 +155,7 @@ test('what is being written stays while other keys and other tabs are looked at'
   fireEvent.click(screen.getByText('colour', { selector: '.key-row *' }));
   expect(value().value).toBe('half a sentence');
   cleanup();
-  await openPanel(<Keys />, bridge, ui);
+  await openPanel(<Keys />, bridge, stores);
   expect(value().value).toBe('half a sentence');
   fireEvent.click(screen.getByRole('button', { name: 'New key' }));
   expect(value().value).toBe('another one');
@@ -361,7 +360,7 @@ test('a pattern is looked for in a cluster of somebody else only when a person a
 test('a key that one deletes in a cluster of somebody else goes from the list of a pattern too', async () => {
   const { bridge } = store();
   bridge.answers['app:info'] = () => ({ ...INFO, attached: ATTACHED });
-  const { ui } = await openPanel(<Keys />, bridge);
+  const { stores } = await openPanel(<Keys />, bridge);
   fireEvent.change(screen.getByRole('textbox', { name: /Filter/ }), { target: { value: '*our' } });
   fireEvent.click(await screen.findByText('colour'));
   fireEvent.click(await screen.findByRole('button', { name: 'Delete this key…' }));
@@ -370,20 +369,20 @@ test('a key that one deletes in a cluster of somebody else goes from the list of
     return { written: true };
   };
   fireEvent.click(screen.getByRole('button', { name: 'Delete' }));
-  await waitFor(() => expect(ui.getState().permission).not.toBeNull());
-  await act(async () => ui.getState().permission?.answer(true));
+  await waitFor(() => expect(stores.of(DIALOG_STATE).getState().permission).not.toBeNull());
+  await act(async () => stores.of(DIALOG_STATE).getState().permission?.answer(true));
   expect(await screen.findByText('No keys match')).toBeTruthy();
 });
 
 test('a restore whose page has gone is gone on with by the next one', async () => {
   const { bridge } = store();
   const file = new File(['{"a backup":1}'], 'monday.jsonl');
-  const check = async ({ ui }: { ui: InterfaceStore }, goesOn: boolean) => {
+  const check = async ({ stores }: { stores: Stores }, goesOn: boolean) => {
     const checkedBackup = { file, keys: 5000, takenAt: '2026-01-01', goesOn };
-    await act(async () => ui.setState({ checkedBackup }));
+    await act(async () => stores.of(KEYS_STATE).setState({ checkedBackup }));
     return screen.getByRole('alertdialog').textContent;
   };
-  const restore = async (opened: { ui: InterfaceStore }, goesOn = false) => {
+  const restore = async (opened: { stores: Stores }, goesOn = false) => {
     const said = await check(opened, goesOn);
     fireEvent.click(screen.getByRole('button', { name: 'Restore' }));
     return said;
@@ -403,7 +402,7 @@ test('a restore whose page has gone is gone on with by the next one', async () =
   expect(await restore(next, true)).toContain('The restore resumes after the 2,000 already restored.');
   expect(await screen.findByText(/^5,000 of 5,000 keys restored\. 1 overwritten/)).toBeTruthy();
   expect(bridge.asked('restore:write').at(-1)).toMatchObject({ from: reached });
-  expect(createInterfaceStore().getState().begunRestore).toBeNull();
+  expect(new Stores().of(KEYS_STATE).getState().begunRestore).toBeNull();
 });
 
 test.each([

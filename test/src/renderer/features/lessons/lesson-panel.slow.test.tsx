@@ -11,7 +11,9 @@ import type {
 import { type Episode, episodesOf } from '../../../../../src/analysis/timeline/episodes.ts';
 import { App } from '../../../../../src/renderer/app.tsx';
 import { SECOND_PRESS_MS_MIN } from '../../../../../src/renderer/features/lessons/use-second-press.ts';
+import { CONSOLE_STATE } from '../../../../../src/renderer/store/console-state.ts';
 import { motionStore } from '../../../../../src/renderer/store/motion-store.ts';
+import { SUBJECT_STATE } from '../../../../../src/renderer/workspace/use-automatic-tab.ts';
 import { setElementHeight } from '../../element-height.ts';
 import { closePanels, notices, openPanel } from '../../open-panel.tsx';
 import { START } from '../../sample-view.ts';
@@ -123,11 +125,13 @@ test.each([
   ['kill n1', true, false],
   ['set x 1', false, false],
 ])('"%s" on a temporary cluster (%s) is marked as not kept: %s', async (line, ephemeral, isMarked) => {
-  const { ui, cluster } = await openPanel(<App />);
+  const { stores, cluster } = await openPanel(<App />);
   const reply = { ok: true, lines: [], receipt: null };
   act(() => {
     cluster.store.setState(({ info }) => ({ info: info && { ...info, ephemeral } }));
-    ui.setState({ consoleEntries: [{ id: 1, line, reply, watched: [], forgotten: 0 }] });
+    stores
+      .of(CONSOLE_STATE)
+      .setState({ consoleEntries: [{ id: 1, line, reply, watched: [], forgotten: 0 }] });
   });
   expect(screen.queryByText(/will not be kept/) !== null).toBe(isMarked);
 });
@@ -425,7 +429,7 @@ test('a translator reaches only the lesson, whose text stays current', async () 
 });
 
 test("a lesson on real nodes shows its client's requests, and draws its first write", async () => {
-  const { bridge, ui, happen } = await openPanel(<App />);
+  const { bridge, stores, ui, happen } = await openPanel(<App />);
   bridge.answers['node:entries'] = () => ({ entries: [], firstIndex: 1, lastIndex: 4 });
   const receipt = {
     node: 1,
@@ -438,7 +442,8 @@ test("a lesson on real nodes shows its client's requests, and draws its first wr
   const did = (line, reply) => ({ at: START + 1, kind: 'did', line, ok: true, reply, receipt });
   const lines = [did('set color blue', ''), did('kill n3', ''), did('txn if a = 1 then set a 2', 'else: no')];
   happen(lesson({ lines, show: { at: START, view: 'write' }, stop: stop(1, NOTE) }));
-  expect(ui.getState()).toMatchObject({ automaticSubject: 'write', shownWrite: { index: 4, term: 1 } });
+  expect(stores.of(SUBJECT_STATE).getState().automaticSubject).toBe('write');
+  expect(ui.getState().shownWrite).toEqual({ index: 4, term: 1 });
   expect(screen.getAllByTestId('request').at(-1).textContent).toBe(
     'If a = 1: a←2 false from n1 after 204 ms',
   );
