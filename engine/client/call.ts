@@ -16,8 +16,8 @@ export interface WriteTrace {
   onSessionWait(): void;
   /** Called when the write has joined a session. */
   onSession(): void;
-  /** Called when an attempt is sent. */
-  onSend(nodeId: number | null): void;
+  /** Called when an attempt is sent. A new connection learns the node's ID only afterwards. */
+  onSend(link: Pick<NodeLink, 'nodeId'>): void;
   /** Called with the reply to each attempt. */
   onReply(reply: Reply, nodeId: number | null): void;
 }

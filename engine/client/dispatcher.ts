@@ -299,7 +299,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
       this.#waiting.delete(operation);
       operation.attempts++;
       operation.link = link;
-      operation.trace?.onSend(link.nodeId);
+      operation.trace?.onSend(link);
       link.send(operation);
       return;
     }

@@ -12,7 +12,6 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterItem, ClusterView } from '../../analysis/model/cluster-view.ts';
 import {
   type AcceptedAttempt,
-  type SentAttempt,
   TYPED_WRITES_MAX,
   type TypedWrite,
   type WriteAttempt,
@@ -59,7 +58,7 @@ interface Tracked {
   /** Called when an attempt is recorded as committed. */
   onCommit?: () => void;
   /** The attempt that waits for its reply. */
-  unanswered?: SentAttempt | undefined;
+  unanswered?: { link: { nodeId: NodeId | null }; sentAt: number } | undefined;
   /** The client's error, if the write has failed. */
   error?: unknown;
 }
@@ -96,8 +95,10 @@ export class WriteTracker {
     };
     const fail: PendingWrite['fail'] = (type, code) => {
       if (type === 'unknown') noteKey(key);
+      const outcome: WriteOutcome = { type, at: wallClockMs(), code };
       const { unanswered } = tracked;
-      const outcome = { type, at: wallClockMs(), code, ...(unanswered && { unanswered }) };
+      if (unanswered?.link.nodeId)
+        outcome.unanswered = { nodeId: unanswered.link.nodeId, sentAt: unanswered.sentAt };
       const record = (): void => this.#update(tracked, { outcome });
       // An error has no log position, so the nodes' reports must first show whether an entry caused it.
       const mayHaveEntry = type === 'failed' && !write.isUntraced && !REJECTION_CODES.includes(code);
@@ -111,8 +112,8 @@ export class WriteTracker {
         onSession: () => {
           if (tracked.write.sessionWait) this.#update(tracked, { sessionWait: { endedAt: wallClockMs() } });
         },
-        onSend: (nodeId) => {
-          tracked.unanswered = nodeId === null ? undefined : { nodeId, sentAt: wallClockMs() };
+        onSend: (link) => {
+          tracked.unanswered = { link, sentAt: wallClockMs() };
         },
         onReply: (reply, nodeId) => this.#takeReply(tracked, reply, nodeId),
       },

@@ -188,7 +188,8 @@ function messageOf(
   if (endAt === null && !isLost && kind !== 'request' && progress.state !== 'waiting') return [];
   const isFaint = follower !== undefined && progress.commit?.disks.includes(follower.nodeId) === false;
   const colour = isLost || kind === 'rejection' ? 'bad' : isFaint ? 'dim' : 'text';
-  const delivery = isLost ? 'lost' : endAt === null ? 'inFlight' : 'delivered';
+  const unfinished = kind === 'request' ? 'unknown' : 'inFlight';
+  const delivery = isLost ? 'lost' : endAt === null ? unfinished : 'delivered';
   const label = isLost ? 'not delivered' : (labels.stage(stage)[0] ?? '');
   const endsOnLine =
     kind !== 'ack' ||

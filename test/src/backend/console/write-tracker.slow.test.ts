@@ -108,7 +108,6 @@ it('reports a rejection, and a commit after an unknown outcome', async () => {
   const { unknownWrite } = await type(`at n${leader} set a 1`);
   expect(unknownWrite).toEqual({ id: last().id, sentAt: last().sentAt });
   expect([last().outcome.type, entries()[0].fate]).toEqual(['unknown', undefined]);
-  expect(last().outcome.unanswered).toMatchObject({ nodeId: leader });
   await type(`at n${leader} set b 1`);
   expect(last()).toMatchObject({
     attempts: [{ nodeId: leader, code: 'NOT_LEADER' }],
@@ -127,6 +126,13 @@ it('starts no outage with a write that is sent to an isolated node', async () =>
   await type('set a 3');
   expect(view.outages ?? []).toEqual(before);
 }, 20_000);
+
+it('records the attempt that received no reply', async () => {
+  const leader = leaderId();
+  await run('kill leader --at after-commit --key a');
+  await type(`at n${leader} set a 1`);
+  expect(last().outcome).toMatchObject({ type: 'unknown', unanswered: { nodeId: leader } });
+});
 
 it('follows a Redis write whose leader dies before the reply', async () => {
   const leader = leaderId();
