@@ -1,18 +1,12 @@
 // Performs the commands that apply and remove disk and link faults, and assigns the IDs of those faults.
 
-import {
-  type DiskFault,
-  type LinkFault,
-  NAMED_DISK_FAULTS,
-  type NamedDiskFault,
-  namedDiskFault,
-} from '../../../engine/protocol/control/faults.ts';
+import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
 import { counted } from '../../analysis/model/counted.ts';
-import { sameJson } from '../../analysis/reducer/reduce.ts';
 import { listed } from '../../checkers/messages/sentences.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { predefinedName } from '../../shared/console/commands/faults.ts';
 import { findTarget } from '../../shared/console/node-target.ts';
 import { eligibleNodes, removesLinkFault } from '../../shared/console/state-obstacle.ts';
 import type { FaultFilter } from '../cluster/fault-injection.ts';
@@ -100,18 +94,4 @@ async function clearFaults(
 /** Selects the link faults that the command removes. */
 function linkFilter(command: FaultCommand, view: ClusterView): FaultFilter {
   return (nodeId, fault) => 'peer' in fault && removesLinkFault(command, view, nodeId, fault);
-}
-
-/** Returns the name of the predefined fault that behaves like `fault`, if there is one. */
-export function predefinedName(fault: DiskFault): NamedDiskFault | undefined {
-  const traits = ({ operations, effect, pathContains, countMax, probability = 1 }: DiskFault): unknown[] => [
-    operations,
-    Object.entries(effect).sort(),
-    pathContains,
-    countMax,
-    probability,
-  ];
-  const figure = fault.effect.kind === 'delay' ? fault.effect.delayMs : undefined;
-  const names = Object.keys(NAMED_DISK_FAULTS) as NamedDiskFault[];
-  return names.find((name) => sameJson(traits(namedDiskFault(name, figure)), traits(fault)));
 }

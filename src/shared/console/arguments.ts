@@ -105,10 +105,21 @@ export function wholeOf(help: CommandHelp, word: Word, max: number): number {
   return number;
 }
 
+export function switchOf(help: CommandHelp, word: Word | undefined): boolean {
+  const text = textOf(help, word).toLowerCase();
+  if (text !== 'on' && text !== 'off') wrongArguments(help, `Expected on or off, not "${word?.text}".`);
+  return text === 'on';
+}
+
 export function targetOf(help: CommandHelp, text = ''): NodeTarget {
   const name = text.toLowerCase();
   if (name === 'leader' || name === 'follower') return { kind: name };
   return { kind: 'node', nodeId: nodeOf(help, text, 'leader, follower, n1, n2, n3 …') };
+}
+
+/** Returns null for `all`. */
+export function targetOrAll(help: CommandHelp, word: Word | undefined): NodeTarget | null {
+  return word?.text.toLowerCase() === 'all' ? null : targetOf(help, word?.text);
 }
 
 export function nodeOf(help: CommandHelp, text: string, known = 'n1, n2, n3 …'): NodeId {

@@ -20,6 +20,14 @@ export interface CommandHelp {
   examples: readonly string[];
 }
 
+export const TARGET: ArgumentHelp = { name: 'node', kind: 'target' };
+export const TARGET_OR_ALL: ArgumentHelp = { name: 'node|all', kind: 'targetOrAll' };
+export const ON_OR_OFF: ArgumentHelp = { name: 'on|off', kind: 'choice', choices: ['on', 'off'] };
+
+export function optionalWord(name: string): ArgumentHelp {
+  return { name, kind: 'choice', choices: [name], optional: true };
+}
+
 /** Finds a command by its name or an alias, in upper or lower case. */
 export function findHelp(commands: readonly CommandHelp[], name: string): CommandHelp | null {
   const wanted = name.toLowerCase();

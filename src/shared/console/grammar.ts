@@ -2,32 +2,11 @@
 // checked later, when the command is carried out.
 
 import { findInvisible } from '../../../engine/protocol/bytes/printable.ts';
-import {
-  figureOfFault,
-  isNamedDiskFault,
-  LINK_EFFECTS,
-  type LinkEffect,
-  namedDiskFault,
-} from '../../../engine/protocol/control/faults.ts';
-import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
-import { ROUNDS_DEFAULT, ROUNDS_MAX } from '../failover-experiment.ts';
-import {
-  checkCount,
-  locatedAt,
-  nodeOf,
-  numberOf,
-  Refusal,
-  refuse,
-  splitOptions,
-  targetOf,
-  wholeOf,
-  wrongArguments,
-} from './arguments.ts';
+import { checkCount, locatedAt, Refusal, refuse, targetOf, wholeOf, wrongArguments } from './arguments.ts';
 import type { ConsoleCommand } from './command.ts';
 import type { CommandHelp } from './command-help.ts';
 import { COMMAND_TABLE } from './command-table.ts';
-import { LOAD_DEFAULTS } from './commands/load.ts';
-import { FAULT_CHOICES, findCommand } from './commands.ts';
+import { DEFINITIONS, findCommand } from './commands.ts';
 import { withLegacyComparisons } from './comparisons.ts';
 import { curlyQuoteIn, longDashRefusal } from './copy-damage.ts';
 import { findAnyCommand, parseDialect } from './dialects.ts';
@@ -36,23 +15,10 @@ import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
 import { MODIFIERS, splitWords, WORDS_MAX, type Word } from './line.ts';
-import type { NodeTarget } from './node-target.ts';
-import { KILL_OPTIONS, LOAD_OPTIONS } from './options.ts';
-import { parseStepCommand } from './step-grammar.ts';
-import { parseTiming } from './timing-grammar.ts';
 import { unknownCommand } from './unknown-command.ts';
 
-const SEED_MAX = 2 ** 32 - 1;
+const WATCH_ID_MAX = 2 ** 32 - 1;
 const AT_NEEDS_KEY_COMMAND = 'Expected a key command after the node, other than watch or unwatch.';
-
-/** The option of a command that sets the field of the same name. */
-const FLAGS: Readonly<Record<string, string>> = {
-  heal: 'repair',
-  reset: 'keep',
-  partition: 'replace',
-  'power-cut': 'discard',
-  snapshot: 'compact',
-};
 
 /** `command` is null for an empty line or a comment (`# …`). An error in text of several lines may have a `position`. */
 export type ParsedLine =
@@ -147,243 +113,22 @@ function parseOwnForm([first, ...rest]: readonly Word[]): ConsoleCommand {
 
 function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   if (OPERATION_COMMANDS.includes(help)) return parseOperationCommand(help, words);
-  if (help.group === 'steps') return parseStepCommand(help, words);
-  const flag = FLAGS[help.name];
-  const plain = words.filter(({ text }) => text.toLowerCase() !== `--${flag}`);
-  if (flag === undefined || plain.length === words.length) return parsePlain(help, words);
-  if (help.name === 'heal' && plain.length > 0)
-    wrongArguments(help, '--repair applies to the whole cluster.');
-  return { ...parsePlain(help, plain), [flag]: true };
-}
-
-function parsePlain(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  const linkEffect = Object.values(LINK_EFFECTS).find(({ command }) => command === help.name);
-  if (linkEffect !== undefined) return parseLinkEffect(help, linkEffect, words);
   switch (help.name) {
     case 'txn':
       return parseTransaction(help, words, findCommand(words[0]?.text ?? '') !== null);
     case 'watch':
       return parseWatch(help, words);
-    case 'unwatch': {
+    case 'unwatch':
       checkCount(help, words, 0, 1);
-      return { type: 'unwatch', watchId: words[0] ? wholeOf(help, words[0], SEED_MAX) : null };
-    }
+      return { type: 'unwatch', watchId: words[0] ? wholeOf(help, words[0], WATCH_ID_MAX) : null };
     case 'scan':
       return parseScan(help, words);
-    case 'kill':
-      return parseKill(help, words);
-    case 'pause':
-    case 'resume':
-    case 'restart':
-    case 'stop':
-    case 'campaign':
-    case 'snapshot':
-    case 'wipe': {
-      checkCount(help, words, 1, 1);
-      return { type: help.name, target: targetOf(help, words[0]?.text) };
-    }
-    case 'start':
-      checkCount(help, words, 1, 1);
-      return { type: 'restart', target: targetOf(help, words[0]?.text), ifDown: true };
-    case 'step-down': {
-      checkCount(help, words, 0, 2);
-      const target: NodeTarget = words[0] ? targetOf(help, words[0]?.text) : { kind: 'leader' };
-      return { type: 'stepDown', target, successor: words[1] ? nodeOf(help, words[1].text) : null };
-    }
-    case 'partition':
-      return { type: 'partition', groups: groupsOf(help, words) };
-    case 'fault':
-      return parseFault(help, words);
-    case 'fill':
-      checkCount(help, words, 1, 1);
-      return { type: 'fault', target: targetOf(help, words[0]?.text), fault: namedDiskFault('disk-full') };
-    case 'power-cut': {
-      checkCount(help, words, 1, 2);
-      const target = targetOrAll(help, words[0]);
-      return { type: 'powerCut', target, seed: words[1] ? wholeOf(help, words[1], SEED_MAX) : null };
-    }
-    case 'corrupt':
-      return parseCorrupt(help, words);
-    default:
-      return parseClusterCommand(help, words);
-  }
-}
-
-function parseKill(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  const { plain, options } = splitOptions(help, words, KILL_OPTIONS);
-  checkCount(help, plain, 1, 1);
-  const target = targetOrAll(help, plain[0]);
-  const { at: point, ...write } = options;
-  const [stray] = Object.keys(write);
-  if (point === undefined)
-    return stray === undefined ? { type: 'kill', target } : wrongArguments(help, `--${stray} needs --at.`);
-  if (target?.kind !== 'leader') refuse(`--at applies only to the leader. Write: kill leader --at ${point}`);
-  const { key = null, prefix } = write;
-  if (key === '') wrongArguments(help, '--key expects a key.');
-  if (prefix === '') wrongArguments(help, '--prefix expects a prefix.');
-  if (key !== null && prefix !== undefined) wrongArguments(help, 'Use either --key or --prefix.');
-  return { type: 'killAt', point, ...write, key };
-}
-
-function parseRepeat(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  checkCount(help, words, 1, 2);
-  const rounds = Number(words[1]?.text ?? ROUNDS_DEFAULT);
-  if (!Number.isInteger(rounds) || rounds < 1 || rounds > ROUNDS_MAX)
-    wrongArguments(help, `Expected 1 to ${ROUNDS_MAX} rounds, not "${words[1]?.text}".`);
-  return { type: 'killLeaderRepeat', rounds };
-}
-
-function parseClusterCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  const first = words[0]?.text.toLowerCase();
-  switch (help.name) {
-    case 'kill-leader':
-      if (first === 'repeat') return parseRepeat(help, words);
-      checkCount(help, words, 0, first === 'stop' ? 1 : 0);
-      return { type: first === 'stop' ? 'killLeaderStop' : 'killLeader' };
-    case 'heal':
-      if (first === undefined) return { type: 'heal' };
-      if (words.length === 2)
-        return { type: 'healLinks', links: [targetOf(help, first), targetOf(help, words[1]?.text)] };
-      if (words.length > 2 || (first !== 'links' && first !== 'cuts'))
-        wrongArguments(help, 'Expected links, cuts, or the two nodes of a link.');
-      return { type: 'healLinks', links: first === 'cuts' ? 'cuts' : 'all' };
-    case 'member':
-      return parseMember(help, words);
-    case 'load':
-      return parseLoad(help, words);
-    case 'timing':
-      return parseTiming(help, words);
-    case 'pace': {
-      checkCount(help, words, 1, 1);
-      const factor = Number(words[0]?.text);
-      if (!Number.isInteger(factor) || factor < 1 || factor > PACE_MAX) {
-        wrongArguments(help, `The slowdown factor must be an integer from 1 to ${PACE_MAX}.`);
-      }
-      return { type: 'pace', factor };
-    }
-    case 'help':
-      checkCount(help, words, 0, 1);
-      return { type: 'help', topic: words[0]?.text ?? null };
-    case 'status':
     case 'ping':
-    case 'dismiss':
-    case 'repair':
-    case 'reset':
       checkCount(help, words, 0, 0);
-      return { type: help.name };
-    default:
-      return refuse(`${help.name} is not implemented in the console.`);
-  }
-}
-
-function parseCorrupt(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  checkCount(help, words, 1, 2);
-  const index = words[1] ? Number(words[1].text) : null;
-  if (index !== null && !(Number.isSafeInteger(index) && index >= 1)) {
-    wrongArguments(help, `Invalid log index "${words[1]?.text}": expected a positive integer.`);
-  }
-  return { type: 'corrupt', target: targetOf(help, words[0]?.text), index };
-}
-
-function parseLinkEffect(
-  help: CommandHelp,
-  { figures, of }: (typeof LINK_EFFECTS)[LinkEffect['kind']],
-  words: readonly Word[],
-): ConsoleCommand {
-  const oneWay = words.some((word) => word.text === '--one-way');
-  const plain = words.filter((word) => word.text !== '--one-way');
-  const needed = figures.filter(({ optional }) => !optional).length;
-  checkCount(help, plain, 2 + needed, 2 + figures.length);
-  const [first, second, ...rest] = plain;
-  const [from, to] = [targetOf(help, first?.text), targetOf(help, second?.text)];
-  if (nameOf(from) === nameOf(to)) wrongArguments(help, 'A link requires two different nodes.');
-  const given = rest.map((word, at) => numberOf(help, word, figures[at]?.max ?? 0));
-  return { type: 'link', from, to, direction: oneWay ? 'outbound' : 'both', effect: of(...given) };
-}
-
-function targetOrAll(help: CommandHelp, word: Word | undefined): NodeTarget | null {
-  return word?.text.toLowerCase() === 'all' ? null : targetOf(help, word?.text);
-}
-
-function parseFault(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  checkCount(help, words, 2, 3);
-  const target = targetOrAll(help, words[0]);
-  const name = words[1]?.text.toLowerCase() ?? '';
-  if (name === 'clear' && words[2]?.text === '--disk') return { type: 'faultClear', target, diskOnly: true };
-  if (name === 'clear') return { type: 'faultClear', target, ...(words[2] && { faultId: words[2].text }) };
-  if (!isNamedDiskFault(name)) {
-    return refuse(`Unknown fault "${name}". Available faults: ${FAULT_CHOICES.join(', ')}.`);
-  }
-  const range = figureOfFault(name);
-  if (words[2] !== undefined && range === undefined)
-    wrongArguments(help, `${name} does not accept a number.`);
-  const figure = words[2] && range && numberOf(help, words[2], range.max);
-  return { type: 'fault', target, fault: namedDiskFault(name, figure) };
-}
-
-function parseMember(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  const isDelete = (word: Word) => word.text.toLowerCase() === '--delete';
-  const [verb, node, ...rest] = words.filter((word) => !isDelete(word));
-  const name = verb?.text.toLowerCase() ?? 'list';
-  if (rest.length > 0 && name !== 'replace') wrongArguments(help, 'Specify only one node.');
-  if (words.some(isDelete) && name !== 'remove')
-    wrongArguments(help, '--delete is valid only with member remove.');
-  switch (name) {
-    case 'list':
-      if (node !== undefined) wrongArguments(help, 'member list takes no arguments.');
-      return { type: 'memberList' };
-    case 'add':
-      return { type: 'memberAdd', nodeId: node === undefined ? null : nodeOf(help, node.text) };
-    case 'promote':
-      if (node === undefined) wrongArguments(help, 'Specify the learner to promote.');
-      return { type: 'memberPromote', nodeId: nodeOf(help, node?.text ?? '') };
-    case 'remove': {
-      if (node === undefined) wrongArguments(help, 'Specify the node to remove.');
-      const folder = words.some(isDelete) ? 'delete' : 'setAside';
-      return { type: 'memberRemove', target: targetOf(help, node?.text), folder };
+      return { type: 'ping' };
+    default: {
+      const definition = DEFINITIONS.find((each) => each.help.name === help.name);
+      return definition?.parse?.(help, words) ?? refuse(`${help.name} is not implemented in the console.`);
     }
-    case 'replace':
-      if (rest.length !== 1)
-        wrongArguments(help, 'Specify the voter, and then the learner that replaces it.');
-      return {
-        type: 'memberReplace',
-        target: targetOf(help, node?.text),
-        by: nodeOf(help, rest[0]?.text ?? ''),
-      };
-    default:
-      return wrongArguments(
-        help,
-        `Unknown subcommand "${verb?.text}": expected list, add, promote, remove or replace.`,
-      );
   }
-}
-
-function parseLoad(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  const { plain, options } = splitOptions(help, words, LOAD_OPTIONS);
-  checkCount(help, plain, 0, 1);
-  const rate = plain[0]?.text.toLowerCase() ?? '';
-  if (rate === 'demo' && words.length === 1) return { type: 'loadDemo' };
-  if (rate === 'stop' || Number.parseFloat(rate) === 0) return { type: 'loadStop' };
-  const asked = () => (rate === 'max' ? 0 : numberOf(help, plain[0], 1_000_000));
-  const ratePerSecond = plain.length === 0 ? LOAD_DEFAULTS.ratePerSecond : asked();
-  const { clients = LOAD_DEFAULTS.clients, bytes = LOAD_DEFAULTS.valueBytes, writes = 100 } = options;
-  return { type: 'load', ratePerSecond, clients, valueBytes: bytes, writeRatio: writes / 100 };
-}
-
-function groupsOf(help: CommandHelp, words: readonly Word[]): NodeTarget[][] {
-  const groups = words
-    .map((word) => word.text)
-    .join(' ')
-    .split('|')
-    .map((group) => group.split(/[\s,]+/).filter((text) => text !== ''))
-    .map((group) => group.map((text) => targetOf(help, text)));
-  if (groups.some((group) => group.length === 0))
-    wrongArguments(help, 'Each group must contain at least one node.');
-  const all = groups.flat().map(nameOf);
-  if (new Set(all).size < all.length) wrongArguments(help, 'A node can appear in only one group.');
-  return groups;
-}
-
-function nameOf(target: NodeTarget): string {
-  return target.kind === 'node' ? `n${target.nodeId}` : target.kind;
 }

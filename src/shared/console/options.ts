@@ -1,5 +1,4 @@
 // The options of commands on keys, as data: the console and the command line read the same tables.
-import { KILL_POINTS } from '../../../engine/protocol/control/kill-point.ts';
 import type { ArgumentHelp } from './command-help.ts';
 import { parseDuration } from './durations.ts';
 
@@ -27,7 +26,7 @@ function flag(about: string): OptionHelp<true> {
   return { about, expects: 'no value', read: (given) => (given === '' ? true : null) };
 }
 
-function text(takes: string, about: string): OptionHelp<string> {
+export function text(takes: string, about: string): OptionHelp<string> {
   return { takes, expects: `a ${takes}`, about, read: (given) => given };
 }
 
@@ -77,27 +76,6 @@ export const SCAN_LIMIT_DEFAULT = 100;
 export const WATCH_OPTIONS = {
   key: flag('treat the argument as an exact key instead of a prefix'),
   from: whole('revision', 'start at this revision instead of the current one', { min: 0 }),
-};
-
-export const KILL_OPTIONS = {
-  at: oneOf(KILL_POINTS, 'kill the leader at this point of the next write, instead of now'),
-  key: text('key', 'with --at, wait for a write of this key'),
-  prefix: text('prefix', 'with --at, wait for a write of a key that has this prefix'),
-  nth: whole('n', 'with --at, wait for the nth such write instead of the next', { min: 1 }),
-} satisfies OptionTable;
-
-export const LOAD_OPTIONS = {
-  clients: whole('n', 'number of concurrent clients', { min: 1, max: 1000 }),
-  bytes: whole('n', 'value size in bytes', { min: 0, max: 1_048_576 }),
-  writes: {
-    takes: 'percent',
-    expects: 'a percentage from 0 to 100',
-    about: 'percentage of operations that are writes',
-    read(given: string) {
-      const percent = /^\d+(\.\d+)?%?$/.test(given) ? Number.parseFloat(given) : Number.NaN;
-      return percent <= 100 ? percent : null;
-    },
-  },
 };
 
 /** `--keep-ttl` of `keepTtl`. */

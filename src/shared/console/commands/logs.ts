@@ -1,12 +1,15 @@
-// Parses and writes the `logs` command.
+// The `logs` command.
+
 import { wrongArguments } from '../arguments.ts';
 import type { CommandHelp } from '../command-help.ts';
 import type { Word } from '../line.ts';
 import { SANDBOX_NODES } from '../sandbox-limits.ts';
+import { defineCommand } from './definition.ts';
+import { OPEN_ONE } from './traits.ts';
 
-export const ENTRIES_MAX = 20;
-export const TERM_MAX = 20;
-export const LAST_TERM_MAX = 30;
+const ENTRIES_MAX = 20;
+const TERM_MAX = 20;
+const LAST_TERM_MAX = 30;
 
 export interface LogsCommand {
   type: 'logs';
@@ -18,7 +21,34 @@ export interface LogsCommand {
   mayDiscard?: boolean;
 }
 
-export function parseLogs(help: CommandHelp, words: readonly Word[]): LogsCommand {
+export const LOGS = defineCommand('logs', {
+  schema: ({ list, positive, boolean }) => ({
+    logs: list(list(positive.max(TERM_MAX), 0, ENTRIES_MAX), SANDBOX_NODES.min, SANDBOX_NODES.max),
+    lastTerm: positive.max(LAST_TERM_MAX).nullable(),
+    mayDiscard: boolean().exactOptional(),
+  }),
+  traits: {
+    isStepping: true,
+    isMove: true,
+    isLockedInChallenge: true,
+    needsSandbox: `"logs" sets the logs of a sandbox. ${OPEN_ONE}`,
+  },
+  arguments: [
+    {
+      name: 'terms',
+      kind: 'text',
+      repeated: true,
+      syntax: '<terms> | <terms> | … [--last-term <n>] [--discard]',
+    },
+  ],
+  summary: 'Start a sandbox again from the given logs: the terms of the entries of each node, or - for none.',
+  examples: ['logs 1 1 2 | 1 1 | 1 3', 'logs 1 | 1 | - --last-term 3'],
+  isFreeForm: true,
+  parse: parseLogs,
+  print: logsLine,
+});
+
+function parseLogs(help: CommandHelp, words: readonly Word[]): LogsCommand {
   const others = words.filter(({ text }) => text.toLowerCase() !== '--discard');
   const [body = '', option, repeated] = others
     .map(({ text }) => text)
