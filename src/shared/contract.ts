@@ -15,6 +15,7 @@ import type { ClusterBatch, ClusterView } from '../analysis/model/cluster-view.t
 import type { ConsoleLine, ConsoleReceipt, ShownKey } from '../analysis/model/console-line.ts';
 import type { Outline } from '../analysis/timeline/outline.ts';
 import type { TapeChunk } from '../playback/trim-recording.ts';
+import type { AddonCluster } from './addon-cluster.ts';
 import type { AutoplayState } from './autoplay.ts';
 import type { ConsoleCommand } from './console/command.ts';
 import type { Warning } from './console/confirmation.ts';
@@ -79,8 +80,8 @@ export interface AppInfo {
   isInMemory?: true;
   /** Set in a page without solutions, where What if could find them. */
   isSearchDisabled?: true;
-  /** Set if the nodes are the user's own programs. `command` is for display: no call accepts a command. */
-  lab?: { command: string; ratePerSecond: number };
+  /** Set if the backend is that of an add-on. */
+  addon?: AddonCluster;
   /** The engine of a local cluster. The default is `quorumlab`. */
   engine?: ClusterEngine;
   /** Null: the panel has started the cluster itself. */

@@ -15,7 +15,17 @@ export type Capability =
   | 'timeouts'
   | 'timing'
   | 'steps'
-  | 'sentinel';
+  | 'sentinel'
+  | 'redis'
+  | 'tls'
+  /** Listing and editing keys. */
+  | 'keys'
+  /** A node keeps its state across a restart. */
+  | 'persistence'
+  /** The writes and the read-back around Kill leader. */
+  | 'failoverTest'
+  /** The backend can start or attach to another cluster. */
+  | 'otherClusters';
 
 /** A part of `NodeStatus`. The status of a node that does not report it holds a placeholder, which must not be shown. */
 export type StatusField =
@@ -26,6 +36,8 @@ export type StatusField =
   /** A leader's view of its followers. */
   | 'progress'
   | 'disk'
+  /** The writes that each fsync covers. */
+  | 'groupCommit'
   | 'links'
   /** Round-trip times that every node measures. Without this field, only a leader measures them. */
   | 'followerRoundTrips'
@@ -46,18 +58,26 @@ export interface EngineProfile {
   replyIndex: 'index' | 'revision';
   /** Whether a read that reaches a new leader before its first commit delays other reads. */
   stallsEarlyReads: boolean;
+  /** A node reports no status until it has joined a quorum, which a partition can prevent. */
+  needsQuorumToStart: boolean;
+  /** The backend carries the nodes' messages. It holds them while the timers run, and cuts the links of any node. */
+  relaysMessages: boolean;
   /** The command-line client that example commands use. */
   tool: 'quorumlab' | 'etcdctl';
+  /** The add-on that has parts of the window for this kind, by its name in src/renderer/addons.ts. */
+  addon?: string;
 }
 
 const QUORUMLAB_PROFILE: EngineProfile = {
   label: 'Quorumlab',
   unsupported: {},
-  reports: ['time', 'log', 'progress', 'disk', 'links', 'alarms', 'keyCount', 'writeLatency'],
+  reports: ['time', 'log', 'progress', 'disk', 'groupCommit', 'links', 'alarms', 'keyCount', 'writeLatency'],
   isPartial: false,
   isPolled: false,
   replyIndex: 'index',
   stallsEarlyReads: false,
+  needsQuorumToStart: false,
+  relaysMessages: false,
   tool: 'quorumlab',
 };
 
@@ -78,17 +98,22 @@ export const ETCD_PROFILE = {
     wipe: 'etcd does not let a wiped member rejoin. Remove and add the member with etcdctl, or reset the cluster',
     sentinel:
       'Redis Sentinel is not available with etcd, which does not support the Redis protocol. Omit --as',
+    redis: 'etcd does not support the Redis protocol',
+    tls: '--tls-cert is not supported for a local etcd cluster. Omit the TLS options',
   },
   reports: ['time', 'progress', 'disk', 'links', 'followerRoundTrips', 'alarms'],
   isPartial: false,
   isPolled: true,
   replyIndex: 'revision',
   stallsEarlyReads: true,
+  needsQuorumToStart: true,
+  relaysMessages: false,
   tool: 'etcdctl',
+  addon: 'etcd',
 } satisfies EngineProfile;
 
-/** Nodes of other programs, which appear only in recordings. */
-const THIRD_PARTY_PROFILE: EngineProfile = {
+/** Nodes of other programs, whose status is assembled from a recording. */
+export const THIRD_PARTY_PROFILE: EngineProfile = {
   ...QUORUMLAB_PROFILE,
   label: 'third-party nodes',
   reports: ['log'],
@@ -107,6 +132,10 @@ export const PROFILES: Readonly<Record<ClusterEngine, EngineProfile>> = {
 export function profileOf({ clusterId, etcd }: NodeStatus): EngineProfile {
   if (etcd !== undefined) return ETCD_PROFILE;
   return clusterId === '' ? THIRD_PARTY_PROFILE : QUORUMLAB_PROFILE;
+}
+
+export function supports({ unsupported }: EngineProfile, capability: Capability): boolean {
+  return unsupported[capability] === undefined;
 }
 
 export function reports(status: NodeStatus, field: StatusField): boolean {

@@ -1,6 +1,6 @@
 // Translates items of the ClusterView into lines of the tape. Statuses come ten times a second and hardly differ, so only
 // their changes are written.
-import { profileOf } from '../../../engine/protocol/control/engine-profile.ts';
+import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -166,10 +166,11 @@ function stateIn(event: NonNullable<TapeLine['event']>): NodeState {
   return event.to === 'leader' ? { role: event.to, term: event.term } : { role: event.to };
 }
 
-function stateOf({ raft, etcd }: NodeStatus): NodeState {
+function stateOf(status: NodeStatus): NodeState {
+  const { raft } = status;
   const { role, currentTerm: term, commitIndex: commit, lastApplied: applied } = raft;
   // Nothing about its vote and its log, which the judges would believe.
-  if (etcd !== undefined) return { role, term, commit, applied };
+  if (!reports(status, 'log')) return { role, term, commit, applied };
   const vote = raft.votedFor === 0 ? null : String(raft.votedFor);
   return {
     role: raft.role,

@@ -6,7 +6,7 @@ import type {
   DiskPlace,
   RecordDetail,
 } from '../../../engine/protocol/control/disk-page.ts';
-import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import { PROFILES, supports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { RecoveryReport } from '../../../engine/protocol/control/recovery-report.ts';
@@ -172,7 +172,7 @@ export class DiskBrowser {
   #processOf(nodeId: NodeId): ProcessView {
     const { engine } = this.#host.folder;
     if (this.#isClosed) throw new Error('Quorumlab is closing.');
-    if (engine !== 'quorumlab')
+    if (!supports(PROFILES[engine], 'entries'))
       throw new Error(`The log format of ${PROFILES[engine].label} is not supported. Use Quorumlab nodes.`);
     const process = this.#processes().find((each) => each.nodeId === nodeId);
     if (process === undefined)

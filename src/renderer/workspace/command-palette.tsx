@@ -3,8 +3,9 @@
 import { Command } from 'cmdk';
 import { Dialog } from 'radix-ui';
 import { useState } from 'react';
+import { supports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
-import type { Mode } from '../../shared/mode.ts';
+import { type Mode, profileOfMode } from '../../shared/mode.ts';
 import { pickFile } from '../actions/files.ts';
 import type { Panel } from '../actions/panel.ts';
 import { openWhatIf } from '../actions/what-if-actions.ts';
@@ -133,12 +134,13 @@ function clusterItems({ actions, ui, cluster }: Panel, mode: Mode, view: Cluster
   return [...commands.filter(isOfCluster), ...inspections, ...commands.filter((each) => !isOfCluster(each))];
 }
 
-function windowItems({ actions, ui, tape }: Panel, { cluster, time, host, isAutoplay }: Mode): PaletteItem[] {
+function windowItems({ actions, ui, tape }: Panel, mode: Mode): PaletteItem[] {
+  const { cluster, time, host, isAutoplay } = mode;
   if (isAutoplay) return [];
   const { outline, hasLive } = tape.store.getState();
   const gap = outline?.gaps.findLast(({ to }) => to !== null);
   const hasLessons = (cluster === 'own' || cluster === 'sandbox') && time !== 'past';
-  const canSwitch = hasLive && cluster !== 'lab';
+  const canSwitch = hasLive && supports(profileOfMode(mode), 'otherClusters');
   const canSave = cluster !== 'recording';
   const saveHint = 'may contain typed values';
   const item = (label: string, run: () => void, hint?: string) => ({ group: 'Window', label, run, hint });

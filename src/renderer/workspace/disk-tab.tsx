@@ -1,8 +1,7 @@
 // The Disk tab: the component of each subject, and the buttons that choose one.
 import { type ComponentType, createElement } from 'react';
-import { ETCD_PROFILE } from '../../../engine/protocol/control/engine-profile.ts';
 import { DISK_SUBJECT_IDS, DISK_SUBJECTS, type DiskSubjectId } from '../../shared/disk-subjects.ts';
-import { hasDiskFiles } from '../../shared/mode.ts';
+import { hasDiskFiles, profileOfMode } from '../../shared/mode.ts';
 import { deferred } from '../components/deferred.tsx';
 import { DrawingGuard } from '../components/drawing-guard.tsx';
 import { useInterface, useMode, usePanel } from '../hooks/panel-context.tsx';
@@ -27,8 +26,8 @@ export function DiskTab() {
 /** Shows the nodes' files, or their log entries where there are no files. */
 function Records() {
   const mode = useMode();
-  if (!useHasLogs() && mode.engine === 'etcd')
-    return <p className="p-4 text-center text-dim">{ETCD_PROFILE.unsupported.entries}.</p>;
+  const reason = profileOfMode(mode).unsupported.entries;
+  if (!useHasLogs() && reason !== undefined) return <p className="p-4 text-center text-dim">{reason}.</p>;
   return hasDiskFiles(mode) && mode.time !== 'past' ? <DiskPanel /> : <LogPanel />;
 }
 

@@ -6,10 +6,10 @@ import { deferred } from '../components/deferred.tsx';
 import { Figure } from '../components/figure.tsx';
 import { AttachedHead } from '../features/attach/attached-head.tsx';
 import { ReplayStrip, ResultStrip } from '../features/results/result-strip.tsx';
-import { LabStrip } from '../features/step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../features/step/step-strip.tsx';
 import { Topology } from '../features/topology/topology.tsx';
-import { useCluster, useMode, useStateOf, useStoreOf, useView } from '../hooks/panel-context.tsx';
+import { useMode, useStateOf, useStoreOf, useView } from '../hooks/panel-context.tsx';
+import { useAddonParts } from '../hooks/use-addon-parts.ts';
 import { useIsThirdParty } from '../hooks/use-findings.ts';
 import { useOpenLesson } from '../hooks/use-open-lesson.ts';
 import { useIsPresented } from '../hooks/use-presentation.ts';
@@ -120,10 +120,11 @@ function Nodes({ hasHead }: { hasHead: boolean }) {
 }
 
 function HeadStrip({ view }: { view: ClusterView }) {
-  const { cluster, time } = useMode();
-  const lab = useCluster(({ info }) => info?.lab ?? null);
+  const { cluster, time, addon } = useMode();
+  const parts = useAddonParts(addon?.profile);
   if (time === 'past') return <ReplayStrip />;
+  if (parts === null) return null;
+  if (parts.HeadStrip) return <parts.HeadStrip />;
   if (view.step) return <StepStrip step={view.step} nodes={view.nodes} />;
-  if (lab !== null) return <LabStrip command={lab.command} />;
   return cluster === 'own' ? <ResultStrip view={view} /> : <AttachedHead />;
 }

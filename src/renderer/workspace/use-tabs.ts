@@ -1,6 +1,6 @@
 // The tabs that the mode has. The tab panel and the palette list them.
-import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
-import { hasDiskFiles } from '../../shared/mode.ts';
+import { supports } from '../../../engine/protocol/control/engine-profile.ts';
+import { hasDiskFiles, profileOfMode } from '../../shared/mode.ts';
 import { useIsSandbox, useMode, useTape } from '../hooks/panel-context.tsx';
 import { useHasLogs } from '../hooks/use-logs.ts';
 import type { Tab } from '../store/interface-store.ts';
@@ -16,20 +16,23 @@ const TABS: readonly { id: Tab; label: string; paletteLabel: string }[] = [
 
 export function useTabs(): typeof TABS {
   const mode = useMode();
-  const { cluster, engine } = mode;
+  const { cluster } = mode;
+  const profile = profileOfMode(mode);
   const hasLive = useTape((state) => state.hasLive);
   const hasRequests = useTape(({ recording, hasLiveRequests }) =>
     recording === null ? hasLiveRequests : recording.requests !== undefined,
   );
   // Time in a sandbox does not pass by itself, so the time axis of messages means nothing there.
   const isSandbox = useIsSandbox();
-  const reportsMessages = cluster !== 'attached' && !('messages' in PROFILES[engine].unsupported);
+  const reportsMessages = cluster !== 'attached' && !('messages' in profile.unsupported);
   const isAvailable: Record<Tab, boolean> = {
     overview: true,
     console: hasLive,
-    keys: hasLive && cluster !== 'lab' && !isSandbox,
+    keys: hasLive && supports(profile, 'keys') && !isSandbox,
     disk:
-      (useHasLogs() && !isSandbox) || hasDiskFiles(mode) || (engine === 'etcd' && cluster !== 'recording'),
+      (useHasLogs() && !isSandbox) ||
+      hasDiskFiles(mode) ||
+      (!supports(profile, 'entries') && cluster !== 'recording'),
     messages: (reportsMessages && !isSandbox) || cluster === 'recording',
     requests: hasRequests,
   };

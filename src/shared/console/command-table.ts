@@ -3,7 +3,6 @@
 import type { Capability } from '../../../engine/protocol/control/engine-profile.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
 import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
-import { LAB_LIMITS } from '../lab.ts';
 import type { ConsoleCommand, SteppingCommand } from './command.ts';
 
 interface CommandTraits {
@@ -17,8 +16,6 @@ interface CommandTraits {
   needsSandbox?: string;
   /** The process states of the target node in which the command works. `alive` includes paused and starting. */
   needsNode?: 'running' | 'alive' | 'paused' | 'any';
-  /** True if the command works on the programs of `quorumlab lab`. Otherwise, the specific reason if there is one. */
-  lab?: true | string;
   /** A sandbox records the command, and can undo it and put it in a link. */
   isMove?: true;
   /** The name of the move in a goal's `allow`, if it is not the type. A move that only reads is `read`. */
@@ -40,21 +37,20 @@ interface CommandTraits {
 }
 
 const OPEN_ONE = 'Run "sandbox" to open one.';
-const KEYS = { isClient: true, isMove: true, moveKind: 'write', lab: LAB_LIMITS.keys } as const;
+const KEYS = { isClient: true, isMove: true, moveKind: 'write' } as const;
 const QUERY = { isClient: true, readsOnly: true, isUndrafted: true } as const;
-const NETWORK = { isMove: true, lab: true } as const;
-const DISK = { isMove: true, needs: 'disks', lab: LAB_LIMITS.disks } as const;
+const NETWORK = { isMove: true } as const;
+const DISK = { isMove: true, needs: 'disks' } as const;
 const MEMBERS = {
   readsReports: true,
   isMove: true,
   moveKind: 'member',
   needs: 'members',
   needsTime: 'A membership change',
-  lab: LAB_LIMITS.members,
 } as const;
-const STEP = { isStepping: true, needs: 'steps', lab: true } as const;
+const STEP = { isStepping: true, needs: 'steps' } as const;
 const MESSAGES = { ...STEP, isMove: true, needsStepMode: true } as const;
-const SANDBOX = { isStepping: true, lab: LAB_LIMITS.sandbox } as const;
+const SANDBOX = { isStepping: true } as const;
 const RULES = { ...SANDBOX, needsSandbox: `Rules can be changed only in a sandbox. ${OPEN_ONE}` } as const;
 const HISTORY = {
   ...SANDBOX,
@@ -63,17 +59,17 @@ const HISTORY = {
 } as const;
 
 export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTraits>> = {
-  operations: { ...KEYS, lab: true },
-  at: { ...KEYS, lab: true },
+  operations: KEYS,
+  at: KEYS,
   txn: KEYS,
-  redis: { isClient: true, lab: LAB_LIMITS.keys },
+  redis: { isClient: true },
   scan: { ...KEYS, readsOnly: true },
   ping: { ...KEYS, ...QUERY },
-  watch: { ...QUERY, needsTime: 'A new watch', lab: LAB_LIMITS.keys },
-  unwatch: { ...QUERY, lab: LAB_LIMITS.keys },
-  status: { ...QUERY, lab: true },
-  help: { ...QUERY, lab: true },
-  memberList: { ...QUERY, lab: LAB_LIMITS.members },
+  watch: { ...QUERY, needsTime: 'A new watch' },
+  unwatch: QUERY,
+  status: QUERY,
+  help: QUERY,
+  memberList: QUERY,
   memberAdd: MEMBERS,
   memberPromote: MEMBERS,
   memberRemove: MEMBERS,
@@ -82,16 +78,16 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
     needsSandbox:
       '"member replace" works only in a sandbox. Here, run "member add" and then "member remove".',
   },
-  kill: { isMove: true, endsProcess: true, needsNode: 'alive', lab: true },
+  kill: { isMove: true, endsProcess: true, needsNode: 'alive' },
   killAt: { needs: 'killPoints', needsTime: 'A kill at a point of a write' },
-  pause: { isMove: true, needsNode: 'running', lab: true },
-  resume: { isMove: true, needsNode: 'paused', lab: true },
-  restart: { isMove: true, endsProcess: true, needsNode: 'any', lab: true },
+  pause: { isMove: true, needsNode: 'running' },
+  resume: { isMove: true, needsNode: 'paused' },
+  restart: { isMove: true, endsProcess: true, needsNode: 'any' },
   stop: { isMove: true, endsProcess: true, needsNode: 'alive' },
   stepDown: { isMove: true, moveKind: 'step-down', needsNode: 'running' },
   campaign: { isMove: true, needsNode: 'running', needs: 'elections' },
   snapshot: { readsReports: true, isMove: true, needsNode: 'running', needs: 'snapshots' },
-  killLeader: { needsTime: 'The failover test', lab: true },
+  killLeader: { needsTime: 'The failover test' },
   killLeaderRepeat: { needsTime: 'The failover test', isUndrafted: true },
   killLeaderStop: {},
   dismiss: { isUndrafted: true },
@@ -99,38 +95,27 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   corrupt: { ...DISK, readsReports: true, needsNode: 'any' },
   powerCut: { ...DISK, moveKind: 'power-cut', endsProcess: true, needsNode: 'running' },
   fault: { ...DISK, needsNode: 'running' },
-  faultClear: { isMove: true, moveKind: 'fault', needsNode: 'running', lab: true },
+  faultClear: { isMove: true, moveKind: 'fault', needsNode: 'running' },
   partition: NETWORK,
   link: NETWORK,
   healLinks: { ...NETWORK, readsReports: true, moveKind: 'heal' },
   heal: NETWORK,
-  repair: { needs: 'disks', needsTime: 'Repair', lab: LAB_LIMITS.disks },
-  reset: {
-    isMove: true,
-    isLockedInChallenge: true,
-    isLockedInAutoplay: true,
-    isUndrafted: true,
-    lab: LAB_LIMITS.reset,
-  },
-  load: { needsTime: 'Load', lab: true },
-  loadDemo: { needsTime: 'Load', isUndrafted: true, lab: true },
-  loadStop: { lab: true },
-  pace: { needsTime: 'Changing the speed', isLockedInAutoplay: true, lab: LAB_LIMITS.pace },
-  timing: {
-    needs: 'timing',
-    needsTime: 'Changing the timing',
-    isLockedInAutoplay: true,
-    lab: LAB_LIMITS.pace,
-  },
-  timingShow: { needs: 'timing', readsOnly: true, isUndrafted: true, lab: LAB_LIMITS.pace },
+  repair: { needs: 'disks', needsTime: 'Repair' },
+  reset: { isMove: true, isLockedInChallenge: true, isLockedInAutoplay: true, isUndrafted: true },
+  load: { needsTime: 'Load' },
+  loadDemo: { needsTime: 'Load', isUndrafted: true },
+  loadStop: {},
+  pace: { needsTime: 'Changing the speed', isLockedInAutoplay: true },
+  timing: { needs: 'timing', needsTime: 'Changing the timing', isLockedInAutoplay: true },
+  timingShow: { needs: 'timing', readsOnly: true, isUndrafted: true },
   step: { ...STEP, isLockedInAutoplay: true },
   hold: STEP,
   messages: { ...STEP, needsStepMode: true, readsOnly: true, isUndrafted: true },
   deliver: MESSAGES,
   drop: MESSAGES,
   duplicate: MESSAGES,
-  settle: { ...MESSAGES, lab: LAB_LIMITS.settle },
-  timeout: { ...MESSAGES, needsNode: 'running', lab: LAB_LIMITS.timeout },
+  settle: MESSAGES,
+  timeout: { ...MESSAGES, needsNode: 'running' },
   rule: { ...RULES, isMove: true, isLockedInChallenge: true },
   ruleList: { ...RULES, readsOnly: true, isUndrafted: true },
   retry: {

@@ -4,10 +4,11 @@ import {
   type ClusterEngine,
   linkRefusal,
   PROFILES,
+  supports,
 } from '../../../engine/protocol/control/engine-profile.ts';
 import type { ClusterView } from '../../analysis/model/cluster-view.ts';
+import type { AddonCluster } from '../addon-cluster.ts';
 import { NOT_IN_AUTOPLAY } from '../autoplay.ts';
-import { LAB_LIMITS } from '../lab.ts';
 import type { Mode } from '../mode.ts';
 import type { ConsoleCommand } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
@@ -56,18 +57,26 @@ export function needsTimeText(subject: string, { cluster }: Mode): string {
 
 /** Returns why the engine does not support the command, without a full stop. */
 export function engineRefusal(engine: ClusterEngine, command: ConsoleCommand): string | null {
-  if (command.type === 'link') return linkRefusal(PROFILES[engine], command.effect);
-  if (command.type === 'redis' && engine === 'etcd')
-    return redisUnavailable(command.argv[0], 'on etcd').slice(0, -1);
+  const profile = PROFILES[engine];
+  if (command.type === 'link') return linkRefusal(profile, command.effect);
+  if (command.type === 'redis' && !supports(profile, 'redis'))
+    return redisUnavailable(command.argv[0], `on ${profile.label}`).slice(0, -1);
   const { needs } = COMMAND_TABLE[command.type];
-  return (needs && PROFILES[engine].unsupported[needs]) ?? null;
+  return (needs && profile.unsupported[needs]) ?? null;
+}
+
+function addonRefusal({ profile, commands, refusals }: AddonCluster, command: ConsoleCommand): string | null {
+  const isForDisks = command.type === 'faultClear' && command.diskOnly;
+  const needs = isForDisks ? 'disks' : COMMAND_TABLE[command.type].needs;
+  const lacking = needs && profile.unsupported[needs];
+  if (lacking !== undefined) return `${lacking}.`;
+  return commands.includes(command.type) ? null : (refusals[command.type] ?? refusals.default);
 }
 
 function unsupportedReason(command: ConsoleCommand, mode: Mode): string | null {
-  const { isClient, isMove, needsSandbox, needsTime, lab = LAB_LIMITS.other } = COMMAND_TABLE[command.type];
+  const { isClient, isMove, needsSandbox, needsTime } = COMMAND_TABLE[command.type];
   if (mode.cluster === 'recording') return 'A recording cannot be changed.';
-  if (mode.cluster === 'lab' && command.type === 'faultClear' && command.diskOnly) return LAB_LIMITS.disks;
-  if (mode.cluster === 'lab') return lab === true ? null : lab;
+  if (mode.addon !== undefined) return addonRefusal(mode.addon, command);
   if (command.type === 'redis' && mode.cluster !== 'sandbox') return engineRefusal(mode.engine, command);
   if (mode.cluster === 'attached')
     return isClient || (command.type === 'sandboxOpen' && mode.hasOwnCluster) ? null : NOT_WHEN_ATTACHED;

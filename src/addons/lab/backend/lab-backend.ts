@@ -14,12 +14,11 @@ import { LabHolds } from './lab-holds.ts';
 import { LabLinks } from './lab-links.ts';
 import { LabLoad } from './lab-load.ts';
 import { LabObserver } from './lab-observer.ts';
-
-const UNAVAILABLE = 'This action needs Quorumlab nodes. Run "quorumlab panel" to use it.';
+import { describeLab, type LabSettings, NEEDS_QUORUMLAB } from './lab-profile.ts';
 
 export interface LabHostOptions {
   program: Pick<AppInfo, 'host' | 'version' | 'runtime'>;
-  lab: NonNullable<AppInfo['lab']>;
+  lab: LabSettings;
 }
 
 /** Call this before the cluster starts, so that the host receives every line. Closing the host closes the cluster. */
@@ -41,7 +40,7 @@ export function createLabHost(cluster: MaelstromCluster, { program, lab }: LabHo
     platform: process.platform,
     dataDir: cluster.directory,
     ephemeral: false,
-    lab,
+    addon: describeLab(lab),
     attached: null,
   };
   const handlers = createHandlers(parts, observer, info);
@@ -57,7 +56,7 @@ export function createLabHost(cluster: MaelstromCluster, { program, lab }: LabHo
     info,
     async call(channel, argument) {
       if (closing !== null) throw new Error('Quorumlab is closing.');
-      return answerCall(handlers, channel, argument, UNAVAILABLE);
+      return answerCall(handlers, channel, argument, NEEDS_QUORUMLAB);
     },
     onBatch: (listener) => recorder.subscribeWindow(listener),
     close: () => {

@@ -1,7 +1,7 @@
 // The help for the console commands that work on a user's programs.
 import type { CommandHelp } from '../../../shared/console/command-help.ts';
 import { COMMAND_HELP } from '../../../shared/console/commands.ts';
-import { RESTART_LOSES_DISK, TIMERS_KEEP_RUNNING } from '../../../shared/lab.ts';
+import { RESTART_LOSES_DISK, TIMERS_KEEP_RUNNING } from './lab-profile.ts';
 
 /** Each command has what differs from its help for Quorumlab nodes. `argumentCount` omits the options. */
 const DIFFERENCES: Readonly<Record<string, Partial<CommandHelp> & { argumentCount?: number }>> = {

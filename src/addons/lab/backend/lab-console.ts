@@ -14,13 +14,13 @@ import { helpLines } from '../../../shared/console/help.ts';
 import type { NodeTarget } from '../../../shared/console/node-target.ts';
 import { eligibleNodes } from '../../../shared/console/state-obstacle.ts';
 import type { ConsoleReply } from '../../../shared/contract.ts';
-import { LAB_LIMITS, RESTART_LOSES_DISK } from '../../../shared/lab.ts';
 import type { MaelstromCluster } from '../maelstrom/cluster.ts';
 import type { ClientRequest } from '../maelstrom/types.ts';
 import { LAB_COMMANDS } from './lab-commands.ts';
 import type { LabHolds } from './lab-holds.ts';
 import type { LabLinks } from './lab-links.ts';
 import type { LabLoad } from './lab-load.ts';
+import { LAB_LIMITS, RESTART_LOSES_DISK } from './lab-profile.ts';
 
 export interface LabParts {
   cluster: MaelstromCluster;

@@ -4,8 +4,8 @@ import type { HeldMessage, StepCommand, StepView } from '../../../../engine/prot
 import { counted } from '../../../analysis/model/counted.ts';
 import { sameJson } from '../../../analysis/reducer/reduce.ts';
 import type { Recorder } from '../../../backend/recorder/recorder.ts';
-import { TIMERS_KEEP_RUNNING } from '../../../shared/lab.ts';
 import type { MaelstromCluster } from '../maelstrom/cluster.ts';
+import { TIMERS_KEEP_RUNNING } from './lab-profile.ts';
 
 /** While all messages are held, the nodes keep sending. A burst becomes one update. */
 const PUBLISH_DELAY_MS = 250;

@@ -3,8 +3,8 @@
 import { IDLE_WORKLOAD, sameJson } from '../../../analysis/reducer/reduce.ts';
 import type { Recorder } from '../../../backend/recorder/recorder.ts';
 import { LOAD_DEFAULTS } from '../../../shared/console/commands/load.ts';
-import { LAB_RATE_MAX } from '../../../shared/lab.ts';
 import type { MaelstromCluster } from '../maelstrom/cluster.ts';
+import { LAB_RATE_MAX } from './lab-profile.ts';
 
 const PUBLISH_INTERVAL_MS = 500;
 /** Two of the three operations of the workload, write and cas, can change a key. */

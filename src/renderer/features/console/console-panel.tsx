@@ -18,17 +18,6 @@ const CHANGES = [
   'member add',
 ];
 
-const LAB_EXAMPLES = [
-  'set 0 3',
-  'get 0',
-  'cas 0 3 4',
-  'status',
-  'hold leader follower',
-  'partition leader',
-  'heal',
-  'help',
-];
-
 export function ConsolePanel() {
   const entries = useStateOf(CONSOLE_STATE, (state) => state.consoleEntries);
   const output = useRef<HTMLDivElement>(null);
@@ -108,8 +97,7 @@ function Welcome() {
     const parsed = parseConsoleLine(line);
     return parsed.ok && parsed.command !== null && modeRefusalOf(parsed.command, mode) === null;
   };
-  const examples =
-    mode.cluster === 'lab' ? LAB_EXAMPLES : [...(isAttached ? [] : CHANGES), ...QUERIES].filter(isSupported);
+  const examples = mode.addon?.examples ?? [...(isAttached ? [] : CHANGES), ...QUERIES].filter(isSupported);
   return (
     <div className="font-sans">
       <p className="text-title font-medium">Console</p>

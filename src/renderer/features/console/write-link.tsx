@@ -1,4 +1,6 @@
 // Links a console reply to the drawing of its write.
+
+import { PROFILES, supports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { ConsoleReply } from '../../../shared/contract.ts';
 import { useCluster, useMode, usePanel } from '../../hooks/panel-context.tsx';
 import { count } from '../../model/text/format.ts';
@@ -10,7 +12,8 @@ export function WriteLink({ receipt }: { receipt: NonNullable<ConsoleReply['rece
   const { cluster, engine } = useMode();
   const { index, term, write } = receipt;
   const isShown = useCluster(({ view }) => write !== undefined && write.clusterId === view?.clusterId);
-  if (cluster !== 'own' || engine !== 'quorumlab' || index === null || term === null || !isShown) return null;
+  const hasEntries = cluster === 'own' && supports(PROFILES[engine], 'entries');
+  if (!hasEntries || index === null || term === null || !isShown) return null;
   return (
     <button
       type="button"

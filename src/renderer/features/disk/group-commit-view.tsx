@@ -1,8 +1,9 @@
 // The Disk tab's subject Group commit: the equation of the leader's throughput, its newest fsync calls, and the controls.
-import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
+import { profileOf, reports, supports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { RecentSyncs } from '../../../../engine/protocol/control/recent-syncs.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
+import { profileOfMode } from '../../../shared/mode.ts';
 import { useIsSandbox, useIsSimulated, useMode, useStateOf, useView } from '../../hooks/panel-context.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
@@ -13,9 +14,15 @@ import { SyncChart } from './sync-chart.tsx';
 import './group-commit.css';
 
 export function GroupCommitView() {
-  const { host, time, hasOwnCluster, isAutoplay, cluster } = useMode();
+  const mode = useMode();
+  const { host, time, hasOwnCluster, isAutoplay } = mode;
   const isComparingModes = useStateOf(DISK_STATE, (state) => state.isComparingModes);
-  const canCompare = host !== 'page' && hasOwnCluster && cluster !== 'lab' && !isAutoplay && time !== 'past';
+  const canCompare =
+    host !== 'page' &&
+    hasOwnCluster &&
+    supports(profileOfMode(mode), 'otherClusters') &&
+    !isAutoplay &&
+    time !== 'past';
   return (
     <section className="group-commit" aria-label="Group commit" data-testid="group-commit">
       {isComparingModes && canCompare ? (
@@ -59,10 +66,11 @@ function LeaderSyncs() {
 function unavailableText(status: NodeStatus): string {
   const { isPartial, label } = profileOf(status);
   if (isPartial) return `The recording of ${label} does not contain their fsync calls.`;
-  if (status.etcd === undefined) return 'Nodes before version 0.13 do not report the writes in each fsync.';
+  if (reports(status, 'groupCommit'))
+    return 'Nodes before version 0.13 do not report the writes in each fsync.';
   const { syncsTotal, syncP50Ms } = status.disk;
   const median = syncP50Ms > 0 ? `, and its recent median is ${milliseconds(syncP50Ms)}` : '';
-  return `etcd does not report the writes in each fsync. ${nodeName(status.nodeId)} has called fsync ${count(syncsTotal)} times${median}.`;
+  return `${label} does not report the writes in each fsync. ${nodeName(status.nodeId)} has called fsync ${count(syncsTotal)} times${median}.`;
 }
 
 function Notice({ text }: { text: string }) {

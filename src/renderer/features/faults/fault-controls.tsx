@@ -1,10 +1,12 @@
 // The top bar's controls that inject and heal faults.
 
 import { ChevronDown } from 'lucide-react';
+import { supports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
 import { isResponsive } from '../../../analysis/model/process-state.ts';
 import type { Mode } from '../../../shared/mode.ts';
+import { profileOfMode } from '../../../shared/mode.ts';
 import { wayOutOf } from '../../../shared/way-out.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, dropSecondClick } from '../../components/button.tsx';
@@ -18,8 +20,9 @@ import { diskActions } from '../../model/actions/disk-actions.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 
 export function FaultControls() {
-  const { cluster } = useMode();
-  const isLab = cluster === 'lab';
+  const mode = useMode();
+  const { cluster } = mode;
+  const profile = profileOfMode(mode);
   const needsHealing = useView(
     (view) => cluster === 'own' && view.lesson?.ended !== null && wayOutOf(view)[0]?.command.type === 'heal',
   );
@@ -38,7 +41,7 @@ export function FaultControls() {
       <ActionButton
         kind={needsHealing || isFirstScreen ? 'plain' : 'primary'}
         command={{ type: 'killLeader' }}
-        title={`Kill the leader${isLab ? "'s process" : ' during writes, then check that the log keeps the acknowledged writes'}`}
+        title={`Kill the leader${supports(profile, 'failoverTest') ? ' during writes, then check that the log keeps the acknowledged writes' : "'s process"}`}
         onClickCapture={dropSecondClick}
       >
         Kill leader
@@ -50,7 +53,7 @@ export function FaultControls() {
       <ActionButton
         kind={needsHealing ? 'primary' : 'plain'}
         command={HEAL_ALL}
-        title={`Remove all faults, resume paused nodes and ${isLab ? 'release held messages' : 'restart nodes that are down or damaged'}`}
+        title={`Remove all faults, resume paused nodes and ${profile.relaysMessages ? 'release held messages' : 'restart nodes that are down or damaged'}`}
       >
         Heal all
       </ActionButton>

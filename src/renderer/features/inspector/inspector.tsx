@@ -4,6 +4,7 @@ import { Radio, X } from 'lucide-react';
 import type { ComponentType } from 'react';
 import { useRef } from 'react';
 import { profileOf, reports } from '../../../../engine/protocol/control/engine-profile.ts';
+import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
 import { IconButton } from '../../components/button.tsx';
@@ -12,6 +13,7 @@ import { RoleGlyph } from '../../components/role-glyph.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { WhyCard } from '../../components/why-card.tsx';
 import { useCluster, useInterface, usePanel, useView } from '../../hooks/panel-context.tsx';
+import { useAddonParts } from '../../hooks/use-addon-parts.ts';
 import {
   APPEARANCE_STYLES,
   appearanceOf,
@@ -22,7 +24,6 @@ import {
 } from '../../model/text/appearance.ts';
 import { closeInspector } from '../../store/interface-store.ts';
 import { AlarmsSection, LogSection, RecoverySection, SnapshotsSection } from './disk-sections.tsx';
-import { EtcdSections } from './etcd-sections.tsx';
 import { DownNote, FaultsSection, LinksSection, ProcessSection } from './node-sections.tsx';
 import {
   MembershipSection,
@@ -135,35 +136,39 @@ function NodeDetails({ node, Metrics }: InspectorProps & { node: NodeView }) {
     );
   }
   const { isPartial } = profileOf(status);
-  const past = node.status === null;
   return (
     <>
       {isDown(node) ? <DownNote process={node.process} /> : null}
       <AlarmsSection node={node} />
       {isPartial ? null : <FaultsSection node={node} />}
       {isPartial ? null : <MembershipSection raft={status.raft} />}
-      {status.etcd === undefined ? (
-        <>
-          <PersistentStateSection status={status} />
-          <VolatileStateSection status={status} />
-          {past || !reports(status, 'progress') ? null : <ProgressSection raft={status.raft} />}
-          <RecoverySection node={node} />
-          {reports(status, 'disk') ? (
-            <>
-              <LogSection disk={status.disk} keyspace={status.keyspace} />
-              <SnapshotsSection nodeId={node.process.nodeId} disk={status.disk} />
-            </>
-          ) : null}
-          {reports(status, 'links') ? <LinksSection links={status.links} isDown={isDown(node)} /> : null}
-        </>
-      ) : (
-        <EtcdSections status={status} etcd={status.etcd} process={node.process} />
-      )}
+      <StateSections node={node} status={status} />
       {node.process.isSimulated ? null : (
         <Metrics nodeId={node.process.nodeId} isLeader={node.status?.raft.role === 'leader'} />
       )}
       {isPartial ? <FaultsSection node={node} /> : null}
       <ProcessSection process={node.process} status={node.status} />
+    </>
+  );
+}
+
+function StateSections({ node, status }: { node: NodeView; status: NodeStatus }) {
+  const parts = useAddonParts(profileOf(status));
+  if (parts === null) return null;
+  if (parts.NodeSections) return <parts.NodeSections status={status} process={node.process} />;
+  return (
+    <>
+      <PersistentStateSection status={status} />
+      <VolatileStateSection status={status} />
+      {node.status === null || !reports(status, 'progress') ? null : <ProgressSection raft={status.raft} />}
+      <RecoverySection node={node} />
+      {reports(status, 'disk') ? (
+        <>
+          <LogSection disk={status.disk} keyspace={status.keyspace} />
+          <SnapshotsSection nodeId={node.process.nodeId} disk={status.disk} />
+        </>
+      ) : null}
+      {reports(status, 'links') ? <LinksSection links={status.links} isDown={isDown(node)} /> : null}
     </>
   );
 }

@@ -12,9 +12,7 @@ export function LoadControl() {
   const isOn = useView(({ workload }) => workload.running || workload.isDemo === true);
   const start = useView(useShallow(({ workload }) => startLoadCommand(workload)));
   const demoHint =
-    useMode().cluster !== 'lab'
-      ? 'Start the demo load. It deletes its keys when it is switched off.'
-      : 'Start clients that send read, write and cas requests';
+    useMode().addon?.load.hint ?? 'Start the demo load. It deletes its keys when it is switched off.';
   const startHint = start.type === 'load' ? 'Repeat the last load' : demoHint;
   const command = isOn ? ({ type: 'loadStop' } as const) : start;
   const refusal = useRefusal(command);

@@ -5,12 +5,10 @@ import { useId, useState } from 'react';
 import type { WorkloadStatus } from '../../../analysis/model/cluster-view.ts';
 import { LOAD_DEFAULTS } from '../../../shared/console/commands/load.ts';
 import type { WorkloadRequest } from '../../../shared/contract.ts';
-import { LAB_RATE_MAX } from '../../../shared/lab.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button } from '../../components/button.tsx';
 import {
   useActions,
-  useCluster,
   useMode,
   usePanel,
   useRefusal,
@@ -28,13 +26,13 @@ const MAXIMUM: WorkloadRequest = { ...LOAD_DEFAULTS, ratePerSecond: 0, clients: 
 export function LoadPopover() {
   const { cluster } = usePanel();
   const store = useStoreOf(LOAD_STATE);
-  const isLab = useMode().cluster === 'lab';
+  const isFixed = useMode().addon !== undefined;
   const running = useView(({ workload }) => workload.running);
   const rate = useView(({ workload }) => rateText(workload));
   /** A load that runs may have been started elsewhere, in the console for one: the form starts from it. */
   const onOpenChange = (open: boolean) => {
     const workload = cluster.store.getState().view?.workload;
-    if (!open || isLab || !workload?.running || workload.isDemo) return;
+    if (!open || isFixed || !workload?.running || workload.isDemo) return;
     const { ratePerSecond, valueBytes, clients, writeRatio } = workload;
     store.setState({ loadRequest: { ratePerSecond, valueBytes, clients, writeRatio } });
   };
@@ -84,19 +82,17 @@ const FIELDS: readonly FieldSpec[] = [
   { name: 'writeRatio', label: 'Writes', unit: '% of operations', min: 0, max: 100, scale: 100 },
 ];
 
-const LAB_FIELDS: readonly FieldSpec[] = [
-  { name: 'ratePerSecond', label: 'Rate', unit: 'ops/s', min: 1, max: LAB_RATE_MAX, scale: 1 },
-];
+const RATE_FIELD = { name: 'ratePerSecond', label: 'Rate', unit: 'ops/s', min: 1, scale: 1 } as const;
 
 function LoadForm() {
   const workload = useView((view) => view.workload);
   const store = useStoreOf(LOAD_STATE);
   const actions = useActions();
-  const lab = useCluster(({ info }) => info?.lab ?? null);
+  const fixed = useMode().addon?.load ?? null;
   const remembered = useStateOf(LOAD_STATE, (state) => state.loadRequest);
   // The remembered rate suits Quorumlab nodes, and can overwhelm a script.
-  const [labRate, setLabRate] = useState(workload.ratePerSecond || (lab?.ratePerSecond ?? 0));
-  const request = lab === null ? remembered : { ...remembered, ratePerSecond: labRate };
+  const [fixedRate, setFixedRate] = useState(workload.ratePerSecond || (fixed?.ratePerSecond ?? 0));
+  const request = fixed === null ? remembered : { ...remembered, ratePerSecond: fixedRate };
   const command = { type: 'load', ...request } as const;
   const refusal = useRefusal(command);
   const shortfall = shortfallText(workload);
@@ -108,18 +104,15 @@ function LoadForm() {
       }}
     >
       <h2 className="text-title font-semibold">Load generator</h2>
-      {lab === null ? (
+      {fixed === null ? (
         <p className="mb-3 text-dim">
           Real clients read and write keys named <code>quorumlab:load:N</code> over TCP. These keys remain
           after the load stops. The demo has its own keys, and deletes them.
         </p>
       ) : (
-        <p className="mb-3 text-dim">
-          Clients send the read, write and cas requests of the lin-kv workload. Their history is checked for
-          linearizability.
-        </p>
+        <p className="mb-3 text-dim">{fixed.description}</p>
       )}
-      {lab === null ? (
+      {fixed === null ? (
         <Popover.Close asChild>
           <div className="mb-3 flex gap-2">
             <ActionButton command={{ type: 'loadDemo' }}>Demo</ActionButton>
@@ -128,14 +121,14 @@ function LoadForm() {
         </Popover.Close>
       ) : null}
       <div className="grid gap-2">
-        {(lab === null ? FIELDS : LAB_FIELDS).map((field) => (
+        {(fixed === null ? FIELDS : [{ ...RATE_FIELD, max: fixed.ratePerSecondMax }]).map((field) => (
           <LoadField
             key={field.name}
             field={field}
             value={Math.round(request[field.name] * field.scale)}
             onChange={(value) =>
-              lab !== null
-                ? setLabRate(value)
+              fixed !== null
+                ? setFixedRate(value)
                 : store.setState({ loadRequest: { ...request, [field.name]: value / field.scale } })
             }
           />

@@ -19,11 +19,10 @@ import { headlineOf } from '../../model/text/headline.ts';
 import { messageTitle } from '../../model/text/held-messages.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { liarsIn } from '../../model/why/lying-disks.ts';
-import { HoldStrip } from './lab-controls.tsx';
 import { useLessonHeadline } from './use-lesson-headline.ts';
 
 export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView['nodes'] }) {
-  const { outcomes, rules, holds, violations } = step;
+  const { outcomes, rules, violations } = step;
   const sandboxes = useActionMenu(sandboxActions);
   const isInLesson = useView(({ lesson }) => lesson?.ended === null);
   const isStacked = useLayout() === 'stacked';
@@ -34,7 +33,6 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
   const hidesHeadline = useHiddenParts().includes('details') || (isStacked && isScripted);
   const [opened, open] = useState<'outcomes' | 'violations' | null>(null);
   const headline = useLessonHeadline(headlineOf(step, nodes), step.moves?.count ?? 0, isInLesson);
-  if (holds !== undefined) return <HoldStrip holds={holds} />;
   const close = () => open(null);
   const details =
     outcomes.length === 0 || step.action !== undefined ? null : (

@@ -1,4 +1,5 @@
 import { linkEffectWords } from '../../../../engine/protocol/control/faults.ts';
+import { profileOfMode } from '../../../shared/mode.ts';
 import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import type { MenuEntry } from '../../components/menu.tsx';
@@ -21,7 +22,7 @@ const RATES: readonly (readonly [string, keyof LaneTraffic])[] = [
 
 export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () => void }) {
   const { activity } = usePanel();
-  const isLab = useMode().cluster === 'lab';
+  const hasRates = profileOfMode(useMode()).reports.includes('links');
   const lanes = [link.forward, link.backward];
   const entries = useActionMenu(() => linkActions(link));
   const roundTrip = link.roundTripMs === null ? '' : `, round-trip time ${milliseconds(link.roundTripMs)}`;
@@ -44,7 +45,7 @@ export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () =>
             </fieldset>
           ) : null,
         )}
-        <table className="link-rates" hidden={isLab}>
+        <table className="link-rates" hidden={!hasRates}>
           <thead>
             <tr>
               <th>Direction</th>

@@ -3,6 +3,7 @@
 import type { MouseEvent } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { NodeView } from '../../../analysis/model/cluster-view.ts';
+import { profileOfMode } from '../../../shared/mode.ts';
 import { MenuArea } from '../../components/menu.tsx';
 import { Explained, Term } from '../../components/term.tsx';
 import { useInterface, useMode, usePanel } from '../../hooks/panel-context.tsx';
@@ -159,10 +160,9 @@ interface BodyProps extends Pick<NodeCardProps, 'node' | 'content' | 'written' |
 function Body({ node, content, written, card: { density, metricCount }, isNarrow }: BodyProps) {
   const { catchUp, metrics, stepMetrics, stateMetrics } = content;
   const { state, exit } = node.process;
-  const { engine } = useMode();
-  // etcd answers no request until it has joined a quorum, which a partition can prevent.
-  const isJoining = engine === 'etcd' && state === 'running' && node.status === null;
-  const reason = isJoining ? 'etcd needs a quorum to start' : state === 'unreachable' && exit?.reason;
+  const { label, needsQuorumToStart } = profileOfMode(useMode());
+  const isJoining = needsQuorumToStart && state === 'running' && node.status === null;
+  const reason = isJoining ? `${label} needs a quorum to start` : state === 'unreachable' && exit?.reason;
   if (reason) {
     return (
       <p className="node-reason" title={reason}>

@@ -3,7 +3,7 @@
 import type { ClusterView, WorkloadStatus } from '../../../analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../analysis/model/leader.ts';
 import { membersOf } from '../../../analysis/model/membership.ts';
-import type { Mode } from '../../../shared/mode.ts';
+import { type Mode, profileOfMode } from '../../../shared/mode.ts';
 import { linkStates } from '../cluster/links.ts';
 import { nodeName } from '../text/appearance.ts';
 import { listed } from '../text/format.ts';
@@ -43,9 +43,9 @@ export function startLoadCommand({ lastRequest }: WorkloadStatus): Action['comma
 }
 
 function clusterActions(mode: Mode, { step, workload }: ClusterView): Action[] {
-  const isLab = mode.cluster === 'lab';
-  const isHolding = isLab ? step?.holds?.all === true : step !== undefined;
-  const [hold, release] = isLab
+  const { relaysMessages } = profileOfMode(mode);
+  const isHolding = relaysMessages ? step?.holds?.all === true : step !== undefined;
+  const [hold, release] = relaysMessages
     ? ['Hold all messages', 'Release all messages']
     : ['Enter step mode', 'Leave step mode'];
   const target = { kind: 'leader' } as const;

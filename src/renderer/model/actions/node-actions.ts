@@ -5,8 +5,7 @@ import type { ClusterView, NodeView } from '../../../analysis/model/cluster-view
 import { leaderOf } from '../../../analysis/model/leader.ts';
 import { membershipOf } from '../../../analysis/model/membership.ts';
 import { isSuspended } from '../../../analysis/model/process-state.ts';
-import { RESTART_LOSES_DISK } from '../../../shared/lab.ts';
-import type { Mode } from '../../../shared/mode.ts';
+import { type Mode, profileOfMode } from '../../../shared/mode.ts';
 import { nodeName } from '../text/appearance.ts';
 import { type Action, type ActionEntry, SEPARATOR, target } from './action.ts';
 import { diskActions, powerCutAction } from './disk-actions.ts';
@@ -46,8 +45,9 @@ export function nodeActions(mode: Mode, view: ClusterView, node: NodeView, platf
 /** Returns the action of the card's main button: Kill, or Restart if the node is down. */
 export function mainAction(mode: Mode, nodeId: NodeId, isDown: boolean): Action {
   if (!isDown) return { ...processAction('Kill', 'kill', nodeId), tone: 'danger' };
-  if (mode.cluster !== 'lab') return processAction('Restart', 'restart', nodeId);
-  return { ...processAction('Wipe and restart', 'restart', nodeId), description: RESTART_LOSES_DISK };
+  const loss = profileOfMode(mode).unsupported.persistence;
+  if (loss === undefined) return processAction('Restart', 'restart', nodeId);
+  return { ...processAction('Wipe and restart', 'restart', nodeId), description: `${loss}.` };
 }
 
 function processAction(label: string, type: 'kill' | 'pause' | 'resume' | 'restart', nodeId: NodeId): Action {

@@ -1,5 +1,7 @@
 // The top bar's menu of less frequent actions.
 import { Ellipsis } from 'lucide-react';
+import { supports } from '../../../../engine/protocol/control/engine-profile.ts';
+import { profileOfMode } from '../../../shared/mode.ts';
 import { openWhatIf } from '../../actions/what-if-actions.ts';
 import { Button } from '../../components/button.tsx';
 import { copyImage, type ImageSource, imageSources, saveImage } from '../../components/images.ts';
@@ -23,8 +25,10 @@ export function MoreMenu() {
   const isPresenting = useInterface((state) => state.isPresenting);
   const canOpenWhatIf = useCanOpenWhatIf();
   const theme = useInterface((state) => state.theme);
-  const { cluster, host } = useMode();
-  const canAttach = cluster !== 'recording' && cluster !== 'lab' && host !== 'page';
+  const mode = useMode();
+  const { cluster, host } = mode;
+  const canAttach =
+    cluster !== 'recording' && supports(profileOfMode(mode), 'otherClusters') && host !== 'page';
   const hasLessons = cluster === 'own' || cluster === 'sandbox';
   const setup = useActionMenu(setupActions);
   const reset = useActionMenu(() => [RESET]);

@@ -1,10 +1,10 @@
+import { profilesIn } from '../../../analysis/model/reported.ts';
 import { Button } from '../../components/button.tsx';
 import { deferred } from '../../components/deferred.tsx';
 import { Hint } from '../../components/hint.tsx';
 import { FaultControls } from '../../features/faults/fault-controls.tsx';
 import { LoadControl } from '../../features/load/load-control.tsx';
 import { SaveAsPage } from '../../features/sharing/save-as-page.tsx';
-import { HoldControl } from '../../features/step/lab-controls.tsx';
 import { JudgementBadge } from '../../features/timeline/judgement-badge.tsx';
 import { TimingControl, TimingLabel } from '../../features/timing/timing-control.tsx';
 import { WhatIfButton } from '../../features/what-if/what-if-button.tsx';
@@ -18,6 +18,7 @@ import {
   useTape,
   useView,
 } from '../../hooks/panel-context.tsx';
+import { useAddonParts } from '../../hooks/use-addon-parts.ts';
 import { useLayout } from '../../hooks/use-layout.ts';
 import { useOpenLesson } from '../../hooks/use-open-lesson.ts';
 import { closeInspector } from '../../store/interface-store.ts';
@@ -61,7 +62,7 @@ export function TopBar() {
         <LoadControl />
         {isPresenting ? null : <CopyLink />}
         {time !== 'past' && !isPresenting && !hasLesson ? <SaveAsPage /> : null}
-        {cluster === 'lab' ? <HoldControl /> : cluster === 'own' ? <TimingControl /> : <TimingLabel />}
+        <TimeControl />
         {isPresenting ? null : <WhatIfButton />}
         {!isPresenting && (cluster === 'own' || cluster === 'sandbox') ? (
           <Button onClick={() => ui.setState({ overlay: 'lessons' })}>Lessons</Button>
@@ -77,6 +78,14 @@ export function TopBar() {
   );
 }
 
+function TimeControl() {
+  const { cluster, addon } = useMode();
+  const parts = useAddonParts(addon?.profile);
+  if (parts === null) return null;
+  if (parts.TimeControl) return <parts.TimeControl />;
+  return cluster === 'own' ? <TimingControl /> : <TimingLabel />;
+}
+
 function Mark() {
   const { cluster, host } = useMode();
   const isTemporary = useCluster(({ info }) => info?.ephemeral === true);
@@ -84,7 +93,7 @@ function Mark() {
   const isSimulated = useIsSimulated();
   // The page has its own notice of the simulation.
   const isPage = host === 'page';
-  const version = useView(({ nodes }) => nodes.find(({ status }) => status?.etcd)?.status?.etcd?.version);
+  const Badge = useAddonParts(useView((view) => profilesIn(view)[0]))?.Badge;
   return (
     <div className="flex items-center gap-2">
       <svg width="20" height="20" viewBox="0 0 20 20" aria-hidden="true">
@@ -94,7 +103,7 @@ function Mark() {
         <circle cx="15.8" cy="14.6" r="2.7" fill="var(--follower)" />
       </svg>
       <h1 className="text-title font-semibold narrow:sr-only">Quorumlab</h1>
-      {version === undefined ? null : <span className="whitespace-nowrap text-dim">etcd {version}</span>}
+      {Badge === undefined ? null : <Badge />}
       {isPage ? null : isSandbox ? (
         <span className="chip" data-tone="info">
           <span>

@@ -32,7 +32,6 @@ test.each<[string, Partial<Mode>, string | undefined]>([
   ['member add', { cluster: 'sandbox', time: 'stepping' }, undefined],
   ['at n1 rename a b', { cluster: 'sandbox', time: 'stepping' }, 'STEP_MODE'],
   ['rename a b', { cluster: 'attached', engine: 'etcd' }, 'UNSUPPORTED'],
-  ['fault n2 clear --disk', { cluster: 'lab' }, 'UNSUPPORTED'],
   ['kill n1', { time: 'past' }, 'REPLAY'],
   ['lose n1 n2 5', { engine: 'etcd' }, 'UNSUPPORTED'],
   ['sandbox', { cluster: 'attached', engine: 'etcd' }, undefined],

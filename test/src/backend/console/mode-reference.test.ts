@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { NAMED_DISK_FAULTS } from '../../../../engine/protocol/control/faults.ts';
+import { describeLab } from '../../../../src/addons/lab/backend/lab-profile.ts';
 import type { CommandHelp } from '../../../../src/shared/console/command-help.ts';
 import { signatureOf } from '../../../../src/shared/console/command-help.ts';
 import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
@@ -18,7 +19,11 @@ const MODES: Record<string, Mode> = {
   '[Sandbox](../guides/step-mode.md#the-sandbox)': { ...LIVE, cluster: 'sandbox', time: 'stepping' },
   '[Local etcd](../guides/etcd.md)': { ...LIVE, engine: 'etcd' },
   '[Attached](../guides/attach.md)': { ...LIVE, cluster: 'attached' },
-  '[Lab](../guides/lab.md)': { ...LIVE, cluster: 'lab' },
+  '[Lab](../guides/lab.md)': {
+    ...LIVE,
+    cluster: 'addon',
+    addon: describeLab({ command: '', ratePerSecond: 1 }),
+  },
 };
 
 function cellsWhere(works: (mode: Mode) => boolean): string {

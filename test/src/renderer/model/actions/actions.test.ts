@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { namedDiskFault } from '../../../../../engine/protocol/control/faults.ts';
-import { offered, SEPARATOR, target } from '../../../../../src/renderer/model/actions/action.ts';
+import { target } from '../../../../../src/renderer/model/actions/action.ts';
 import { allActions } from '../../../../../src/renderer/model/actions/cluster-actions.ts';
 import { diskActions } from '../../../../../src/renderer/model/actions/disk-actions.ts';
 import { nodeActions } from '../../../../../src/renderer/model/actions/node-actions.ts';
@@ -27,14 +27,6 @@ test('the load is disabled in step mode and absent in a sandbox', () => {
     actionsOf({ cluster, time: 'stepping' }).find(({ label }) => label === 'Start load');
   expect(load('own')?.obstacle).toContain('step mode');
   expect(load('sandbox')).toBeUndefined();
-});
-
-test('a menu omits unsupported actions with their submenus and separators', () => {
-  const lab: Mode = { ...OWN, cluster: 'lab' };
-  const entries = offered([SEPARATOR, ...nodeActions(lab, view, view.nodes[0])], lab, view);
-  expect(entries.map((entry) => ('label' in entry ? entry.label : '-')).join()).toBe(
-    'Kill,Pause,Wipe and restart,-,Cut link,Remove all faults of n1',
-  );
 });
 
 test('only the torn power cut keeps unsynced data', () => {

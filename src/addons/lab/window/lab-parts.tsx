@@ -1,9 +1,17 @@
 // The strips and the top bar's switch for the programs of `quorumlab lab`, whose timers cannot be stopped.
 import type { StepView } from '../../../../engine/protocol/control/stepping.ts';
-import { Hint } from '../../components/hint.tsx';
-import { useActions, useMode, useView } from '../../hooks/panel-context.tsx';
+import { Hint } from '../../../renderer/components/hint.tsx';
+import { useActions, useMode, useView } from '../../../renderer/hooks/panel-context.tsx';
 
-export function LabStrip({ command }: { command: string }) {
+export const PARTS = { HeadStrip, TimeControl: HoldControl };
+
+function HeadStrip() {
+  const holds = useView(({ step }) => step?.holds);
+  return holds === undefined ? <LabStrip /> : <HoldStrip holds={holds} />;
+}
+
+function LabStrip() {
+  const command = useMode().addon?.nodeCommand;
   return (
     <div className="experiment step-outcome" data-testid="lab-strip">
       <div className="experiment-words">
@@ -18,7 +26,7 @@ export function LabStrip({ command }: { command: string }) {
   );
 }
 
-export function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) {
+function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) {
   return (
     <div className="experiment step-outcome" data-testid="step-outcome">
       <div role="status" className="experiment-words">
@@ -33,7 +41,7 @@ export function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) 
   );
 }
 
-export function HoldControl() {
+function HoldControl() {
   const { perform } = useActions();
   const disabled = useMode().time === 'past';
   const holdsAll = useView(({ step }) => step?.holds?.all === true);

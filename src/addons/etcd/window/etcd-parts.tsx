@@ -1,30 +1,30 @@
 // What a member of etcd says about itself. It tells less than our own nodes, and other things: only those stand here.
 import type { ReactNode } from 'react';
 import type {
-  EtcdFigures,
   FollowerProgress,
   LinkStatus,
   NodeStatus,
 } from '../../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
-import { NodeTag } from '../../components/node-tag.tsx';
-import { TableHead } from '../../components/table-head.tsx';
-import { nodeName } from '../../model/text/appearance.ts';
-import { bytes, count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
-import { LATE_MS } from './raft-sections.tsx';
-import { Facts, Section } from './section.tsx';
-import { WhyLeader } from './why-leader.tsx';
+import { NodeTag } from '../../../renderer/components/node-tag.tsx';
+import { TableHead } from '../../../renderer/components/table-head.tsx';
+import { LATE_MS } from '../../../renderer/features/inspector/raft-sections.tsx';
+import { Facts, Section } from '../../../renderer/features/inspector/section.tsx';
+import { WhyLeader } from '../../../renderer/features/inspector/why-leader.tsx';
+import { useView } from '../../../renderer/hooks/panel-context.tsx';
+import { nodeName } from '../../../renderer/model/text/appearance.ts';
+import { bytes, count, latency, milliseconds, UNKNOWN } from '../../../renderer/model/text/format.ts';
 
-export function EtcdSections({
-  status,
-  etcd,
-  process,
-}: {
-  status: NodeStatus;
-  etcd: EtcdFigures;
-  process: ProcessView;
-}) {
-  const { raft, disk, keyspace } = status;
+export const PARTS = { Badge: EtcdVersion, NodeSections: EtcdSections };
+
+function EtcdVersion() {
+  const version = useView(({ nodes }) => nodes.find(({ status }) => status?.etcd)?.status?.etcd?.version);
+  return version === undefined ? null : <span className="whitespace-nowrap text-dim">etcd {version}</span>;
+}
+
+function EtcdSections({ status, process }: { status: NodeStatus; process: ProcessView }) {
+  const { raft, disk, keyspace, etcd } = status;
+  if (etcd === undefined) return null;
   // The connections of an unreachable member are unknown, and those of an exited process are closed.
   const hasExited = process.state === 'crashed' || process.state === 'stopped';
   const links = status.links.map((link) => (hasExited ? { ...link, connected: false } : link));
